@@ -27,7 +27,7 @@ import (
 //   - Result.Missed means that the result is late or was late. It stays true after the case has ended.
 //   - Step.Overdue means that the current step is late.
 //   - AnyOverdue means that the case is open, and an office has missed the due date of at least one timer. If
-//     Result.Overdue is false, messages describe such a case as late in its step.
+//     Result.Overdue is false, messages describe such a case as "step late".
 //
 // These fields are correct whether or not [Engine.Run] has fired the timer yet.
 func (c *Client) Deadlines(ctx context.Context, ref, timer string) (doc view.CaseDues, err error) {

@@ -120,13 +120,13 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 // Retry asks for failed event deliveries to be retried now, for example after you have fixed their handler. Pass the
 // subscription name that was given to [Engine.On], or the task that was given to [Engine.Work].
 //
-// Retry covers both the events that await an automatic retry and the events that the handler rejected. For a rejected
-// event, the delivery of its case restarts at that event. If the subscription was paused because its destination was
-// unreachable, retrying ends the pause on every engine. If there is nothing to retry, the pause remains, and that is
-// not an error.
+// Retry covers both the events that await an automatic retry and the events that the handler rejected. A rejected event
+// is delivered again, followed by the later events of its case. If the subscription was paused because its destination
+// was unreachable, retrying ends the pause on every engine. If there is nothing to retry, the pause remains, and that
+// is not an error.
 //
-// Engines that are in [Engine.Run] make the retries within Config.Poll. If this engine is not in Run, Retry calls the
-// engine's handlers itself before it returns.
+// Engines that are running [Engine.Run] make the retries within Config.Poll. If this engine is not running, Retry calls
+// its handlers directly before returning.
 func (e *Engine) Retry(ctx context.Context, name string) error {
 	return background.Retry(ctx, e.core, name)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/procedures/internal/lunar"
 )
 
-// skeleton returns the embedded starter file of the given kind, such as "calendar", in language l. It replaces the
-// placeholder NAME with name. The replacements list further placeholders and their values in pairs, as for
+// skeleton returns the embedded starter file of the given kind, such as "calendar", in language l. The given name is
+// substituted for the placeholder NAME. Any further arguments are pairs of a placeholder and its value, as for
 // [strings.NewReplacer].
 func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
 	// Do not use i18n.T, because the result is part of a file name and must not be translated.
@@ -35,7 +35,7 @@ func Skeleton(name string, l i18n.Lang) []byte { return skeleton("procedure", na
 func PlainSkeleton(name string) []byte { return skeleton("plain-procedure", name, i18n.EN) }
 
 // CalendarSkeleton returns a starter YAML file for a Vietnamese working calendar with the given name. The file's
-// comments are in the given language. The calendar covers two years: if first is 2027, it covers 2027 and 2028.
+// comments are in the given language. The calendar covers the given year and the next.
 //
 // The days off are copied from the built-in national calendar. If that calendar does not cover a year, they are
 // predicted from the law and the lunar calendar, and marked as provisional. If they cannot be predicted either, the
@@ -108,8 +108,7 @@ func formatClosures(closures []calendar.Closure) string {
 }
 
 // ZonedCalendarSkeleton returns a starter YAML file for a working calendar in any country. The file's comments are in
-// the given language. The calendar covers ten years: if first is 2027, it covers 2027 to 2036. The user must fill in
-// the holidays.
+// the given language. The calendar covers ten years, starting with the given year. The user must fill in the holidays.
 //
 // The zone parameter is an IANA time zone, such as "Europe/Paris". If there is no such zone, the error is a
 // *source.Error.

@@ -21,8 +21,8 @@ const desk = "one_stop"
 // rankWords lists the Vietnamese job titles that indicate each rank, without accents. The front desk is treated as a
 // rank here.
 //
-// If a text contains several of the phrases, the earliest in the text wins, because the later words say where the
-// person works. If two phrases begin at the same word, the first in this list wins.
+// If a person's description matches several titles, rankOf uses the leftmost match, because the later words say where
+// the person works. Ties are broken by the order of this list.
 var rankWords = []struct {
 	rank    string
 	phrases []string
@@ -75,7 +75,7 @@ var (
 	board = pattern(`(?i)\bban (giám (?:đốc|hiệu)|lãnh đạo)`)
 )
 
-// inFull rewrites the job title in text in the standard words that rankWords lists. For example, "CV Phòng Kinh tế"
+// inFull standardises the job title in the given text, using the words in rankWords. For example, "CV Phòng Kinh tế"
 // becomes "Chuyên viên Phòng Kinh tế" (officer of the economic division).
 //
 // Abbreviations are expanded only until the name of an organisation begins, because they mean something else inside a
@@ -181,9 +181,9 @@ func (b body) isUnspecified() bool { return b.isZero() || b.is(anyAgency) }
 // maxName is the maximum length of an agency's or division's name within a role name. Longer names become initials.
 const maxName = 22
 
-// id returns the identifier that represents b in role names, such as "so_y_te" for "Sở Y tế" (Department of Health).
-// The prefix is omitted for an ordinary division, so "Phòng Kinh tế" becomes "kinh_te". A long name is replaced by its
-// initials.
+// id returns the identifier that represents b in role names. It joins b's kind and name, so "Sở Y tế" (Department of
+// Health) gives "so_y_te". The kind is omitted if it is unknown or is "phong" (division), so "Phòng Kinh tế" gives
+// "kinh_te". A long name is replaced by its initials.
 func (b body) id() string {
 	name := b.name
 	if len(name) > maxName {
@@ -257,8 +257,8 @@ var (
 // phrase is Vietnamese text that has been split into syllables, such as ["Phòng", "Kinh", "tế"].
 type phrase []string
 
-// starts returns the length, in syllables, of the longest of phrases that is a prefix of p. It returns 0 if none is a
-// prefix. The phrases must be in lower case, and have at most four syllables.
+// starts checks whether p begins with one of the given phrases. It returns the number of syllables in the longest
+// match, or 0 if there is no match. The phrases must be in lower case, and have at most four syllables.
 func (p phrase) starts(phrases ...string) int {
 	for n := min(len(p), 4); n > 0; n-- {
 		if slices.Contains(phrases, p.text(n)) {
@@ -326,11 +326,12 @@ func (p phrase) name(kind string) (body, phrase) {
 	return named, p
 }
 
-// endsName reports whether an organisation's name ends just before p, the text that remains to be parsed. A name ends
-// at a punctuation mark, or at a word that starts a new phrase, such as "tỉnh" (province) or "xem xét" (examines).
+// endsName reports whether the parser has reached the end of an organisation's name, given the remaining text p. A name
+// ends at a punctuation mark, or at a word that starts a new phrase, such as "tỉnh" (province) or "xem xét" (examines).
 //
-// The kind parameter is the type of the organisation whose name is being parsed. If that type is only the general word
-// "cơ quan" (agency), the name also ends at any word for a type of organisation, such as "thuế" (tax office).
+// The argument is the organisation's type. After the generic type "cơ quan" (agency), a word for any type of
+// organisation, such as "thuế" (tax), also ends the name. Thus "cơ quan thuế" is read as a tax office, and not as an
+// agency named "thuế".
 func (p phrase) endsName(kind string) bool {
 	isMark := i18n.Fold(p[0]) == ""
 	isAction := p[0] == strings.ToLower(p[0]) && p.starts(actions...) > 0
@@ -456,9 +457,9 @@ func syllablesOf(text string) phrase {
 
 func (m *mention) hasNoBody() bool { return m.division.isZero() && m.agency.isZero() }
 
-// readBodies searches rest for the names of government bodies, and sets m.division and m.agency to the first division
-// and the first agency found. An unnamed body, such as a bare "Sở" (department), can be replaced by a more specific
-// body later in the text.
+// readBodies searches the given phrase for the names of government bodies. It sets m.division to the first division
+// found, and m.agency to the first agency. An unnamed body, such as a bare "Sở" (department), can be replaced by a more
+// specific body later in the text.
 func (m *mention) readBodies(rest phrase) {
 	for len(rest) > 0 {
 		kind, isDivision, kindLength := rest.kind()
@@ -491,8 +492,8 @@ func (m *mention) readBodies(rest phrase) {
 	}
 }
 
-// place fills in an agency or division that the description of a person implies but does not name. For example, a
-// commune's officer for "địa chính" (land records) belongs to the economic division. The plain parameter is the
+// place infers a person's agency or division from their job description, when the description does not name it. For
+// example, a commune's officer for "địa chính" (land records) belongs to the economic division. The argument is the
 // description, as normalised by [words].
 func (m *mention) place(plain string) {
 	m.placeAgency(plain)
@@ -511,7 +512,7 @@ func (m *mention) place(plain string) {
 // placeAgency normalises m.agency, so that different names for one agency compare equal. It also fills in an agency
 // that is only implied: a principal, for example, works at a school.
 //
-// The receiver was parsed from a table cell that says who does a step. The plain parameter is the text of that cell, as
+// The receiver was parsed from a table cell that says who does a step. The argument is the text of that cell, as
 // normalised by [words].
 func (m *mention) placeAgency(plain string) {
 	// "Ủy ban" (committee) without a name is short for the People's Committee.
@@ -531,24 +532,26 @@ func (m *mention) placeAgency(plain string) {
 		// head.
 		m.agency = serviceCentre
 	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
-		// A clerk at the service centre issues documents for whichever agency has the case. Clear the agency, so that
-		// the clerk is assigned to the office of the preceding signer.
+		// Treat a clerk at the service centre as belonging to no agency, because such a clerk issues documents for
+		// whichever agency has the case. The clerk's step is later assigned to the office that did the preceding
+		// signing step.
 		m.agency = body{}
 	case m.rank == "" && m.meansConsultedBodies(plain):
-		// A text with a job title means a person in one particular body, so only a text without one can mean the
-		// consulted bodies in general.
+		// The cell refers to unnamed outside bodies that are asked for an opinion. Cells with a job title are excluded,
+		// because a job title means a person in one particular body.
 		m.division = body{}
 		m.agency = consulted
 	case kind == provinceOffice.kind && (m.isOfCommune || (namesCouncil && !m.isOfProvince)):
-		// In a commune, the committee's office is a division of the committee. That office also serves the People's
-		// Council, so "Văn phòng HĐND và UBND" means a commune's office unless the text mentions the province.
+		// The cell names the staff office ("Văn phòng") of a commune's People's Committee, which counts as a division
+		// of that committee. A joint office of the council and the committee ("Văn phòng HĐND và UBND") is assumed to
+		// be a commune's unless the cell mentions the province.
 		m.division = body{kind: "van_phong"}
 		m.agency = communeCommittee
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
 		// Other agencies of a commune, such as "Công an xã" (commune police), remain separate from its committee.
 		m.agency = communeCommittee
 	case isCommittee && has(plain, "huyen"):
-		// This case and the next two identify a committee only by its level: "huyen" (former district), "tinh"
+		// This branch and the next two identify a committee only by its level: "huyen" (former district), "tinh"
 		// (province) or none. The lowest level wins, because an address also lists the higher levels: "UBND huyện A,
 		// tỉnh B".
 		m.agency = body{kind: kind, name: "huyen"}
@@ -569,8 +572,8 @@ func (m *mention) placeAgency(plain string) {
 			m.agency.name = "xa"
 		}
 	case m.agency.isZero() && has(plain, "giam doc", "thu truong"):
-		// A commune has no director or chief, so this person belongs to another agency. That suggests the provincial
-		// level.
+		// A commune has no director or chief, so assign this person to an unnamed agency. [mention.level] treats the
+		// leader of such an agency as provincial.
 		m.agency = anyAgency
 	case m.agency.isZero() && has(plain, "hieu truong"): // a principal implies a school
 		m.agency = body{kind: "truong"}
@@ -580,8 +583,7 @@ func (m *mention) placeAgency(plain string) {
 // meansConsultedBodies reports whether a step is done by unnamed outside bodies that are asked for their opinion.
 // Examples are "các sở, ngành" (the departments) and "cơ quan liên quan" (the agencies concerned).
 //
-// The plain parameter is the text that says who does the step, as normalised by [words]. The receiver was parsed from
-// that text.
+// The argument is the text that says who does the step, normalised by [words]. m is the parsed form of the same text.
 func (m *mention) meansConsultedBodies(plain string) bool {
 	if begins(plain, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh") {
 		return true
@@ -590,10 +592,10 @@ func (m *mention) meansConsultedBodies(plain string) bool {
 }
 
 // communeDivisions lists the three divisions of a commune's government (Decree 150/2025/NĐ-CP, articles 15 and 16): the
-// office, economic affairs, and culture and society.
+// general office, economic affairs, and culture and society.
 //
-// Tables refer to a division by its name or by an officer's area of work. The names slice holds the ways in which the
-// name can begin, and the fields slice holds the areas of work. Names are matched by prefix, because an urban ward
+// An imported table may identify a division by its name or by an officer's area of work. In each element, "names" holds
+// prefixes of the name, and "fields" holds the areas of work. Prefixes are needed because names vary: an urban ward
 // calls its economic division "Kinh tế, Hạ tầng và Đô thị".
 var communeDivisions = []struct {
 	body          body

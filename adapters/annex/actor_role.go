@@ -12,7 +12,7 @@ import (
 // This file suggests an office and a role for each actor (the text that says who does a step). It uses the parser in
 // actor.go.
 
-// proposal is the office and role that the importer suggests for an actor, which is the text that says who does a step.
+// proposal is the office and role that the importer suggests for a step, based on the text that says who does the step.
 // The user can override the suggestion in the worksheet.
 type proposal struct {
 	role
@@ -20,8 +20,8 @@ type proposal struct {
 	level string
 	// isKnown is false if the text was not recognised or is vague. The user is then asked which role is meant.
 	isKnown bool
-	// agency is the government agency that the text names, such as a department, and gives the office. division is a
-	// part of an agency, and helps to choose the role. Either may be zero.
+	// agency and division are the government bodies that the text names, such as a department and one of its units.
+	// Either may be zero.
 	agency, division body
 }
 
@@ -83,11 +83,11 @@ func (b body) isAbbreviated() bool {
 	return len(b.initials) > 1 && strings.ReplaceAll(b.name, "_", "") == b.initials
 }
 
-// spellOut expands abbreviated agency and division names in proposals, using the full names that other proposals
-// contain. For example, "Sở TC" is expanded if another proposal has "Sở Tài chính". Otherwise one agency would be
-// imported as two.
+// spellOut expands abbreviated names of agencies and divisions, so that one agency is not imported as two. Each
+// proposal is the importer's guess at who performs a step. If one says "Sở TC" and another "Sở Tài chính", both get the
+// full name.
 //
-// It modifies proposals in place. An abbreviation that matches several full names is left unchanged.
+// It modifies the slice in place. An abbreviation that matches several full names is left unchanged.
 func spellOut(proposals []proposal) {
 	type abbreviation struct{ kind, initials string }
 	inFull := map[abbreviation][]string{} // the IDs of the bodies that each abbreviation could stand for
@@ -108,9 +108,8 @@ func spellOut(proposals []proposal) {
 
 	for i := range proposals {
 		proposed := &proposals[i]
-		// Leave an unrecognised actor (the text that says who does a step) alone, because the user must be asked about
-		// it. If its office or role were changed here, checkActor would assume that the user had changed it, and would
-		// not ask.
+		// Skip proposals whose text was not recognised, because the user must be asked about them. checkActor would
+		// mistake a change made here for the user's answer, and would not ask.
 		if !proposed.isKnown {
 			continue
 		}
@@ -164,9 +163,11 @@ func (m *mention) level() string {
 // the procedure.
 var endsWithAgency = pattern(`(?i)cơ quan\PL*$`)
 
-// isVague reports whether the agency in m cannot be identified, so that the user must be asked. Either the type of
-// agency is unknown, or the text only describes the agency, as in "Cơ quan chuyên môn về đất đai" (the agency
-// responsible for land). The written parameter is the text from which m was parsed.
+// isVague reports whether the agency in m cannot be identified, so that the user must be asked. The argument is the
+// text from which m was parsed.
+//
+// An agency is vague if its type is unknown, or if the text only describes it, as in "Cơ quan chuyên môn về đất đai"
+// (the agency responsible for land).
 func (m *mention) isVague(written string) bool {
 	describesAgency := has(words(written), "co quan") && !endsWithAgency().MatchString(written)
 	return m.agency.kind == unknownKind || (m.agency.kind == anyAgency.kind && describesAgency)
@@ -192,9 +193,9 @@ func namesActor(cell string) bool {
 	return namesAgency || !actor.division.isZero()
 }
 
-// namesBody reports whether a description of who does a step names the front desk, or a specific office or division.
-// Such a description means the same people in every procedure, so its role can be reused from any earlier import. In
-// contrast, "lãnh đạo" (leader) means different people in different procedures.
+// namesBody takes a text that says who performs a step, and reports whether it refers to the front desk or to a
+// specific office or division. Such a text means the same people in every procedure, so the role chosen for it in any
+// earlier import can be reused. In contrast, "lãnh đạo" (leader) means different people in different procedures.
 func namesBody(written string) bool {
 	actor := readActor(written)
 	// readActor makes an office out of any unrecognised words, so ignore the office unless the words are known.

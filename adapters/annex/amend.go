@@ -12,15 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// amend turns result.Text, the YAML generated from t, into the file to publish. It appends the table's rows, so that a
-// later import can reuse the user's corrections.
+// amend prepares the file to publish for t, an imported table of a procedure's steps. It modifies result.Text, the YAML
+// generated from t. First it appends the table's rows, so that a later import can reuse the user's corrections. It then
+// merges the YAML with a published procedure in two situations:
 //
-// If t amends a published procedure (t.amends), amend merges the YAML with the published file to form the next version.
-// The merge keeps manual edits unless they conflict with the table's changes. amend sets result.IsUnchanged if no new
-// version is needed.
-//
-// If t is a new variant of a published procedure (t.splits), the YAML is merged with that procedure's file instead. The
-// variant thus inherits the documents and the fee, but keeps its own name.
+//   - The table updates that procedure (t.amends). The merged file is the next version, and keeps manual edits unless
+//     they conflict with the table's changes. If no new version is needed, result.IsUnchanged is set.
+//   - The table is a new variant of that procedure (t.splits). The variant inherits the documents and the fee, but
+//     keeps its own name.
 func (t *table) amend(result *Procedure, opts *Options) {
 	result.Text = appendKeptRows(result.Text, t.keptRows())
 	if whole := t.splits; whole != nil {
@@ -40,7 +39,8 @@ func (t *table) amend(result *Procedure, opts *Options) {
 	result.Text = amended.File
 	result.Steps = stepsAsAmended(result.Steps, amended.Steps)
 
-	// The merge assumes that this annex is the latest, so an older annex undoes later amendments. Warn the user.
+	// The merge assumes that the table comes from the latest legal decision, so importing an older decision undoes
+	// later amendments. Warn the user.
 	if amended.IsChanged && old.isLaterThan(opts) {
 		undone := i18n.T("the changes that the later decision %s made to the procedure (the imported annex predates that decision)", old.Decision)
 		result.Lost = append(result.Lost, undone.In(opts.Lang))
@@ -49,13 +49,13 @@ func (t *table) amend(result *Procedure, opts *Options) {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
 
-	// Even a table that changes nothing may need a new version, for districts to adopt. It needs none if one of these
-	// holds:
+	// Even if the table changes nothing, a new version may be needed so that districts can adopt the procedure (put it
+	// into use). The published version is enough if one of these holds:
 	//
-	//   - A district has adopted the published version.
-	//   - The procedure is provincial, so there may be no district to adopt it, and it has not been withdrawn. This
-	//     does not apply when the same legal decision is imported again, because the user may be correcting its date.
-	//   - This import repeats both the legal decision and the date of the published version.
+	//   - A district has already adopted it.
+	//   - It has the same legal decision and date as this import.
+	//   - It is provincial, so there may be no district to adopt it. This does not count if it is withdrawn, or if the
+	//     same decision is being imported again, perhaps to correct the date.
 	isSameDecision := i18n.Fold(old.Decision) == i18n.Fold(opts.Decision)
 	stands := old.isAdopted || (old.Level == province && !old.isWithdrawn && !isSameDecision)
 	isSameImport := isSameDecision && old.From == opts.From
@@ -78,8 +78,10 @@ var nameLine = pattern(`(?m)^procedure: .*$`)
 // isLaterThan reports whether the published procedure is newer than the legal decision that is being imported
 // (opts.Decision). The caller then warns that the import will undo newer changes.
 //
-// The procedure is newer if it cites another decision and takes effect after opts.From. It is also newer if it once
-// cited the imported decision, but now cites another.
+// The procedure is newer if it cites a different decision and one of these holds:
+//
+//   - It takes effect after opts.From.
+//   - An earlier version of it cited opts.Decision.
 func (p *published) isLaterThan(opts *Options) bool {
 	decision := i18n.Fold(opts.Decision)
 	if p.Decision == "" || i18n.Fold(p.Decision) == decision {
@@ -112,11 +114,10 @@ func (p *published) base(opts *Options) []byte {
 // addedSince040 matches the parts of a generated file that the importer of release 0.4.0 did not write.
 var addedSince040 = pattern(`(?m)^(?:data:\n.*\nneeds|sector|  applicant_name|    not_by): .*\n|applicant_name\?, `)
 
-// stepsAsAmended updates the steps in the import report, so that they match the file that will be published.
+// stepsAsAmended updates the steps in the import report to reflect manual edits to the procedure.
 //
-// That file is a merge of the generated procedure and its published version. It can therefore contain manual edits that
-// have renamed, changed or removed a step. The amended parameter maps each step's generated name to the step after the
-// merge.
+// The importer merges each procedure that it generates with the published version, in which somebody may have renamed,
+// changed or removed steps. The second argument maps each step's name before the merge to the merged step.
 func stepsAsAmended(steps []Step, amended map[string]source.AmendedStep) (kept []Step) {
 	if amended == nil { // source.Amend could not merge the files, and returned the draft unchanged
 		return steps

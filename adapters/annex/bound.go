@@ -123,12 +123,12 @@ func checkTables(tables []*table) error {
 	return nil
 }
 
-// outsideRows returns the worksheet rows that a table depends on, but may share with other tables. The result can
-// contain duplicates. The rows are:
+// outsideRows returns the rows elsewhere in the worksheet that are needed to interpret t. Other tables may use the same
+// rows, and the result can contain duplicates. The rows are:
 //
-//   - the titles of the sections that enclose the table
-//   - the header rows above those titles, and above the table's own title
-//   - the rows of KindActor, which give the office and role for its steps
+//   - the titles of the sections that contain t
+//   - the column headers that apply to those titles and to t's title
+//   - the KindActor rows, which give the office and role for t's steps
 func (t *table) outsideRows() []*entry {
 	shared := slices.Clone(t.parents)
 	for _, e := range slices.Concat(t.parents, []*entry{t.title}) {

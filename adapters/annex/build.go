@@ -26,8 +26,8 @@ type builder struct {
 	open, answered *questions
 }
 
-// build converts each table in the worksheet into a procedure, and returns the import report. The hidden parameter
-// lists hidden sheets and rows, which the report shows as left out.
+// build converts each table in the worksheet into a procedure, and returns the import report. The second argument lists
+// the source file's hidden sheets and rows, which the report shows as left out.
 //
 // Where the importer is unsure of a guess, it asks the user a question. build writes each unanswered question into the
 // worksheet rows that it concerns. It also sets opts.Decision to the legal decision that the procedures cite.
@@ -248,9 +248,9 @@ func (s *structure) readings(count int) []Reading {
 	return readings
 }
 
-// completeReadings adds the office and role of each step to the readings, which show the user how the worksheet's rows
-// were interpreted. The slice is indexed by worksheet row. A waiting period has no role, so its Owner says what ends
-// the wait: "applicant" or "date".
+// completeReadings fills in the office and role of each step in the given slice, which is indexed by worksheet row. A
+// [Reading] shows the user how one row was interpreted. A waiting period has no role, so its Owner says what ends the
+// wait: "applicant" or "date".
 func (p *outline) completeReadings(readings []Reading) {
 	for _, s := range p.states {
 		for _, e := range s.rows {

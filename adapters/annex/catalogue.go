@@ -35,13 +35,17 @@ type published struct {
 	table *table
 }
 
-// LoadCatalogue loads the published procedures that an import may amend, for use as Options.Catalogue. The listed
-// parameter names all published versions, and the find function fetches one of them. For find, pass the Procedure
-// method of an engine client. LoadCatalogue returns the first error from that function.
+// LoadCatalogue loads the published procedures that an import may amend, for use as Options.Catalogue. It takes a list
+// of all published versions, and a function that fetches one version, such as the Procedure method of an engine client.
+// It returns the first error from that function.
 //
-// Amendments are based on the highest official version of each procedure, so only that version is loaded. A version is
-// official if a district runs it or is scheduled to, or if it cites a legal decision and has not been withdrawn. If no
-// version is official, the highest version is loaded.
+// Only the highest official version of each procedure is loaded, because amendments are based on it. A version is
+// official if one of these holds:
+//
+//   - A district runs it, or is scheduled to.
+//   - It cites a legal decision, and has not been withdrawn.
+//
+// If no version is official, the highest version is loaded.
 func LoadCatalogue(
 	ctx context.Context,
 	listed view.Catalogue,
@@ -71,7 +75,7 @@ func LoadCatalogue(
 		if err != nil {
 			return Catalogue{}, err
 		}
-		// Number the next version after the last version, even if it is based on an earlier version.
+		// An amendment gets the highest version number plus one, even if it is based on an earlier version.
 		added := catalogue.add(doc.File, last.Version+1, base.IsAdopted)
 		added.isWithdrawn = base.IsWithdrawn
 		// Record the earlier decisions, so that an import can detect that its annex has been superseded.
@@ -84,8 +88,8 @@ func LoadCatalogue(
 	return catalogue, nil
 }
 
-// add parses a published procedure file and adds it to the catalogue. The next parameter is the procedure's first free
-// version number. The isAdopted parameter says whether any district runs this version, or is scheduled to run it.
+// add parses a published procedure file and adds it to the catalogue. The second argument is the procedure's first free
+// version number. The third says whether any district runs the version in the file, or is scheduled to run it.
 func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
 	p.table = keptTable(source.Read(file).Annex(), p.Level)

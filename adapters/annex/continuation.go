@@ -6,8 +6,8 @@ import (
 )
 
 // continuation matches the rows of a newly imported table with the rows of its previous version, like a diff. The
-// importer uses it to carry the user's earlier corrections over to the new table. The rows field holds the new rows,
-// and former holds the old rows. Both omit the title and header rows.
+// importer uses it to carry the user's earlier corrections over to the new table. The new rows are in the field "rows",
+// and the old rows in the field "former". Both omit the title and header rows.
 type continuation struct {
 	table  *table
 	rows   []*entry
@@ -114,9 +114,9 @@ func (c *continuation) isUnchanged(i int) bool {
 }
 
 // reuse copies the user's corrections and confirmations from the previous version of the table to the new version. It
-// records in changes any rows that must be inserted or removed.
+// adds any rows that must be inserted or removed to the given rowChanges.
 //
-// keepsSum is true if no step has changed, so that the user's earlier confirmation of the total time still applies.
+// It reports whether all steps are unchanged. If so, the user's earlier confirmation of the total time still applies.
 func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 	for i, row := range c.rows {
 		if c.origin[i] >= 0 {
@@ -133,8 +133,8 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 		if mayStateTotal && !keepsSum {
 			row.IsChecked = false
 		}
-		// A new step after the deciding step may be where the result is now signed. Clear Decides, so that
-		// completeDecision chooses the deciding step again.
+		// row.Decides is set on the step in which the case's result is signed. If a step has been added after it, the
+		// new step may do the signing instead. Clear the flag, so that completeDecision guesses again.
 		if row.Decides && c.hasNewStepAfter(i, c.origin[i]) {
 			row.Decides = false
 			row.IsChecked = false
@@ -148,18 +148,18 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 	return keepsSum
 }
 
-// takeOver copies the user's earlier corrections, such as the row's kind and role, to e, a row of a newly imported
-// table. The former parameter is the matching row in the previous version of the table. The row is either unchanged
-// since that version, or has a new time limit. If it has changed, only the corrections that still apply are copied.
+// takeOver copies the user's earlier corrections, such as the row's kind and role, to a row of a newly imported table.
+// The receiver is the new row, and the argument is the same row from the previous import. If the row's time limit has
+// changed, only the corrections that still apply are copied.
 func (e *entry) takeOver(former *entry) {
 	isUnchanged := e.isSameAs(former)
 	if isUnchanged { // for a changed row, copying the old cells would undo the change
 		e.takeCorrections(former)
 	}
 
-	// A step stays a step, and a wait stays a wait, even if the row has changed. Otherwise the Owner that is copied
-	// below would change its meaning: it is a role in a step, but says what ends a wait. Any other kind was chosen for
-	// the old text, so a changed row keeps its newly guessed kind.
+	// Restore the old kind if the row is unchanged. Always restore it for a step or a waiting period, because the
+	// meaning of Owner, copied below, depends on the kind. Owner is the role that does a step, or the event that ends a
+	// wait.
 	if isUnchanged || former.Kind == KindStep || former.Kind == KindWait {
 		e.Kind = former.Kind
 	}
@@ -173,8 +173,8 @@ func (e *entry) takeOver(former *entry) {
 	e.Issues = former.Issues
 
 	// IsChecked means that the user has confirmed the row, so that no questions are asked about it. A changed row must
-	// be confirmed again. The step that signs the result stays confirmed, because a new time limit does not change who
-	// signs. However, it loses the confirmation if the new limit is unclear, so that the user is asked about the limit.
+	// normally be confirmed again. The exception is the step that signs the result, provided that its new time limit is
+	// clear: a new limit does not change who signs.
 	isUnclear := func(l limit) bool { return l.isUnclear }
 	stillDecides := former.Decides && !slices.ContainsFunc(slices.Collect(maps.Values(e.limits)), isUnclear)
 	e.IsChecked = former.IsChecked && (isUnchanged || stillDecides)
@@ -199,8 +199,8 @@ func (c *continuation) hasChangedStep() bool {
 	return false
 }
 
-// hasNewStepAfter reports whether a row has gained a later step since the previous version of the table. The step may
-// be new, or may have moved down past the row. The row is at index i in c.rows, and was at index j in c.former.
+// hasNewStepAfter reports whether c.rows[i] is followed by a step that did not follow it in the previous version of the
+// table. Such a step was either added or moved. In the previous version, the row was c.former[j].
 func (c *continuation) hasNewStepAfter(i, j int) bool {
 	for later := i + 1; later < len(c.rows); later++ {
 		if c.rows[later].isWork() && c.origin[later] < j {
@@ -235,28 +235,28 @@ func (c *continuation) reuseTitle(keepsSum bool) {
 
 	title.takeCorrections(former)
 	title.At = former.At
-	// IsChecked means that the user has confirmed the title row, which suppresses all questions about that row. These
-	// include the question about the total time, if the total is missing or is stated in the title. Drop the
-	// confirmation if the steps have changed, or if the importer must ask which procedure the table amends.
+	// IsChecked means that the user has confirmed the row, so that no questions are asked about it. A title row can
+	// carry questions about the total time, and about which procedure the table amends. Keep the confirmation only if
+	// neither needs to be asked now.
 	title.IsChecked = former.IsChecked && keepsSum && c.table.amendsQuestion.IsZero()
 }
 
 // restoreAddedRows carries over rows that were added during the previous import, such as a missing total that the user
-// supplied. These rows are not in the official document, so they would otherwise be lost. It schedules the insertions
-// in the changes parameter, and skips rows that are no longer needed.
+// supplied. These rows are not in the official document, so they would otherwise be lost. It records the insertions in
+// the given rowChanges, and skips rows that are no longer needed.
 //
 // The keepsSum parameter says whether the table's steps are unchanged. If they have changed, the user must confirm a
 // restored total again.
 func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 	for j, former := range c.former {
-		// Skip a row that has a Key, because it came from the old document and was not added. Also skip a row that has
-		// a match in the new table, as when the importer has inserted the same wait again.
+		// Skip a row that has a Key, because it came from the old document and was not added. Also skip a row that is
+		// already in the new table, as when the importer has added it again.
 		if former.Key != "" || slices.Contains(c.origin, j) {
 			continue
 		}
 
-		// The importer inserted this wait because the next row was the subheading of a new group of steps. Drop the
-		// wait if that subheading is gone.
+		// The importer may insert a waiting step before the subheading of a new group of steps. Drop such a step if its
+		// subheading is gone.
 		if former.duty == impliedWait && !slices.Contains(c.origin, j+1) {
 			continue
 		}
@@ -288,11 +288,10 @@ func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 	}
 }
 
-// placeOf decides where to put a row that is carried over from the previous version of the table. The row is
-// c.former[j], and the result is an index in c.rows, the rows of the new version.
+// placeOf returns the index in c.rows at which to reinsert c.former[j], a row from the previous version of the table.
 //
-// It looks at the rows that used to follow the row, and returns the position of the first one that still exists (as
-// recorded in c.origin). If all are gone, the row goes after the last step or total.
+// The row goes just before the next old row that still exists. For example, if the old rows were A, B, C and D, and C
+// is gone, then B goes before D. If all later rows are gone, it goes after the last step or total.
 func (c *continuation) placeOf(j int) int {
 	for next := j + 1; next < len(c.former); next++ {
 		if i := slices.Index(c.origin, next); i >= 0 {
@@ -312,7 +311,7 @@ func (c *continuation) placeOf(j int) int {
 // importer may add a total or a waiting period that the official document lacks. A new edition of the document may then
 // supply its own total, or its own wait between the same two steps.
 //
-// The former parameter is the added row. The place parameter is the index in c.rows at which it would be reinserted.
+// The arguments are the added row, and the index in c.rows at which it would be reinserted.
 func (c *continuation) isSuperseded(former *entry, place int) bool {
 	before, after := c.stepsAround(place)
 	for i, row := range c.rows {
@@ -325,7 +324,8 @@ func (c *continuation) isSuperseded(former *entry, place int) bool {
 	return false
 }
 
-// isNewlyPrinted reports whether c.rows[i] comes from the official document and has no match in the previous version.
+// isNewlyPrinted reports whether c.rows[i] was read from the imported document, and matches no row in the previous
+// version of the same table.
 func (c *continuation) isNewlyPrinted(i int) bool { return c.origin[i] < 0 && c.rows[i].Key != "" }
 
 // stepsAround returns the indexes of the nearest steps on either side of an index in c.rows. The first result is the
@@ -343,12 +343,11 @@ func (c *continuation) stepsAround(place int) (before, after int) {
 	return before, after
 }
 
-// dropRemovedWaits prevents a deleted waiting period from coming back on every import. The importer inserts a wait
-// wherever a table seems to imply one, and the user may delete or reword that wait.
+// dropRemovedWaits prevents a deleted waiting period from coming back on every import. The importer inserts a wait (a
+// row without a Key) wherever a table seems to imply one, and the user may delete or reword that wait.
 //
-// An inserted wait is a row without a Key. Suppose that it has no match in the previous version of the table, although
-// the rows around it are not new. The user must then have rejected it, so dropRemovedWaits schedules it for removal in
-// the changes parameter.
+// If the previous import had the same surrounding rows but not the wait, the user must have rejected it.
+// dropRemovedWaits marks each such wait in changes.isRemoved.
 func (c *continuation) dropRemovedWaits(changes rowChanges) {
 	for i, row := range c.rows {
 		if row.Key != "" || c.origin[i] >= 0 {

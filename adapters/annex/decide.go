@@ -62,12 +62,11 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 	return candidate, !t.mayGoHigher(candidate) && !t.mayOnlyHandOver(candidate, signers)
 }
 
-// examinerBefore returns the name of the step in which the case is examined before the result is signed, or "" if there
-// is none. The deciding parameter is the signing step. The name is written to that step's "not_by" key, which forbids
-// one person to do both steps.
+// examinerBefore returns the name of the step that examines the case, given the step that signs the result. It returns
+// "" if there is none. The generated procedure forbids one person to do both steps, through the YAML key "not_by".
 //
-// It chooses the last earlier step that is done by an officer, or failing that, by the head of a division. Both steps
-// must belong to the office that runs the procedure, and must have different roles.
+// It picks the nearest earlier step that is done by an ordinary officer or, failing that, by the head of a division.
+// The examiner and the signer must have different roles, and both must work in the office that runs the procedure.
 func (p *outline) examinerBefore(deciding *state) string {
 	for _, rank := range []string{procedure.RankOfficer, procedure.RankHead} {
 		for _, s := range slices.Backward(p.states[:slices.Index(p.states, deciding)]) {
@@ -99,9 +98,8 @@ func (p *outline) earlyHandOver() *entry {
 	return nil
 }
 
-// mayGoHigher reports whether the case might go on to a higher authority after the table's last signer has signed. The
-// importer then cannot be sure that this signature is the final decision. The signature parameter is the last signer's
-// step.
+// mayGoHigher reports whether a higher authority might still act after the given step, which is the last signature in
+// an imported table of steps. If so, the importer cannot be sure that this signature is the final decision.
 //
 // It searches that step and the later steps for a mention of a higher authority. For example, a task may say "send to
 // the ministry", although the table lists no step for the ministry.
@@ -121,17 +119,18 @@ func (t *table) mayGoHigher(signature *entry) bool {
 	return false
 }
 
-// mayOnlyHandOver reports whether a step that looks like the final signature may only pass on a result that was signed
-// earlier. For example, the province signs, and a later step lists just "UBND xã" (the commune's government).
+// mayOnlyHandOver reports whether a step that looks like the final signature might really just deliver a result that
+// was signed earlier. For example, the province signs, and a later step lists just "UBND xã" (the commune's
+// government).
 //
-// The signers parameter lists the steps that are done by signers, and the last parameter is the final one. The result
-// is true if that step gives no job title, and another signer belongs to a higher office.
+// The arguments are the step in question, and all steps that are done by signers. The result is true if the step gives
+// no job title, and another signer belongs to a higher office.
 func (t *table) mayOnlyHandOver(last *entry, signers []*entry) bool {
 	isHigher := func(signer *entry) bool { return t.tierOf(signer) > t.tierOf(last) }
 	return last.namesNoRank() && slices.ContainsFunc(signers, isHigher)
 }
 
-// tierOf returns the position in the government hierarchy of the office that does step.
+// tierOf returns the level of government, such as commune or ministry, at which the given step is done.
 func (t *table) tierOf(step *entry) tier {
 	at := t.markedRole(step).at
 	switch {
@@ -145,8 +144,8 @@ func (t *table) tierOf(step *entry) tier {
 	return tierCommune
 }
 
-// mayBeHandOver reports whether the last step of a table seems only to hand the result to the applicant. Such a step is
-// ignored when guessing which step signs the result. The who parameter is the role that does the step.
+// mayBeHandOver reports whether the last step of a table, done by the given role, seems only to hand the result to the
+// applicant. Such a step is ignored when guessing which step signs the result.
 //
 // The step must be done at the front desk, or have no time limit. It must not be done by a signer, nor submit the case
 // to somebody else.
@@ -155,15 +154,15 @@ func mayBeHandOver(last *entry, who role) bool {
 		return false
 	}
 
-	// Test the limit's amount, not its counted minutes. Those are 0 if the limit is excluded from the procedure's total
-	// time, although the step does have a limit.
+	// Use time.amount to test for a missing limit. The field time.counted would not do, because it is also 0 for a
+	// limit that is excluded from the procedure's total time.
 	time := last.limits[ordinary]
 	return who.owner == desk || (time.amount.isZero() && !time.isUnclear)
 }
 
-// isDelivery reports whether a step that comes after the signing step seems only to deliver the signed result. Any
-// other late step might be the real final decision. The signature parameter is the signing step, and the roles map says
-// who does each step.
+// isDelivery reports whether a step that follows the signing step seems only to deliver the signed result. If it does
+// more, it might be the real final decision. The second argument is the signing step, and the map says who does each
+// step.
 //
 // A step counts as delivery if all of these hold:
 //

@@ -252,7 +252,8 @@ func (e *entry) postingLength() amount {
 	return cmp.Or(firstAmount(posting().FindString(e.duty), ""), firstAmount(e.duty, ""))
 }
 
-// waitLength is like waitLengthIn, but uses the default time column.
+// waitLength returns the duration of the waiting period that the row describes, or zero if the row gives none. Unlike
+// waitLengthIn, it always uses the default column of time limits.
 func (e *entry) waitLength() amount { return e.waitLengthIn(ordinary) }
 
 // waitLengthIn returns the duration of the waiting period that the row describes, or zero if the row gives none. The

@@ -59,8 +59,8 @@ func (r row) filled() []string {
 
 func (r row) text() string { return strings.Join(r.filled(), " ") }
 
-// cleaned returns the row's non-empty cells after normalising them with cleanCell. Like filled, it omits cells that are
-// merged with the cell above. Use it for rows that have not been normalised yet.
+// cleaned returns the row's non-empty cells after normalising them with cleanCell. It omits cells that are merged with
+// the cell above. For a row that is already normalised, use [row.filled].
 func (r row) cleaned() []string {
 	var texts []string
 	for _, cell := range r.filled() {
@@ -80,7 +80,7 @@ type omission struct {
 var errFormat = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
 
 // readSheets parses a file and returns the non-empty rows of each sheet. It skips hidden sheets and rows, because the
-// user does not see them. It lists them in skipped, in case they were hidden by mistake.
+// user does not see them. The second result lists them, in case they were hidden by mistake.
 //
 // Hidden columns and Word's hidden text are not detected, so they are read normally.
 func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) {
@@ -240,8 +240,8 @@ func tableScore(records []row) int {
 
 // split splits delimited text into rows and cells. It does not normalise the cells.
 func split(text string, separator rune) []row {
-	// Try CSV quoting first, as spreadsheets write it. In text from other sources a quotation mark is an ordinary
-	// character, and treating it as CSV quoting could swallow the following rows.
+	// Try CSV quoting first, as spreadsheets write it. If that fails, treat quotation marks as ordinary characters, so
+	// that a stray one cannot swallow the following rows.
 	records, ok := splitQuoted(text, separator)
 	if !ok {
 		records = splitLines(text, separator)

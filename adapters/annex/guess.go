@@ -36,7 +36,8 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.guessTitles(entries)
 	catalogue.reuseTitles(w)
 
-	// Add the actors first, because guessRows needs to know which steps are done at the desk.
+	// Work out the role of each actor (the person who does a step) first, because guessRows needs to know which steps
+	// are done at the front desk.
 	guesser.addActors(entries)
 	catalogue.reuseActors(w)
 
@@ -72,7 +73,8 @@ func newGuesser(sheet *Worksheet) *guesser {
 	return g
 }
 
-// isOpen reports whether e has the given kind only as a guess, which a later pass may change.
+// isOpen reports whether row e has the given kind, and that kind was only guessed. A later pass may revise a guess, but
+// not a kind that the user has set.
 func (g *guesser) isOpen(e *entry, kind Kind) bool { return e.Kind == kind && g.wasEmpty[e.index] }
 
 // guessKeys sets the Key of each newly imported row to a hash of its words and time limits. A later import uses the key
@@ -111,9 +113,11 @@ func isTotal(texts []string) bool {
 	return slices.ContainsFunc(texts[:min(len(texts), 2)], totalWords().MatchString)
 }
 
-// guessStepsAndTotals makes a first guess for each row that has no kind. A row is a step if it names who does the work
-// (the actor), or has a label such as "Bước 1" (step 1). A row that begins with "tổng" (total) is a total, unless it
-// has such a label or a recognised actor. Any other row is a note, which later passes may reclassify.
+// guessStepsAndTotals makes a first guess at the kind of each row that has none:
+//
+//   - A row that begins with "tổng" (total) is a total, unless it is clearly a step.
+//   - A row that says who does the work (the actor), or has a label such as "Bước 1" (step 1), is a step.
+//   - Any other row is a note, which later passes may reclassify.
 func (g *guesser) guessStepsAndTotals(entries []*entry) {
 	for _, e := range entries {
 		if e.Kind != "" {
@@ -186,11 +190,13 @@ func isTitleInside(e *entry) bool {
 	return mayBeTitle(e) && isRowOfTable && e.duty != "" && beginsWithDigit(e.number)
 }
 
-// startsAgain reports whether a step may be the first step of a new procedure. That is so if it is numbered 1, or if
-// there is no previous step.
+// startsAgain reports whether a step in an imported table may be the first step of a new procedure. That is so if:
 //
-// If neither step has a number, the gap parameter decides. It holds the rows between the two steps. Any row other than
-// a note, such as a total or a header row, then suggests a new procedure.
+//   - it is numbered 1; or
+//   - there is no previous step; or
+//   - neither it nor the previous step is numbered, and something other than notes lies between them, such as a total.
+//
+// The last argument holds the rows between the two steps.
 func startsAgain(step, previous *entry, gap []*entry) bool {
 	if previous == nil || step.number == "1" {
 		return true
@@ -199,12 +205,12 @@ func startsAgain(step, previous *entry, gap []*entry) bool {
 	return step.number == "" && previous.number == "" && slices.ContainsFunc(gap, divides)
 }
 
-// titlesAmong returns the rows that seem to be procedure titles. A new procedure may begin wherever the step numbering
-// restarts, and the gap parameter holds the rows just before such a step. The result can be empty, because numbering
-// can also restart within one procedure.
+// titlesAmong returns those of the given rows that seem to be procedure titles. An imported document can hold many
+// procedures, each with numbered steps and often a last row with the total time. The given rows come just before the
+// step numbering restarts. The result can be empty, because numbering can also restart within one procedure.
 //
-// The hasTitlesInside parameter says whether the document prints any title as a row of a table, rather than above the
-// table. The isFirst parameter says whether the gap comes before the document's first step.
+// Titles are printed either above a table or as rows inside it; hasTitlesInside is true if the document has any inside.
+// isFirst is true if the rows come before the document's first step.
 func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 	var above []*entry // the candidates above the last header row in the gap
 	for i, e := range slices.Backward(gap) {
@@ -224,8 +230,8 @@ func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 		isParent := func(e *entry) bool { return isNumbered(e) && strings.HasPrefix(inside[0].number, e.number+".") }
 		return append(inside, filter(above, isParent)...)
 
-	// Look above the header row. In a document that prints its titles inside the tables, such lines usually come from a
-	// page break. They are then accepted only between procedures: before the first step, or after a total.
+	// Look for titles above the header row. If the document prints its titles inside the tables, text above a header
+	// row usually comes from a page break. In such a document, look there only before the first step or after a total.
 	case len(above) > 0 && (!hasTitlesInside || isFirst || followsTotal):
 		// Several numbered lines can all be titles, as with a procedure and its first variant. Unnumbered lines show no
 		// such nesting, so choose at most one.
@@ -276,15 +282,16 @@ func filter[T any](items []T, test func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !test(item) })
 }
 
-// addActors calls [Worksheet.addActors], and updates g.wasEmpty for the inserted rows.
+// addActors calls [Worksheet.addActors], which inserts rows that suggest a role for each person named in the steps. It
+// keeps g.wasEmpty parallel to the worksheet's rows.
 func (g *guesser) addActors(entries []*entry) {
 	at, count := g.sheet.addActors(entries)
 	g.wasEmpty = slices.Insert(g.wasEmpty, at, make([]bool, count)...)
 }
 
-// addActors inserts a row of KindActor for each new actor, which is a text that says who does a step. The row suggests
-// an office and a role, so that the user can correct them once for all of the actor's steps. addActors returns the
-// index and number of the inserted rows.
+// addActors inserts a KindActor row for each actor that has none yet. An actor is the imported table's wording for who
+// does a step. The row suggests an office and a role, so that the user can correct them once for all of the actor's
+// steps. addActors returns where it inserted the rows, and how many.
 //
 // The entries must come from w.entries. They point into w.Rows, so they are invalid after the call.
 func (w *Worksheet) addActors(entries []*entry) (at, count int) {

@@ -49,7 +49,8 @@ func (w *Worksheet) guessHeadings() (found bool) {
 		}
 
 		found = true
-		// If the next row already has a kind, this header comes from an earlier import and must not be joined again.
+		// The next row may hold subheadings, so merge them into this header. Skip that if the row already has a kind,
+		// because an earlier import has then processed it.
 		if i+1 < len(w.Rows) && w.Rows[i+1].Kind == "" {
 			current.joinSubheadings(&w.Rows[i+1])
 		}
@@ -69,8 +70,8 @@ func (w *Worksheet) guessHeadings() (found bool) {
 // nothing.
 func (r *Row) joinSubheadings(below *Row) {
 	first := slices.IndexFunc(r.Cells, timeHeading().MatchString)
-	// A header row that the user marked may have no cell about the time. Subheadings would start directly under that
-	// cell.
+	// Subheadings would start directly under the header cell that mentions time. That cell may be missing if the user
+	// marked the header row by hand.
 	if first < 0 || below.cell(first) == "" {
 		return
 	}
@@ -147,7 +148,8 @@ type sample struct {
 	meanings []string // the guess for each column; nil until guessMeanings is called
 }
 
-// maxSample is the maximum number of rows in a sample. More rows would take longer, and would hardly change the guess.
+// maxSample is the maximum number of rows that are examined to guess what a table's columns mean. More rows would take
+// longer, and would hardly change the guess.
 const maxSample = 2000
 
 // samples groups the worksheet's data rows by their header row, for guessing what each column contains. The map is
@@ -172,7 +174,8 @@ func (w *Worksheet) samples() map[string]*sample {
 	return samples
 }
 
-// share returns the fraction of the sampled rows, from 0 to 1, whose cell in column is not empty and satisfies test.
+// share returns the fraction of the sampled rows, from 0 to 1, whose cell in the given column is not empty and passes
+// the given test.
 func (s *sample) share(column int, test func(string) bool) float64 {
 	passed := 0
 	for _, r := range s.rows {
@@ -193,7 +196,8 @@ func (s *sample) guessMeanings() {
 	}
 	s.meanings = slices.Repeat([]string{MeansNothing}, width)
 
-	// A header row that the user marked may have no cell about the time.
+	// No column title mentions time, as can happen if the user marked the header row by hand. Find the time column by
+	// its contents.
 	if !slices.ContainsFunc(s.heading.Cells, timeHeading().MatchString) {
 		s.guessUnnamedTime()
 	}
@@ -279,7 +283,7 @@ func (s *sample) hasShorterLimits(column, other int) bool {
 }
 
 // guessActorsAndDuty guesses which columns say who does a step (the actor), and which column describes the task (the
-// duty). The full parameter lists the candidates: the columns that have no meaning yet, and have text in most rows.
+// duty). It chooses among the given columns, which have no meaning yet and have text in most rows.
 //
 // The column that most often names a job title or office is an actor column. So is any column that does so in over 80%
 // of rows, because a table may list the person and the office separately. The first remaining column is the duty.
@@ -301,11 +305,11 @@ func (s *sample) guessActorsAndDuty(full []int) {
 }
 
 // emptyMergedCells ensures that a time limit in a cell that spans several rows is counted only once. Reading a document
-// copies such a merged cell into each of its rows, and emptyMergedCells clears the copies. It keeps the copies of the
-// responsible person and the task, because those apply to every row.
+// copies such a merged cell into each of its rows, and emptyMergedCells clears the copies. It keeps them in the columns
+// for who does a step and what the task is, because those apply to every row.
 //
-// The merged parameter has a bitmask for each row of the document. Bit i is set if cell i is merged with the cell
-// above. The slice is nil for a saved worksheet, which has no merged cells.
+// The argument has a bitmask for each row of the document. Bit i is set if cell i is merged with the cell above. The
+// slice is nil for a saved worksheet, which has no merged cells.
 func (w *Worksheet) emptyMergedCells(merged []uint32) {
 	var heading, columns Row
 	for i := 0; i < len(w.Rows) && len(merged) > 0; i++ {

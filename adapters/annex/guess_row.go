@@ -8,10 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// guessRows refines the guessed row kinds within each table, to find alternative steps, phases (groups of steps) and
-// waiting periods. It also inserts a row wherever the table implies a wait for the applicant but does not list it.
+// guessRows refines the first guess at what each row of the imported tables means. It looks for alternative steps,
+// phases (groups of steps) and waiting periods. It also inserts a row wherever a table implies a wait for the applicant
+// but does not list it.
 //
-// It replaces the worksheet's rows, so neither tables nor g may be used afterwards.
+// It replaces g.sheet.Rows, so neither the tables nor g may be used afterwards.
 func (g *guesser) guessRows(tables []*table) {
 	needsWait := map[int]bool{} // keyed by the worksheet index of a phase row
 	for _, t := range tables {
@@ -92,8 +93,8 @@ func (g *guesser) guessPhases(t *table) {
 // isSumOf reports whether the time limit in row e is a subtotal of the steps below it. For example, a subheading may
 // say "5 days" above two steps of 2 and 3 days.
 //
-// The below parameter holds the rows after e. The subtotal must cover the steps from the first of those rows up to a
-// break, such as a note, the next subheading or the end of the table.
+// The slice holds the rows after e. Their limits are added up from the top, and the sum is compared with e's limit at
+// the end of each unbroken run of steps.
 func isSumOf(e *entry, below []*entry) bool {
 	if e.minutes() == 0 {
 		return false
@@ -110,12 +111,12 @@ func isSumOf(e *entry, below []*entry) bool {
 	return false
 }
 
-// maxPhaseName is the length, in characters, from which [headsFirstStep] regards a text as an explanation rather than
-// as the subheading of a group of steps.
+// maxPhaseName limits the length, in characters, of the subheading of a group of steps. [headsFirstStep] treats a text
+// this long or longer as an explanatory note.
 const maxPhaseName = 200
 
-// headsFirstStep reports whether note seems to be the subheading of a group of steps that starts in the next row. The
-// next row must be a step numbered 1, and the note must be short.
+// headsFirstStep takes two consecutive table rows, and reports whether the first seems to be the subheading of a group
+// of steps. The first row must be short, and the second must be a step numbered 1.
 func headsFirstStep(note, next *entry) bool {
 	if next.Kind != KindStep || next.number != "1" || note.isPageFurniture() {
 		return false
@@ -164,8 +165,8 @@ func (g *guesser) mendSum(t *table) {
 // subNumber matches the suffix that numbers a sub-step, such as the ".1" of "3.1" or the "a" of "3a".
 var subNumber = pattern(`^(?:\.\d+|[a-z])$`)
 
-// subSteps returns the sub-steps of step, which are a prefix of the rows below it. A sub-step is unnumbered, or extends
-// the step's number: step 3 can have the sub-steps 3.1 or 3a.
+// subSteps returns the sub-steps that directly follow a step, given all the rows below it. A sub-step is unnumbered, or
+// extends the step's number: step 3 can have the sub-steps 3.1 or 3a.
 func subSteps(step *entry, below []*entry) []*entry {
 	for i, e := range below {
 		rest, isUnder := strings.CutPrefix(e.number, step.number)
@@ -199,13 +200,16 @@ func (g *guesser) guessWaits(t *table) (unexplained []*entry) {
 	return unexplained
 }
 
-// guessWaitsAmong finds the waiting periods among the rows between two steps. It marks a note as KindWait if the note
-// has a time limit, or says how long a public notice must be displayed.
+// guessWaitsAmong looks for waiting periods in a procedure table that is being imported. It is given the rows between
+// two steps, such as notes and subheadings. A note becomes a wait (KindWait) if it has a time limit, or says how long a
+// public notice must be displayed.
 //
-// The endsAtDesk parameter says that the second step is done at the front desk. If that step also starts a new phase (a
-// group of steps under a subheading), the applicant has to come back, so the gap needs a wait. If no wait was found,
-// the first note becomes the wait. If there is no note, guessWaitsAmong returns the subheading, so that the caller can
-// insert a wait before it. In all other cases it returns nil.
+// endsAtDesk says that the step after these rows is done at the front desk. If the rows also include a subheading, the
+// office is assumed to wait for the applicant to come back. Unless one of the rows is already a wait, the first note
+// becomes one. If there is no note either, a newly recognised subheading is returned, and the caller must insert a wait
+// before it.
+//
+// In all other situations the result is nil.
 func (g *guesser) guessWaitsAmong(gap []*entry, endsAtDesk bool) (unexplained *entry) {
 	notes := filter(gap, func(e *entry) bool { return g.isOpen(e, KindNote) && !e.isPageFurniture() })
 	for _, note := range notes {
@@ -267,8 +271,7 @@ func (t *table) completeDecision() {
 
 	proposed, isSure := t.proposeDecision(t.roles())
 	proposed.Decides = true
-	// IsChecked means that the user has confirmed the row, so that no questions are asked about it. The user may have
-	// done so before the row became the deciding step. Clear IsChecked if the guess is uncertain or the steps seem out
-	// of order, so that [checker.checkDecision] asks the user.
+	// If the guess is uncertain or the steps seem out of order, [checker.checkDecision] must ask the user. Clear any
+	// earlier confirmation of this row (IsChecked), because it would suppress that question.
 	proposed.IsChecked = proposed.IsChecked && isSure && t.plan().earlyHandOver() == nil
 }

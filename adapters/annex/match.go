@@ -26,12 +26,13 @@ type pairing struct {
 	sharedRows   int     // how many of the table's rows were also in the procedure's previous import
 }
 
-// match determines which published procedure each imported table amends, by comparing codes and titles. It stores a
-// match in the table's amends field. If the match is uncertain, it sets the table's amendsQuestion to ask the user, and
-// may leave amends nil.
+// match pairs each imported table of steps with the published procedure that it amends, by comparing official codes and
+// titles. It stores the procedure in table.amends. For an uncertain match, it stores a question for the user in
+// table.amendsQuestion, and table.amends may remain nil.
 //
 // Each procedure is matched with at most one table, because only one table can become its next version. If the
-// procedure was imported without steps, further tables may describe variants of it; see [table.shareWithVariants].
+// procedure was imported without steps, further tables may describe variants of it, such as a renewal; see
+// [table.shareWithVariants].
 func (c Catalogue) match(tables []*table) {
 	pairings := c.pairings(tables)
 	isSettled := map[*table]bool{}
@@ -52,9 +53,8 @@ func (c Catalogue) match(tables []*table) {
 		}
 	}
 
-	// Match the remaining tables by code, and then by title. In each round the most similar titles go first. These
-	// matches are uncertain, so proposeBest asks the user about each. The table then gets no other match, even if
-	// proposeBest has left its amends field nil.
+	// Match the remaining tables by code, and then by title, taking the most similar titles first. These matches are
+	// uncertain, so proposeBest asks the user about each. A table gets at most one proposal.
 	slices.SortStableFunc(pairings, func(a, b pairing) int { return cmp.Compare(b.similarity, a.similarity) })
 	for _, suggests := range []func(pairing) bool{pairing.isByCode, pairing.isByTitle} {
 		suggested := filter(pairings, suggests)
@@ -78,15 +78,14 @@ func (c Catalogue) match(tables []*table) {
 	}
 }
 
-// shareWithVariants lets the variants of a procedure inherit its required documents and its fee. Messages for the user
-// call such variants "cases".
+// shareWithVariants lets the variants of a procedure inherit its required documents and its fee.
 //
 // A procedure may first be imported from a list, as one row without steps. A later document may then give a separate
 // table of steps for each variant, such as "first issue" and "renewal". Only one table, t, can amend the procedure.
-// shareWithVariants finds the other variants among the given tables, and points their splits field at the procedure.
+// shareWithVariants finds the other variants among the given tables, and links each to that procedure.
 //
-// A table is a variant if it has the procedure's code. A table without a code also counts if it has the same parent
-// titles as t, but the user is asked to confirm.
+// A table is a variant if it has the procedure's official code. A table without a code also counts if it is in the same
+// section of the document as t, but the user is asked to confirm.
 func (t *table) shareWithVariants(tables []*table) {
 	for _, other := range tables {
 		codes := other.identity().code
@@ -104,8 +103,9 @@ func (t *table) shareWithVariants(tables []*table) {
 	}
 }
 
-// proposeBest chooses the published procedure that a table most likely amends, and asks the user about the match. The
-// candidates must all be for the same table, and be sorted with the most similar title first.
+// proposeBest guesses which published procedure is amended by a table of steps from an imported document, and asks the
+// user about the match. Each candidate pairs that same table with one procedure. The candidates must be sorted with the
+// most similar title first.
 func proposeBest(candidates []pairing) {
 	// Prefer procedures that districts have adopted to those that were only published.
 	if adopted := filter(candidates, func(p pairing) bool { return p.procedure.isAdopted }); len(adopted) > 0 {
@@ -181,8 +181,9 @@ func (p *published) identities() []identity {
 	return all
 }
 
-// compare updates p with the result of comparing the table's code and title (own) with the procedure's (other). A
-// procedure can have several titles and codes, so compare may be called repeatedly, and keeps the best match.
+// compare measures how well an imported table matches a published procedure, and stores the result in p. The first
+// argument holds the table's code and title, and the second holds the procedure's. A procedure can be known by several
+// codes and titles, so compare may be called repeatedly; p keeps the best match.
 func (p *pairing) compare(own, other identity) {
 	bothHaveCodes := own.code.Code != "" && other.code.Code != ""
 	p.hasSameCode = p.hasSameCode || own.code.HasCodeOf(other.code)
@@ -191,22 +192,26 @@ func (p *pairing) compare(own, other identity) {
 	p.similarity = max(p.similarity, own.similarityTo(other))
 }
 
-// isSure reports whether the table certainly amends the procedure, so that the user need not be asked. The titles must
-// agree, and nothing may contradict the match. The level of government must also be the same, because communes and
-// provinces can have different procedures under one code.
+// isSure reports whether an imported table is certainly a new version of the existing procedure that p pairs it with.
+// If so, the user need not confirm the match.
+//
+// The titles must agree, and nothing may contradict the match. The level of government must also be the same, because
+// communes and provinces can have different procedures under one code.
 func (p pairing) isSure() bool {
 	agreesInTitle := p.hasSameTitle || (p.hasSameCode && p.similarity == 1)
 
-	// Different procedures can share a generic title, and give their real names in the lines below it. hasOtherLead
-	// means that those lines conflict. That counts against the match, unless the codes agree.
+	// Different procedures can share a generic title, and give their real names in the lines below it. Reject the match
+	// if those lines conflict (hasOtherLead), unless the codes agree.
 	isContradicted := p.hasOtherCode || (p.hasOtherLead && !p.hasSameCode)
 	return p.hasSameLevel && agreesInTitle && !isContradicted
 }
 
-// isByCode reports whether the table and the procedure have the same code and level of government.
+// isByCode reports whether p pairs an imported table with an existing procedure that has the same code and level of
+// government.
 func (p pairing) isByCode() bool { return p.hasSameLevel && p.hasSameCode }
 
-// isByTitle reports whether the titles are similar enough to suggest that the table amends the procedure.
+// isByTitle reports whether an imported table of steps seems to amend an existing procedure, judging by how similar
+// their titles are.
 func (p pairing) isByTitle() bool {
 	// The procedure belongs to another level of government (commune or province). Accept only an identical title, and
 	// only if the importer guessed the table's level, because that guess may be wrong.
@@ -218,12 +223,11 @@ func (p pairing) isByTitle() bool {
 	return p.similarity == 1 || (p.similarity >= nearTitle && !p.hasOtherCode)
 }
 
-// propose handles an uncertain match between an imported table and a published procedure. It sets the table's
-// amendsQuestion, which asks the user whether the table amends the procedure. The hasRival parameter says whether
-// another procedure matches too.
+// propose asks the user whether an imported table amends a published procedure, when the match is uncertain. It stores
+// the question in p.table.amendsQuestion. The hasRival parameter says whether another procedure matches too.
 //
-// It also accepts the match provisionally, by setting the table's amends field. It does not do so if there is a rival,
-// or if the codes or levels of government differ.
+// It also accepts the match provisionally, by setting p.table.amends, unless there is a rival or the codes or levels of
+// government differ.
 func (p pairing) propose(hasRival bool) {
 	t := p.table
 	title := shorten(p.procedure.Title.VI, 120)
@@ -269,9 +273,9 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// sharedRows counts the rows that a table has in common with a previously imported table. The count breaks ties when a
-// table could amend several procedures. Rows are compared by Key, a hash of their original text. It returns 0 if the
-// former table is nil.
+// sharedRows counts the rows that table t has in common with a previously imported table. The count breaks ties when t
+// could amend several procedures. Rows are compared by Key, a hash of their original text. It returns 0 if the second
+// argument is nil.
 func sharedRows(t, former *table) int {
 	if former == nil {
 		return 0
@@ -284,16 +288,17 @@ func sharedRows(t, former *table) int {
 	return len(filter(t.rows, func(row *entry) bool { return hasKey[row.Key] }))
 }
 
-// hasStepsOf reports whether t has the same steps as former, in the same order. It returns false if former is nil.
+// hasStepsOf reports whether t has the same steps as the given table, in the same order. It returns false if that table
+// is nil.
 func (t *table) hasStepsOf(former *table) bool {
 	return former != nil && slices.EqualFunc(t.steps(), former.steps(), (*entry).isSameAs)
 }
 
-// hasOtherLeadThan reports whether t and former have conflicting lines between the title and the first step. A conflict
-// suggests that they are different procedures despite having the same title.
+// hasOtherLeadThan reports whether two tables have conflicting introductions, meaning the lines between the title and
+// the first step. A conflict suggests that they are different procedures despite having the same title.
 //
-// The lines conflict if each table has a line that the other lacks, so merely adding or removing a line is not a
-// conflict. It returns false if former is nil.
+// The introductions conflict if each has a line that the other lacks, so merely adding or removing a line is not a
+// conflict. The result is false if the argument is nil.
 func (t *table) hasOtherLeadThan(former *table) bool {
 	if former == nil {
 		return false
@@ -306,8 +311,8 @@ func (t *table) hasOtherLeadThan(former *table) bool {
 	return exceeds(own, other) && exceeds(other, own)
 }
 
-// lead returns the lines between t's title and its first step that could be the procedure's name, normalised for
-// comparison. They help to distinguish tables that have the same generic title.
+// lead returns possible names for the procedure that t describes, normalised for comparison. It takes them from the
+// lines between the table's title and its first step. They help to distinguish tables that have the same generic title.
 func (t *table) lead() (lines []string) {
 	first, _ := t.stepSpan()
 	for _, e := range t.rows[:first] {

@@ -36,8 +36,8 @@ type state struct {
 	// document is the identifier of the interim document that the step gives to the applicant, or "".
 	document string
 	role     // zero for a waiting period
-	// within is the time limit as written in the YAML file, or "". withinIn overrides it for classes of districts, such
-	// as remote communes.
+	// within holds the time limit as written in the YAML file, or "". The map withinIn overrides it for classes of
+	// districts, such as remote communes.
 	within   string
 	withinIn map[string]string
 	// pauses is true if the step has a time limit that is excluded from the procedure's total.
@@ -48,7 +48,8 @@ func (s *state) row() *entry { return s.rows[0] }
 
 func (s *state) isWait() bool { return s.row().Kind == KindWait }
 
-// waitsFor returns what ends a waiting period: forApplicant or forDate. It returns "" if s is a step.
+// waitsFor returns forApplicant if state s waits for the applicant, or forDate if it waits for a date. It returns "" if
+// s is a step of work and not a wait.
 func (s *state) waitsFor() string {
 	if !s.isWait() {
 		return ""
@@ -56,7 +57,7 @@ func (s *state) waitsFor() string {
 	return s.row().Owner
 }
 
-// written returns who does the step, in the table's original words. It returns "" if s is a waiting period.
+// written returns who does the step, as worded in the imported document. It returns "" if s is a waiting period.
 func (s *state) written() string {
 	if s.isWait() {
 		return ""
@@ -73,8 +74,8 @@ func (s *state) duty() string {
 	return cmp.Or(strings.Join(duties, " / "), impliedWait) // a wait that the user added may have no text
 }
 
-// issues returns the title of the interim document that the step gives to the applicant, or "" if there is none. If
-// several of the step's rows name a document, the first wins.
+// issues returns the title of the interim document that the step gives to the applicant, or "" if there is none. A step
+// can span several rows of the imported table, and the first row that names a document wins.
 func (s *state) issues() (title string) {
 	for _, e := range s.rows {
 		title = cmp.Or(title, e.Issues)
@@ -82,8 +83,8 @@ func (s *state) issues() (title string) {
 	return title
 }
 
-// amountIn returns the duration of s for a class of districts, such as remote communes. It returns zero if the table
-// gives no duration. For a step with alternative tasks, it uses the longest.
+// amountIn returns the time allowed for step s in a class of districts, such as remote communes. It returns zero if the
+// imported document gives no duration. For a step with alternative tasks, it uses the longest.
 func (s *state) amountIn(class string) amount {
 	if !s.isWait() {
 		return s.longest(class).limitIn(class).amount
@@ -135,8 +136,8 @@ func (p *outline) nameStates() {
 		s.name = names.take(keyName(s.duty(), "buoc"))
 	}
 
-	// A case already counts as resolved when it reaches "collect". The last step therefore keeps its ordinary name if
-	// it still decides, issues a document or has a time limit.
+	// A case already counts as resolved when it reaches "collect", so that step must have no work left. Do not rename a
+	// step that signs the result, issues a document or has a time limit.
 	last := p.states[len(p.states)-1]
 	isAtOwnDesk := last.role == role{owner: desk}
 	hasWork := last.row().Decides || last.issues() != "" || p.hasTime(last)
@@ -170,7 +171,8 @@ func documentStem(title string) string {
 	return stem
 }
 
-// hasTime reports whether s has a time limit that counts towards the procedure's total, in any column of limits.
+// hasTime reports whether s has a time limit that counts towards the procedure's total. The imported table may give
+// separate limits for several classes of district, and a limit for any class is enough.
 func (p *outline) hasTime(s *state) bool {
 	return slices.ContainsFunc(p.balances, func(b balance) bool { return sum(s.rows, b.class) > 0 })
 }
@@ -201,8 +203,8 @@ func newNamer(separator string, taken map[string]bool) *namer {
 	return &namer{separator: separator, taken: taken, lastNumber: map[string]int{}}
 }
 
-// take reserves and returns a unique name. The name is stem if that is free, and otherwise stem with the first free
-// number, starting at 2.
+// take reserves and returns a unique name. If the requested name is in use, it appends the first free number, starting
+// at 2.
 func (n *namer) take(stem string) string {
 	name := stem
 	for n.taken[name] {
@@ -237,7 +239,7 @@ func (p *outline) setLimits() {
 		case s.isWait(): // a wait for the applicant has no limit
 		case own.time() == "" && timed != nil && !p.hasTime(s):
 			// The step's time cell is empty, and no other time column gives it a limit. Treat the cell as merged with
-			// the one above, so that both steps share one limit. Leave the variable timed unchanged, because the merged
+			// the one above, so that both steps share one limit. Skip the rest of the loop body, because the merged
 			// cell may cover the next row too.
 			s.within = "as " + timed.name
 			continue
@@ -250,7 +252,8 @@ func (p *outline) setLimits() {
 			p.setClassLimits(s)
 		}
 
-		// An empty cell can share only a step's limit, and only if that limit counts towards the total.
+		// Let an empty cell in the next row share this row's limit, unless this row is a waiting period or does not
+		// count towards the total.
 		timed = nil
 		if !s.isWait() && time.counted > 0 {
 			timed = s
@@ -305,7 +308,7 @@ func (p *outline) offices() []Office {
 	return offices
 }
 
-// actorsAt returns who does each step at the given office, in the table's original words.
+// actorsAt returns who does each step at the given office, as worded in the imported document.
 func (p *outline) actorsAt(office string) (actors []string) {
 	for _, s := range p.states {
 		if s.at == office {
@@ -315,12 +318,12 @@ func (p *outline) actorsAt(office string) (actors []string) {
 	return actors
 }
 
-// borrowedSpeller finds a worksheet row that spells out an office's name, for use as its display title. It is needed
-// when the table's own steps do not name the office. Another table in the worksheet may name it, as in "Director of the
-// Health Department".
+// borrowedSpeller finds a row from which to take an office's display title. An imported document has one table of steps
+// per procedure. If p's table does not spell out the office's name, another table may, as in "Director of the Health
+// Department".
 //
-// It returns the first row of KindActor (a text that says who does a step) that names the office. It returns nil if
-// there is no such row, or if the table's own steps provide a title.
+// It returns the first KindActor row (a description of who does a step) that names the office. It returns nil if there
+// is no such row, or if p's own table provides a title.
 func (p *outline) borrowedSpeller(office string) *entry {
 	if officeTitle(office, p.actorsAt(office)) != "" {
 		return nil

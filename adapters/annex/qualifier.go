@@ -60,7 +60,7 @@ func withCutOff(total amount, text string) (within, rest string) {
 }
 
 // unreadWords returns the words of a time limit that the importer did not understand, or "" if it understood
-// everything. The read parameter is the duration that was parsed from text.
+// everything. Its arguments are the limit's text and the duration that was parsed from it.
 //
 // The function removes that duration and harmless phrases such as "at most". For example, "at most 3 days after the
 // inspection" leaves "after the inspection". The result is in lower case and has no diacritics.
@@ -97,12 +97,12 @@ func (c *checker) checkQualifier(e *entry, class string) {
 	}
 }
 
-// checkTotalQualifiers asks the user about extra words that may change the procedure's total time limit, as in "10
-// days, excluding the public notice period". Such words would otherwise be lost on import. It checks these texts in
-// order:
+// checkTotalQualifiers searches an imported table of steps for words that may change the procedure's total time limit,
+// as in "10 days, excluding the public notice period". It asks the user about such words, which would otherwise be
+// lost. It checks these texts in order:
 //
-//   - the total's cell in each column of time limits
-//   - the other text of every row that states the same total
+//   - the time limits in the row that states the total
+//   - the remaining text of every row that states the same total
 //   - the table's free-text remarks
 func (c *checker) checkTotalQualifiers() {
 	for _, b := range c.balances {
@@ -149,9 +149,9 @@ func (e *entry) wordsOnTotal() string {
 	return strings.Join(filter(brackets().FindAllString(text, -1), amountForm().MatchString), " ")
 }
 
-// remarks returns the free text in a table of steps that is not imported, so that it can be checked for conditions on
-// the time limit. It returns the notes before the first step, the notes after the last step, and the cells in unused
-// columns.
+// remarks returns the free text that is left over when a table of steps is imported, so that it can be checked for
+// conditions on the time limit. It returns the notes before the first step, the notes after the last step, and the
+// cells in unused columns.
 func (t *table) remarks() (texts []string) {
 	first, last := t.stepSpan()
 	for i, e := range t.rows {

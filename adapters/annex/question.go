@@ -39,12 +39,13 @@ const (
 	QuestionAmends  = "amends"  // it is unclear whether the table amends a published procedure
 )
 
-// question is a question for the user about a single row. Questions with the same code and words are later merged into
-// one [Question].
+// question asks the user about one row that the importer may have misunderstood. Questions of the same kind about the
+// same text are later merged into one [Question].
 type question struct {
 	code string
 	row  *entry
-	// words is the merge key. It is usually the lower-case text that caused the question.
+	// words identifies the subject, so that duplicate questions can be merged. It is usually the text that caused the
+	// question, in lower case.
 	words string
 	text  i18n.Text
 	// isAnswered is true if the user has already accepted or corrected the row.
@@ -79,16 +80,16 @@ func (p *outline) questions() []question {
 // ask records a question for the user about a row that the importer may have misunderstood. The question counts as
 // answered if the user has marked the row as checked.
 //
-// The code parameter is the kind of question, such as QuestionTime. The words parameter identifies its subject, such as
-// the phrase that caused it. The report merges questions with the same code and words, so the user is asked only once
-// about a phrase that occurs in fifty rows.
+// The first argument is the kind of question, such as QuestionTime. The third is its subject, such as the phrase that
+// caused it. Questions with the same kind and subject are later merged, so the user is asked only once about a phrase
+// that occurs in fifty rows.
 func (c *checker) ask(code string, row *entry, words string, text i18n.Text) {
 	found := question{code: code, row: row, words: strings.ToLower(words), text: text, isAnswered: row.IsChecked}
 	c.questions = append(c.questions, found)
 }
 
-// askAlone records a question about a row. Unlike with [checker.ask], the report never merges the question with
-// questions about other tables.
+// askAlone records a question for the user about a row of the table being imported. It is like [checker.ask], except
+// that the question is never merged with similar questions about other tables.
 func (c *checker) askAlone(code string, row *entry, text i18n.Text) {
 	c.ask(code, row, "table "+strconv.Itoa(c.title.index), text)
 }
@@ -117,8 +118,8 @@ func (c *checker) checkColumns() {
 // second column may apply only to certain districts, such as remote ones, or it may replace the first column. The
 // result is zero if there is nothing to ask.
 func columnQuestion(heading *entry) i18n.Text {
-	// Name only the first class of districts, because the user confirms all columns at once by checking the row of
-	// KindColumns.
+	// Several classes of districts may each have a column. Ask about only the first, because one answer confirms the
+	// meanings of all columns.
 	if classes := heading.classes(); len(classes) > 0 {
 		title := shorten(heading.columnTitle(classes[0]), 120)
 		if title == "" { // the heading of the previous column may span both columns
@@ -127,9 +128,9 @@ func columnQuestion(heading *entry) i18n.Text {
 		return i18n.T("The table has a second column of time limits, «%s». Do these limits apply to a particular class of communes?", title)
 	}
 
-	// Ask if the default limits do not come from the first column whose heading mentions time. The user may have chosen
-	// a later column, or the importer may have preferred one with shorter limits. If the user marked the heading row by
-	// hand, it may not mention time at all.
+	// The default limits normally come from the first column whose heading mentions time. Ask if a later column was
+	// chosen instead, either by the user or because its limits are shorter. A heading row that was marked by hand may
+	// have no such column.
 	first := slices.IndexFunc(heading.Cells, timeHeading().MatchString)
 	if first >= 0 && first < slices.Index(heading.columns.Cells, MeansTime) {
 		taken := shorten(heading.columnTitle(ordinary), 120)
@@ -154,8 +155,9 @@ func (c *checker) checkTitle() {
 	}
 }
 
-// rivalTitle returns another row that could just as well be the procedure's title, or nil if there is none. The caller
-// then asks the user to choose. A title with a number is considered certain, and has no rival.
+// rivalTitle checks whether the importer may have picked the wrong row of a table as the procedure's title. It returns
+// an equally likely row, so that the user can be asked to choose, or nil if there is none. A numbered title is
+// considered certain, and has no rival.
 //
 // The candidates are the notes between the title and the first step. A subheading (KindPhase) in that position is a
 // candidate too, unless later subheadings show that the table really is divided into phases.
@@ -175,11 +177,13 @@ func (c *checker) rivalTitle() *entry {
 	return nil
 }
 
-// isDetailOf reports whether a row below a procedure's title only gives a detail, such as "Code: 1.000080". Such a row
-// cannot be the real title.
+// isDetailOf reports whether row e, below the given procedure title, only adds a detail such as "Code: 1.000080". The
+// importer uses it to rule out rows that might otherwise be the procedure's name.
 //
-// Any row with a colon counts as a detail, unless it may give the procedure's name. That is so if the row is labelled
-// "Name of procedure:", or if the title is only a serial number such as "Process no. 11".
+// A row with a colon counts as a detail, with two exceptions in which it may hold the name:
+//
+//   - The row is labelled "Name of procedure:".
+//   - The title is only a serial number, such as "Process no. 11".
 func (e *entry) isDetailOf(title *entry) bool {
 	mayGiveName := plainTitle(e.duty) != "" && (e.isLabelledName() || title.isSerial())
 	return strings.Contains(e.duty, ":") && !mayGiveName
@@ -251,9 +255,9 @@ func (c *checker) checkActor(step *entry) {
 	}
 }
 
-// isUnnamedOutsider reports whether a step of a commune's procedure is performed by an outside agency that the table
-// does not name. An example is "Lãnh đạo Sở" (head of the department), which does not say which department. The user
-// must supply the office, or else the step would be assigned to the commune's own staff.
+// isUnnamedOutsider reports whether an imported step of a commune's procedure is performed by an unnamed outside
+// agency. An example is "Lãnh đạo Sở" (head of the department), which does not say which department. The user must
+// supply the office, or else the step would be assigned to the commune's own staff.
 func (c *checker) isUnnamedOutsider(step *entry) bool {
 	who := c.markedRole(step)
 	return c.level == commune && c.levelOf(step) == province && who.at == "" && who.owner != desk
@@ -283,7 +287,7 @@ func (c *checker) checkTimes(e *entry) {
 }
 
 // checkNote asks the user about a note between two steps. Notes are not imported, so a step that was mistaken for a
-// note would be lost. The above parameter is the preceding row.
+// note would be lost. The second argument is the row just above the note.
 //
 // No question is needed for a page number, or for a single cell of text that continues a preceding wait or note.
 func (c *checker) checkNote(note, above *entry) {
@@ -293,11 +297,13 @@ func (c *checker) checkNote(note, above *entry) {
 	}
 }
 
-// checkWait asks the user about a waiting period that looks unusual. A wait pauses the procedure's total time limit. If
-// an office's work were mistaken for a wait, that office's delay would be hidden.
+// checkWait asks the user about a waiting period that looks unusual, given the rows that follow it. A wait pauses the
+// procedure's total time limit, so mistaking an office's work for a wait would hide that office's delay.
 //
-// A wait of fixed length is unusual unless it is for displaying a public notice. A wait for the applicant is unusual
-// unless the next step is at the front desk. The below parameter holds the rows after the wait.
+// Two kinds of wait are normal:
+//
+//   - a fixed period during which a public notice is displayed
+//   - a wait for the applicant that is followed by a step at the front desk
 func (c *checker) checkWait(wait *entry, below []*entry) {
 	if wait.Owner == forDate { // a wait for the applicant has no limit, so its time cells are not used
 		c.checkTimes(wait)
@@ -362,11 +368,11 @@ func (c *checker) checkKindOfDay() {
 	}
 }
 
-// checkDecision asks the user to confirm which step signs the final result. It asks if the importer is unsure of its
-// guess, or if the worksheet marks a different step.
+// checkDecision asks the user to confirm which step signs the final result. It does so when the importer is unsure of
+// its guess, or when the worksheet marks a different step.
 //
-// Otherwise it checks the order of the steps. It asks if an earlier step seems to hand the result to the applicant
-// before it is signed.
+// Otherwise, if the result seems to be handed to the applicant before it is signed, it asks the user to confirm the
+// order of the steps.
 func (c *checker) checkDecision() {
 	marked := c.decidingStep()
 	words := actorKey(marked.actor) + " " + i18n.Fold(marked.duty)
@@ -398,11 +404,11 @@ func (c *checker) checkEarlyResults() {
 	}
 }
 
-// questions builds a report's list of questions for the user. It merges questions about different rows if they have the
-// same code and words, so that the user is asked only once.
+// questions builds a report's list of questions for the user. It merges questions of the same kind about the same text,
+// so that the user is asked only once even if the text occurs in many rows.
 type questions struct {
 	list []Question
-	// positions maps a question's code and words to its index in list.
+	// positions gives each question's index in the list. The key is {question.code, question.words}.
 	positions map[[2]string]int
 	// hasRow is the set of (index in list, row index) pairs that were already added.
 	hasRow map[[2]int]bool
@@ -412,8 +418,8 @@ func newQuestions() *questions {
 	return &questions{list: []Question{}, positions: map[[2]string]int{}, hasRow: map[[2]int]bool{}}
 }
 
-// add adds a question about one row to the list. If the list already has a question with the same code and words, add
-// appends the row to that question instead.
+// add adds a question about one row to the list. If the list already has a question of the same kind about the same
+// text, the row is appended to that question instead.
 //
 // The procedure parameter is the index of the row's procedure in Report.Procedures. It must not decrease from one call
 // to the next.

@@ -40,7 +40,7 @@ type Report struct {
 	Worksheet *Worksheet `json:"-"`
 	// Readings[i] describes how Worksheet.Rows[i] was interpreted.
 	Readings []Reading `json:"-"`
-	// Answered lists the questions that would still be open if the user had not answered them.
+	// Answered lists the questions that the user has already answered.
 	Answered []Question `json:"-"`
 
 	content []byte   // the imported file if it was a worksheet, and otherwise nil
@@ -51,7 +51,8 @@ type Report struct {
 type Procedure struct {
 	// Line is the line number of the procedure's title in the imported file.
 	Line int `json:"line"`
-	// Title is the full title. For a variant of a procedure, it begins with the titles above the variant.
+	// Title is the full title. If the imported file lists the procedure as a variant under other titles, Title begins
+	// with those.
 	Title string `json:"title"`
 	// Name is the procedure's identifier, such as "cap-lai-giay-phep-1-000001".
 	Name string `json:"name"`
@@ -71,15 +72,14 @@ type Procedure struct {
 	// IsUnchanged reports that the published version needs no change.
 	IsUnchanged bool `json:"unchanged,omitempty"`
 	// Lost warns about things in the published version that the new version drops, such as manual edits and waiting
-	// periods. Importing an older decision also drops the changes that a later decision made.
+	// periods. If the imported file is an older legal decision, changes made by later decisions are dropped too.
 	Lost []string `json:"lost,omitempty"`
-	// Note warns that the time limit in a row of a list of procedures was ignored, because the procedure keeps its
-	// published limit. It is "" in all other cases.
+	// Note warns that the imported time limit was ignored, and that the procedure keeps its published limit. This
+	// happens only when importing a list of procedures without their steps.
 	Note string `json:"note,omitempty"`
 
-	// Text is the procedure's YAML file. For an unchanged procedure, it is nil unless the published version cites the
-	// legal decision that is being imported. Text then holds the published file, so that the caller can finish an
-	// earlier import that was interrupted.
+	// Text is the procedure's YAML file. It is normally nil if IsUnchanged is set. However, if the same legal decision
+	// is imported again, Text holds the published file, so that the caller can finish an interrupted import.
 	Text []byte `json:"-"`
 	// IsWithheld reports that the user has yet to answer a [Question] about the procedure. Text must then be neither
 	// saved nor published.
@@ -197,9 +197,9 @@ func (r *Report) Withheld() (count int) {
 // (IsWithheld) or no Text. It also writes the report's Worksheet, if there is one, to the given path. That path
 // defaults to worksheet.xlsx in the folder. Save creates missing folders, and records the paths in the report.
 //
-// Save never overwrites a file. If a path already holds different content, Save writes nothing and returns an error.
-// The user may correct the worksheet in place, so the worksheet file that was just imported is skipped without an
-// error. If a write fails, the files that were already written remain.
+// Save never overwrites a file. If a path already holds different content, Save writes nothing and returns an error. As
+// an exception, if the worksheet's path holds the very file that was imported, Save leaves that file alone and carries
+// on. If a write fails, the files that were already written remain.
 func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 	var files []outputFile
 	if r.Worksheet != nil {
@@ -219,7 +219,7 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 
 	for i := range r.Procedures {
 		p := &r.Procedures[i]
-		// Text is nil if the procedure is unchanged and was published by a different decision.
+		// p.Text is nil if the import changes nothing, and the published version cites a different legal decision.
 		if p.Text != nil && !p.IsWithheld {
 			p.File = new(filepath.Join(folder, p.Name+".yaml"))
 			files = append(files, outputFile{*p.File, p.Text})
@@ -282,11 +282,11 @@ func (f outputFile) create() error {
 	return errors.Join(err, file.Close())
 }
 
-// Text formats the report for display in a terminal. Call [Report.Save] first, so that the output can name the saved
-// files.
+// Text formats the report of an import for display in a terminal. Call [Report.Save] first, so that the output can name
+// the saved files.
 //
-// The questions come just before the closing summary, so that they do not scroll out of view. The output lists at most
-// 100 questions, and at most 100 parts of the file that were left out.
+// Any questions for the user come just before the closing summary, so that they do not scroll out of view. The output
+// lists at most 100 questions, and at most 100 parts of the input that were not imported.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
 	for _, p := range r.Procedures {
@@ -339,8 +339,8 @@ func (out *reportPrinter) paragraph(msg i18n.Msg, args ...any) {
 	out.tr(msg, args...)
 }
 
-// unlisted appends the line "and N more" after a list that was truncated to maxListed items. The total parameter is the
-// full length of the list.
+// unlisted appends the line "and N more" after a list that was truncated to maxListed items. The argument is the full
+// length of the list.
 func (out *reportPrinter) unlisted(total int) {
 	if total > maxListed {
 		out.tr("items::and %d more", total-maxListed)

@@ -20,9 +20,9 @@ import (
 // row for the same key.
 type answers map[string][]Row
 
-// agreed returns the user's earlier answer for a key, if there is a single answer. Several earlier imports may each
-// have stored a row for the key, and those rows must agree on the office, role and cells. It returns false if they
-// conflict, or if there are none. The result has IsChecked set if the user checked any of the rows.
+// agreed returns the row that earlier imports stored for a key, so that the user's corrections to it can be reused.
+// Several imports may each have stored one. The second result is false if there is none, or if they disagree on the
+// office, role or cells. The returned row has IsChecked set if the user confirmed any of them.
 func (a answers) agreed(key string) (answer Row, ok bool) {
 	given := a[key]
 	if len(given) == 0 {
@@ -31,7 +31,7 @@ func (a answers) agreed(key string) (answer Row, ok bool) {
 
 	answer = given[0]
 	for _, other := range given[1:] {
-		// Do not compare the cells of actor rows, which may spell the same actor differently.
+		// A KindActor row assigns a role to a job title. Ignore its cells, which may spell the same title differently.
 		hasSameCells := answer.Kind == KindActor || slices.Equal(trimCells(other.Cells), trimCells(answer.Cells))
 		if other.At != answer.At || other.Owner != answer.Owner || !hasSameCells {
 			return Row{}, false
@@ -78,8 +78,8 @@ func (c Catalogue) reuseHeadings(w *Worksheet) {
 func (c Catalogue) reuseColumns(w *Worksheet) { knownColumns(c.imported()).applyColumns(w) }
 
 // applyColumns copies column meanings (step number, description, time limit and so on) from earlier imports into the
-// worksheet. It updates the row of [KindColumns] below each heading, unless the earlier imports lack that heading or
-// disagree about it.
+// worksheet. A worksheet keeps these meanings in a [KindColumns] row below each table's header. That row is left
+// unchanged if the earlier imports had no such header, or disagree about its meanings.
 func (a answers) applyColumns(w *Worksheet) {
 	for i, row := range w.Rows {
 		if answer, ok := a.agreed(row.Key); ok && w.hasColumnsUnder(i) {
@@ -106,9 +106,9 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 
 			// Compare only the words, because a title's number may change from one annex to the next.
 			answer := Row{At: title.At, Cells: []string{title.plainText()}}
-			// Index the title by its words as well as by its Key. The Key is a hash that depends on the meanings of the
-			// columns, so it no longer matches if the user corrected those. Never index by an empty text, which would
-			// match every note without words.
+			// Index the title by its words as well as by its Key, a hash of its original text and time limits. The hash
+			// can change if the user corrects which column holds what. Never index by "", which would match unrelated
+			// rows that have no words.
 			for _, key := range []string{title.Key, cmp.Or(title.plainText(), title.Key)} {
 				known[key] = append(known[key], answer)
 				examples[key] = title
@@ -118,7 +118,8 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 
 	for _, row := range w.entries() {
 		key := row.Key
-		// Look up only notes by their words, so that a step or a total with the same words does not become a title.
+		// Match by words only if the row is free text (KindNote), so that a step or a total with the same words does
+		// not become a title.
 		if known[key] == nil && row.Kind == KindNote {
 			key = row.plainText()
 		}
@@ -130,8 +131,8 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 		row.Kind = KindTitle
 		row.At = answer.At
 
-		// Only a matching key proves that the annex prints the same times as before. A row that matched by its words
-		// alone keeps its own cells, because they may state a new total.
+		// Key covers the time limits, so only a match by Key proves that the row is unchanged. A row that matched by
+		// its words alone keeps its own cells, because they may state a new total time.
 		isUnchanged := key == row.Key
 		// Copy the earlier row's cells, which contain the user's corrections. Skip this if the rows have the same words
 		// and times anyway, because the earlier row may belong to another procedure and have a different number.
@@ -168,12 +169,11 @@ func (r *Row) takeRole(answer Row) {
 	r.IsChecked = answer.IsChecked
 }
 
-// reuseOwnColumns restores what each column means, such as the task or the time limit, from the last import of the same
-// procedures.
+// reuseOwnColumns works out what each column of the worksheet holds, such as the task or the time limit. It finds the
+// published procedures that the given tables amend, and reuses the column meanings from their last import.
 //
-// Column meanings are reused only if the earlier imports agree about them. [Catalogue.reuseColumns] consults all
-// published procedures, and so may find a conflict. reuseOwnColumns consults only the procedures that the given tables
-// amend.
+// [Catalogue.reuseColumns] has already tried this with all published procedures, but gives up on a heading if they
+// disagree about it. Consulting only the amended procedures can resolve that disagreement.
 func reuseOwnColumns(w *Worksheet, tables []*table) {
 	var amended []*published
 	for _, t := range filter(tables, (*table).amendsImport) {
@@ -182,8 +182,9 @@ func reuseOwnColumns(w *Worksheet, tables []*table) {
 	knownColumns(amended).applyColumns(w)
 }
 
-// reuseOwnActors restores the office and role that each actor had when the tables' procedures were last imported. An
-// actor is a text that names who performs a step.
+// reuseOwnActors carries role assignments over from the previous import of the same procedures. In an imported table,
+// each step has a text that says who performs it, called the actor. reuseOwnActors gives each actor the office and role
+// that it had last time.
 //
 // All tables in a worksheet share one row for each actor. If the earlier role is the same for every table that uses the
 // actor, that shared row is updated. Otherwise the earlier role is set on the individual steps.
@@ -206,8 +207,8 @@ func reuseOwnActors(tables []*table) {
 			key := actorKey(step.actor)
 			actor := t.actors[key]
 			former := t.formerActor(key)
-			// actor is nil if the step names nobody, or if the actor has no row yet, which can happen for a restored
-			// step. former is nil if the table amends no imported procedure, or if the actor is new to that procedure.
+			// Skip the step unless both this import and the previous one have a row for its actor. The step may name
+			// nobody, or the actor or the whole procedure may be new.
 			if actor == nil || former == nil {
 				continue
 			}
@@ -221,8 +222,9 @@ func reuseOwnActors(tables []*table) {
 	}
 }
 
-// formerActor returns the row that gave an actor (a text naming who performs a step) its role in the previous import of
-// the table's procedure. The key comes from [actorKey]. The result is nil if there was no such import or row.
+// formerActor looks up an actor in the previous import of the same procedure. An actor is the text that says who
+// performs a step, and [actorKey] computes its key. The result is the row that determined the actor's role, or nil if
+// there was no such import or row.
 func (t *table) formerActor(key string) *entry {
 	if !t.amendsImport() {
 		return nil
@@ -230,13 +232,13 @@ func (t *table) formerActor(key string) *entry {
 	return t.amends.table.actors[key]
 }
 
-// overrideRole makes one step keep the office and role that it had in the previous import, as an exception to what
-// other steps get.
+// overrideRole makes step r keep the office and role that it had in the previous import, without affecting other steps.
 //
-// A step without its own office and role takes them from a row of KindActor, which all tables in the worksheet share.
-// The actor parameter is that row now, and the former parameter is that row in the previous import. If the two differ,
-// or the user had confirmed only the former row, except sets the earlier values on the step itself. It keeps any values
-// that the step already has. The home parameter is the office that runs the procedure.
+// A step normally inherits these values from a KindActor row, which all tables in the worksheet share. The first two
+// arguments are the new and old versions of that row. The third is the office that runs the procedure.
+//
+// The old values are copied to the step if the row has changed, or is no longer marked as checked by the user. Values
+// that the step already has are kept.
 func (r *Row) overrideRole(actor, former *Row, home string) {
 	losesCheck := former.IsChecked && !actor.IsChecked
 	if former.At == actor.At && former.Owner == actor.Owner && !losesCheck {
@@ -263,24 +265,24 @@ func (e *entry) readsLike(other *entry) bool {
 	return maps.EqualFunc(e.times, other.times, strings.EqualFold) && e.plainText() == other.plainText()
 }
 
-// isSameAs reports whether the row is unchanged since an earlier import. The former parameter is the row that the
-// earlier import stored.
+// isSameAs reports whether e matches a row that an earlier import stored.
 //
 // Two rows match if they have the same Key. The Key is a hash of the original text, so it survives the user's
-// corrections. They also match if their words and time limits agree. This second test covers rows without a Key, and
-// keys that differ because the user corrected the column meanings.
+// corrections. They also match if their words and time limits agree. This second test is needed because some rows have
+// no Key, and the hash depends on how the columns were interpreted.
 func (e *entry) isSameAs(former *entry) bool {
 	hasSameKey := e.Key != "" && e.Key == former.Key
 	return hasSameKey || e.readsLike(former)
 }
 
-// takeCorrections restores the corrections that the user made to this row in an earlier import. The former parameter is
-// the row that the earlier import stored, and [entry.isSameAs] must be true for it.
+// takeCorrections reapplies the corrections that the user made to a row in an earlier import. The argument is that
+// earlier row, and e is the same row in the new import. They must match according to [entry.isSameAs].
 //
-// The cells are copied only if the text or the time limits differ. Otherwise the row keeps its own cells, because it
-// may have been renumbered.
+// The cells are copied only if the text or the time limits differ. Otherwise e keeps its own cells, because it may have
+// been renumbered.
 func (e *entry) takeCorrections(former *entry) {
-	// Compare the exact text too. Key and readsLike ignore accents, which are what users correct most often.
+	// Compare the exact text too, because the other comparisons (Key and readsLike) ignore accents, which are what
+	// users correct most often.
 	isSpelledAlike := unnumbered(e.duty) == unnumbered(former.duty) && e.actor == former.actor
 	if !isSpelledAlike || !e.readsLike(former) {
 		e.Cells = former.cellsUnder(e.heading)

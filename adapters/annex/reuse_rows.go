@@ -36,9 +36,9 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 			keepsSum = newContinuation(t).reuse(changes)
 		}
 
-		// A parent title stands above a group of tables, and may state the total time for all of them. Keep the user's
-		// confirmation of that title (IsChecked) only if every table in the group has unchanged steps, and had the
-		// title confirmed in its previous import.
+		// A parent title stands above a group of tables, and may state their total time. The user need not confirm it
+		// again if, for every table in the group, the steps are unchanged and the title was confirmed in the previous
+		// import.
 		for _, parent := range t.parents {
 			isOpen[parent] = isOpen[parent] || !keepsSum || !t.hadChecked(parent)
 			parent.IsChecked = !isOpen[parent]
@@ -46,8 +46,8 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	}
 	sheet.Rows = changes.apply(sheet.Rows)
 
-	// Handle the actors last. The code above may have restored a step or turned a row into a step, and that step's
-	// actor may not have a row yet.
+	// Restore the roles last. The code above may have added steps, and each new description of who does a step needs a
+	// KindActor row to hold its role.
 	sheet.addActors(sheet.entries())
 	reuseOwnActors(matchedTables())
 }
@@ -56,8 +56,8 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 // earlier import.
 func (t *table) amendsImport() bool { return t.amends != nil && t.amends.table != nil }
 
-// hadChecked reports whether the user marked a parent title as checked in the previous import of the table's procedure.
-// A parent title is the title above a group of related tables. [table.amendsImport] must be true.
+// hadChecked reports whether the user marked the given title as checked when the table's procedure was last imported.
+// The title is one that stands above a group of related tables. Call hadChecked only if [table.amendsImport] is true.
 func (t *table) hadChecked(parent *entry) bool {
 	return slices.ContainsFunc(t.amends.table.parents, func(p *entry) bool { return p.IsChecked && parent.isSameAs(p) })
 }
@@ -85,8 +85,8 @@ func (c Catalogue) restoreTitles(w *Worksheet, tables []*table) {
 }
 
 // dropFalseTitles rejoins a table that the importer has wrongly split in two, by mistaking one of its rows for a title.
-// If the previous import had the same row inside the table above, the row is not a title. It gets back the kind that it
-// had then, such as a note.
+// The previous import reveals the mistake: there, the supposed title was an ordinary row of the preceding table. The
+// row gets back the kind that it had then, such as KindNote.
 func dropFalseTitles(tables []*table) {
 	var above *table // the nearest preceding table whose title is real
 	for _, t := range tables {

@@ -17,8 +17,8 @@ type role struct {
 	owner string // the role in that office: "one_stop" (front desk), a rank such as "officer", or rank@division
 }
 
-// place is the name of the case field that identifies the commune involved in a provincial procedure. Steps that are
-// performed by that commune use the field's name as their office.
+// place is the name of a case field in provincial procedures. The field says which commune is involved in the case. A
+// step performed by that commune refers to this field instead of naming a fixed office.
 const place = "place"
 
 func (r role) rank() string {
@@ -30,19 +30,20 @@ func (r role) rank() string {
 // front desk and of clerks.
 func (r role) onlyDelivers() bool { return r.owner == desk || r.rank() == procedure.RankClerk }
 
-// namesNobody reports whether nothing says who performs the step: the table names nobody, and the user has set no
-// office or role.
+// namesNobody reports whether it is unknown who performs the step in row e. That is so if the imported table names
+// nobody, and the user has set no office or role.
 func (e *entry) namesNobody() bool { return e.actor == "" && e.At == "" && e.Owner == "" }
 
 // namesNoRank reports whether the step's performer has no known rank, such as officer or signer. The table's text names
 // no rank, and the user has set no role on the step.
 func (e *entry) namesNoRank() bool { return e.Owner == "" && rankOf(e.actor) == "" }
 
-// markedRole returns the office and role that the worksheet assigns to a step.
+// markedRole returns the office and role that the worksheet assigns to a step. Each is taken from the first of these
+// that supplies it:
 //
-// Values that are set on the step's own row come first. A missing value is taken from the row of KindActor that maps
-// the step's text, such as "Chair of the commune", to an office and a role. If both rows are silent, the result is an
-// officer of the office that runs the procedure.
+//   - the step's own row;
+//   - the KindActor row that describes whoever does the step, such as "Chair of the commune";
+//   - the default, which is an officer of the office that runs the procedure.
 func (t *table) markedRole(step *entry) role {
 	marked := role{at: step.At, owner: step.Owner}
 	if actor := t.actorOf(step); actor != nil {
@@ -58,8 +59,11 @@ func (t *table) markedRole(step *entry) role {
 
 // roles returns the office and role that perform each step of the table, including alternative steps.
 //
-// The offices are named as in a procedure file. The office that runs the procedure is "". A commune that takes part in
-// a provincial procedure is [place], after the case field that identifies the commune.
+// As in a procedure file, two offices have special names:
+//
+//   - "" is the office that runs the procedure.
+//   - "place" is the commune that takes part in a provincial procedure. Each case identifies that commune in a field of
+//     this name.
 func (t *table) roles() map[*entry]role {
 	work := filter(t.rows, (*entry).isWork)
 	home := t.home()
@@ -91,12 +95,12 @@ func (t *table) roles() map[*entry]role {
 	return roles
 }
 
-// withDivision returns the role at index i, after guessing its division if the table gave none. For example, "head"
-// next to "officer@kinh_te" becomes "head@kinh_te". Only officers and heads belong to a division, so other roles are
-// returned unchanged.
+// withDivision returns roles[i], after guessing its division (a specialist unit of an office) if it has none. For
+// example, "head" next to "officer@kinh_te" becomes "head@kinh_te". Only officers and heads belong to a division, so
+// other roles are returned unchanged.
 //
-// The slice holds the roles of a table's steps, in order. The division comes from the nearest step in the same office
-// that has one. On a tie, the earlier step wins.
+// The slice holds the roles of an imported procedure's steps, in order. The division is copied from the nearest step
+// that has one and is done in the same office. On a tie, the earlier step wins.
 func withDivision(roles []role, i int) role {
 	own := roles[i]
 	if own.owner != procedure.RankOfficer && own.owner != procedure.RankHead {
@@ -119,9 +123,9 @@ func withDivision(roles []role, i int) role {
 
 // home returns the office that runs the table's procedure. For a commune's procedure, that is always [commune].
 //
-// For a provincial procedure, the user can set the office on the title row or on a parent title, and the nearest
-// setting wins. Otherwise home guesses the office that performs the most steps, preferring the first on a tie. It
-// returns "" if no named office qualifies.
+// For a provincial procedure, the user can set the office on the table's title or on the title of an enclosing section.
+// The nearest setting wins. Without one, the result is the named office that performs the most steps (the first, on a
+// tie), or "" if none qualifies.
 func (t *table) home() string {
 	if t.level == commune {
 		return commune
@@ -144,10 +148,9 @@ func (t *table) home() string {
 		}
 	}
 
-	// The table may call its own department just "Sở" (the department), so that those steps have no office and were not
-	// counted. An outside office with a single step could then win. Drop each office that has fewer steps than this
-	// unnamed agency. Keep an office of the same kind, such as "so_y_te" (Department of Health), because it may be the
-	// unnamed agency itself.
+	// A table may call its own agency just "Sở" (the department). Those steps were not counted above, so an outside
+	// office with a single step could win. Drop offices with fewer steps than the unnamed agency, unless they could be
+	// that agency: "Sở" could mean "so_y_te" (Department of Health), but not the police.
 	if kind, count := t.unnamedAgency(); kind != "" {
 		yields := func(at string) bool { return counts[at] < count && !strings.HasPrefix(at, kind+"_") }
 		offices = slices.DeleteFunc(offices, yields)
@@ -161,7 +164,7 @@ func (t *table) home() string {
 // unnamedAgency detects a table that refers to its own agency without naming it, as in "Lãnh đạo Sở" (head of the
 // department). It returns the kind of the first such agency, such as "so" for a department, or "" if there is none.
 //
-// The count result estimates how many steps the agency performs. It includes steps that name only a division, which
+// The second result estimates how many steps the agency performs. It includes steps that name only a division, which
 // presumably belongs to the agency. It excludes steps of the front desk and of named offices.
 func (t *table) unnamedAgency() (kind string, count int) {
 	for _, step := range t.steps() {
@@ -182,11 +185,12 @@ func (t *table) unnamedAgency() (kind string, count int) {
 }
 
 // levelOfSteps guesses whether a commune or the province runs the table's procedure. It is used when neither the import
-// options nor the document state the level.
+// options nor the document state the level. The result is the first of these that applies:
 //
-// If the last signer belongs to a commune, the commune runs the procedure, and any earlier offices were only consulted.
-// Otherwise the first step whose office implies a level decides, with the front desk's steps considered last. If no
-// step implies a level, the result is [commune].
+//   - [commune], if the last signer belongs to a commune
+//   - the level of the first office whose level is known, ignoring the front desk
+//   - the front desk's level, if known
+//   - [commune], by default
 func (t *table) levelOfSteps() string {
 	var first, ofDesk string
 	var lastSigner role
@@ -230,8 +234,8 @@ func (t *table) levelOf(step *entry) string {
 	return province
 }
 
-// officeTitle returns a display title for an office, or "" if it finds none. The actors parameter holds the table's
-// texts for who performs steps at that office.
+// officeTitle returns a display title for an office, or "" if it finds none. It searches the given texts, which come
+// from an imported table of steps and say who performs each step at that office.
 //
 // The function prefers to extract the office's name from one of the texts. For example, "Giám đốc Sở Y tế" (director of
 // the Health Department) gives "Sở Y tế". Failing that, it uses the whole of the first text that refers to the office.

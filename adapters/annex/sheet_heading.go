@@ -145,9 +145,11 @@ func newListTable(r officefile.Row) *listTable {
 		table.headings = append(table.headings, shorten(cleanCell(cell), 120))
 	}
 
-	// A heading that mentions a repeal marks the whole table as repealed. There are two exceptions. A heading that also
-	// says "sửa đổi" (amend) belongs to a table of amendments. A table with duplicate columns may list old procedures
-	// beside their successors, so only the duplicates are reported.
+	// A heading that mentions a repeal marks the whole table as repealed, with two exceptions:
+	//
+	//   - The heading also says "sửa đổi" (amend), so the table lists amendments.
+	//   - The table has duplicate columns, so it may list old procedures beside their successors. It is rejected for
+	//     the duplicates instead.
 	isOfRepeal := func(heading string) bool {
 		return repealWords().MatchString(heading) && !has(words(heading), "sua doi")
 	}

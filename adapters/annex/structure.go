@@ -30,7 +30,8 @@ type table struct {
 	rows []*entry
 	// actors holds the whole worksheet's rows of KindActor, which say who performs the steps. It is keyed by actorKey.
 	actors map[string]*entry
-	// spellers maps an office to the first row in actors that names it. That row can supply the office's display title.
+	// spellers maps an office's identifier to the first KindActor row that names the office. That row can supply the
+	// office's display title.
 	spellers map[string]*entry
 
 	// level is the level of government: commune or province. isLevelGuessed is true if neither the options nor the
@@ -41,12 +42,13 @@ type table struct {
 	// sector is the field of administration, such as land, from the nearest heading that names one. It may be "".
 	sector string
 
-	// amends is the published procedure that the table amends, or nil. amendsQuestion asks the user to confirm an
-	// uncertain match, and is otherwise zero.
+	// amends points to the published procedure that the table updates, or is nil. If the match is uncertain,
+	// amendsQuestion asks the user to confirm it.
 	amends         *published
 	amendsQuestion i18n.Text
-	// splits is nil unless this table is a new variant of a published procedure that was imported without steps. It
-	// then points to that procedure, whose documents and fee the variant inherits.
+	// splits is nil unless the table is a new variant (such as a renewal) of a published procedure. It then points to
+	// that procedure, whose documents and fee the variant inherits. Only a procedure that was imported without steps
+	// can get variants in this way.
 	splits *published
 }
 
@@ -91,8 +93,9 @@ func (w *Worksheet) structure(level string) *structure {
 	return result
 }
 
-// actors returns the worksheet's rows of [KindActor], keyed by [actorKey]. Each such row maps a text that names who
-// performs a step to an office and a role. If several rows have the same key, the first row wins.
+// actors returns the worksheet's rows of [KindActor], keyed by [actorKey]. An imported table says in free text who
+// performs each step. Each KindActor row gives the office and the role for one such text. If several rows have the same
+// key, the first row wins.
 func (w *Worksheet) actors() map[string]*entry {
 	actors := map[string]*entry{}
 	for i := range w.Rows {
@@ -107,11 +110,9 @@ func (w *Worksheet) actors() map[string]*entry {
 	return actors
 }
 
-// spellersOf finds, for each office, a text that spells out the office's name, such as "Director of the Health
-// Department". The text provides a display title when a table's own steps do not name the office.
-//
-// The actors parameter holds the worksheet's rows of KindActor, which say who performs the steps. The result maps each
-// office to the first of those rows that names it.
+// spellersOf maps each office to the first actor row that refers to it. An actor row is a worksheet row that says who
+// performs a step, such as "Director of the Health Department". Its text provides the office's display title when an
+// imported procedure's own steps do not name the office.
 func spellersOf(actors map[string]*entry) map[string]*entry {
 	spellers := map[string]*entry{}
 	for _, actor := range actors {
@@ -140,8 +141,8 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 	hasStep := map[*table]bool{}
 
 	for _, e := range s.entries {
-		// A level in a note or a title applies to the following tables, until another level is stated. Ignore a level
-		// in a phase, which only says where that phase's steps are performed.
+		// If a note or title names a level of government, use it for the following tables, until another is named.
+		// Ignore subheadings within a table (KindPhase), where a level only says who performs that group of steps.
 		if e.Kind == KindNote || e.Kind == KindTitle {
 			statedLevel = cmp.Or(levelIn(e.duty), statedLevel)
 		}
@@ -184,8 +185,8 @@ func titleDepth(title *entry) int {
 	case title.number == "":
 		return 1
 	case beginsWithDigit(title.number):
-		// Cap the depth. A label such as "Bước 1.1.1" can have any number of parts, which could give a table thousands
-		// of parents.
+		// Cap the depth. A label such as "Bước 1.1.1" can have any number of parts, so titles could otherwise nest
+		// thousands of levels deep.
 		return min(strings.Count(title.number, ".")+1, ofLetter-1)
 	}
 	return ofLetter
@@ -243,9 +244,9 @@ func (t *table) ownEnd() int {
 	return end
 }
 
-// closingNotes returns the notes at the end of the table that look like a step or a total. The importer probably
-// guessed that they were steps or totals, and the user corrected them to notes. They are stored in the procedure's
-// file, so that the next import does not repeat the mistake.
+// closingNotes returns the notes at the end of the table that could be mistaken for a step or a total. The user
+// probably had to mark them as notes by hand. The caller stores them in the procedure's file, so that the next import
+// can repeat that correction.
 func (t *table) closingNotes() []*entry {
 	own := t.ownRows()
 	last := own[len(own)-1]
@@ -280,14 +281,14 @@ func (t *table) keptRows() []Row {
 		}
 		rows = append(rows, e)
 
-		// Only steps and alternatives need their actor row. actor is nil if the row names nobody.
+		// Only a row that describes work needs its actor row. actorOf returns nil if the row names nobody.
 		if actor := t.actorOf(e); e.isWork() && actor != nil && !slices.Contains(actors, actor) {
 			actors = append(actors, actor)
 		}
 	}
 
-	// An office's title may come from an actor that only another table uses. Keep that actor's row too, or the stored
-	// rows would produce a different title.
+	// An office's display title may come from a row that only another table uses, such as "Director of the Health
+	// Department". Keep that row too, or rebuilding this table would give the office a different title.
 	plan := t.plan()
 	for _, office := range plan.offices() {
 		if speller := plan.borrowedSpeller(office.Name); speller != nil && !slices.Contains(actors, speller) {

@@ -63,8 +63,8 @@ func plainTitle(title string) string {
 	return strings.ToUpper(string(letters[0])) + string(letters[1:])
 }
 
-// sectorLabel means "Sector: ". It begins the note that records a procedure's sector among the worksheet rows that are
-// stored in the procedure's file.
+// sectorLabel means "Sector: ". It begins the note in an imported procedure's file that records the procedure's sector
+// of administration, such as land management.
 //
 //i18n:keep stored
 const sectorLabel = "Lĩnh vực: "
@@ -81,8 +81,8 @@ var (
 // heading. For example, "I. LĨNH VỰC ĐẤT ĐAI" (sector: land) gives "Đất đai".
 func sectorIn(e *entry) string {
 	text := unnumbered(e.duty)
-	// In a title, search only the headings that precede it, because the procedure's own name may also contain the word
-	// "sector".
+	// A title row may have section headings in front of the procedure's name. Search only those headings, because the
+	// name may also contain "lĩnh vực" (sector).
 	if e.Kind == KindTitle && !begins(words(text), "linh vuc") {
 		text = titleHeadings().FindString(e.duty)
 	}

@@ -57,8 +57,8 @@ func (t *table) statedTotals() (stated []statement) {
 	}
 
 	first, _ := t.stepSpan()
-	// Skip an alternative above the first step, because its time is not a total. Skip total rows, which are already
-	// listed.
+	// Among the rows above the first step, skip tasks, whose time is not a total. Also skip total rows, which are
+	// already listed.
 	speaksOfTime := func(e *entry) bool { return !e.isWork() && e.Kind != KindTotal && timeWords().MatchString(e.duty) }
 	rows = append(rows, filter(t.rows[:first], speaksOfTime)...)
 	for _, parent := range slices.Backward(t.parents) {
@@ -127,8 +127,8 @@ func (t *table) balances() (*entry, []balance) {
 		// days.
 		stated := firstAmount(cell, cmp.Or(heading.units[class], total.amount.unit, days)).inOfficeHours()
 
-		// The class has limits of its own if its cell in the total row gives a duration. Failing that, it has them if
-		// its steps add up to a different sum from the default steps, unless that sum or the total's cell is 0.
+		// Include the class if the table states a total for it. Also include it if its steps add up to a non-zero sum
+		// that differs from the default sum, unless its total is written as 0.
 		minutes := sum(t.rows, class)
 		stepsDiffer := minutes != 0 && minutes != sum(t.rows, ordinary)
 		if !stated.isZero() || (stepsDiffer && !zeroTime().MatchString(cell)) {
@@ -160,12 +160,12 @@ func (t *table) total() statement {
 	return total
 }
 
-// sumAs returns the sum of the table's step time limits, in units that are easy to compare with total. For example, 960
-// minutes become "2 days" if total is in days, and "16 hours" if total is in hours. If total is zero, the steps' own
-// units are used.
+// sumAs returns the sum of the table's step time limits, in units that are easy to compare with the given total. For
+// example, 960 minutes become "2 days" (of 8 hours) if the total is in days, and "16 hours" if it is in hours. If the
+// total is zero, the steps' own units are used.
 //
-// The class parameter selects the time column for a class of districts. The result is zero if no step has a counted
-// time limit.
+// The class parameter selects a column of limits, such as the one for remote districts. The result is zero if no step
+// has a limit that counts towards the total.
 func (t *table) sumAs(total amount, class string) amount {
 	minutes := sum(t.rows, class)
 	if minutes == 0 {

@@ -14,8 +14,9 @@ import (
 // together with the importer's guess at what each row and column means. The user corrects wrong guesses in the
 // worksheet, and then imports the worksheet instead of the annex.
 type Worksheet struct {
-	// Rows begins with the rows of [KindActor]. The rows of the annex follow, with a row of [KindColumns] directly
-	// below each heading.
+	// Rows begins with the [KindActor] rows, which give the office and role of each party that performs a step. The
+	// rows of the annex follow. Directly below each table heading is a [KindColumns] row, which says what each column
+	// means.
 	Rows []Row
 }
 
@@ -33,20 +34,23 @@ type Row struct {
 	Key string
 	// Kind says what the row is, such as a title or a step. If Kind is "", [Read] guesses it.
 	Kind Kind
-	// At is an office: "commune", a name such as "thue" (tax office), or "" for the office that runs the procedure. An
-	// actor row sets the office for all steps of that actor, and a step can override it. In a title row, At names the
-	// office that runs a provincial procedure.
+	// At is an office, such as "commune" or "thue" (tax office). Its use depends on the kind of row:
+	//
+	//   - In an actor row, it is where the actor works. "" means the office that runs the procedure.
+	//   - In a step, it overrides the actor's office.
+	//   - In a title, it is the office that runs a provincial procedure.
 	At string
-	// Owner is a role within the office. An actor row sets it, and a step can override it. In a wait, Owner is
-	// "applicant" or "date".
+	// Owner is a role within the office. An actor row sets it, and a step can override it. For a waiting period, it
+	// instead says what the case waits for: "applicant" or "date".
 	Owner string
 	// Decides marks the one step that signs the final result. No result can be handed over before this step.
 	Decides bool
 	// Issues is the title of an intermediate document that the step gives to the applicant, or "".
 	Issues string
-	// IsChecked means that the user accepts the row as it is. This answers the questions about the row.
+	// IsChecked means that the user accepts the row as it is, despite any doubts raised in Question.
 	IsChecked bool
-	// Question holds the open questions about the row. [Read] sets it, and ignores its previous value.
+	// Question holds what the importer still needs to ask the user about the row. [Read] sets it, and ignores its
+	// previous value.
 	Question string
 	// Cells holds the document's cells. In a row of [KindColumns], it holds the meaning of each column. In an actor
 	// row, Cells[0] is the text that names who acts.
@@ -156,8 +160,8 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = parser.number
 		}
 
-		// Only one step of a procedure may be marked as deciding (signing the result). The mark on an alternative row
-		// counts for the step above it, so marking both is not an error. The mark has no effect on other kinds of row.
+		// Only one step of a procedure may be marked as deciding (signing the result). A KindAlternative row belongs to
+		// the step above it, so both rows may carry the mark. The mark has no effect on other kinds of row.
 		decides := parsed.Decides && (parsed.Kind == KindStep || parsed.Kind == KindAlternative)
 		switch {
 		case parsed.Kind == KindTitle, parsed.Kind == "": // a row without a kind may later be recognised as a title
@@ -317,8 +321,9 @@ func (p *rowParser) refuseAt(column int, why i18n.Text) {
 	p.err = i18n.NewError("cell %s of the worksheet: %v", letters+strconv.Itoa(p.number), why)
 }
 
-// classOf reports whether a column meaning denotes time limits, and returns the class of districts to which the limits
-// apply. For example, "time:remote" gives the class "remote", and "time" gives the default class [ordinary].
+// classOf parses the keyword that says what a table's column holds. If the column holds time limits, it returns true
+// and the class of districts to which they apply. For example, "time:remote" gives the class "remote", and "time" gives
+// the default class [ordinary].
 func classOf(meaning string) (class string, isTime bool) {
 	if meaning == MeansTime {
 		return ordinary, true

@@ -20,13 +20,14 @@ func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 
 	records := w.Records()
 	sheet := render.TextSheet{Name: translate(sheetWords, "worksheet"), Columns: w.markLayout(translate)}
-	// Add the columns of the imported document. In a row of KindColumns, each of these columns offers a drop-down list
-	// of meanings.
+	// Add the columns of the imported document. In rows whose kind is KindColumns, the user picks from a drop-down list
+	// what each column contains.
 	meanings := translateAll(w.meaningChoices(), meaningWords, translate)
 	for column := range len(records[0]) - len(markColumns) {
 		sheet.Columns = append(sheet.Columns, render.TextColumn{
 			Width: w.columnWidth(column),
-			// Never merge over a time cell, because the user may need to enter a time for a wait or a note.
+			// A long text may be merged with the empty cells to its right. Stop at a time column, because the user may
+			// need to enter a time there.
 			StopsSpans: w.hasTimesIn(column),
 			RowChoices: meanings,
 		})

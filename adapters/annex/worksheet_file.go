@@ -231,7 +231,8 @@ func parseRecords(records [][]string) (*Worksheet, error) {
 // names may be in Vietnamese or English.
 func checkHeading(cells []string) error {
 	for i, name := range markColumns {
-		// Worksheets from releases before 0.7.0 call this column "doubt", and offices keep them with their answers.
+		// Also accept "doubt", the column's name before release 0.7.0, because offices keep old worksheets that hold
+		// their answers.
 		if name == "question" && i < len(cells) && cells[i] == "doubt" {
 			continue
 		}

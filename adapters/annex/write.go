@@ -86,9 +86,9 @@ func (f *procedureFile) totals() {
 	}
 }
 
-// within formats a procedure's total time limit for the "within" key of its file. It uses the total that the table
-// states, or else the sum of the steps; the balance holds both. It appends the table's daily cut-off time, such as
-// 15:00, if there is one.
+// within formats the value of the "within" key in a procedure file, which is the total time limit. The procedure is
+// being imported from a table of steps. If that table has no total, the sum of the steps is used. If it gives a daily
+// cut-off time for receiving applications, such as 15:00, that time is appended.
 func (p *outline) within(b balance) string {
 	within, _ := withCutOff(b.binding(), p.totalRow.times[b.class])
 	return within
@@ -114,9 +114,11 @@ func (f *procedureFile) fields(needsPlace bool) {
 // declarations writes the sections that declare the procedure's data fields, the outside offices that perform steps,
 // and the intermediate documents that steps issue.
 func (f *procedureFile) declarations() {
-	// In a provincial procedure, the field "place" says which commune a case concerns. It is needed if that commune
-	// performs a step, or if the total time depends on the commune's class, such as "remote". The latter is so if
-	// balances holds more than the default total. A procedure that a commune runs needs no such field.
+	// Each case of a provincial procedure must name its commune, in the field "place", if either of these holds:
+	//
+	//   - The commune performs a step.
+	//   - The total time differs for some classes of commune, such as "remote". Each such class adds an element to
+	//     f.plan.balances.
 	hasClasses := f.plan.level == province && len(f.plan.balances) > 1
 	f.fields(hasClasses || slices.ContainsFunc(f.plan.states, func(s *state) bool { return s.at == place }))
 

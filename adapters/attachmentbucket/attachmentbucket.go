@@ -45,9 +45,9 @@ var _ store.Attachments = (*Bucket)(nil)
 // bucket does not exist.
 type Bucket struct {
 	client *minio.Client
-	// writer is the client for uploads, and never retries. An attempt that has timed out can still reach the server
-	// later. If a retry had succeeded in the meantime, that late attempt could bring back an attachment that has since
-	// been erased. The upload fails instead, so no case refers to content that arrives late.
+	// writer is the client for uploads. It never retries, because a request that has timed out can still reach the
+	// server much later. By then, the copy stored by a retry might have been attached to a case and erased, and the
+	// late request would bring it back.
 	writer       *minio.Client
 	name, prefix string
 	exists       atomic.Bool // true once the bucket is known to exist

@@ -127,9 +127,9 @@ func (f *Attachments) Attach(ctx context.Context, name string) error {
 	})
 }
 
-// Remove implements [store.Attachments]. It deletes the attachment, whether or not a case refers to it. It repeats the
-// deletion until the file is neither in the subfolder "new" nor in its permanent subfolder. A missing attachment is not
-// an error.
+// Remove implements [store.Attachments]. It deletes the attachment, whether or not a case refers to it. The file may be
+// in a temporary subfolder ("new"), in a permanent one, or in both, so Remove repeats until no copy is left. A missing
+// attachment is not an error.
 func (f *Attachments) Remove(ctx context.Context, name string) error {
 	for {
 		err := f.find(name, func(r *os.Root, relPath string, _ bool) error { return r.Remove(relPath) })
@@ -186,8 +186,8 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 }
 
 // find runs a callback on an attachment's file, which can be in two places. It first passes the path in the subfolder
-// of new uploads. If the callback returns [fs.ErrNotExist], find calls it again with the permanent path and attached
-// set to true. Files move only in that direction, so a concurrent move cannot hide the file.
+// of new uploads. If the callback returns [fs.ErrNotExist], it is called again with the permanent path, and with true
+// as its last argument. Files only move from the first place to the second, so a concurrent move cannot hide the file.
 //
 // Errors from the callback are wrapped by [translate].
 func (f *Attachments) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {

@@ -122,9 +122,9 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 	suffix := ending
 	if last.Text != "" { // otherwise this is the district's first checkpoint
 		doc.Earlier = &last.Received
-		// A checkpoint declares a restore by naming a new epoch, the ID that the database gets with each restore. An
-		// empty epoch claims that there was no restore. Accept the declaration only if both checkpoints are signed with
-		// the same key. Otherwise anybody could replace the checkpoint that is used for verification.
+		// Each restore gives the database a new ID, called its epoch, so a new non-empty epoch declares a restore.
+		// Trust that only if both checkpoints are signed with the same key. Otherwise anybody could replace the
+		// checkpoint that is used for verification.
 		declaresRestore := next.Epoch != last.Epoch && next.Epoch != "" && next.Key == last.Key
 		contradiction := next.Extends(last.Signed, proof)
 		switch {
@@ -137,8 +137,8 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 			doc.Message = i18n.ErrorText(contradiction)
 			suffix = contradicting
 		case proof == nil && next.Body != last.Body:
-			// Without a proof, Extends accepts a log that has grown without checking it. An unchanged checkpoint needs
-			// no proof.
+			// If the log has grown and there is no proof, Extends succeeds but has not verified the log. An unchanged
+			// checkpoint needs no proof.
 			doc.Status = checkpoint.StatusUnproved
 		default:
 			doc.Status = checkpoint.StatusProved
@@ -147,8 +147,8 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 
 	// Keep the file names unique and in order of arrival, even if the clock was set back.
 	if len(names) > 0 {
-		// f.last has already validated the newest name, unless that checkpoint is marked as contradicting. If the name
-		// cannot be parsed, latest is the zero time and nothing is adjusted.
+		// Ignore a parse error, because the zero time causes no adjustment. It can occur only for a ".contradicts.seal"
+		// file, whose name f.last does not validate.
 		if latest, _ := receivedAt(names[len(names)-1]); !doc.Received.After(latest) {
 			doc.Received = latest.Add(time.Microsecond)
 		}
@@ -201,7 +201,7 @@ func (f Checkpoints) read(district, name string) (kept checkpoint.Kept, err erro
 	return kept, nil
 }
 
-// receivedAt parses the time at which a checkpoint was received from the checkpoint's file name.
+// receivedAt parses a checkpoint's file name, and returns the time at which the checkpoint was received.
 func receivedAt(name string) (time.Time, error) {
 	return time.Parse(timeLayout, strings.TrimSuffix(strings.TrimSuffix(name, contradicting), ending))
 }

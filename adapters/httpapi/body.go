@@ -268,8 +268,8 @@ var validationMessages = []struct {
 	{regexp.MustCompile(``), "invalid", i18n.T("the value is not valid")},
 }
 
-// fieldName matches a final part of a location, such as ".dry_run", that looks like an identifier rather than personal
-// data. An error response may repeat such a name.
+// fieldName matches the last part of a path into a request body, such as ".dry_run" in "body.dry_run", if that part
+// looks like an identifier rather than personal data. An error response may repeat such a name.
 var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
 
 // inputExamples helps clients that still send a command in an older format. Each key is a former top-level member of
@@ -307,7 +307,8 @@ func (c *call) translateValidation(diag *huma.ErrorDetail) wire.InvalidInput {
 		}
 		detail := known.pattern.ExpandString(nil, known.message.In(c.lang), diag.Message, match)
 
-		// safePlace removes the name of an unknown field. Restore the name if it looks like an identifier.
+		// c.safePlace removes an unknown field's name from the error's location. Restore the name if it looks like an
+		// identifier.
 		place := c.safePlace(diag.Location)
 		if known.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(diag.Location, place)) {
 			place = diag.Location

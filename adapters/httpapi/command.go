@@ -60,9 +60,8 @@ func (c *call) showOpeningOptions(in *struct{ Body wire.Opening }) (doc view.Opt
 	return c.redactOptions(c.within(in.Body.District).OpeningOptions(c.ctx(), openingOf(&in.Body, "")))
 }
 
-// redactOptions prepares a case's options, the list of its possible actions, for the response. An action that is not
-// allowed has a Refusal, whose message says why. The message may quote the caller's input, which may be personal data,
-// so redactOptions removes the input in place.
+// redactOptions removes the caller's input, which may be personal data, from a list of a case's actions. The input may
+// be quoted in the messages that say why an action is not allowed. The list is modified in place.
 //
 // It passes the error through unchanged, so that it can wrap a call to the engine.
 func (c *call) redactOptions(doc view.Options, err error) (view.Options, error) {

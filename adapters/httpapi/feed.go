@@ -81,7 +81,7 @@ const defaultFeeds = 32
 // admitFeed enforces the limit on how many event streams (feeds) one officer may have open at once. It returns ErrQuota
 // if the caller has reached the limit. Otherwise it counts the new feed until the request ends.
 func (c *call) admitFeed() error {
-	// The caller is an officer, because services may not read feeds and have already been refused.
+	// The caller is an officer, because external programs (services) may not read feeds and have already been refused.
 	who := c.caller.District + "/" + c.caller.Officer
 	limit := cmp.Or(c.Feeds, defaultFeeds)
 
@@ -107,12 +107,11 @@ func (c *call) admitFeed() error {
 	return nil
 }
 
-// subscribe registers a client of a district's event feed, and returns the [tail], the buffer of recent journal entries
-// that such clients share.
+// subscribe registers a client of a district's event feed. It returns the buffer of recent journal entries that the
+// feed's clients share.
 //
-// The first subscriber creates the buffer, and starts a goroutine that fills it. The from parameter is a position in
-// the district's log, and the new buffer begins with the next entry. If the buffer already exists, that parameter is
-// ignored.
+// The first subscriber creates the buffer, and starts a goroutine that fills it with the entries after the given log
+// position. For later subscribers, the position is ignored.
 //
 // The caller must call unsubscribe exactly once. The goroutine stops when the last subscriber leaves.
 func (s *server) subscribe(key tailKey, from int64) (t *tail, unsubscribe func()) {
@@ -215,9 +214,9 @@ func (t *tail) lastPosition() int64 {
 	return t.end
 }
 
-// readEvents reads up to maxEvents journal entries from the log of the client's district, and encodes them as
-// server-sent events. The after parameter is the position of the last entry already seen. If reading fails midway,
-// readEvents returns the events read so far together with the error.
+// readEvents reads up to maxEvents journal entries that follow the given position in the log of the client's district,
+// and encodes them as server-sent events. If reading fails midway, it returns the events read so far together with the
+// error.
 func readEvents(ctx context.Context, client *engine.Client, after view.FeedID) ([]event, error) {
 	entries, readErr := client.Feed(ctx, after, maxEvents)
 
@@ -315,8 +314,8 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 				return
 			}
 			events = visible
-			// A read that returns fewer than maxEvents has reached the end of the log. If it left out any entries up to
-			// the noted position, they are hidden from the caller, and can be skipped.
+			// Fewer than maxEvents means that the read reached the end of the log. Advance at least to the end of the
+			// buffer, because any entries that the read omitted are hidden from the caller.
 			if reachedEnd := len(visible) < maxEvents; reachedEnd {
 				readUpTo = end
 			}

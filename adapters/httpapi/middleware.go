@@ -42,10 +42,11 @@ func (s *server) protect(next http.Handler) http.Handler {
 			// Answer before authentication, because browsers send no credentials with a preflight request.
 			answerPreflight(writer)
 		case !isAllowedOrigin && !isLookupOfOldBrowser(r) && (isPreflight(r) || s.origins.Check(r) != nil):
-			// Prevent cross-site request forgery. A request from another site could use an officer's session cookie, so
-			// reject it if it is a preflight or could change data. An allowed origin is exempt, because allowOrigin has
-			// removed its cookies. The public form for looking up a case is exempt in old browsers, where it would
-			// always fail the check.
+			// Prevent cross-site request forgery: a request from another site could use an officer's session cookie.
+			// There are two exemptions:
+			//
+			//   - An allowed origin is safe, because allowOrigin has removed the request's cookies.
+			//   - The public form for looking up a case would always fail the check in old browsers.
 			s.reject(writer, r, web.CodeOrigin)
 		default:
 			next.ServeHTTP(writer, r)
@@ -213,8 +214,8 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 type requestState struct {
 	// caller is the authenticated officer or service (an external program). It is zero if there is neither.
 	caller view.Identity
-	// login is the ID of the applicant for whom the service acts, or who is signed in to the public pages. It is "" if
-	// there is no such applicant.
+	// login is an applicant's ID. It is set if an applicant is signed in to the public pages, or if an external program
+	// sent the request on an applicant's behalf.
 	login string
 }
 

@@ -62,8 +62,7 @@ func describeSchemas(registry huma.Registry) error {
 	return nil
 }
 
-// enumSchema returns the OpenAPI schema for the named enum type. The described.Values list holds the type's constants,
-// and must not be empty.
+// enumSchema returns the OpenAPI schema for the named enum type. The description must list at least one value.
 func enumSchema(name string, described description) *huma.Schema {
 	enum := &huma.Schema{Type: huma.TypeString, Description: described.Description, Enum: described.Values}
 	if _, isNumber := described.Values[0].(float64); isNumber {

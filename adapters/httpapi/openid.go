@@ -34,8 +34,10 @@ type OpenID struct {
 	// AuthURL, TokenURL and KeysURL are the endpoints of a provider that does not support discovery. Set all three or
 	// none.
 	AuthURL, TokenURL, KeysURL string
-	// Claim is the ID token's claim that holds an officer's login, as written in the district's configuration. The
-	// default is "preferred_username". The "email" claim is accepted only if the provider has verified the address.
+	// Claim names the field of the ID token that identifies an officer. The field's value must match the officer's
+	// login in the district's configuration. The default is "preferred_username". With "email", the provider must have
+	// verified the address.
+	//
 	// Applicants are always identified by the "sub" claim.
 	Claim string
 }
@@ -151,11 +153,12 @@ func (s *server) redirectToProvider(w http.ResponseWriter, r *http.Request, clie
 	return nil
 }
 
-// verifyCallback handles the browser's return from an OpenID Connect provider. It checks the state parameter against
-// the sign-in cookie, exchanges the authorisation code, and returns the verified ID token.
+// verifyCallback handles the browser's return from an OpenID Connect provider. It checks the URL's "state" value
+// against the cookie that was set when the sign-in began. It then exchanges the authorisation code for an ID token,
+// which it verifies and returns.
 //
-// The next result is the page to show after signing in. Once the state has been checked, next is returned even with an
-// error, so that a second attempt can still lead to that page.
+// The first result is the page to show after signing in. Once the state has passed the check, that page is returned
+// even with an error, so that a second attempt can still lead there.
 func (s *server) verifyCallback(
 	w http.ResponseWriter, r *http.Request, client *openIDClient,
 ) (next string, _ *oidc.IDToken, err error) {

@@ -22,7 +22,7 @@ type operation struct {
 
 // Values of operation.right for operations that need none of the permissions in auth.Rights.
 const (
-	// anybody marks an operation that needs no authentication.
+	// anybody is the value for an operation that needs no authentication.
 	anybody auth.Operation = "anybody"
 	// portals marks an operation for external programs, such as a citizens' portal, that act for applicants.
 	portals auth.Operation = "portals"

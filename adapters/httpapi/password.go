@@ -81,9 +81,9 @@ const (
 	seedLifetime     = 15 * 60
 )
 
-// factorSeed returns the random seed that [server.showInvitation] saved in a cookie, or "" if there is none. An invited
-// officer's key for their authenticator app is derived from this seed, so the same seed gives the same key after a
-// reload.
+// factorSeed returns the random seed for an invited officer's second factor, or "" if there is none. The key for the
+// officer's authenticator app is derived from the seed. [server.showInvitation] keeps the seed in a cookie, so that
+// reloading the page shows the same key.
 func (s *server) factorSeed(r *http.Request) string {
 	c, err := r.Cookie(web.CookieName(r, seedCookieSuffix))
 	if err != nil {
@@ -93,7 +93,7 @@ func (s *server) factorSeed(r *http.Request) string {
 }
 
 // showInvitation shows the page on which an invited officer sets a password and scans a QR code for a second factor.
-// The secret parameter comes from the invitation link. A non-nil formErr is the error from the previous attempt.
+// Pass the secret from the invitation link. A non-nil formErr is the error from the previous attempt.
 //
 // showInvitation also sets a cookie, so that a reload shows the same QR code. If the link is invalid, it shows the
 // sign-in page with an error instead.

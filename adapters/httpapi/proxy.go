@@ -35,11 +35,11 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 	return u, isWeb && !hasExtras && isCleanPath && basePath.MatchString(u.EscapedPath())
 }
 
-// prepareRequest prepares an incoming request for the handlers, and returns the modified copy. It assigns a request ID,
-// and sets RemoteAddr to the client's IP address, looking past trusted proxies.
+// prepareRequest returns a copy of an incoming request that is ready for the handlers. It assigns a request ID, and
+// sets RemoteAddr to the IP address of the client rather than that of a trusted proxy.
 //
-// If the server is hosted under a path prefix (s.base), such as "/motcua", arrive also removes that prefix from the
-// path, unless a proxy has already done so.
+// If the server is hosted under a path prefix (s.base), such as "/motcua", prepareRequest also removes that prefix from
+// the path, unless a proxy has already done so.
 func (s *server) prepareRequest(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	hasPeer := err == nil // false on a Unix socket, for example

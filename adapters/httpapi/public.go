@@ -102,9 +102,9 @@ func (q *quota) release(sender string) {
 	}
 }
 
-// servePublic is the middleware for the pages and the API that applicants use. It limits concurrent requests,
-// identifies the applicant or the portal that acts for them, and calls next. If a limit has been reached, it responds
-// with status 503.
+// servePublic is the middleware for the pages and the API that applicants use. It identifies the caller, who may be an
+// applicant or a portal (an external program that acts for applicants). It also limits concurrent requests, and
+// responds with status 503 if there are too many.
 //
 // It never reads an officer's session cookie, so a page of another site cannot use that session through these routes.
 func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.Request) {

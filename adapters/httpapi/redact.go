@@ -39,7 +39,7 @@ func (c *call) inputs() []inputText {
 	for name, values := range c.r.URL.Query() {
 		for _, v := range values {
 			all = append(all, inputText{place: "query." + name, text: v})
-			// A filter is written as field=value, and a message may quote only the field.
+			// In a filter such as "copies=2", an error message might quote just "copies", so add that part too.
 			if field, _, isPair := strings.Cut(v, "="); isPair {
 				all = append(all, inputText{place: "query." + name, text: field})
 			}
@@ -76,11 +76,10 @@ var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 // redact removes the caller's input from an error message, by replacing each quoted value from the request with "…".
 // The input may be personal data, and the API guarantees that error responses are safe to log.
 //
-// The machine parameter is the case's procedure, or nil. Names that the procedure declares, such as those of its form
-// fields, are not personal data and are kept.
+// If a procedure is given, the names that it declares, such as those of its form fields, stay in the message.
 //
-// The place result says where the request holds a quoted value, such as "body.input.copies". It is "" if no such value
-// was found.
+// The second result is the location in the request of a value that the message quoted, such as "body.input.copies". It
+// is "" if no such value was found.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
 	// Replace values that contain "»" first, because quotedPattern would end their quotation too early.
 	for _, input := range c.inputs() {
@@ -113,8 +112,8 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 		return "…"
 	})
 
-	// A translation may nest quotations, as in «no «SECRET»». quotedPattern then matches from the outer mark, and that
-	// text equals no input. Therefore also search for each value directly.
+	// Also search for each value directly, because quotedPattern misses nested quotations. In a translated message such
+	// as «no «SECRET»», it extracts "no «SECRET", which matches no input.
 	for _, input := range c.inputs() {
 		if text := strings.TrimSpace(input.text); text != "" && !isDeclared(machine, text) {
 			redacted = strings.ReplaceAll(redacted, "«"+text+"»", "…")
@@ -124,12 +123,14 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 	return redacted, place
 }
 
-// isDeclared reports whether a procedure defines the given name, for example as a state, an event or a form field.
-// Names that are built into all procedures count too, and so does the form field "extend-TIMER" that extends one of the
-// procedure's timers.
+// isDeclared reports whether a name belongs to the given procedure. Such a name is not personal data, so an error
+// response may repeat it. These names count:
 //
-// Such a name is not personal data, so an error response may repeat it. The machine parameter is the procedure; if it
-// is nil, the result is false.
+//   - the procedure's states, events, timers, roles, documents and fields
+//   - names that are built into all procedures
+//   - "extend-" followed by a timer's name, which is the form field for extending that timer
+//
+// If the procedure is nil, the result is false.
 func isDeclared(machine *procedure.Machine, name string) bool {
 	if machine == nil {
 		return false
@@ -208,11 +209,10 @@ func (c *call) safeBodyPlace(path string) string {
 }
 
 // formPlace finds the form field that caused a command to be refused, so that the error response can point to it. It
-// returns the field's location in the request, such as "body.input.copies", or "" if it cannot tell. The isSent result
-// is false if the caller left the field out.
+// returns the field's location in the request, such as "body.input.copies", or "" if it cannot tell. The second result
+// reports whether the request included that field.
 //
-// The location is safe to include in a response, because the field's name is built in or declared by the case's
-// procedure.
+// The location holds no personal data, because the field's name is either built in or declared by the case's procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
 	// Only three kinds of refusal can be about a form field: missing or invalid input, a date in the past, and a timer
@@ -237,8 +237,8 @@ func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool
 	// The caller sent the field if its name is in c.bodyTexts, which lists each JSON member's name with its location.
 	place = inputPlace + "." + key
 	isSent = slices.Contains(c.bodyTexts, inputText{place: place, text: key})
-	// If the caller did not ask to extend the timer, no field is to blame; the timer may have stopped, for example. For
-	// the other refusals, return the location even if the field was not sent, because its absence may be the problem.
+	// A refusal about a timer concerns the form only if the caller sent the field that extends the timer. Other
+	// refusals may concern a field precisely because it is missing.
 	if !isSent && code == casefile.CodeTimer {
 		return "", false
 	}

@@ -70,10 +70,11 @@ type Config struct {
 	// ApplicantOpenID, if set, is the identity provider with which applicants sign in to Public.
 	ApplicantOpenID *OpenID
 	// Demo lets visitors sign in as any officer, without a password. If ApplicantOpenID is nil, they can also sign in
-	// as a sample applicant. The sign-in page redirects to /demo, where Pages must list the officers to choose from.
+	// as a sample applicant. The sign-in page redirects to /demo, where the Pages handler must list the officers to
+	// choose from.
 	//
-	// This applies only to requests that have a loopback name in the Host header, and no X-Forwarded-For header. The
-	// client's address is not checked, so a demo server must listen only on a loopback address.
+	// This applies only to requests from a loopback address that have a loopback name in the Host header, and no
+	// X-Forwarded-For header. A demo server should still listen only on a loopback address.
 	Demo bool
 }
 
@@ -86,9 +87,11 @@ type server struct {
 	api          huma.API
 	// openID is nil unless Config.OpenID is set, and applicantOpenID is nil unless Config.ApplicantOpenID is set.
 	openID, applicantOpenID *openIDClient
-	// These quotas limit concurrent requests from applicants. publicQuota counts requests without a token, by IP
-	// address. portalQuota counts the requests of each portal, an external program with a token that acts for
-	// applicants. loginQuota counts a portal's requests again, separately for each applicant.
+	// These quotas limit concurrent requests from applicants:
+	//
+	//   - publicQuota counts requests without a token, per IP address.
+	//   - portalQuota counts requests per portal, which is an external program that acts for applicants.
+	//   - loginQuota counts the same requests as portalQuota, but per applicant.
 	publicQuota, portalQuota, loginQuota *quota
 	// host and base are the host name and the path prefix from PublicURL. origins detects cross-origin requests.
 	host, base string

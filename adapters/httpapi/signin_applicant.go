@@ -112,11 +112,11 @@ func (s *server) finishApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 	s.signApplicantIn(w, r, hex.EncodeToString(sum[:]), next)
 }
 
-// signApplicantIn starts a session for an applicant, and ends any earlier applicant session in this browser. The login
-// parameter is the applicant's ID.
+// signApplicantIn starts a session for the applicant with the given ID, and ends any earlier applicant session in this
+// browser.
 //
-// The browser is then redirected to the URL in the next parameter. If that URL is not a page for applicants, the
-// applicants' home page is used instead.
+// It then redirects the browser to the given URL if that is a page for applicants, and to the applicants' home page
+// otherwise.
 func (s *server) signApplicantIn(w http.ResponseWriter, r *http.Request, login, next string) {
 	if err := s.endApplicantSession(r); err != nil {
 		s.failApplicantSignIn(w, r, err)

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// officersAudience returns the OpenID Connect settings for officers. The claim parameter names the ID token's claim
-// that holds an officer's login, and determines which scope is requested.
+// officersAudience returns the OpenID Connect settings for officers. The argument names the field of the ID token that
+// identifies an officer, such as "email". It determines which scope to request from the provider.
 func officersAudience(claim string) openIDAudience {
 	scope := "profile"
 	if claim == "email" { // the "profile" scope does not include the email claim
@@ -46,8 +46,8 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 }
 
 // signInByCallback verifies the callback from an OpenID Connect provider, and signs in the officer whose login is in
-// the ID token. The next result is the page that the officer originally asked for, or "". It may be set even with an
-// error, so that a second attempt can still lead to that page.
+// the ID token. It returns the page that the officer originally asked for, or "". The page may be returned even with an
+// error, so that a second attempt can still lead there.
 func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next string, err error) {
 	next, idToken, err := s.verifyCallback(w, r, s.openID)
 	if err != nil {

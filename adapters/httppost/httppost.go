@@ -57,13 +57,13 @@ type Sender struct {
 	proxied  *http.Transport
 }
 
-// NewSender returns a Sender that may connect to public IP addresses over HTTPS. The allowed parameter lists further IP
-// ranges, such as an internal network, which it may reach over HTTP or HTTPS. The Sender checks the IP address as it
-// dials, so a host name that resolves to an internal address cannot bypass the check.
+// NewSender returns a Sender that may connect to public IP addresses over HTTPS. It may also reach the given IP ranges,
+// such as an internal network, over HTTP or HTTPS. The Sender checks the IP address as it dials, so a host name that
+// resolves to an internal address cannot bypass the check.
 //
-// The Sender honours HTTPS_PROXY and NO_PROXY, but reaches the allowed ranges directly. Before using a proxy, it
-// resolves the host name itself and requires all of the addresses to be public. If the proxy then resolves the name to
-// an internal server, the TLS handshake fails, because that server has no certificate for the name.
+// The Sender honours HTTPS_PROXY and NO_PROXY, but reaches the given ranges directly. Before using a proxy, it resolves
+// the host name itself and requires all of the addresses to be public. If the proxy then resolves the name to an
+// internal server, the TLS handshake fails, because that server has no certificate for the name.
 func NewSender(allowed []netip.Prefix) *Sender {
 	s := &Sender{policy: newPolicy(allowed), proxyFor: http.ProxyFromEnvironment}
 	s.transports = map[string]*http.Transport{
@@ -131,8 +131,8 @@ func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 		if err := s.policy.check("https", ip); err != nil {
 			return nil, err
 		}
-		// Only an address in an allowed range passes the check for HTTP. Connect to it directly; the direct transport
-		// checks each address again as it dials.
+		// If the policy would accept even plain HTTP, the address is in a range that the operator has allowed, so
+		// bypass the proxy. The direct transport checks each address again as it dials.
 		if s.policy.check("http", ip) == nil {
 			return direct, nil
 		}
@@ -183,7 +183,8 @@ func (s *Sender) Check(address string) error {
 		return errAddress
 	}
 
-	// The name might resolve to an allowed range, so HTTP is certain to fail only if no ranges are allowed.
+	// Plain HTTP is permitted only to the IP ranges that were passed to NewSender. If there are none, reject it now.
+	// Otherwise the answer depends on what the host name resolves to.
 	if u.Scheme == "http" && len(s.policy.allowed) == 0 {
 		return ErrPlain
 	}

@@ -222,8 +222,8 @@ var (
 //   - A permanent failure of only this message or its recipient gives an *errs.RejectedError.
 //   - A temporary failure of only this message or its recipient gives a plain error.
 //
-// Many servers report a problem with this client, such as a missing password, by rejecting the recipient. classify
-// therefore examines the reply before it marks the recipient's address as invalid.
+// A rejected recipient does not always mean a bad address. Many servers also reject the recipient when the sender is at
+// fault, for example for not authenticating. The details of the reply therefore decide.
 func classify(failure *mail.SendError, recipient string) error {
 	code := failure.ErrorCode()
 	answer := strings.ReplaceAll(failure.Error(), recipient, "") // the patterns must not match within the address
@@ -233,8 +233,8 @@ func classify(failure *mail.SendError, recipient string) error {
 	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:
-		// Prefer a detailed status such as 5.1.1. If there is none, go by the three-digit code, unless the reply's text
-		// blames this client. Code 450 needs no such check: it is temporary, so at worst the message is retried later.
+		// Prefer a detailed status such as 5.1.1. Without one, use the three-digit code, unless the reply's text blames
+		// the sender. Always treat 450 as a busy mailbox, because at worst the message is retried later.
 		goesByCode := status == "" && !aboutClient.MatchString(answer)
 		isUnknownMailbox := goesByCode && slices.Contains([]int{501, 550, 551, 553}, code)
 		isFullMailbox := goesByCode && (code == 452 || code == 552)

@@ -29,14 +29,14 @@ type Loader struct {
 	Options admin.LoadOptions
 }
 
-// Load creates or updates the districts and staff listed in files, which hold a workbook or its sheets as CSV. It
-// returns the changes made, and notes about warnings and skipped rows.
+// Load creates or updates the districts and staff that a workbook lists. Pass either the workbook itself, or its sheets
+// as CSV files. Load returns the changes made, and notes about warnings and skipped rows.
 //
 // If any row is invalid, nothing is loaded. The error is then an [errs.ErrInvalid] whose message lists up to 100
 // problems, one per line below a heading.
 //
-// Each district is loaded in its own transaction, so any other error can leave the import incomplete. The effect then
-// lists the districts that were loaded, and repeating the call loads the rest.
+// Each district is loaded in its own transaction, so any other error can leave the import incomplete. The first result
+// then lists the districts that were loaded, and repeating the call loads the rest.
 func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Effect, notes Remarks, err error) {
 	// A conflict means that somebody changed a district after its configuration was read. The next attempt reads it
 	// again.
@@ -210,9 +210,9 @@ func (p *plan) addLoadErrors(err error) {
 	}
 }
 
-// takeWarnings moves the warnings about each imported district from effect to p.notes, where they refer to the
-// district's row in the workbook. The original warnings cite positions in generated files, which the user has never
-// seen.
+// takeWarnings makes the warnings from an import refer to rows of the user's workbook. The engine's warnings cite
+// configuration files that were generated from the workbook, which the user has never seen. takeWarnings removes them
+// from the given [admin.Effect], and adds them to p.notes under each district's row.
 func (p *plan) takeWarnings(effect *admin.Effect) {
 	for i, district := range effect.Districts {
 		m := p.memberWithID(district.District)

@@ -46,11 +46,11 @@ func (l Loader) hasFormerTitle(ctx context.Context, m *member) (bool, error) {
 	return false, nil
 }
 
-// accepts reports whether the import should copy a workbook cell's value into a district's configuration. It returns
-// false if the cell is empty. It also returns false, and adds a note for the user, if the district once had the value
-// but has since changed it. This keeps an old workbook from undoing later changes.
+// accepts reports whether the import should copy a workbook cell into a district's configuration. It returns false if
+// the cell is empty or out of date, so that an old workbook cannot undo later changes. A cell is out of date if the
+// district once had that value but has since changed it. The user then gets a note.
 //
-// The hasValue function reports whether one version of the district's configuration has the cell's value.
+// The hasValue callback compares the cell with one version of the district's configuration.
 func (p *plan) accepts(m *member, cell string, hasValue func(*organisation.View) bool) bool {
 	if cell == "" {
 		return false

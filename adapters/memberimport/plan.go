@@ -45,14 +45,14 @@ type member struct {
 	id           string
 	isNew        bool
 	isDepartment bool
-	// whether to ignore the row's title, because the district has since been renamed
+	// keepsTitle is true if the workbook gives a former title of the district, which the import must ignore.
 	keepsTitle bool
 	units      []organisation.StandardUnit // the units that workbook cells may refer to
-	// file is the configuration that will be loaded. For an existing district, it starts as a copy of the current
-	// configuration, which Loader.plan sets before it calls fill.
+	// file is the configuration that will be loaded. For an existing district, [Loader.plan] first sets it to a copy of
+	// the current configuration, and [plan.fill] then applies the workbook's rows.
 	file *organisation.File
-	// posts holds the staff rows that were added to the file, keyed by their location in it:
-	// "units.UNIT.officers.LOGIN".
+	// posts maps each officer's path in the configuration file, "units.UNIT.officers.LOGIN", to the workbook row that
+	// added the officer.
 	posts  map[string]row
 	people map[string]organisation.Person // the personal details from the staff rows, keyed by login
 }
@@ -111,8 +111,8 @@ func (p *plan) indexExisting() {
 }
 
 // ownCode returns the official code that identifies a district in a workbook, given the district's configuration
-// history. This is the district's latest code, unless the district has been merged into another. A merged district
-// takes over its successor's code, so ownCode then returns the last code from before the merger.
+// history. This is normally the latest code. However, if district A is merged into B, then A's code changes to B's. For
+// A, ownCode returns the code from before the merger.
 func ownCode(timeline *organisation.Timeline) (code string) {
 	for change := timeline.NextChange(time.Time{}); !change.IsZero(); {
 		after := change.Add(calendar.Tick)
@@ -367,9 +367,9 @@ var (
 	unitReference = regexp.MustCompile(`^[\w.]*\d[\w.]* ?: ?\pL`)
 )
 
-// roleColumns finds the role columns in the workbook's sheet of districts, and returns their headings. A user can add
-// such a column to assign a role to a unit. Its heading is the role's name, such as "land_office". Its cells name a
-// district and a unit, such as "H26.1: North branch".
+// roleColumns finds the role columns in the workbook's sheet of districts, and returns their headings. Users add such a
+// column to say which unit performs a role. For example, under the heading "land_office", the cell "H26.1: North
+// branch" gives that role to the unit "North branch" of the district with code H26.1.
 //
 // Users may also add columns for their own notes. An extra column therefore counts as a role column only if its heading
 // contains "_", or if one of its cells names a unit in this way.
@@ -387,11 +387,9 @@ func (p *plan) roleColumns() map[i18n.Text]bool {
 	return isRole
 }
 
-// bind applies a workbook cell that says which unit performs a role for a district (m). It replaces any earlier
-// assignment of the role in that district's configuration file. Errors are recorded in p.diagnostics.
-//
-// The cell holds a district code and a unit title, such as "H26.1: North branch". The code identifies the district that
-// has the unit (office), which need not be m.
+// bind sets the unit that performs a role for district m, according to a workbook cell. For example, "H26.1: North
+// branch" selects the unit "North branch" of the district with code H26.1, which need not be m itself. This replaces
+// any earlier assignment of the role in m's configuration file. Errors are recorded in p.diagnostics.
 //
 // The cell is ignored if it repeats a past assignment that the district has since replaced. Importing an old workbook
 // thus cannot undo a later change.

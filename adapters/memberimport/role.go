@@ -15,13 +15,14 @@ const deskRole = "one_stop"
 // usualRoles lists the roles that officers may have in any district, whichever procedures the district runs.
 var usualRoles = []string{deskRole, "officer", "head", "signer", "clerk", "administrator", "auditor", "list_reader"}
 
-// appointments lists the roles of the bundled procedures for complaints and denunciations. These roles give access to
-// confidential cases, so they must be granted explicitly, and do not follow from an officer's rank.
+// appointments lists the roles for handling complaints and denunciations, in the procedures that ship with motcua.
+// These roles give access to confidential cases, so they must be granted explicitly, and do not follow from an
+// officer's rank.
 var appointments = []string{"reception", "inspector", "decider"}
 
-// offeredRoles returns the titles of the roles to suggest for the workbook's Roles column. These are the roles that
-// every district has, plus any roles for handling complaints that the province has set up in its wards. The standard
-// parameter is the configuration that the province prescribes for its wards.
+// offeredRoles returns the titles of the roles to suggest for the workbook's Roles column. It always includes the roles
+// that every district has. It adds the roles for handling complaints if they appear in the given configuration, which a
+// province prescribes for its wards (local districts).
 func offeredRoles(standard *organisation.Wards) (titles []i18n.Text) {
 	for _, role := range usualRoles {
 		titles = append(titles, procedure.Keyword(role))
@@ -57,7 +58,8 @@ var rolesByTitle = func() map[string]string {
 func (r row) roles() (names []string) {
 	for item := range strings.SplitSeq(strings.ReplaceAll(r.cell(rolesColumn), ";", ","), ",") {
 		role, isTitle := rolesByTitle[i18n.Fold(item)]
-		// "_" or "@" marks a role's name, which could match a title once punctuation is ignored
+		// Always treat text with "_" or "@" as a role's name. The lookup above ignores punctuation, so it could mistake
+		// such a name for a title.
 		isName := strings.ContainsAny(item, "_@")
 		if isTitle && !isName {
 			names = append(names, role)

@@ -28,8 +28,8 @@ var (
 	rolesColumn   = i18n.Text{VI: "Vai trò", EN: "Roles"}
 	emailColumn   = i18n.Verbatim("Email")
 
-	// These two headings are deliberately specific. Applicants see the values, so a column that an office has added
-	// under the heading "Telephone" must not be imported by accident.
+	// These two values are shown to applicants, so their headings are deliberately specific. A plain "Telephone" could
+	// match a column that an office added for its own use, and publish it by accident.
 	addressColumn = i18n.Text{VI: "Địa chỉ nơi tiếp nhận", EN: "Desk address"}
 	phoneColumn   = i18n.Text{VI: "Điện thoại nơi tiếp nhận", EN: "Desk telephone"}
 )
@@ -132,8 +132,8 @@ func (b *book) readFile(name string, text []byte) error {
 }
 
 // spend counts one row towards the size limit of an upload, and returns officefile.ErrLarge once the total exceeds
-// maxCells. The headings parameter is the number of columns in the sheet. A row counts as at least that many cells,
-// because short rows are later padded.
+// maxCells. The second argument is the number of columns in the sheet. A row counts as at least that many cells,
+// because short rows are later padded. Long text counts as extra cells.
 func (b *book) spend(cells []string, headings int) error {
 	size := 0
 	for _, cell := range cells {
@@ -295,9 +295,9 @@ func (b *book) addRow(r row, isHidden bool) {
 	}
 }
 
-// WriteBlank writes an empty workbook for an administrator to fill in and pass to [Loader.Load]. The standard parameter
-// is the configuration that the province prescribes for its wards. It supplies the drop-down lists of units and roles.
-// The cells are formatted as text, so that codes keep their leading zeros.
+// WriteBlank writes an empty workbook for an administrator to fill in and pass to [Loader.Load]. Its drop-down lists of
+// units and roles come from the given configuration, which a province prescribes for its wards (local districts). The
+// cells are formatted as text, so that district codes keep their leading zeros.
 func WriteBlank(out io.Writer, standard *organisation.Wards, lang i18n.Lang) error {
 	var unitTitles []string
 	for _, unit := range standard.Units {

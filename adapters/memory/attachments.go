@@ -28,8 +28,8 @@ type attachment struct {
 	attached bool
 }
 
-// Put implements [store.Attachments]. It calls write to obtain a file's content and name, and stores the file. If write
-// fails, nothing is stored.
+// Put implements [store.Attachments]. It stores one file. The callback writes the file's content and returns its name.
+// If the callback fails, nothing is stored.
 func (a *Attachments) Put(_ context.Context, write func(io.Writer) (string, error)) error {
 	var content bytes.Buffer
 	name, err := write(&content)
@@ -62,7 +62,7 @@ func (a *Attachments) Open(_ context.Context, name string) (found *store.Attachm
 	return found, err
 }
 
-// nopCloser adds a Close method that does nothing to a bytes.Reader. Unlike io.NopCloser, it keeps the Seek method.
+// nopCloser wraps a bytes.Reader with a no-op Close method. Unlike io.NopCloser, it keeps the Seek method.
 type nopCloser struct{ *bytes.Reader }
 
 func (nopCloser) Close() error { return nil }

@@ -105,8 +105,8 @@ func (s *Store) CasesByNumberEnd(ctx context.Context, name string, end store.Num
 	})
 }
 
-// Journal implements [store.Cases]. It yields a case's entries in order. The after parameter is the sequence number of
-// the last entry to skip, or 0 for the whole journal.
+// Journal implements [store.Cases]. It yields a case's entries in order, starting after the given sequence number. Pass
+// 0 for the whole journal.
 func (s *Store) Journal(ctx context.Context, name string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	return s.stream(ctx, name, after, func(d *district) []*store.Record {
 		if c := d.cases[id]; c != nil {
@@ -153,15 +153,16 @@ func (s *Store) Dependents(ctx context.Context, name string, ids []uuid.UUID) ([
 	})
 }
 
-// Log implements [store.Cases]. It yields the entries of all the named district's cases in commit order, starting at
-// position after+1.
+// Log implements [store.Cases]. It yields the entries of all the named district's cases in commit order, starting after
+// the given position. Pass 0 for the whole log.
 func (s *Store) Log(ctx context.Context, name string, after int64) iter.Seq2[store.Record, error] {
 	return s.stream(ctx, name, after, func(d *district) []*store.Record { return d.log })
 }
 
-// stream returns an iterator over copies of journal entries in the named district. The list function selects an
-// append-only slice of entries, such as one case's journal. The after parameter is the number of entries to skip. The
-// store's lock is released before each entry is yielded, so the caller may write to the store while iterating.
+// stream returns an iterator over copies of journal entries in the named district. The callback selects an append-only
+// slice of entries, such as one case's journal. The iterator skips the given number of entries at the start.
+//
+// The store's lock is released before each entry is yielded, so the caller may write to the store while iterating.
 func (s *Store) stream(
 	ctx context.Context, name string, after int64, list func(*district) []*store.Record,
 ) iter.Seq2[store.Record, error] {
@@ -200,7 +201,7 @@ func (s *Store) Command(ctx context.Context, name string, command uuid.UUID) (st
 }
 
 // Due implements [store.Timers]. It returns one page of the named district's cases that have a timer due at or before
-// now. The after parameter is the zero key for the first page, and otherwise the key returned by the previous call.
+// the given time. Pass the zero key for the first page, and then the key that the previous call returned.
 func (s *Store) Due(
 	ctx context.Context, name string, after store.PageKey, now time.Time, limit int,
 ) (due []store.Row, next store.PageKey, more bool, err error) {
@@ -223,9 +224,9 @@ func (s *Store) Due(
 	return due, next, more, err
 }
 
-// sweepKeys helps [Store.Due] to page through the cases that have a pending timer. It returns an unsorted key for each
-// such case, which holds the case's id and the time at which to check its timers. The after parameter is the last key
-// of the previous page, or zero for the first page; only later keys are returned.
+// sweepKeys returns a pagination key for each case that has a pending timer, in no particular order. A key holds the
+// case's id and the time at which to check its timers. Only keys that sort after the given key are included; the zero
+// key selects them all.
 func (d *district) sweepKeys(after store.PageKey) (keys []store.PageKey) {
 	isFirstPage := after.At.IsZero() // handled separately, because Compare sorts the zero time last
 	for id, stored := range d.cases {

@@ -29,8 +29,8 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []
 // decide commits one change to a case if possible, and returns the outcome. Nothing is written if the change is
 // invalid, repeats an earlier command, or is based on outdated state. The caller must hold the write lock.
 //
-// decide looks for a repeat before it looks for outdated state. The first attempt has already advanced the case, so a
-// retry would otherwise be reported as a conflict.
+// Repeated commands must be detected first. A retry of a committed command can also look outdated, because the first
+// attempt changed the case, and it must not be reported as a conflict.
 func (s *Store) decide(change *store.Change) store.Outcome {
 	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
@@ -45,8 +45,8 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 	if first := d.replay(change); first != nil {
 		return store.Outcome{Kind: store.Replayed, First: copyRecord(*first)}
 	}
-	// A change made by background work carries a fencing token (Fence), which identifies its engine's lease on the
-	// district. Reject the change if another engine has since taken the lease. All other changes have the token 0.
+	// Some background work, such as firing timers, runs under a lease on the district. Its changes carry the lease's
+	// fencing token (Fence), and all other changes carry 0. Reject an old token, because the engine has lost its lease.
 	if lostLease := change.Fence != 0 && change.Fence != d.lease.fence; lostLease {
 		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: err}
@@ -98,14 +98,13 @@ func (d *district) isCurrent(change *store.Change) bool {
 	return row.Seq == change.Expect && row.At.Equal(change.Since)
 }
 
-// knewConfigLog reports whether the engine knew the district's current configuration when it built a change to a case.
-// If it did not, the commit is a conflict.
+// knewConfigLog reports whether the engine built a change to a case from up-to-date district configuration. If not, the
+// commit is a conflict. Two conditions must hold:
 //
-// The engine must have read every configuration record that is dated before the change's last journal entry. The
-// change's ConfigLog field is the number of records that the engine had read.
-//
-// The change must also have been built after the district's latest break, such as a restore from backup. Its Epoch
-// field is the time of the latest break that the engine knew of.
+//   - The engine had read every configuration record that is dated before the change. change.ConfigLog is the number of
+//     records that it had read.
+//   - The database has not been restored from a backup, or otherwise begun a new epoch, since the change was built.
+//     change.Epoch is the start of the epoch that the engine knew.
 func (d *district) knewConfigLog(change *store.Change) bool {
 	if !change.Epoch.Equal(d.epoch) {
 		return false
@@ -130,7 +129,7 @@ func (d *district) assignNumber(change *store.Change) (store.Number, error) {
 	}
 
 	number := change.Row.Number
-	// a child case's number is derived from its parent's, and is already complete
+	// A child case already has a complete number, derived from its parent's, so it needs no count.
 	needsCount := number.Series != "" && number.Count == 0
 	if !needsCount {
 		return number, nil

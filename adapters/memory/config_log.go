@@ -14,9 +14,9 @@ import (
 // Append implements [store.ConfigLogs]. It atomically adds records to the named district's log of configuration
 // changes, and creates the district if necessary.
 //
-// The expect parameter is the number of records that the log should already have; any other number gives
-// store.ErrConflict. Append returns a *store.PastError if a new record is dated before an earlier record or journal
-// entry.
+// The caller passes the number of records that it expects the log to have, and gets store.ErrConflict if that is wrong.
+// Records must not go back in time: Append returns a *store.PastError if one is dated before the preceding record, or
+// before the district's latest journal entry.
 func (s *Store) Append(ctx context.Context, name string, expect int64, records []store.ConfigLogRecord) error {
 	if err := store.CheckConfigLog(name, expect, records); err != nil {
 		return err
@@ -34,7 +34,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		// Check all the records before adding any, because this store cannot roll back.
 		last := district.last
 		for _, record := range records {
-			// A record that is older than an earlier record or entry could change past decisions.
+			// Reject a backdated record, because it could change the basis of decisions that have already been made.
 			if record.At.Before(last) {
 				return &store.PastError{District: name, NotBefore: last}
 			}
@@ -58,8 +58,8 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	})
 }
 
-// ConfigLog implements [store.ConfigLogs]. It yields the named district's configuration changes in order. The after
-// parameter is the position of the last change to skip, or 0 for the whole log.
+// ConfigLog implements [store.ConfigLogs]. It yields the named district's configuration changes in order, starting
+// after the given position. Pass 0 for the whole log.
 func (s *Store) ConfigLog(ctx context.Context, name string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
 	return func(yield func(store.ConfigLogRecord, error) bool) {
 		// Records never change, so the slice can be read after the lock is released.
@@ -113,7 +113,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 }
 
 // ListDefinitions implements [store.Definitions]. It returns the published procedure files in the order in which they
-// were stored. The after parameter is the number of files to skip.
+// were stored, skipping the given number of files at the start.
 func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	return read(ctx, s, func() (all []store.Definition, _ error) {
 		for _, d := range s.definitions[min(after, len(s.definitions)):] {

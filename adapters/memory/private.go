@@ -47,9 +47,9 @@ func copyPrivate(p store.PrivateValue) store.PrivateValue {
 	return p
 }
 
-// Erase implements [store.PrivateValues]. It deletes personal values of a case in the named district, and returns how
-// many it deleted. The through parameter is the sequence number of the last journal entry whose values are deleted. If
-// names are given, only values with those names are deleted.
+// Erase implements [store.PrivateValues]. It deletes the personal values stored with a case's journal entries, up to
+// and including the given entry number, and returns how many it deleted. If any value names are given, it deletes only
+// those values.
 func (s *Store) Erase(
 	ctx context.Context, name string, id uuid.UUID, through int64, names ...string,
 ) (erased int, err error) {
@@ -92,9 +92,9 @@ func (s *Store) Erase(
 	return erased, err
 }
 
-// searchSource parses the name of a search value, which is a searchable copy of a personal value. Such a name consists
-// of [store.SearchPrefix], a one-byte mark and the name of the original value. searchSource returns that last part, so
-// "@find>phone" gives "phone". The result ok is false if name lacks the prefix.
+// searchSource takes the name of a searchable copy of a personal value, and returns the name of the original. For
+// example, "@find>phone" gives "phone": it removes [store.SearchPrefix] and the byte after that. The second result is
+// false if the prefix is missing.
 func searchSource(name string) (source string, ok bool) {
 	marked, ok := strings.CutPrefix(name, store.SearchPrefix)
 	if !ok {

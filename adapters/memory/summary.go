@@ -39,9 +39,8 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 	return s.Summarise(ctx, name, reader, from, to, nil)
 }
 
-// Summarise implements [store.Summaries]. It stores case summaries (rows), which a background task (the reader) has
-// computed from the named district's log. It also moves the task's cursor, which is its position in that log, as
-// [Store.SetCursor] does.
+// Summarise implements [store.Summaries]. It stores case summaries that a background task has computed from the named
+// district's log. In the same step it records how far the task has read that log, as [Store.SetCursor] does.
 func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int64, rows []store.Summary) error {
 	if err := store.CheckSummaries(name, reader, from, to, rows); err != nil {
 		return err
@@ -155,9 +154,9 @@ func (s *Store) AwaitingAnswer(ctx context.Context, name string, since time.Time
 	})
 }
 
-// Outdated implements [store.Summaries]. It returns the ids of at most limit cases whose summaries (the per-case rows
-// for lists and reports) must be recomputed. The edition parameter is the current version of the code and calendar from
-// which summaries are computed.
+// Outdated implements [store.Summaries]. It returns the ids of cases whose stored summaries must be recomputed, up to
+// the given limit. An edition is a version of the code and calendar that produce summaries. A summary is outdated if it
+// is from an earlier edition, or if it is from the given edition and its RefreshAt time has come.
 func (s *Store) Outdated(
 	ctx context.Context, name string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {
@@ -233,8 +232,8 @@ func (s *Store) Totals(
 	})
 }
 
-// addFigures adds the report statistics in a case's summary to totals. Pass 1 for times to add the statistics, or -1 to
-// subtract them.
+// addFigures adds the report statistics in a case's summary to totals. The second argument is a multiplier: 1 adds the
+// statistics, and -1 subtracts them.
 func addFigures(totals store.Totals, times int64, row *store.Summary) {
 	_ = totals.AddSummary(times, row) // cannot fail, because Summarise rejects malformed figures
 }

@@ -22,7 +22,7 @@ const (
 	vacuumGrace  = 30 * time.Minute
 )
 
-// passwordNotice is how long before the database password expires that its alert becomes due.
+// passwordNotice is how far in advance the operator is warned that the database password will expire.
 const passwordNotice = 14 * 24 * time.Hour
 
 const (
@@ -318,7 +318,8 @@ func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 		}
 		defer func() { _ = tx.Rollback() }() // also undoes the role switch
 
-		// Switch back to the login role, because that role may see what its own sessions are waiting for.
+		// Switch to the database role that the store logged in as. That role may see what the store's other sessions
+		// are waiting for.
 		if _, err := tx.ExecContext(ctx, sqlAsLogin); err != nil {
 			return err
 		}

@@ -14,9 +14,10 @@ var _ store.Atomic = (*Store)(nil)
 // wraps [store.ErrInvalid].
 var ErrNotOwner = fmt.Errorf("%w: on Citus this needs the URL of the owner", store.ErrInvalid)
 
-// Atomically implements [store.Atomic]. It calls do with a second store that runs all its statements in one
-// transaction, and commits if do returns nil. The server rolls the transaction back if this process dies. While the
-// transaction is open, it locks the districts that it has written to, and keeps vacuum from removing dead rows.
+// Atomically implements [store.Atomic]. It passes the given function a second store that runs all its statements in one
+// transaction, and commits if the function returns nil. The server rolls the transaction back if this process dies.
+// While the transaction is open, it locks the districts that it has written to, and keeps vacuum from removing dead
+// rows.
 //
 // On Citus, Atomically returns [ErrNotOwner] unless the store logs in as the owner of the schema. The store's SQL
 // functions write as the owner, and Citus lets no other role read those writes within the transaction.

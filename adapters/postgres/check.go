@@ -58,8 +58,9 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 		return err
 	}
 
-	// Read the directory after the districts, so that a district created in between is not reported as unlisted. On
-	// Citus the directory is a separate table, to which a district is added before the district is created.
+	// Every district must also be listed in the store's directory, which on Citus is a separate table. A district is
+	// listed before it is created. So read the directory second, or a district created between the two reads would be
+	// reported as unlisted.
 	directory, err := s.Directory(ctx)
 	if err != nil {
 		return err
@@ -95,9 +96,10 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 // checkAllStrays looks for stray rows, which belong to a district that does not exist. It returns a *store.CorruptError
 // for the first stray row in any of the listed tables.
 func (s *Store) checkAllStrays(ctx context.Context) error {
-	// Each element gives a table's name, and two SQL expressions that identify a row in the error. It ends with the
-	// columns to sort by after the district id, which follow the table's primary key. The table "item" is omitted,
-	// because items may be stored before their district exists.
+	// The caseID and seq fields are SQL expressions that identify a stray row in the error. The order field lists the
+	// key columns to sort by after the district id.
+	//
+	// The table "item" is omitted, because its rows may be stored before their district exists.
 	tables := []struct{ name, caseID, seq, order string }{
 		{"register", "null::uuid", "position", "position"},
 		{"cases", "case_id", "seq", "case_id"},
@@ -124,7 +126,7 @@ func (s *Store) checkAllStrays(ctx context.Context) error {
 // checkStray returns a *store.CorruptError if a table has a row whose district does not exist. The statement must
 // select the table's first row whose district id is at least $1, so that only one row per district is read.
 //
-// The known map caches the ids of existing districts across calls. checkStray adds to it.
+// The last argument caches the ids of existing districts across calls. checkStray adds to it.
 func (s *Store) checkStray(ctx context.Context, statement, table string, known map[int64]bool) error {
 	from := int64(math.MinInt64)
 	for {
@@ -173,7 +175,7 @@ type keyRow struct {
 // checkKeys runs an integrity query over one district's rows in a table, page by page. It returns a *store.CorruptError
 // for the first row in which the query reports an invalid column (keyRow.Wrong).
 //
-// The after function converts the last row of a page to the query parameters that select the next page.
+// The callback converts the last row of a page to the query parameters that select the next page.
 func (s *Store) checkKeys(ctx context.Context, district, statement string, after func(keyRow) []any) error {
 	last := keyRow{Seq: math.MinInt64, Number: math.MinInt64} // sorts before every key
 	for {

@@ -197,15 +197,17 @@ func (s *Store) CheckWorkers(ctx context.Context) ([]Setting, error) {
 	return slices.Concat(found.refused, found.troubles), err
 }
 
-// workerFindings holds the problems found on Citus workers. The refused field lists unsafe settings, and warned lists
-// settings that are only inadvisable. The troubles field lists workers that do not respond, and workers whose standbys
-// are all asynchronous.
+// workerFindings holds the problems found on Citus workers, in three lists:
+//
+//   - refused: unsafe settings
+//   - warned: settings that are only inadvisable
+//   - troubles: workers that do not respond, or whose standbys are all asynchronous
 type workerFindings struct{ refused, warned, troubles []Setting }
 
 // checkWorkers checks the settings of every Citus worker against the same rules as those of the main server.
 //
-// The result lists a worker that does not respond separately from workers with unsafe settings. Unsafe settings keep
-// the store from opening. A silent worker does not, because the districts on the other workers can still be served.
+// The result distinguishes unsafe settings from unresponsive workers. Unsafe settings keep the store from opening. An
+// unresponsive worker does not, because the districts on the other workers can still be served.
 func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 	askedAt := s.wall()
 	answers, err := askWorkers[facts](ctx, s, sqlWorkerFacts)
@@ -231,9 +233,8 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 		worker := answer.value
 		worker["TimeZone"] = "UTC"
 
-		// The worker's clock must be compared with this machine's time at the moment when the worker read it. That
-		// moment lies between askedAt and answeredAt. Take the time in that range that is nearest to the worker's
-		// reading, so that network delay does not count as clock skew.
+		// Do not mistake network delay for clock skew. The worker's clock counts as correct if it shows any time
+		// between askedAt and answeredAt. Otherwise, measure the skew from the nearer of the two.
 		now, _ := worker.clock() // evaluate reports an unreadable clock
 		if now.Before(askedAt) {
 			now = askedAt
@@ -250,9 +251,8 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 	return found, nil
 }
 
-// onHost labels a list of problems with the Citus worker on which they were found, by putting the worker's address
-// before each Name. The alarm parameter says whether to mark the problems as urgent. onHost modifies the slice in place
-// and returns it.
+// onHost takes the problems found on one Citus worker, and prefixes each Name with that worker's address. The last
+// argument says whether to mark the problems as urgent. onHost modifies the slice in place and returns it.
 func onHost(host string, settings []Setting, alarm bool) []Setting {
 	for i := range settings {
 		settings[i].Name = host + " " + settings[i].Name

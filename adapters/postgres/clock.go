@@ -25,8 +25,8 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 		return s.wallNow(), false, nil
 	}
 
-	// A commit advances the virtual time too, but does not update the stored clock, because on Citus the clock's row is
-	// on another machine. So return the later of the stored clock and the latest time that any district has committed.
+	// The virtual time is the later of the stored clock and the time of the latest commit. Commits advance the time
+	// without updating the stored clock, because on Citus the clock's row is on another machine.
 	advanced, virtual, err := s.Clock(ctx)
 	if err != nil {
 		return advanced, virtual, err
@@ -77,15 +77,17 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 // wallNow returns this machine's time in UTC, truncated to microseconds.
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
-// sweepWait limits how long a read waits for moveSweeps to update the timer index. The update is only an optimisation,
-// and a district must stay readable while it is locked.
+// sweepWait limits how long a search for due timers waits for moveSweeps, which updates an index to speed up later
+// searches. The update needs the district's lock, so without a limit another session that holds the lock would block
+// the search.
 const sweepWait = 500 * time.Millisecond
 
-// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. It postpones the next timer check of the given cases.
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. It makes searches for due timers skip the given cases until
+// their next timers are due.
 //
-// The store finds due timers through an indexed column, sweep_at, which may be earlier than a case's next timer. When a
-// search finds cases that are not yet due, moveSweeps sets that column to each case's next timer. Later searches then
-// skip those cases.
+// Those searches use the indexed column sweep_at, which says when to look at a case again. That time may be too early,
+// so a search can find cases with nothing due. For each such case, moveSweeps sets the column to the time of the next
+// timer.
 //
 // The update locks the district's row first. Otherwise a concurrent commit would mistake the updated case row for a
 // conflict.

@@ -44,8 +44,10 @@ const (
 // that drops packets. Second, it treats an EOF as if the statement had not been sent, so database/sql would execute the
 // statement twice.
 type connector struct {
-	// hosts lists the servers in Config.URL, and primary chooses among them. If the store borrows its connections from
-	// Config.DB instead, hosts has one element, which stands for that pool, and primary is nil.
+	// hosts lists the servers in Config.URL, and connector.primary tracks which of them to use.
+	//
+	// If the store borrows its connections from Config.DB instead, that pool is the only host, and connector.primary is
+	// nil.
 	hosts   []host
 	primary *primary
 	setup   string // SQL to run once on every new connection
@@ -53,7 +55,8 @@ type connector struct {
 	prepares bool
 	// check, if not nil, is called for each new connection. An error rejects the connection.
 	check func(ctx context.Context, c driver.QueryerContext) error
-	// unconfirmed counts the commits that succeeded without confirmation from the synchronous standby; see noteWarning.
+	// unconfirmed is the number of commits that succeeded without confirmation from the synchronous standby; see
+	// noteWarning.
 	unconfirmed atomic.Int64
 }
 
@@ -184,8 +187,8 @@ func isRemote(host string) bool {
 
 // Connect implements [driver.Connector]. It returns a new connection that has been set up and checked.
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	// preparingConn needs the socket to detect a pooler. The driver does not expose the socket, so the dialer passes it
-	// back through the context.
+	// Obtain the network socket, which preparingConn uses to detect a connection pooler such as pgbouncer. The driver
+	// does not expose the socket, so the dialer passes it back through the context.
 	var socket net.Conn
 	conn, server, err := c.dial(context.WithValue(ctx, socketKey{}, &socket))
 	if err != nil {

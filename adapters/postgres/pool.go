@@ -26,8 +26,8 @@ import (
 const spareConns = 2
 
 // borrowTimeout limits the wait for a connection from the caller's pool, Config.DB. If that pool is smaller than
-// Config.Conns, the store may already hold all of its connections. Without a timeout, the store would wait until one of
-// them expired.
+// Config.Conns, the store may already have borrowed every connection. Without a timeout, it would then wait until one
+// of its own connections expired and went back to the pool.
 const borrowTimeout = 5 * time.Second
 
 // checkPool validates a configuration in which DB is set. It returns an ErrInvalid if URL is also set, or if DB allows
@@ -105,8 +105,8 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 			return nil, err
 		}
 
-		// isLost takes this error for a broken connection, which makes the store hand its idle connections back to the
-		// pool.
+		// The store treats this error like a broken connection (see isLost), and so hands its idle connections back to
+		// the pool.
 		return nil, fmt.Errorf(
 			"%w: Config.DB gave no connection within %s; if the server is up, let that pool have at least Config.Conns + %d connections, or lower Config.Conns",
 			store.ErrUnavailable, borrowTimeout, spareConns)
@@ -132,10 +132,11 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	}
 }
 
-// lendUntilClosed lets the store use a connection from the embedding program's pool, Config.DB. It runs inside
-// [sql.Conn.Raw], because the driver's connection is valid only during that call. It sends a wrapper of the connection
-// on the lent channel, and blocks until the store closes the wrapper. The caller must send on the ended channel once
-// the connection is back in its pool.
+// lendUntilClosed lets the store use a connection from the embedding program's pool, Config.DB. It must run inside
+// [sql.Conn.Raw], because the driver's connection is valid only during that call.
+//
+// It sends a wrapper of the connection on the first channel, and blocks until the store closes the wrapper. The
+// wrapper's Close method waits on the second channel, on which the caller must send after releasing the connection.
 //
 // Once the connection has been used, lendUntilClosed returns ErrBadConn even if nothing went wrong. This makes the pool
 // discard the connection. The pool's other users could otherwise get a session that is broken, or that still has the

@@ -66,7 +66,8 @@ const (
 	indirect // there may be a pooler in between
 )
 
-// statement tracks one connection's use of one SQL statement during the current planLife.
+// statement counts how often a connection has run one SQL statement, so that frequent statements can be prepared. The
+// connection discards these records periodically; see planLife.
 type statement struct {
 	uses     int
 	prepared driver.Stmt // nil until the statement has been prepared

@@ -48,9 +48,8 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 	names := strings.Split(params.Get("host"), ",")
 	ports := strings.Split(params.Get("port"), ",")
 
-	// Splitting is needed only to find the primary among several hosts. It is impossible with hostaddr, because the
-	// driver then connects to that address and ignores the name. If the URL is not split, the driver chooses the
-	// server.
+	// Leave the choice of server to the driver, unless the URL asks for the primary among several hosts. Also leave it
+	// to the driver if hostaddr is set, because the driver then ignores the host names.
 	wanted := params.Get("target_session_attrs")
 	wantsPrimary := wanted == "read-write" || wanted == "primary"
 	if len(names) == 1 || !wantsPrimary || params.Has("hostaddr") {
@@ -66,7 +65,7 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 		return nil, fmt.Errorf("there are %d hosts, but %d ports", len(names), len(ports))
 	}
 
-	// Give each host its own URL, so that it can be asked for its timeline.
+	// Give each host its own URL, so that the store can connect to each separately.
 	var hosts []host
 	for i, name := range names {
 		params.Set("host", name)
@@ -145,14 +144,16 @@ func (r hostReply) isUnreachable() bool {
 	return ok && failure.Timeout()
 }
 
-// primary tracks which of the hosts in Config.URL is the current primary server. It remembers the latest PostgreSQL
-// timeline that it has seen, so that the store never returns to an old primary after a failover. All connectors of a
-// store share one primary.
+// primary tracks which of the hosts in Config.URL is the current primary server. All of a store's connectors share one
+// such tracker.
+//
+// PostgreSQL increases its timeline number at each failover. The tracker remembers the highest number that it has seen,
+// so that the store never returns to an old primary.
 type primary struct {
 	mu     sync.Mutex
 	latest map[string]uint64 // the latest timeline seen, by cluster (instance.system)
 
-	// host is the index of the chosen host, and instance is that host's identity when it was chosen. Both are valid
+	// These fields hold the chosen host's index, and its server's identity at the time of the choice. Both are valid
 	// only if isChosen is true.
 	host     int
 	instance instance
@@ -215,11 +216,11 @@ func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, insta
 }
 
 // connectToChosen opens a connection to the host that was last chosen as the primary server. It fails if that server
-// may have been superseded by a failover.
+// may have been superseded by a failover:
 //
-// With several hosts, it fails if the server has restarted or changed its PostgreSQL timeline, or if no host is chosen.
-// The caller should then ask all the hosts again. A single host has no rival, so it may restart freely. It is refused
-// only if it has gone back to an earlier timeline.
+//   - With several hosts, it fails if none is chosen, or if the chosen one has since restarted or changed its
+//     PostgreSQL timeline. The caller should then choose again with askAll.
+//   - With a single host, it accepts a restart. It fails if the server has gone back to an earlier timeline.
 func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
 	index, _, _ := p.chosen() // 0 for a single host; with several, p.allows checks the choice below
 	conn, server, err := hosts[index].connect(ctx)
@@ -283,8 +284,8 @@ func (p *primary) askAll(ctx context.Context, hosts []host) error {
 // ask probes one host during the search for the current primary server. It opens a temporary connection, and returns
 // the identity of the server that answered, or the connection error.
 func (h host) ask(ctx context.Context) hostReply {
-	// The dialer stores each new socket under socketKey in ctx, for connector.Connect. Give it a throwaway variable, so
-	// that this temporary socket does not replace the real one.
+	// The caller may be opening a real connection, with a variable in ctx that receives each socket dialled. Substitute
+	// a throwaway variable, so that the probe's socket does not end up there.
 	conn, server, err := h.connect(context.WithValue(ctx, socketKey{}, new(net.Conn)))
 	if err != nil {
 		return hostReply{err: err}
@@ -318,8 +319,8 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 			continue
 		}
 
-		// Two names for the same server report the same instance, which is not a split brain. Neither are hosts of
-		// different clusters, whose timelines cannot be compared; the first such host is chosen.
+		// A second acceptable host means a split brain, with two exceptions. It may be another name for the same
+		// server. Or it may belong to an unrelated cluster, whose timelines cannot be compared.
 		isSplitBrain := reply.system == replies[best].system && reply.instance != replies[best].instance
 		if isSplitBrain {
 			p.isChosen = false
@@ -329,16 +330,16 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 	}
 
 	if best < 0 {
-		// Withdraw the choice if the chosen host answered, because it must be outdated. If it merely failed to respond,
-		// keep the choice, because its open connections may still work.
+		// No host qualifies. If the previously chosen host answered, it must be on an old timeline, so stop using it.
+		// If it failed to answer, keep it, because its open connections may still work.
 		if p.isChosen && replies[p.host].err == nil {
 			p.isChosen = false
 		}
 		return p.refusal(hosts, replies)
 	}
 
-	// After a split brain, keep refusing the timeline while any host is unreachable, because that host may be the other
-	// primary. A p.contested of 0 means no split brain, and must not match the timeline 0 of an unidentified server.
+	// p.contested is the timeline of an earlier split brain, or 0 if there was none. Keep refusing that timeline while
+	// any host is unreachable, because that host may be the second primary.
 	isContested := p.contested != 0 && p.contested == replies[best].timeline
 	if isContested && slices.ContainsFunc(replies, hostReply.isUnreachable) {
 		return p.refusal(hosts, replies)

@@ -37,7 +37,7 @@ type server struct {
 	readsArchive bool
 }
 
-// serverOf parses the name-value pairs that the query sqlServer returns into a description of the PostgreSQL server.
+// serverOf builds a description of the PostgreSQL server from the results of the query sqlServer.
 func serverOf(reported facts) server {
 	number := func(name string) int64 {
 		n, _ := strconv.ParseInt(reported[name], 10, 64) // the query returns a valid number
@@ -83,18 +83,21 @@ type recordedServer struct {
 // server with r, the database's record of the server that it last ran on. It returns the zero Rewind if the two match,
 // or if there is no record yet.
 //
-// Every failover counts as a possible loss. A standby that lagged behind has an equally old copy of the record, so the
-// record cannot prove that nothing is missing.
+// Every failover counts as a possible loss, because the record cannot show whether the promoted standby had received
+// all commits.
 func (r recordedServer) rewind(current server) store.Rewind {
 	wasNeverRecorded := r.At.IsZero()
 	if wasNeverRecorded || r.matches(current) {
 		return store.Rewind{}
 	}
 
-	// Distinguish a restored backup (IsCopy) from a promoted standby. Any of three signs suggests a backup: the
-	// database has another identity, the server started after the record was written and reads a WAL archive, or the
-	// server started much later. A standby can show the last two signs too, but mistaking it for a backup is the safer
-	// error.
+	// Distinguish a restored backup (IsCopy) from a promoted standby. Any of these signs suggests a backup:
+	//
+	//   - The database has another identity.
+	//   - The server reads a WAL archive, and started after the record was written.
+	//   - The server started long after the record was written.
+	//
+	// A standby can show the last two signs too, but mistaking it for a backup is the safer error.
 	isOtherDatabase := r.System != current.system
 	isFromArchive := current.readsArchive && current.started.After(r.At)
 	startedLongAfter := current.started.Sub(r.At) > maxStandbyDowntime
@@ -189,8 +192,8 @@ func (s *Store) CheckServer(ctx context.Context) error {
 		if rewind.Occasion == "" { // there is no sign of lost commits
 			return nil
 		}
-		// s.admit has already handled a change of server, so this is the same server. But the database says that it
-		// last ran on a different server. This happens if another server's backup is loaded into the existing tables.
+		// The server itself has not changed, or s.admit would have noticed. Yet the database says that it last ran on a
+		// different server. This happens if another server's backup is loaded into the existing tables.
 		return s.reconnect(ctx, current)
 	})
 }
@@ -302,7 +305,7 @@ func (s *Store) admit(ctx context.Context, current server) error {
 }
 
 // reconnect calls the [Store.OnReconnect] handlers after the database server has been restarted or replaced. The store
-// refuses reads and writes while they run. If all handlers succeed, reconnect remembers current as the known server. If
+// refuses reads and writes while they run. If all handlers succeed, the store accepts the given server from then on. If
 // a handler fails, the next check of the server calls the handlers again.
 func (s *Store) reconnect(ctx context.Context, current server) error {
 	wasClosed := s.gate.isClosed.Swap(true)
@@ -342,7 +345,8 @@ func (s *Store) reconnect(ctx context.Context, current server) error {
 	return nil
 }
 
-// sideConns returns the size of the pool that the handlers of a reconnection get.
+// sideConns returns the pool size for the temporary second store that the engine uses to recover after the database
+// server has been restarted or replaced.
 func (c Config) sideConns() int {
 	if c.DB != nil { // a program's pool may have no more than spareConns left
 		return spareConns
@@ -364,8 +368,8 @@ func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
 // reconcile checks whether the database may have lost commits through a failover or a restore. The database keeps a
 // record of the server that it last ran on, and reconcile compares that record with the running server.
 //
-// It always passes the result to the handle function. A zero Rewind means that there is no sign of a loss. If the
-// function succeeds, reconcile brings the record up to date.
+// It always passes the result to the given callback. A zero Rewind means that there is no sign of a loss. If the
+// callback succeeds, reconcile brings the record up to date.
 func (s *Store) reconcile(ctx context.Context, current server, handle func(store.Rewind) error) error {
 	var recorded recordedServer // stays zero if no server has been recorded yet
 	if err := s.get(ctx, &recorded, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {

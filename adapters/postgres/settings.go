@@ -14,8 +14,8 @@ import (
 )
 
 // Setting describes one problem with the database server. The problem is usually a configuration setting whose Value
-// differs from the Wanted value, but can also be a condition such as a Citus worker that does not respond. Why explains
-// the consequences.
+// differs from the Wanted value, but can also be a condition such as a Citus worker that does not respond. The field
+// Why explains the consequences.
 type Setting struct {
 	Name, Value, Wanted string
 	Why                 i18n.Text
@@ -25,7 +25,8 @@ type Setting struct {
 	held time.Duration // how long the problem has blocked vacuum, or 0
 }
 
-// Text returns a translatable description of the problem, in the form "name = value, expected wanted: why".
+// Text returns a translatable message that gives the setting's current value, its expected value, and why the
+// difference matters.
 func (s Setting) Text() i18n.Text {
 	return i18n.T("%s = %s, expected %s: %s", s.Name, s.Value, s.Wanted, s.Why)
 }
@@ -85,9 +86,9 @@ func readFacts(ctx context.Context, conn driver.QueryerContext, statement string
 
 // rule is a requirement on one setting of the database server, such as that fsync must be on.
 //
-// The name field identifies the setting, and ok reports whether its value is acceptable. Some requirements depend on
-// other settings, so ok receives those too. An error message uses wanted as the expected value, and why as the
-// explanation.
+// The ok function reports whether the setting's value is acceptable. It also receives the other settings, because some
+// requirements depend on them. The fields "wanted" and "why" supply the expected value and the explanation for the
+// error message.
 type rule struct {
 	name, wanted string
 	ok           func(value string, f facts) bool
@@ -256,7 +257,7 @@ const maxSkew = 2 * time.Second
 // evaluate checks the server's settings against the store's requirements, and returns two lists of violations. The
 // first lists settings that make the server unsafe to use. The second lists settings that are only inadvisable.
 //
-// The now parameter is this machine's time. The server also counts as unsafe if its clock is unreadable, or differs
+// The argument is this machine's current time. The server also counts as unsafe if its clock is unreadable, or differs
 // from that time by more than maxSkew.
 func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 	for _, rule := range rules {
@@ -305,7 +306,8 @@ const (
 // vacuumBlocker describes something that keeps PostgreSQL's vacuum from removing dead rows, such as a session with an
 // old snapshot. It is a row from the SQL function health_v4.
 //
-// That function always adds one row with an empty What. This row is not a blocker, and only serves to report Seen.
+// That function always adds a dummy row whose What field is empty, so that the Seen flag is reported even if there are
+// no blockers.
 type vacuumBlocker struct {
 	What  string           `db:"o_what"`  // the blocker's name
 	Since sqlstore.Instant `db:"o_since"` // when the blocking began; NULL for a replication slot or standby
@@ -363,7 +365,8 @@ func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) 
 			continue
 		}
 
-		// Include the transaction in the key, so that the timing restarts when a slot or standby makes progress.
+		// A slot or standby is stuck only while it keeps needing the same old transaction (Holds). Include that
+		// transaction in the key, so that any progress restarts the timing.
 		since := blocker.Since.Time
 		if !blocker.Since.NotNull {
 			key := blocker.What + " at " + blocker.Holds

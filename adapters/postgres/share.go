@@ -18,8 +18,8 @@ const (
 	// maxWriters is how many connections may write to one district at once. More would not help, because the writes
 	// take turns locking the district's row.
 	maxWriters = 2
-	// minHostShare is the lowest limit for a Citus worker. It leaves room for other statements while the writers of one
-	// locked district are waiting.
+	// minHostShare is a lower bound on each Citus worker's connection limit. It exceeds maxWriters, so that writes
+	// waiting for one locked district cannot block the whole worker.
 	minHostShare = 2 * maxWriters
 )
 
@@ -73,16 +73,17 @@ const (
 // share is a semaphore that limits how many database connections one kind of work may use, such as the writes to one
 // district.
 //
-// A share is created on demand, and deleted when it has no users. It is kept while isLocked is set, so that the
-// district's next write can see that flag.
+// A share is created on demand, and normally deleted when it has no users. It is kept while isLocked is set, because
+// the district's next write needs that flag.
 type share struct {
 	slots    chan struct{}
 	users    int         // number of goroutines that hold or await a slot; guarded by shares.mu
 	isLocked atomic.Bool // the district's last write timed out on a lock, so its next write has a stricter limit
 }
 
-// districtIDs is a statement parameter that lists district ids. On Citus, the first id determines which worker's
-// connection limit applies. One id is enough, because the engine only combines districts that are on the same worker.
+// districtIDs is a statement parameter that lists district ids. On Citus, the store limits the connections used for
+// each worker, so it must know which worker a statement goes to. The first id is enough to tell, because the engine
+// only combines districts that are on the same worker.
 type districtIDs struct {
 	first   int64
 	encoded encodedArray
@@ -126,7 +127,7 @@ func (s *shares) take(ctx context.Context, key shareKey, size int) (_ *share, re
 }
 
 // addUser returns the semaphore for key, and increments its reference count. If the semaphore does not exist, addUser
-// creates it with size slots, but at least one. Each call must be matched by a call of removeUser.
+// creates it with the given number of slots, but at least one. Each call must be matched by a call of removeUser.
 func (s *shares) addUser(key shareKey, size int) *share {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -143,9 +144,9 @@ func (s *shares) addUser(key shareKey, size int) *share {
 	return found
 }
 
-// removeUser decrements a semaphore's reference count, and deletes the semaphore when the count reaches zero. If the
-// district's last write timed out on a lock (isLocked), the semaphore is kept, so that the next write can see that
-// flag.
+// removeUser decrements a semaphore's reference count, and deletes the semaphore when the count reaches zero. It keeps
+// a semaphore whose isLocked flag is set. That flag records that a write to a district timed out on a lock, and the
+// district's next write needs to see it.
 func (s *shares) removeUser(key shareKey, used *share) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -175,12 +176,11 @@ func (s *share) awaitSlot(ctx context.Context) error {
 	}
 }
 
-// onHost keeps a hung Citus worker from tying up the whole connection pool. It waits for a slot under the connection
-// limit of the worker that will execute an SQL statement. It then calls the run function, which sends the statement.
-// Without Citus, it does not wait.
+// onHost runs a callback that sends an SQL statement, after waiting until the Citus worker concerned is below its
+// connection limit. This keeps a hung worker from tying up the whole pool. Without Citus, it does not wait.
 //
-// A statement about particular districts has their ids as its first SQL argument, and those ids determine the worker.
-// The parameter named first holds that argument, or nil if the statement has no arguments.
+// Pass the statement's text and its first SQL argument, or nil if it has none. If that argument is a district id or a
+// list of them, it determines the worker.
 func (s *shares) onHost(ctx context.Context, statement string, first any, run func() error) error {
 	placed := s.placement.Load()
 	if placed == nil { // no Citus, or the directory has not been read yet
@@ -222,8 +222,8 @@ func firstOf(args []any) any {
 	return args[0]
 }
 
-// write keeps the writes to one district from taking too many database connections. It waits for a slot under each
-// limit in [shares] that applies to the write, and then calls the run function once.
+// write performs a database write, while preventing any one district from using too many connections. It waits for a
+// slot under each applicable limit in [shares], and then calls the run function once.
 //
 // Pass the district's id as an int64. For a write that is not for a single district, pass any other value; no limits
 // then apply.

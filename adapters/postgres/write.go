@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Result codes of the store's SQL functions that write, such as cursor_v4. resultConflict means that the stored state
-// is not what the caller expected. resultPast means that a new record is dated too early. Commits of cases have their
-// own codes; see kindWon.
+// Result codes of the SQL functions that modify the database, such as cursor_v4. resultConflict means that the stored
+// state is not what the caller expected. resultPast means that a new configuration record is dated too early. Changes
+// to cases have their own codes; see kindWon.
 const (
 	resultDone     = 1
 	resultConflict = 2
@@ -62,8 +62,8 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 }
 
 // appendError converts the JSON result of the SQL function append_v4, which appends to a district's configuration log,
-// into a Go error. It returns nil if the records were appended. The district and expect parameters only add detail to
-// the error.
+// into a Go error. It returns nil if the records were appended. The district's name and the expected log position only
+// add detail to the error.
 func appendError(answer []byte, district string, expect int64) error {
 	var result struct {
 		Kind int
@@ -289,9 +289,9 @@ func putSummary(columns []array, summary *store.Summary) {
 	columns[22].text(summary.WorklistRow)
 }
 
-// Erase implements [store.PrivateValues]. It deletes a case's personal values, and returns how many it deleted. The
-// through parameter is the sequence number of the last journal entry whose values are deleted. If names are given, only
-// values with those names are deleted.
+// Erase implements [store.PrivateValues]. It deletes the personal values stored with a case's journal entries, up to
+// and including the given entry number, and returns how many it deleted. If any value names are given, it deletes only
+// those values.
 //
 // The values become unreadable at once. Their bytes remain in the table's files until its next vacuum, and in the
 // write-ahead log, the log's archive and backups until those expire.

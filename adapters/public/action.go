@@ -18,7 +18,8 @@ func actionURL(c *applicant.Case, action applicant.Action) string {
 // to the case's page, which explains that nothing was sent.
 func (req *request) act(own *ownCase) error {
 	id := req.r.PathValue("id")
-	// Ignore the form's id, because the action's id already makes Do idempotent.
+	// The ignored argument is an id for detecting a form that is sent twice. Here the action's id already serves that
+	// purpose.
 	do := func(_ string, input map[string]any) (applicant.Case, error) {
 		return own.client.Do(req.ctx(), own.Number, id, input)
 	}

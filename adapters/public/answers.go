@@ -69,10 +69,10 @@ func (a *answers) addProblem(field, text string) {
 }
 
 // input converts an applicant's answers to the input of an engine command, keyed by field name. Every value is a
-// []string, even for a single answer, because the engine accepts both forms.
+// []string, which the engine accepts even for a single answer.
 //
-// The name of each answer has a prefix that says how to convert it, as in "number.area". An uploaded file (keptPrefix)
-// becomes its upload id. A number is parsed as it is written in the page's language, which may use a decimal comma.
+// The name of each answer has a prefix that says how to convert it, as in "number.area". An uploaded file becomes its
+// upload id. A number is parsed as it is written in the page's language, which may use a decimal comma.
 func (a *answers) input(lang i18n.Lang) map[string]any {
 	input := map[string]any{}
 	for name, values := range a.values {
@@ -106,9 +106,9 @@ func (req *request) readAnswers(task *submission) *answers {
 
 	given.formID = posted.Get("form")
 	given.step = posted.Get("step")
-	// Keep only the inputs that hold answers, which are those with a prefix. Drop blank values, which include files
-	// that were not stored. Also drop the file whose Remove button was pressed; that button posts the file's value as
-	// "remove".
+	// Keep only the answers, whose input names have a prefix such as "value.". Drop blank values, such as that of a
+	// file that was not stored. If the applicant pressed a file's Remove button, the input "remove" says which file to
+	// drop.
 	isDropped := func(text string) bool { return strings.TrimSpace(text) == "" || text == posted.Get("remove") }
 	for name, values := range posted {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
@@ -122,12 +122,11 @@ func (req *request) readAnswers(task *submission) *answers {
 	return given
 }
 
-// readParts streams the request's multipart form, and adds each input's value to the posted map. An uploaded file is
-// stored at once, and the map gets a reference to it. If a file cannot be stored, an error message is added to the
-// applicant's answers.
+// readParts streams the request's multipart form, and adds each input's value to the url.Values argument. An uploaded
+// file is stored at once, and its value is a reference to the stored file. If a file cannot be stored, an error message
+// is added to the applicant's answers.
 //
-// It returns an error if the form is malformed or too large. The values that were read before the error stay in the
-// map.
+// It returns an error if the form is malformed or too large. The values read before the error are kept.
 func (req *request) readParts(task *submission, posted url.Values, given *answers) error {
 	body := &io.LimitedReader{R: web.ReceiveUpload(req.w, req.r, maxFormBytes)}
 	req.r.Body = io.NopCloser(body)
@@ -165,12 +164,12 @@ func (req *request) readParts(task *submission, posted url.Values, given *answer
 	return errFormTooLarge
 }
 
-// readPart reads one part of an applicant's multipart form, and returns the input's name and value. The room parameter
-// is the number of bytes of text that the form may still have. readPart reads at most one byte more, so that the caller
-// can detect an excess.
+// readPart reads one part of an applicant's multipart form, and returns the input's name and value. Text is cut off
+// after room+1 bytes, so that the caller can tell that the form's size limit was exceeded.
 //
-// If the part is a file, readPart stores it, and returns a hidden input that refers to the stored file. If the file
-// cannot be stored, the value is "", and an error message is added to the applicant's answers.
+// If the part is a file, readPart stores it. The results are then the name and value of a hidden input that refers to
+// the stored file. If the file cannot be stored, the value is "", and an error message is added to the applicant's
+// answers.
 func (req *request) readPart(
 	task *submission, part *multipart.Part, room int64, given *answers,
 ) (name, value string, err error) {
@@ -205,9 +204,9 @@ func (req *request) store(task *submission, field *view.FormField, part *multipa
 	content := &watchedReader{Reader: http.MaxBytesReader(nil, part, field.MaxBytes)}
 	upload, err := task.client.Upload(req.ctx(), part.FileName(), content)
 
-	// The engine's error for a file of unknown type advises sending a PDF or JPEG. If this field does not accept both,
-	// show the field's own limits instead. An empty file is also ErrInvalid, but keeps the engine's message, because
-	// its type is not the problem.
+	// The engine rejects a file of unknown type with ErrInvalid, and advises sending a PDF or JPEG. If this field does
+	// not accept both, say instead what it does accept. An empty file also gives ErrInvalid, but needs no such
+	// correction.
 	accepts := func(kind procedure.FileType) bool { return slices.Contains(field.Accept, kind.MediaType()) }
 	takesAdvisedTypes := accepts(procedure.PDF) && accepts(procedure.JPEG)
 

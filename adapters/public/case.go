@@ -57,7 +57,7 @@ const (
 // casePage is the template data for the page on which an applicant follows their case. The page shows the case's
 // status, what the office needs from the applicant (Asks), and the documents that the office has issued (Papers).
 //
-// IsSent and IsStale report on the form that the applicant has just posted. It was either sent, or out of date.
+// After the applicant has posted a form, IsSent means that it went through, and IsStale means that it was out of date.
 type casePage struct {
 	layout
 	Case            *applicant.Case
@@ -87,9 +87,9 @@ type casePage struct {
 	// CanBring is true if the office is waiting for documents, which the applicant can bring to the desk. CanSend is
 	// true if they can also be sent online.
 	CanBring, CanSend bool
-	// WithdrawsAtDesk shows a note that the case can be withdrawn only at the desk. It is set for a visitor who entered
-	// the receipt's code instead of signing in. Officers can read that code too, so it is not enough to withdraw a
-	// case.
+	// WithdrawsAtDesk shows a note that the case can be withdrawn only at the desk. It is set for a visitor who reached
+	// the case with the access code printed on the receipt. Officers can read that code too, so it does not authorise a
+	// withdrawal.
 	WithdrawsAtDesk bool
 }
 
@@ -148,8 +148,8 @@ func (req *request) showCase(own *ownCase) error {
 	if !own.isByReceipt { // a visitor who used the receipt already has the code
 		page.Code = own.Code
 	}
-	// The applicant can always bring requested documents to the desk. Sending them online needs an action, which is a
-	// form that the office's request (an Ask) may offer.
+	// If the office has asked for documents, the applicant can always bring them to the desk. They can be sent online
+	// only if the request comes with an online form (Actions).
 	if i := slices.IndexFunc(own.Asks, func(a applicant.Ask) bool { return len(a.Documents) > 0 }); i >= 0 {
 		page.CanBring = true
 		page.CanSend = len(own.Asks[i].Actions) > 0
@@ -163,17 +163,20 @@ func (req *request) showCase(own *ownCase) error {
 	// A confidential case lists no documents, so a refusal cannot be ruled out.
 	page.IsGranted = own.Status == applicant.Ready && !page.IsRefused && !own.IsConfidential
 
-	// Show the original due date if the date has changed, or if the case is late and no time limit is running (Promised
-	// is nil). The date no longer matters once the case is ready or has ended.
+	// While the case is under way, show its original due date if the current due date (Promised) differs. Also show it
+	// if the case is late and has no current due date.
 	hasNewDate := own.Promised != nil && own.OriginalDue != nil && !own.Promised.Equal(*own.OriginalDue)
 	isLateWithoutDate := own.Late && own.Promised == nil
 	if isUnderWay && (hasNewDate || isLateWithoutDate) {
 		page.OriginalDue = req.due(&own.Case, own.OriginalDue, now)
 	}
 
-	// If the applicant only has to wait, show the progress. If the office needs something, offer the latest paper
-	// (Papers[0]) if it is a file, because it may be a draft that the request is about. Once the case is ready or has
-	// ended, offer the files of the result.
+	// Choose what to highlight:
+	//
+	//   - If the applicant only has to wait, show the case's progress.
+	//   - If the office needs something and its latest document is a file, offer that file. It may be a draft that the
+	//     applicant must respond to.
+	//   - If the case is ready or has ended, offer the files of the result.
 	isWithOffice := isUnderWay && len(own.Asks) == 0
 	switch {
 	case isWithOffice:
@@ -296,8 +299,8 @@ func dial(phone string) string {
 // desk will not be open again today, those of the next working day.
 //
 // Some districts also open a counter on a weekly day off, such as Saturday. Each such day in the coming week gets
-// another line. That line promises no particular date, because the counter may stay closed on a weekend next to a
-// holiday.
+// another line. That line names only the weekday and not the date, because the counter may stay closed on a weekend
+// next to a holiday.
 func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []openDay {
 	weekday := func(day calendar.Date) i18n.Text { return i18n.Weekday(day.Weekday()) }
 	next := cal.DateOf(cal.NextOpen(now))

@@ -170,8 +170,9 @@ func (req *request) newOfferPage() (*offerPage, error) {
 	}
 
 	page := &offerPage{layout: req.newLayout(offer.Title, district.Title), District: district, Offer: offer}
-	// If the procedure is not Online, the page sends applicants to the desk. If online applications are disabled
-	// altogether, a district in Viet Nam refers them to the national portal.
+	// Link to the application form if both the district and the procedure allow online applications. If a Vietnamese
+	// district takes none on this site, link to the national portal instead. With neither link, the page sends
+	// applicants to the desk.
 	isOn := req.isApplyingOn(district)
 	if isOn && offer.Online {
 		page.ApplyURL = offerURL(district.District, offer.Procedure) + "/apply"

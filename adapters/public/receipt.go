@@ -97,7 +97,7 @@ func (req *request) remember(given receipt) error {
 func (req *request) receiptCookie() string { return web.CookieName(req.r, web.ReceiptCookie) }
 
 // rememberedReceipt returns the case number and access code that the last successful lookup saved in the visitor's
-// cookie. The result ok is false if there are none. The caller must still verify them.
+// cookie. The caller must still verify them. The second result is false if none were saved.
 func (req *request) rememberedReceipt() (_ receipt, ok bool) {
 	cookie, err := req.r.Cookie(req.receiptCookie())
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 type Config struct {
 	// Access rate-limits attempts to guess the access code on a receipt. It is required.
 	Access *signin.Access
-	// Login returns the id of the signed-in applicant, given a request's context. The result ok is false if nobody is
-	// signed in. If Login is nil, the pages offer neither sign-in nor online applications.
+	// Login returns the id of the signed-in applicant, given a request's context. It returns false if nobody is signed
+	// in. If Login is nil, the pages offer neither sign-in nor online applications.
 	Login func(context.Context) (id string, ok bool)
 	// PublicURL is the server's external URL, which goes into the QR code on a receipt or other printable form. If it
 	// is empty, the URL is derived from the request.

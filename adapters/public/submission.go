@@ -72,8 +72,9 @@ func (req *request) fillIn(task *submission) error {
 	return req.renderFormAgain(task, given, err)
 }
 
-// checkingKey is a deliberately unknown field name, which [request.check] adds to make the engine validate a form
-// without accepting it. It cannot clash with a real field, because field names never contain a hyphen.
+// checkingKey is the name of a form field that does not exist. [request.check] adds it to an applicant's answers, so
+// that the engine validates them but is sure to refuse the form. It cannot clash with a real field, because field names
+// never contain a hyphen.
 const checkingKey = "only-checking"
 
 // check validates the applicant's answers without recording anything. It returns nil if they are valid, and otherwise

@@ -27,8 +27,8 @@ func asOfText(a view.AsOf, lang i18n.Lang) string {
 	return p.String()
 }
 
-// formatAsOf formats the time that a response or backup describes, to the minute. The last microsecond of a day stands
-// for the end of that day, so it is shown as "16/03/2026 24:00" rather than as 23:59.
+// formatAsOf formats the time for an "as of" note, to the minute. The last microsecond of a day stands for the end of
+// that day, so it is shown as "16/03/2026 24:00" rather than as 23:59.
 func formatAsOf(t time.Time, at calendar.Zone) string {
 	return view.FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), at)
 }

@@ -54,8 +54,10 @@ func auditText(audit auditview.Audit, lang i18n.Lang) string {
 const casesPerLine = 5
 
 // hasStopped reports whether an audit stopped at its first discrepancy, and so has a verdict but no statistics or
-// findings. Not every discrepancy stops an audit. It continues past history that was lost in a database restore
-// (IsLost). It can also continue past other discrepancies, and mark its results as unproved (IsUnverified).
+// findings. An audit that found a discrepancy has still run to the end if:
+//
+//   - the discrepancy is history that was lost in a database restore (IsLost); or
+//   - the audit carried on regardless, and marked its results as unproved (IsUnverified).
 func hasStopped(audit *auditview.Audit) bool {
 	return audit.FirstDiscrepancy != nil && !audit.IsLost() && !audit.IsUnverified
 }
@@ -84,9 +86,9 @@ func (p *Printer) firstMissingAttachment(audit *auditview.Audit) {
 
 // auditDates prints the time as of which an audit's statistics were counted.
 //
-// The auditor may have supplied checkpoints, which are signed hashes that they saved from the live system. The output
-// calls a checkpoint a seal. auditDates then also prints the dates of the database and of the newest checkpoint, so
-// that the auditor can notice an outdated copy of the database.
+// The auditor may have supplied checkpoints, which are signed hashes that they saved from the live system. auditDates
+// then also prints the dates of the database and of the newest checkpoint, so that the auditor can notice an outdated
+// copy of the database.
 func (p *Printer) auditDates(audit *auditview.Audit) {
 	if len(audit.Figures) == 0 { // an audit of a single case has no statistics
 		return
@@ -109,8 +111,8 @@ func (p *Printer) auditDates(audit *auditview.Audit) {
 // auditFigures prints the statistics that an audit recomputed from the journals, one line per district. It omits
 // districts with nothing to count, and adds a total if several remain.
 func (p *Printer) auditFigures(districts []auditview.AuditFigures) {
-	// Cases counts only applications, and not requests from other districts. A district that only answers such requests
-	// may still have some that are overdue, or that are being passed back and forth.
+	// Testing f.Cases is not enough, because it leaves out requests from other districts. Such requests can still be
+	// overdue, or be passed back and forth (InLoop).
 	isAllZero := func(f auditview.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 

@@ -24,9 +24,9 @@ func RowFigures(row *view.BreakdownRow, lang i18n.Lang) (used, allowed, overrun 
 	return breakdownHours(row.UsedSeconds, lang), allowed, breakdownHours(row.OverrunSeconds, lang)
 }
 
-// WaitingRow returns an extra row for the table that shows where a case's time went, step by step. The steps' own rows
-// omit any waiting time that counts against nobody. The extra row totals that time, so that the table covers the whole
-// case. WaitingRow returns nil if there was no such time.
+// WaitingRow returns an extra row for the table that shows where a case's time went, step by step. A case may spend
+// time waiting without any party being held responsible, and the steps' own rows omit that time. The extra row gives
+// its total. WaitingRow returns nil if there was no such time.
 func WaitingRow(breakdown *view.TimeBreakdown, lang i18n.Lang) *view.BreakdownRow {
 	row := &view.BreakdownRow{Title: i18n.T("Waiting time, which is charged to nobody").In(lang)}
 	for _, span := range breakdown.Spans {

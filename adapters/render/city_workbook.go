@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Workbook writes a management overview to out as an Excel file (.xlsx) in lang. The file has these sheets:
+// Workbook writes a management overview as an Excel file (.xlsx) in the given language. The file has these sheets:
+//
 //   - The totals, with notes on how they are counted and on any districts that could not be read.
 //   - If v.Rows is not nil, the periodic report (case counts by sector and procedure), and a list of the individual
 //     cases.

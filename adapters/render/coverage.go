@@ -10,8 +10,11 @@ import (
 )
 
 // coverageText formats the report on whether wards (the lowest-level districts) follow their province's standard
-// configuration. After a one-sentence summary it lists the deviations, and the roles that no officer fills. It ends
-// with the wards in each class: a category such as "remote", for which procedures may set different time limits.
+// configuration. After a one-sentence summary, it lists:
+//
+//   - the deviations from the standard;
+//   - the roles that no officer fills;
+//   - the wards in each class, which is a category such as "remote" that can have its own time limits.
 func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	places := func(districts []string) string {
@@ -35,7 +38,7 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 }
 
 // CoverageVerdict returns a one-sentence summary, in lang, of whether every ward (lowest-level district) follows its
-// province's standard configuration. An example is "All 12 wards are identical."
+// province's standard configuration. An example is "All 12 wards follow the standard exactly."
 func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	exceptions := len(coverage.Exceptions)

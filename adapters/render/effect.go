@@ -29,15 +29,16 @@ type EffectGroup struct {
 	Lines []string
 }
 
-// EffectGroups describes a configuration change in lang, and groups the districts whose descriptions are identical. A
-// change to a hundred districts can thus be shown once. The groups are in the order of their first districts.
+// EffectGroups describes a configuration change for each district, in the given language, and groups the districts
+// whose descriptions are identical. A change to a hundred districts can thus be shown once. The groups are in the order
+// of their first districts.
 //
-// If former districts were merged into a district, its description also counts the changes to each of those
-// (district.Continued).
+// The change may also affect former districts that have been merged into a current one. Each of those gets a line in
+// its successor's description.
 func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 	p := NewPrinter(lang)
-	// For a new district, the list of changes repeats its whole configuration file. Show that only in a dry run of a
-	// few districts.
+	// The changes to a new district would just repeat its whole configuration file. List them only in a dry run that
+	// covers few districts.
 	describesNew := effect.IsDryRun && len(effect.Districts) <= maxPlaces
 
 	for _, district := range effect.Districts {
@@ -89,9 +90,8 @@ func (p *Printer) effectStatus(d *admin.DistrictEffect) string {
 	return count + ", " + when
 }
 
-// changeLines returns a sentence for each thing that a configuration change alters in a district. The change may also
-// tell the district to adopt a procedure version that it already has. A further sentence then says that the procedure
-// stays on that version.
+// changeLines returns a sentence for each thing that a configuration change alters in a district. If the change selects
+// a procedure version that the district already uses, it adds a sentence such as "TITLE stays on version 3".
 func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
 	lines := slices.Clone(d.Changes)
 	for _, version := range d.Versions {
@@ -102,11 +102,12 @@ func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
 	return lines
 }
 
-// EffectVersions summarises, across all districts, how a configuration change affects the versions of procedures. It
-// returns one element for each procedure and pair of old and new versions, with the districts' open cases added up.
+// EffectVersions summarises, across all districts, how a configuration change affects the versions of procedures. For
+// example, if ten districts move a procedure from version 2 to version 3, the result has one element for them, with
+// their open cases added up.
 //
-// A new version (To) of 0 means that districts stop running the procedure. These districts share one element whatever
-// their old versions, and From is that of the first district.
+// All districts that stop running a procedure also share one element. Its To field is 0, and its From field is the
+// version that the first of them used.
 func EffectVersions(effect admin.Effect) (versions []admin.VersionChange) {
 	indexOf := map[admin.VersionChange]int{}
 	for _, district := range effect.Districts {

@@ -25,11 +25,11 @@ func epochsText(v backup.Epochs, lang i18n.Lang) string {
 	return b.String()
 }
 
-// approvalText formats the status of the approval that a restored database needs. Until an administrator gives that
-// approval, the engine sends no messages and accepts no tokens.
+// approvalText says whether an administrator has approved a database that was restored from a backup. Until then, the
+// engine sends no messages and accepts no tokens.
 //
-// The text lists the break in each district's history, and says what approving does. If approval is still pending, it
-// also lists what the administrator should check first.
+// The text shows where each district may have lost work, and what approval does. If approval is still pending, it also
+// lists what the administrator should check first.
 func approvalText(v admin.Approval, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch {

@@ -9,9 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// writeFindingGroup prints the details below a case's most serious finding (a suspicious pattern in its journal), which
-// the caller has already printed. The details are the case's other findings, the explanations given so far, and the
-// parties that have yet to explain.
+// writeFindingGroup prints the rest of a case's findings (suspicious patterns in its journal), after the caller has
+// printed the most serious one. It also prints the explanations given so far, and the parties that have yet to explain.
 func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
 		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))
@@ -23,7 +22,7 @@ func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at c
 }
 
 // writeAnswers prints the explanations that people have given for a finding (a suspicious pattern in a case), and who
-// accepted each explanation. The awaited parameter lists the parties that have yet to explain; they are printed last.
+// accepted each explanation. It then prints the second argument: the parties that have yet to explain.
 func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent string, at calendar.Zone) {
 	for i := range answers {
 		e := &answers[i]

@@ -35,7 +35,7 @@ type MapOptions struct {
 
 // MapLink is a label on a process map, usually a count, with a link to the cases that were counted.
 type MapLink struct {
-	// Text is the label. If a linked count of transitions differs from the number of cases, Text gives both, as in "5
+	// Text is the label. A case can make the same transition more than once, so a link may give two numbers, as in "5
 	// times in 3 cases".
 	Text string
 	// URL is the address of the list of cases. It is "" if there are no cases, or if MapOptions.CasesURL is nil.
@@ -47,7 +47,8 @@ type MapLink struct {
 type ProcessMap struct {
 	// Main is the path that a case normally takes.
 	Main MapPath
-	// Exceptions are the other paths, such as a request for missing documents, in the order of their letters.
+	// Exceptions are the other paths, such as a request for missing documents. They are labelled "A", "B" and so on, in
+	// order.
 	Exceptions []MapPath
 	// OtherEndings lists the final states other than the one in which the main path ends.
 	OtherEndings []MapLink
@@ -62,8 +63,8 @@ type MapPath struct {
 	Letter string
 	// Anchor is the HTML id that the page must give to this path's element, because the drawings link to it.
 	Anchor string
-	// Title is the procedure's title for the main path. For an exception path, it is the title of the transition into
-	// the path, or of the first step.
+	// Title is the path's heading. The main path uses the procedure's title. An exception path is named after the
+	// transition that leads into it, or after its first step.
 	Title string
 	// Origin says where cases enter an exception path and how often, as in "from step 2 · 5 times". It is "" for the
 	// main path.
@@ -161,8 +162,8 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 		Title:  s.pathTitle(path),
 		Queue:  s.queue(path.Steps...),
 	}
-	// Only an exception path has a letter. If the map has no transition counts, omit the count instead of showing "0
-	// times".
+	// Say where and how often cases enter an exception path (any path with a letter). If the map has no statistics on
+	// transitions, omit the count instead of showing "0 times".
 	if path.Letter != "" {
 		if entries := s.entries(path); s.hasTransitions() {
 			drawn.Entries = s.transitionsLink(s.tr("%d {time|times}", entries), entries, view.Query{
@@ -189,12 +190,12 @@ func (s *mapSubject) duration(seconds int64) string {
 	return breakdownHours(seconds, s.Lang)
 }
 
-// roleOf returns the name of whoever carries out a step, which selects the step's swimlane. For a step that is
-// delegated to another office, this is the role or data field that identifies that office. Otherwise it is the role
-// that owns the step.
+// roleOf returns the identifier that selects a step's swimlane in the flowchart. This is normally the role that owns
+// the step. If another office carries out the step, it is the name of the role or case field that specifies that
+// office.
 func roleOf(step procedure.Step) string { return cmp.Or(step.At, step.Owner) }
 
-// roleTitle returns the display title for a name that [roleOf] returned.
+// roleTitle returns the display title of a role or office, given its identifier from [roleOf].
 func (s *mapSubject) roleTitle(name string) string {
 	return s.proc.Machine.OfficeTitle(name).In(s.Lang)
 }
@@ -218,8 +219,8 @@ func (s *mapSubject) unitTitles(roles []string) string {
 // drawn without counts.
 func (s *mapSubject) hasTransitions() bool { return len(s.Figures.Transitions) > 0 }
 
-// countTransitions adds up how often cases made certain transitions, according to the map's statistics. The matches
-// function selects the transitions. Its first argument is the state that the transition leaves, or "" for the
+// countTransitions adds up how often cases made the transitions that satisfy the given predicate, according to the
+// process map's statistics. The predicate's first argument is the state that a transition leaves, or "" for the
 // transition that opens a case.
 func (s *mapSubject) countTransitions(matches func(from string, transition report.MapTransition) bool) (count int) {
 	for _, transition := range s.Figures.Transitions {
@@ -238,11 +239,11 @@ func (s *mapSubject) casesURL(query view.Query) string {
 	return s.CasesURL(query)
 }
 
-// transitionsLink turns a count on the flowchart, such as "5 times", into a link to the cases that were counted. The
-// text parameter is the label, and transitions is the number in it. The query selects the cases.
+// transitionsLink turns a label on the flowchart, such as "5 times", into a link to the cases that were counted. It
+// takes the label, the count that the label shows, and a query that selects the cases.
 //
-// A case can make the same transition twice, so the list may be shorter than the count. The label then becomes "5 times
-// in 3 cases". If the count is 0, or the map is drawn without links, the label is returned without a URL.
+// A case can make the same transition twice, so there may be fewer cases than the count. The label then becomes "5
+// times in 3 cases". If the count is 0, or the map is drawn without links, the label is returned without a URL.
 func (s *mapSubject) transitionsLink(text string, transitions int, query view.Query) MapLink {
 	if transitions == 0 || s.CasesURL == nil {
 		return MapLink{Text: text}
@@ -263,9 +264,9 @@ func (s *mapSubject) linkCount(step procedure.Step, link procedure.Link) int {
 	})
 }
 
-// entries returns how often cases entered one path (sequence of steps) of the flowchart. Every case enters the main
-// path, which has no letter, when it is opened. A case enters an exception path, such as a request for missing
-// documents, when it moves to that path's first step from outside the path.
+// entries returns how often cases entered one path (sequence of steps) of a procedure's flowchart. Every new case
+// enters the main path. The other paths are labelled with letters, and handle exceptions such as missing documents. A
+// case enters one of those when it moves to the path's first step from outside the path.
 func (s *mapSubject) entries(path procedure.Path) int {
 	return s.countTransitions(func(from string, transition report.MapTransition) bool {
 		if path.Letter == "" {
@@ -295,10 +296,10 @@ func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, trans
 }
 
 // pathTitle returns the heading for a path (sequence of steps) of the flowchart. The main path gets the procedure's
-// title. Any other path gets the title of the first transition that leads into the path.
+// title. Any other path is named after the first transition that leads into it.
 //
-// The title of the path's first step is used instead if there is no such transition, or if the transition has several
-// branches. The transition's title would then describe the other branches too.
+// A transition with several branches does not describe this path alone. In that case, or if no transition leads in, the
+// path is named after its first step.
 func (s *mapSubject) pathTitle(path procedure.Path) string {
 	if path.Letter == "" {
 		return s.proc.Title.In(s.Lang)
@@ -314,8 +315,8 @@ func (s *mapSubject) pathTitle(path procedure.Path) string {
 // origin returns a label that says how cases enter a path (sequence of steps) of the flowchart. An exception path
 // branches off from other steps, and gets a label such as "from steps 2, 3".
 //
-// The main path, which has no letter, gets the number of cases that were opened, such as "40 cases". In a map without
-// statistics, the main path gets the title of the action that opens a case.
+// The main path, whose Letter is empty, gets the number of cases that were opened, such as "40 cases". If the flowchart
+// shows no statistics, the main path gets the title of the action that opens a case.
 func (s *mapSubject) origin(path procedure.Path) string {
 	switch {
 	case path.Letter == "" && s.hasTransitions():
@@ -370,11 +371,8 @@ func (s *mapSubject) isBottleneck(step procedure.Step) bool {
 	return deref(s.Figures.Bottleneck) == step.Name
 }
 
-// stepNote returns the one-line note for a step's box in the flowchart, such as "Waits for the applicant". It returns
-// "" for an ordinary step.
-//
-// Several notes can apply to a step, but a box has room for only one. The most specific note wins. For example, a step
-// that another office carries out (step.At) also counts as waiting for an agency.
+// stepNote returns the short note for a step's box in the flowchart, such as "Waits for the applicant". It returns ""
+// for an ordinary step. A box has room for only one note, so if several apply, the most specific wins.
 func (s *mapSubject) stepNote(step procedure.Step) string {
 	switch {
 	case step.At != "" && len(step.Steps) > 1: // the swimlane or the box already names the office
@@ -409,9 +407,9 @@ func (s *mapSubject) usualBudget(step procedure.Step) string {
 	return procedure.Budget{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
 }
 
-// measuredBudget returns a label such as "allowed 12 h" for a step in the flowchart. It gives the working time that
-// actual cases were most often allowed for the step, or "" if the map has no such statistic. This can exceed the limit
-// that the procedure states, because a limit in days runs until the end of a working day.
+// measuredBudget returns a label such as "budget 12 h" for a step in the flowchart, or "" if the map has no such
+// statistic. The label gives the working time that past cases most often had available for the step. This can exceed
+// the limit that the procedure states, because a limit in days runs until the end of a working day.
 func (s *mapSubject) measuredBudget(step procedure.Step) string {
 	seconds := deref(s.Figures.Step(step.Name).AllowedSeconds)
 	if seconds == 0 {

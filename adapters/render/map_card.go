@@ -184,9 +184,8 @@ func (l *pathLayout) overrunURL(card mapCard) string {
 // limitText returns the text that shows a step's time limit in a process map, such as "time limit 2 working days" or
 // "no time limit".
 //
-// The map can also show bars that compare past cases with their time budget (card.hasBullet). Those cases may have had
-// a budget under an older version of the procedure, although the step now has no limit. The result is then "", because
-// "no time limit" would contradict the bars.
+// It returns "" if the step has no limit now, but has a bar chart that compares past cases with a limit. That can
+// happen if an older version of the procedure had one.
 func (l *pathLayout) limitText(card mapCard) string {
 	usual := l.usualBudget(card.Step)
 	switch {
@@ -204,8 +203,8 @@ func (l *pathLayout) limitText(card mapCard) string {
 // durations, if there are any. The room parameter is the available width in pixels.
 func (l *pathLayout) limitLabel(card mapCard, room int) label {
 	class := "m-note"
-	// In a map without statistics (hasTransitions is false), the column of times shows only the limits, so emphasise
-	// them.
+	// On a wide screen, the limit goes in a column beside the step. If the map has no statistics, that column holds
+	// nothing else, so use a more prominent style.
 	if !l.isPhone && !l.hasTransitions() && len(card.Within.Limits) > 0 {
 		class = "m-title"
 	}
@@ -227,8 +226,9 @@ func (l *pathLayout) timesHeight(card mapCard, room int) int {
 }
 
 // drawStep draws the box (card) of one step in a process map. The card shows the step's title, its number, and a dot
-// for each case now in the step. The map is split into several drawings, so the card also gets small links to the steps
-// that can follow it in other drawings. The card's tooltip serves as its name for screen readers.
+// for each case now in the step. Its tooltip serves as its name for screen readers.
+//
+// A map consists of several drawings. If a possible next step is in another drawing, the card gets a small link to it.
 func (d *pathDrawing) drawStep(card mapCard) {
 	class := "m-step" + textIf(card.WaitsFor != "", " m-waits") + textIf(d.isBottleneck(card.Step), " m-bottleneck")
 	element := "g"
@@ -259,8 +259,9 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	}
 	d.printf("</%s>", element)
 
-	// Write these two texts outside the card's element, because they link to different lists of cases. The overrun
-	// links to the cases of the period, which may have left the step. The count links to only the late cases, if any.
+	// Write two labels outside the card's element, because they need links of their own. The first links to the cases
+	// that exceeded the step's time budget, even if they have since moved on. The second, such as "2 of 7 overdue",
+	// links to just the late cases if there are any.
 	d.drawLinked(d.overrunURL(card), func() { d.writeLines(card.overrun, inner.start, overrunTop, alignStart) })
 	d.drawLinked(card.queue.URL, func() { d.writeLines(card.queueLabel(), queueText.X, queueText.Y, alignStart) })
 
@@ -286,9 +287,9 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 		d.overrunText(card), card.queue.Text, times, d.limitText(card), d.measuredBudget(card.Step))
 }
 
-// drawDots draws a dot in a step's box (card) of a process map for each case that is now in the step. The top parameter
-// is the y coordinate at which the dots begin. The caller then writes a caption such as "3 here", and the result is the
-// top left corner for that caption.
+// drawDots draws dots that stand for the cases now in a step. The dots go in the step's box on a process map, starting
+// at the given y coordinate. It returns the top left corner at which the caller should write a caption, such as "3
+// here".
 func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 	left := card.inner().start
 	rows := card.dotRows()
@@ -311,8 +312,8 @@ func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 }
 
 // drawTimes draws a step's time limit in a process map. If the step's durations were measured, it also draws their
-// median and 90th percentile, and highlights either if it exceeds the time budget. The room parameter is the available
-// horizontal range, and top is the y coordinate of the upper edge.
+// median and 90th percentile, and highlights either if it exceeds the time budget. The last two arguments are the
+// available horizontal range and the y coordinate of the upper edge.
 func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	limit := d.limitLabel(card, room.length())
 	d.writeLines(limit, room.start, top, alignStart)
@@ -321,7 +322,8 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	}
 	top += limit.height()
 
-	// Draw the bars only if there is a time budget to compare with. A wait or a step without a limit has no budget.
+	// Draw a bar chart of the durations only if there is a time budget to compare with. Waiting steps and steps without
+	// a limit have no budget.
 	if card.hasBullet() {
 		d.drawBullet(card, room, top)
 		top += bulletHeight

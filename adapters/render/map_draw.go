@@ -31,14 +31,14 @@ func drawLayout(layout *pathLayout, name string) string {
 	d := &pathDrawing{pathLayout: layout}
 	d.page = box{x: span{0, d.width}, y: span{0, d.height}}
 
-	// The order matters. Later shapes cover earlier shapes, and the labels on arrows that send cases back must avoid
-	// all shapes.
+	// The order matters, because later shapes cover earlier ones. Arrows are labelled last, so that their labels can
+	// avoid every shape.
 	if !d.isPhone { // the phone layout has one column, with the role and the times inside each card
 		d.drawLanes()
 		d.drawTimesColumn()
 	}
 	d.drawEntranceAndExit()
-	// Draw in reverse, so that the lines to the next card, which are listed first, lie on top of the other lines.
+	// Draw in reverse, so that arrows between consecutive boxes end up on top. They come first in d.lines.
 	for _, line := range slices.Backward(d.lines) {
 		d.drawLine(line)
 	}
@@ -113,7 +113,8 @@ func (d *pathDrawing) drawTimesColumn() {
 	room := d.timesColumn()
 	d.printf(`<g aria-hidden="true">`)
 
-	// A map without statistics (hasTransitions is false) shows only the time limits that the procedure sets.
+	// If no transitions were counted, there are no measured durations, so the column shows only the procedure's time
+	// limits.
 	heading := d.tr("Time budget")
 	if d.hasTransitions() {
 		heading = d.tr("Working time in each step")
@@ -146,8 +147,8 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	top := first.y.start - arrowLength
 	d.drawArrow("m-onward", []image.Point{{x, top + 3}, {x, first.y.start}}, d.thickness(d.entries(d.path)))
 	measuredURL := ""
-	// The procedure's main path is the one without a letter. If the map has statistics, its caption counts the cases
-	// behind them, so link it to their list. On other paths the caption only names the steps that cases come from.
+	// Side paths are labelled with letters, so an empty Letter means the main path. In a map with statistics, the main
+	// path's caption says how many cases were measured. Link it to a list of those cases.
 	if d.path.Letter == "" && d.hasTransitions() {
 		measuredURL = d.casesURL(view.Query{Report: view.ReportFilter{MeasuredIn: d.Figures.Period}})
 	}
@@ -183,15 +184,15 @@ func (d *pathDrawing) thickness(count int) float64 {
 	return thinnest + (thickest-thinnest)*math.Sqrt(float64(count)/float64(most))
 }
 
-// describeLink returns the tooltip for a transition in a process map. The tooltip is the transition's title, followed
-// by count if the map has counts, as in "Approve: 12 times".
+// describeLink returns the tooltip for a transition in a process map. The tooltip is the transition's title. If the map
+// shows how often each transition was made, the given count is appended, as in "Approve: 12 times".
 func (d *pathDrawing) describeLink(link procedure.Link, count int) string {
 	return link.Transition.Title.In(d.Lang) + textIf(d.hasTransitions(), ": "+d.tr("%d {time|times}", count))
 }
 
-// drawLine draws an arrow between the boxes of two steps in a process map. The arrow to the next step is more prominent
-// than an arrow that goes back or skips steps. If the map shows statistics, an arrow of the latter kind is dotted when
-// no case has followed it.
+// drawLine draws an arrow between the boxes of two steps in a process map. An arrow that goes back or skips steps is
+// less prominent than an arrow to the next step. It is also dotted if the map's statistics show that no case followed
+// it.
 func (d *pathDrawing) drawLine(line mapLine) {
 	const bareJump = 1.5 // thinner, so that the arrow to the next card stands out even without counts
 
@@ -295,8 +296,7 @@ func distance(a, b image.Point) int { return between(a.X, b.X).length() + betwee
 // The label goes near the start of the arrow, because arrows to the same step may merge further on.
 func (d *pathDrawing) labelReturn(line mapLine) {
 	const reach, titleWidth, maxFromSource = 120, 130, 56
-	// In a map with counts (hasTransitions), an arrow that no case followed is already dotted, so it needs no label of
-	// 0.
+	// An arrow that no case followed is already dotted, so it needs no "0 returns" label.
 	isUnused := d.hasTransitions() && line.count == 0
 	if !line.SendsBack || isUnused {
 		return

@@ -201,8 +201,8 @@ func (l *pathLayout) rejoins() bool { return l.path.Next != nil && !l.path.Next.
 // topBelow returns the y coordinate for the top of a box (card) in a process map, given the preceding box. It leaves
 // room for the arrow between the two boxes, and for the durations that are shown beside them.
 //
-// If the boxes are in different swimlanes, the new box may begin before the preceding box ends. It still begins below
-// that box's middle, so that horizontal arrows can pass.
+// Boxes in different columns (lanes) may be partly side by side. The new box still starts below the middle of the
+// preceding box, so that horizontal arrows can pass.
 func (l *pathLayout) topBelow(above, card mapCard) int {
 	halfHeight := card.y.length() / 2
 	top := above.y.end + arrowLength
@@ -243,8 +243,7 @@ func (l *pathLayout) routeLines() {
 	var jumps []jump
 	for from, card := range l.cards {
 		for _, link := range distinctLinks(card.Links) {
-			// The index is -1 if the target has no card in this drawing. A step in another drawing gets no line here: a
-			// tag on the card, or the arrow that leaves the path, points to it instead.
+			// The index is -1 if the target is not in this drawing. Such a transition gets no arrow here.
 			to := slices.IndexFunc(l.cards, func(c mapCard) bool { return c.State == link.To })
 			// A transition that sends the case back is drawn as a backward arrow, even if its target happens to be the
 			// next card.
@@ -336,7 +335,7 @@ func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 		x := upper.x.middle() - outward*shift
 		return []image.Point{{lower.sideTowards(x), lower.upwardPort()}, {x, lower.upwardPort()}, {x, upper.y.end}}
 	case isFree(lower.lane):
-		// Leave the top of the lower card off-centre, to avoid the arrow that enters there.
+		// Start the line off-centre on the top edge of the lower card, to avoid the arrow that enters there.
 		x := lower.x.middle() + outward*(besideArrow+shift)
 		return []image.Point{{x, lower.y.start}, {x, upper.y.middle()}, {upper.sideTowards(x), upper.y.middle()}}
 	}

@@ -46,8 +46,8 @@ func TransitionTable(proc *view.Procedure, options MapOptions) []TransitionGroup
 		groups = append(groups, table.stepGroup(step))
 	}
 
-	// List a transition under the file's "everywhere" key once, instead of at each step. It gets no row if its except
-	// list names every step.
+	// Transitions that the procedure declares for all steps get one shared section. Skip any from which every step is
+	// excluded.
 	shared := TransitionGroup{Title: table.Tr("At every step")}
 	for _, written := range proc.Definition.Everywhere {
 		row, ok := table.sharedRow(written, steps)
@@ -114,8 +114,8 @@ func (t transitionTable) stepGroup(step procedure.Step) TransitionGroup {
 	return group
 }
 
-// sharedRow returns the table row for a transition that a procedure declares once for all steps, under the key
-// "everywhere". The row names any steps that are excepted. If every step is excepted, ok is false.
+// sharedRow returns the table row for a transition that a procedure declares once for all steps. The declaration may
+// exclude some steps, and the row lists those. If it excludes every step, ok is false.
 func (t transitionTable) sharedRow(
 	shared procedure.TransitionDef, steps []procedure.Step,
 ) (row TransitionRow, ok bool) {

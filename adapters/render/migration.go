@@ -56,11 +56,9 @@ func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	}
 }
 
-// writeMigratedCases writes one table of a report on migrating cases to another version of their procedure. The table
-// lists cases with their due dates.
-//
-// The report has a table of the cases that migrate, and a further table for each reason why cases stay on the old
-// version. The reason parameter selects the table, and "" selects the cases that migrate.
+// writeMigratedCases writes a table of cases and their due dates, for a report on migrating cases to another version of
+// their procedure. If reason is "", the table lists the cases that migrate. Otherwise it lists those that stay on the
+// old version for the given reason.
 func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 	var rows Table
 	for i := range migration.Cases {

@@ -44,7 +44,7 @@ func damagedText(damaged []view.DamagedCase, lang i18n.Lang) string {
 	return p.String()
 }
 
-// damagedList returns a comma-separated list of cases with corrupt journals, for use in a warning. It gives up to
+// damagedList returns a comma-separated list of cases with corrupt journals, for use in a warning. It lists at most
 // maxMissingNamed case numbers and counts the rest. Cases whose numbers are hidden from the reader are counted
 // separately.
 func damagedList(damaged []view.DamagedCase, lang i18n.Lang) string {

@@ -29,7 +29,8 @@ const (
 )
 
 // Difference is one change between two versions of a procedure. Path is the location in the procedure file, such as
-// "states.review.within". Was and Is describe the old and the new value, and are empty if there is no such value.
+// "states.review.within". The fields "was" and "is" describe the old and the new value, and are empty if there is no
+// such value.
 type Difference struct {
 	Change string `json:"change"` // "new", "gone" or "changed"
 	Path   string `json:"path"`
@@ -38,7 +39,7 @@ type Difference struct {
 	Was    string `json:"was"`
 	Is     string `json:"is"`
 
-	// For a list, removed holds the items that are only in Was, and added holds the items that are only in Is.
+	// If the value is a list, these fields hold the items that it lost and gained.
 	removed, added string
 }
 
@@ -97,11 +98,11 @@ func countSameStates(from, to view.Procedure, all []Difference) int {
 	return count
 }
 
-// decisionDifference checks whether the deciding step changed between two versions of a procedure. That is the step in
-// which the case is decided. If it changed, the result holds one difference. The result is nil if the step is the same,
-// or if either version names no such step.
+// decisionDifference checks whether two versions of a procedure decide their cases in different steps. If so, it
+// returns one difference that names both steps. It returns nil if the step is the same, or if either version names
+// none.
 //
-// Without this difference, the reader would see only the resulting changes to transitions, and not their cause.
+// Moving the decision also changes transitions, and this difference tells the reader why they changed.
 func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 	was := from.Definition.Decides
 	is := to.Definition.Decides
@@ -162,9 +163,8 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 // differenceSentence describes a property that changed between two versions of a procedure, as in "Review: 5 days
 // instead of 7 days". If the property is a list, the sentence names only the items that were added or removed.
 func (p *Printer) differenceSentence(change *Difference) string {
-	// Use special wording for a changed title. The usual sentence starts with Of, so it would show the new title twice.
-	// The usual sentence is fine for the procedure's own title, whose path is "title" and whose Of is empty. It is also
-	// fine for a step that gains or loses a title.
+	// A renamed part gets special wording. The usual sentence starts with the part's title, so it would show the new
+	// title twice.
 	if strings.HasSuffix(change.Path, ".title") && change.Was != "" && change.Is != "" {
 		return p.Tr("«%s» is now called «%s»", change.Was, change.Is)
 	}
@@ -174,8 +174,8 @@ func (p *Printer) differenceSentence(change *Difference) string {
 		was, is = change.Was, change.Is
 	}
 
-	// Spell out a change to the separation of duties. A plain "no longer" would hide that one person may now make both
-	// transitions.
+	// The not_by key stops one person from making two transitions, such as drafting and approving. Spell out what a
+	// change to it means, because the usual "no longer ..." would be unclear.
 	if strings.HasSuffix(change.Path, ".not_by") {
 		var parts []string
 		if was != "" {
@@ -187,8 +187,7 @@ func (p *Printer) differenceSentence(change *Difference) string {
 		return change.Of + ": " + strings.Join(parts, "; ")
 	}
 
-	// Of is empty for the procedure itself. What is empty for an unlabelled property, such as the length of a time
-	// limit.
+	// Name the part (change.Of) and its property (change.What). Either may be empty.
 	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
 	switch {
 	case was == "":

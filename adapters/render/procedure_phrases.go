@@ -58,11 +58,9 @@ func (w *procedurePhrases) office(at string) string {
 	return w.title(slices.Concat(w.roles, w.inputs), at)
 }
 
-// stepOwner returns the title of the role that does a step at another office. It uses the title that the procedure
-// declares for the role.
-//
-// A role such as "head@tax" consists of a standard rank and an office, and need not be declared. It then gets the
-// rank's title, such as "Head of the division".
+// stepOwner returns the display title of a role that does a step at another office. If the procedure declares no title
+// for a role such as "head@tax", the result is the standard title of the rank before the "@", here "Head of the
+// division".
 func (w *procedurePhrases) stepOwner(role string) string {
 	titles := slices.Clone(w.roles)
 	rank, _ := procedure.SplitRole(role)

@@ -82,8 +82,8 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 			number:         f.CaseNumber,
 			answer:         answerCell(&f),
 		}
-		// A row has room for only one party, so use the first: responsible parties are listed first. A finding about an
-		// outsider's action may have no party.
+		// A finding can name several officers or units, but a row has room for one. Use the first, because those
+		// responsible are listed first.
 		if len(f.Parties) > 0 {
 			row.unit = f.Parties[0].Unit
 			row.officer = f.Parties[0].Officer

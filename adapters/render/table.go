@@ -23,8 +23,8 @@ func truncate(s string, n int) string {
 	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
 }
 
-// Table writes rows in aligned columns without borders, and starts each line with indent. The left parameter is the
-// number of leading columns that are left-aligned; the remaining columns are right-aligned, for numbers.
+// Table writes rows in aligned columns without borders, and starts each line with the given indent. The second argument
+// is the number of leading columns that are left-aligned; the remaining columns are right-aligned, for numbers.
 //
 // Cells pass through [i18n.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
 func (p *Printer) Table(indent string, left int, rows ...[]string) {

@@ -281,9 +281,8 @@ func (d *drawing) drawRequests() {
 		tracks = append(tracks, track)
 	}
 
-	// Set the thickness only now, because it depends on the number of tracks in the lane. One or two tracks each get
-	// the thickness of a step's bar, and more tracks share the room of two. Leave a pixel free on each side of a bar,
-	// but keep the bar at least one pixel thick.
+	// Draw the bars only now, because their thickness depends on how many tracks share the lane. Together, a lane's
+	// tracks are at most as thick as two ordinary bars.
 	for i, b := range bars {
 		trackCount := len(trackEnds[d.shown[b.Lane]])
 		pitch := min(2*d.barRadius, 4*d.barRadius/trackCount)
@@ -295,7 +294,7 @@ func (d *drawing) drawRequests() {
 
 // drawAskingLine shows who sent a request to another office, in a case's timeline chart. It draws a line from the
 // sender's swimlane to the swimlane of the office that was asked. The sender is whoever had the case when the request
-// began. The at parameter is the line's position on the time axis.
+// began. The second argument is the line's position on the time axis.
 func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 	for _, segment := range slices.Backward(d.t.Segments) {
 		if !segment.From.After(request.From) {
@@ -351,7 +350,8 @@ func (d *drawing) drawBar(class string, b bar) {
 	d.rect(class, d.box(b.along, b.across), corner)
 	b.overFrom = b.along.end
 	if !b.OverAt.IsZero() {
-		// Keep the overrun within the bar, because OverAt may precede it. Widen a brief overrun so that it can be seen.
+		// Highlight the part after OverAt, when the time budget ran out. That may be before the bar began. Widen a very
+		// short part so that it can be seen.
 		b.overFrom = max(b.along.start, min(d.axis.position(b.OverAt), b.along.end-2*corner))
 		d.rect("t-overrun", d.box(span{b.overFrom, b.along.end}, b.across), corner)
 		if b.overFrom > b.along.start { // square the corners where the overrun meets the rest of the bar
@@ -384,9 +384,8 @@ func (d *drawing) drawMoments() {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
 
-	// Draw a dot at the end of the last bar, to show where the case is now. There is no dot if the work has finished,
-	// or if the user is viewing an earlier time. The last bar cannot be a request to another office, because requests
-	// are drawn first.
+	// If the last bar reaches the current time, end it with a dot to show where the case is now. Omit the dot if the
+	// user is viewing an earlier time. This relies on the bars of the case's own steps having been drawn last.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)

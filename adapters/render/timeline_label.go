@@ -91,8 +91,8 @@ func columnWidth(lane view.TimelineLane) int {
 }
 
 // divide gives each swimlane of a timeline chart its share of the available space, and stores the result in d.across
-// and d.bands. The across parameter is the pixel range for all lanes together. The needs parameter gives each lane's
-// preferred size. Any surplus or shortfall is spread evenly over the lanes.
+// and d.bands. It takes the pixel range for all lanes together, and each lane's preferred size. Any surplus or
+// shortfall is spread evenly over the lanes.
 func (d *drawing) divide(across span, needs []int) {
 	d.across = across
 	spare := across.length()
@@ -146,15 +146,13 @@ func (d *drawing) drawAxis() {
 
 	for _, t := range ticks {
 		isLabelled := d.labelTick(t)
-		// If a day is too narrow for its labels, centre the shortest label on the day and let it extend over the
-		// neighbouring days. A very narrow day stays unlabelled. A tick that is a point needs no second attempt,
-		// because its labels could already extend freely.
+		// A tick marks either a whole day or an instant. If a day is too narrow for its labels, let the shortest label
+		// extend over the neighbouring days. A very narrow day stays unlabelled.
 		if !isLabelled && t.length() >= minStretch {
 			shortest := t.labels[len(t.labels)-1]
 			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
 		}
-		// Always draw the line of a day that takes up room. Draw the line of a point only if it has a label, without
-		// which the line means nothing.
+		// A tick of zero length gets a grid line only if it has a label, because the line alone would mean nothing.
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}
@@ -181,9 +179,9 @@ func (d *drawing) labelFold(s *stretch) {
 	d.labelAxis(l, s.span)
 }
 
-// labelAxis writes a label in the margin beside a chart's time axis, and reports whether there was room. The along
-// parameter is the pixel range on the axis that the label describes. The label is centred on that range, and must fit
-// within it. If the range is a single point, the label may take as much room as it needs.
+// labelAxis writes a label in the margin beside a chart's time axis, and reports whether there was room. The span is
+// the range of the axis, in pixels, that the label describes. The label is centred on that range, and must fit within
+// it. If the range is a single point, the label may take as much room as it needs.
 func (d *drawing) labelAxis(l label, along span) bool {
 	size := l.width() // the label's size along the axis
 	across := span{2, 2 + lineHeight}
@@ -281,8 +279,8 @@ func (d *drawing) labelBars() {
 			d.labelInside(b, along, "t-note", b.Title)
 		case d.isUpright: // a vertical bar is too narrow to hold text
 			d.labelBeside(b, along, "t-note", clause)
-		// Offer the length only if there is no overrun. Otherwise the label covers just the part before the overrun,
-		// and the whole bar's length would be mistaken for that part's length.
+		// Fall back on the bar's duration only if the step was not late. On a late step, the label sits on the on-time
+		// part, and would seem to give the duration of that part alone.
 		case b.OverAt.IsZero():
 			d.labelInside(b, along, "t-on-bar", b.Title, clause, length)
 		default:
@@ -291,10 +289,10 @@ func (d *drawing) labelBars() {
 	}
 }
 
-// labelInside writes a label on a bar of a case's timeline chart. It tries the given texts in order, and writes the
-// first that fits. The along parameter is the pixel range of the part of the bar that may be used.
+// labelInside writes a label on a bar of a case's timeline chart, within the given range of pixels. It tries the texts
+// in order, and writes the first that fits.
 //
-// A line, such as the line of the due date, may cut that part in two. The label then goes in the larger piece.
+// A line, such as the one that marks the due date, may cut the range in two. The label then goes in the larger piece.
 func (d *drawing) labelInside(b bar, along span, class string, texts ...string) {
 	if !d.t.ViewedAt.IsZero() { // white text cannot be read on a faded bar
 		along.end = min(along.end, d.axis.position(d.t.ViewedAt))
@@ -321,7 +319,7 @@ type laneText struct {
 }
 
 // labelBeside writes a label next to a bar of a case's timeline chart. It tries the given texts in order, and writes
-// the first that fits. The along parameter is the pixel range of the part of the bar that the label describes.
+// the first that fits. The given span, in pixels, is the part of the bar that the label describes.
 //
 // A case can pass through the same step many times. To avoid clutter, a bar of active work (view.SegmentHeld) is not
 // labelled if its swimlane already shows the same text.
@@ -337,9 +335,9 @@ func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) 
 	}
 }
 
-// writeBeside writes a label next to a bar of a case's timeline chart, and reports whether there was room for the whole
-// text. The along parameter is the part of the bar to label. The label of a pause gets extra room, because the axis may
-// compress even a long pause to a short line.
+// writeBeside writes a label next to the given span of bar b in a case's timeline chart. It reports whether there was
+// room for the whole text. The label of a pause gets extra room, because the axis may compress even a long pause to a
+// short line.
 func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 	// The wide layout has room for one line of text above or below the bar. Keep clear of the names and totals at the
 	// sides.

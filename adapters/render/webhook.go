@@ -43,8 +43,7 @@ func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 }
 
 // writeWebhookProblems writes a line for each problem that keeps a webhook from getting all its events. It writes
-// nothing for a healthy webhook. In the output, a "parked" case is one whose events are waiting for a retry after a
-// failed post.
+// nothing for a healthy webhook.
 func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	if rejection := hook.Rejection; rejection != nil {
 		p.Line("%s", p.Tr("the receiver of webhook %s has been rejecting events since %s; rejected events are sent again only if you retry them; error: %s",

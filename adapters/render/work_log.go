@@ -60,8 +60,8 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 // of work that were within their time budget, over it, or without a budget. It also adds up their overrun (time beyond
 // the budgets).
 //
-// The log's opening lines show a second total, log.OverrunSeconds. That total counts all of a case's overrun in one
-// period, whereas this one counts each step in its own period. If the two differ, two more lines explain why.
+// That sum can differ from log.OverrunSeconds, which puts all of a case's overrun in one period even if its steps fell
+// in several. Two more lines then explain the difference.
 func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 	var overrun time.Duration
 	for _, work := range log.Items {
@@ -94,7 +94,7 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 		done := "-"
 		if work.Finished {
 			done = view.FormatTime(*work.Done, work.Zone)
-		} else if work.Duty != nil { // Did says only that the step was not finished, so add the step's duty
+		} else if work.Duty != nil { // work.Did says only that the step was not finished, so add the step's duty
 			did += ": " + truncate(*work.Duty, 30)
 		}
 

@@ -53,7 +53,7 @@ func writeWorkbook(out io.Writer, fill func(*excelize.File) error) error {
 	return writeSortedParts(out, packed.Bytes())
 }
 
-// writeSortedParts copies an .xlsx file, which is a ZIP archive, to out with its members sorted by name. This makes the
+// writeSortedParts writes a copy of an .xlsx file (a ZIP archive) with its members sorted by name. This makes the
 // output reproducible, because excelize writes streamed sheets in a random order.
 func writeSortedParts(out io.Writer, book []byte) error {
 	parts, err := zip.NewReader(bytes.NewReader(book), int64(len(book)))

@@ -9,11 +9,12 @@ import (
 
 var _ store.Atomic = (*Store)(nil)
 
-// Atomically implements [store.Atomic]. It calls do with a temporary Store whose reads and writes all run in one
-// transaction. The transaction commits if do returns nil. Nobody else can write to the file until the transaction ends.
+// Atomically implements [store.Atomic]. It passes the callback a temporary Store whose reads and writes all run in one
+// transaction. The transaction commits if the callback returns nil. Nobody else can write to the file until the
+// transaction ends.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
-	// Keep the error from do, so that it can be returned unchanged. The write method would wrap it in an error of
-	// package store, although the failure may have nothing to do with the database.
+	// Keep the callback's error, so that it can be returned unchanged. s.write would wrap it as a store error, although
+	// it may have nothing to do with the database.
 	var doErr error
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
@@ -36,6 +37,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 		return err
 	}
 
-	// The WAL may hold old copies of the data that do erased. If emptying the WAL fails, the changes stay committed.
+	// The write-ahead log may still hold data that the callback erased. If emptying the log fails, the changes stay
+	// committed.
 	return s.emptyWAL(ctx)
 }

@@ -81,12 +81,10 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 // wallNow returns the real time in UTC, truncated to the microsecond precision of stored times.
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
-// moveSweeps postpones the next timer check of some cases in the named district. Each case has a stored time for that
-// check, its "sweep bound", which may be too early. When a check finds that a case is not due yet, moveSweeps moves the
-// bound to the time at which the case's next timer fires.
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. It reschedules cases of the named district whose timers were
+// checked but were not due yet. Each case will next be checked when its next timer fires.
 //
-// A case is skipped if it has changed since it was read. In a read-only store, moveSweeps does nothing. It implements
-// [sqlstore.Dialect.MoveSweeps].
+// A case is skipped if it has changed since it was read. In a read-only store, moveSweeps does nothing.
 func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.SweptRow) error {
 	if isReadOnly := s.conn == nil; isReadOnly {
 		return nil

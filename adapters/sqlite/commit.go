@@ -182,12 +182,12 @@ func (b *batch) findEarlierCommit(change *store.Change, district *districtRow) (
 	return &first, err
 }
 
-// sawCurrentConfig reports whether the engine knew the district's configuration, such as staff and calendars, when it
-// decided on a change to a case. The engine must have read every configuration record that is dated before the change's
-// last entry. The number of records that it had read is change.ConfigLog.
+// sawCurrentConfig reports whether a change to a case was based on the district's up-to-date configuration, such as its
+// staff and calendars. The configuration is a log of dated records, and change.ConfigLog says how many the engine had
+// read. The result is false if the engine missed a record that is older than the change's last entry.
 //
-// A restore from a backup begins a new "epoch". The result is always false for a change that was decided in another
-// epoch.
+// The result is also false if the district has since begun a new epoch. That happens at a break in its history, such as
+// a restore from a backup.
 func (b *batch) sawCurrentConfig(change *store.Change, district *districtRow) (bool, error) {
 	if !change.Epoch.Equal(district.EpochAt.Time) {
 		return false, nil
@@ -222,8 +222,8 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	series := row.Number.Series
 	count = row.Number.Count
 
-	// A child case arrives with its count, which is its index among its parent's children. A case without a series gets
-	// no number. The store allows that, although the engine always supplies a series.
+	// Take the next count in the series, unless the case already has a count, as a child case does. A case without a
+	// series gets no number.
 	needsCount := series != "" && count == 0
 	if needsCount {
 		var last int64
@@ -254,9 +254,8 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	return count, true, nil
 }
 
-// fullUnlessExists is called when a case is to be opened, but its series of case numbers is used up. It returns an
-// error that wraps [store.ErrFull], unless the case already exists. An existing case needs no number, so the result is
-// then nil, and the caller reports an ordinary conflict.
+// fullUnlessExists returns the error for opening a case when no case number is left. The error wraps [store.ErrFull].
+// If the case already exists, it needs no new number, so the result is nil and the caller reports an ordinary conflict.
 func (b *batch) fullUnlessExists(row *store.Row, district *districtRow) error {
 	var seq int64
 	exists, err := b.get(&seq, sqlSeq, district.ID, row.Case[:])
@@ -272,8 +271,8 @@ func (b *batch) fullUnlessExists(row *store.Row, district *districtRow) error {
 // caseArgs returns the first eight SQL parameters for writing a case's row. The statements sqlNewCase and sqlUpdateCase
 // share these parameters.
 func caseArgs(row *store.Row, district *districtRow) []any {
-	// row.Wake is when the case's next timer fires. The sweep bound is when a background task will next check the
-	// case's timers. It equals Wake, but must not be earlier than the commit's last entry (row.At); see [store.Timers].
+	// sweepBound is when a background task will next check the case's timers; see [store.Timers]. Use the time at which
+	// the next timer fires (row.Wake), or the time of the case's last entry (row.At) if that is later.
 	sweepBound := micros(row.Wake)
 	if sweepBound.Valid {
 		sweepBound.Int64 = max(sweepBound.Int64, row.At.UnixMicro())
@@ -312,8 +311,8 @@ func (b *batch) appendEntries(change *store.Change, district *districtRow) error
 		}
 	}
 
-	// Remember the latest entry time, which finish stores in the district's row and in a virtual clock. Keep the
-	// maximum, because changes may arrive out of time order.
+	// Remember the latest entry time for [batch.finish] to store. Keep the maximum, because changes may arrive out of
+	// time order.
 	at := change.Row.At
 	if at.After(district.LastAt.Time) {
 		district.LastAt.Time = at

@@ -15,8 +15,8 @@ import (
 // applicationID marks an SQLite file as a motcua database. It is "mtcu" in ASCII.
 const applicationID = 0x6d746375
 
-// sharedEdition is the value of SQLite's user_version after the third migration. Releases 0.4.0 and 0.5.0 do not know
-// this value, and so refuse to open the file.
+// sharedEdition is the file format number that the third schema migration stores in SQLite's user_version. Releases
+// 0.4.0 and 0.5.0 do not know this number, and so refuse to open the file.
 const sharedEdition = 17
 
 // header holds the two values in the SQLite file header that identify a motcua database. The application field is
@@ -60,15 +60,13 @@ func checkEditionUntouched(ctx context.Context, config Config) error {
 	if err != nil {
 		return nil
 	}
-	// A new database has no application ID in its main file until SQLite merges the write-ahead log (-wal) into it. So
-	// look into the -wal if the ID is missing, but only if the log's index (-shm) is missing too, as after the files
-	// were copied. With any other -wal, leave the check to probe.
+	// The header of a new database may so far exist only in its write-ahead log (-wal). Look there only if the log has
+	// no index file (-shm), as after the files were copied. Otherwise rely on the later check.
 	if head.application != 0 || !hasLoneWAL(config.Path) {
 		return head.checkEdition()
 	}
 
-	// Until the first WAL checkpoint, the header exists only in the -wal. SQLite must create a -shm to read the -wal,
-	// so let it work on a temporary copy.
+	// SQLite must create a -shm file to read the log, so let it work on a temporary copy.
 	tempDir, err := copyToTemp(config.Path)
 	if err != nil {
 		return nil

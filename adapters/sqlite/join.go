@@ -23,8 +23,8 @@ func (s *Store) CheckJoin() error { return nil }
 var errNotWon = errors.New("the change was not committed")
 
 // CommitWith implements [store.Joiner]. It lets an application commit its own SQL statements atomically with a change
-// to a case. The parameter named first is a callback that runs those statements. CommitWith then writes the change in
-// the same transaction. All other writes wait until the callback returns or times out, or ctx ends.
+// to a case. The callback runs those statements, and CommitWith then writes the change in the same transaction. All
+// other writes wait until the callback returns or times out, or ctx ends.
 //
 // The application's tables must be in the store's file, and must be created after [Open] has created the file. The
 // engine's backups do not include these tables.
@@ -38,8 +38,8 @@ func (s *Store) CommitWith(
 	release := sync.OnceFunc(unlock) // runOrAbort may release the lock early
 	defer release()
 
-	// Do not pass ctx to the transaction, because database/sql would roll back as soon as ctx ends. Cancellation can
-	// then abort the transaction only through runOrAbort, before the change is checked.
+	// Cancellation may abort the transaction only during the callback, which runOrAbort handles. If the transaction had
+	// ctx, database/sql could roll it back at any point.
 	var outcome store.Outcome
 	err = s.transact(context.WithoutCancel(ctx), func(t *tx, sqlTx *sql.Tx) (err error) {
 		if err := runOrAbort(ctx, sqlTx, first, release); err != nil {
@@ -61,9 +61,8 @@ func (s *Store) CommitWith(
 	case errors.Is(err, errNotWon): // not a failure; the outcome tells the caller what happened
 		err = nil
 	case outcome.Kind == store.Won && hasCode(err, lib.SQLITE_CONSTRAINT_FOREIGNKEY):
-		// The change was accepted, so the commit itself must have violated a deferred constraint. Only the
-		// application's tables have such constraints. Report the application's error here, because translate would
-		// report a corrupt database.
+		// A deferred foreign key failed at commit. Only the application's tables have such keys, so report this as the
+		// application's error. It would otherwise be taken for a corrupt database.
 		err = sqlstore.Unusable(err)
 	}
 	return sqlstore.JoinedOutcome(outcome, err, translate)

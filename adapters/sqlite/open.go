@@ -151,7 +151,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 }
 
 // newStore returns a Store for the given path, without opening the file. The caller must set up the connections. The
-// wall function returns the real time.
+// given function must return the wall-clock time.
 func newStore(path string, wall func() time.Time) *Store {
 	s := &Store{
 		path:      path,
@@ -353,9 +353,11 @@ func onlyBookkeeping(tables []string) bool {
 	return true
 }
 
-// connect opens a connection pool for the database at config.Path, and checks that it works. The pool is read-only if
-// reading is true. When it opens a write pool in mode [Create], connect creates a missing file itself, because SQLite
-// would make the file readable by all users.
+// connect opens a connection pool for the database at config.Path, and checks that it works. The last argument selects
+// a read-only pool.
+//
+// For a write pool in mode [Create], connect creates a missing file itself, because SQLite would make the file readable
+// by all users.
 func connect(ctx context.Context, config Config, reading bool) (*sqlx.DB, error) {
 	if config.Mode == Create && !reading {
 		createPrivate(config.Path)
@@ -372,7 +374,7 @@ func connect(ctx context.Context, config Config, reading bool) (*sqlx.DB, error)
 	return db, nil
 }
 
-// dsn returns the SQLite data source name for a read connection if reading is true, and otherwise for a write
+// dsn returns the SQLite data source name for a connection. Pass true for a read connection, and false for a write
 // connection. The name includes the pragmas, so that they apply to every connection that the pool opens.
 func (c Config) dsn(reading bool) string {
 	params := url.Values{}

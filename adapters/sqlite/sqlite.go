@@ -120,9 +120,9 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	return s.observe(err)
 }
 
-// transact runs do in a transaction, and commits it unless do fails or panics. The caller must hold the write lock.
-// Before and after the transaction, transact checks that the database file has not been deleted, moved or replaced. If
-// it has, the error is [ErrDisplaced].
+// transact runs the callback in a transaction, and commits unless the callback fails or panics. The caller must hold
+// the write lock. Before and after the transaction, transact checks that the database file has not been deleted, moved
+// or replaced. If it has, the error is [ErrDisplaced].
 func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error {
 	if err := s.place.check(); err != nil {
 		return err

@@ -128,8 +128,8 @@ type article struct {
 	Body     template.HTML
 }
 
-// section describes a second-level heading of a Markdown file, for use in a navigation menu. The documentation's index
-// has a list of articles under each such heading, and each list item begins with a link. Links holds these links.
+// section is one group in the documentation's navigation menu. It is built from a second-level heading of a Markdown
+// file and the list below that heading. Links holds the link at the start of each list item.
 type section struct {
 	ID, Title string
 	Links     []articleLink
@@ -195,7 +195,8 @@ func renderMarkdown(file string, source []byte) (article, error) {
 }
 
 // uniqueAnchor returns the anchor that GitHub would give to a heading, such as "due-dates" for "Due dates". A repeated
-// heading gets a suffix, as in "due-dates-1". The used map counts the anchors of the document so far, and is updated.
+// heading gets a suffix, as in "due-dates-1". The map counts how often each anchor has occurred in the document so far,
+// and is updated.
 func uniqueAnchor(title string, used map[string]int) string {
 	anchor := notInAnchor.ReplaceAllString(strings.ToLower(title), "")
 	anchor = strings.ReplaceAll(anchor, " ", "-")

@@ -75,9 +75,9 @@ func newSavedForms() *savedForms {
 	return &savedForms{key: []byte(rand.Text()), byToken: map[string]*savedForm{}}
 }
 
-// ownerCookie is the name of the cookie that identifies the officer who last signed in with a browser. It tells the
-// server whose form it is saving after the session has expired. The cookie is signed, so that a stranger can neither
-// fill the memory with forms nor have a forged form shown to an officer.
+// ownerCookie is the name of the cookie that identifies the officer who last signed in with a browser. If a form is
+// submitted after the session has expired, the server saves the form for that officer. The cookie is signed, so that a
+// stranger can neither fill the memory with forms nor have a forged form shown to an officer.
 const ownerCookie = "owner"
 
 // ownerOf returns the value of [ownerCookie] for an officer. The cookie outlives the session, so that the server knows
@@ -138,8 +138,8 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 		size:        r.ContentLength,
 		at:          time.Now(),
 	}
-	// Without an owner cookie, the form could come from a stranger, and no officer could retrieve it. A body of unknown
-	// length is refused too, because no space can be reserved for it.
+	// A cookie identifies the form's owner. Without it, the form could come from a stranger, and no officer could
+	// retrieve it. A body of unknown length is refused too, because no space can be reserved for it.
 	if form.owner == "" || form.size < 0 {
 		return lostURL
 	}

@@ -109,8 +109,7 @@ func (b *benchFlags) declare(flags cli.Flags) {
 }
 
 // resolve fills in the rest of b.Options after the command line has been parsed. It parses the comma-separated lists,
-// and applies the defaults that depend on other flags. The given function reports whether a flag was on the command
-// line.
+// and applies the defaults that depend on other flags. The callback reports whether a flag was on the command line.
 func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err error) {
 	if b.City > 0 && !given("callers") {
 		b.callerList = "4" // callers never pause, so four already produce more load than a real city
@@ -167,8 +166,8 @@ func (b *benchFlags) check() error {
 // startsServer reports whether a selected benchmark runs `motcua serve`.
 func (b *benchFlags) startsServer() bool { return b.City > 0 || b.Wards > 0 || b.Years > 0 }
 
-// parseNumbers parses list, a comma-separated list of integers such as "1,20,200". Each integer must be between least
-// and most, inclusive. The flag's name is used only in the error message.
+// parseNumbers parses a comma-separated list of integers, such as "1,20,200". Each integer must be in the range [least,
+// most]. The flag's name is used only in the error message.
 func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	errInvalid := cli.BadInput("%s must be a comma-separated list of numbers from %d to %d, not %q",
 		flag, least, most, list)

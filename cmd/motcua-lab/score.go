@@ -96,8 +96,8 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 		}
 	}
 
-	// Count the false positives. A finding is excused if it matches any label, even an ambiguous label, or if
-	// isCoincidence explains it. A control (a label for lawful behaviour) never matches, so it excuses nothing.
+	// Count the false positives: findings that match no label, not even an ambiguous one, and did not arise by chance.
+	// A label for lawful behaviour (a control) never matches, so it excuses no finding.
 	for j := range found {
 		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
 			score.FalsePositives++
@@ -109,13 +109,14 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	v.scores = append(v.scores, score)
 }
 
-// isLabelFor reports whether the indicator with the given id is one of the two that may report the behaviour in label.
+// isLabelFor reports whether the indicator (detection rule) with the given ID applies to a label. A label records one
+// simulated act, and names up to two indicators that look for acts of that kind.
 func isLabelFor(label *city.Label, id string) bool {
 	return id == label.Indicator || id == label.Alternative
 }
 
-// countsFor returns the ID of the indicator (detection rule) that gets the credit or the blame for a label. A label is
-// the simulator's record of an act, such as misconduct.
+// countsFor returns the ID of the indicator (detection rule) in whose score a simulated act is counted. The label
+// describes that act, such as a piece of misconduct.
 //
 // Some acts may be reported by either of two indicators, but each act must be scored only once. The result is
 // label.Alternative if that indicator reported the act, and label.Indicator otherwise.
@@ -144,9 +145,9 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	return len(f.Cases) > 0
 }
 
-// matches reports whether the engine has detected a simulated act of misconduct. The label is the simulator's record of
-// the act, and found is something that the engine reported. They match if they name the same indicator (detection rule)
-// and case, overlap in time, and agree on who is to blame.
+// matches reports whether one of the engine's findings corresponds to a label, which is the simulator's record of an
+// act of misconduct. They match if they name the same indicator (detection rule) and case, overlap in time, and agree
+// on who is to blame.
 //
 // A label with Control set records lawful behaviour, and never matches.
 func matches(label *city.Label, found *caseFinding) bool {
@@ -168,8 +169,8 @@ func matches(label *city.Label, found *caseFinding) bool {
 		return slices.ContainsFunc(found.Parties, func(p finding.Party) bool { return slices.Contains(label.Units, p.Unit) })
 	}
 
-	// The label blames no unit. An ambiguous label may or may not be misconduct, so accept any finding for it.
-	// Otherwise no single unit was at fault, and a finding that blames anyone is wrong.
+	// The label blames no unit, so a finding that blames anyone is wrong. The exception is an ambiguous act, which may
+	// or may not be misconduct: accept any finding for it.
 	return label.Ambiguous != "" || len(found.Parties) == 0
 }
 

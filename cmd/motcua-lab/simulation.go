@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// outcome holds the results of one simulated city, or the totals of several. The labels record the misconduct that was
-// simulated, found is what the engine detected, and card scores one against the other.
+// outcome holds the results of one simulated city, or the totals of several. It has the misconduct that was simulated
+// (labels), the misconduct that the engine detected (found), and a comparison of the two (card).
 type outcome struct {
 	cases, commands int
 	labels          []city.Label
@@ -39,11 +39,11 @@ func (sum *outcome) add(o outcome) {
 const minControlRate = 20
 
 // runCity simulates one city with the given random seed, and scores how well the engine detects the misconduct in it.
-// The day function is called with the number of days simulated so far.
+// The callback receives the number of days simulated so far.
 //
 // Besides the sample districts, the city has districts that test particular indicators (detection rules), and districts
-// that undergo disruptions such as mergers. With --only, the districts for other indicators and the disrupted districts
-// are left out.
+// that undergo disruptions such as mergers. If the --only flag selects an indicator, runCity omits the disrupted
+// districts and those that test other indicators.
 func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (outcome, error) {
 	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {
@@ -103,8 +103,8 @@ func (s *simulate) runDistricts(
 	return one, nil
 }
 
-// scoredIndicators returns the IDs of the indicators (rules that detect misconduct) to score: the one that --only
-// names, or else all that can be scored.
+// scoredIndicators returns the IDs of the indicators (rules that detect misconduct) to score. By default these are all
+// that can be scored, but the --only flag selects a single one.
 func (s *simulate) scoredIndicators() []string {
 	if s.only != "" {
 		return []string{s.only}
@@ -136,8 +136,9 @@ func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, er
 	return all, nil
 }
 
-// officeFindings returns the district's findings about offices, converted to caseFinding values for scoring. Such a
-// finding reports a suspicious pattern across many cases of one office, such as doing easy cases first.
+// officeFindings returns the district's findings about offices. Such a finding reports a suspicious pattern across many
+// cases of one office, such as doing easy cases first. The findings are converted to caseFinding values, so that they
+// can be scored against the misconduct that the simulation staged.
 func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 	for _, office := range district.Offices {
 		found := view.Finding{

@@ -150,8 +150,8 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 // report prints the result of an audit. If the audit failed, it returns an error that sets the exit status. The
 // hasCheckpoints parameter says whether the auditor supplied saved checkpoints (signed hashes of the logs).
 //
-// Restoring a backup can lose recent history, which normally fails the audit. The auditor can accept such a loss by
-// passing its code to --accept.
+// Restoring a backup can lose recent history, which normally fails the audit. The audit gives each such loss a code,
+// and the auditor can excuse the loss by passing that code to --accept.
 func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
 	isConsistent := result.FirstDiscrepancy == nil
@@ -181,8 +181,10 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 	return auditFailure(result)
 }
 
-// failsNewerCheckpoint reports whether the audit failed because a log differs from a checkpoint that was received after
-// the database's date. An honest copy fails in that way if the district has kept working since the copy was made.
+// failsNewerCheckpoint reports whether the audit may have failed only because it ran on an old copy of the database.
+//
+// An audit compares the logs with checkpoints, which are signed hashes that the auditor saved from the live database.
+// Even an untampered copy can fail to match a checkpoint that is newer than the copy.
 func failsNewerCheckpoint(result auditview.Audit) bool {
 	found := result.FirstDiscrepancy
 	if found == nil || found.Checkpoint == nil || result.IsLost() {
@@ -272,7 +274,7 @@ func (a *app) receivedUntil(
 		return nil, err
 	}
 	if len(districts) == 0 {
-		// Show the offset, because the witness prints its times in UTC.
+		// Show the UTC offset, because `motcua audit witness` prints the times of checkpoints in UTC.
 		local := zone.Local(at).Format(time.RFC3339)
 		return nil, cli.BadInput("no checkpoint was received by %s; give a later time with --until", local)
 	}

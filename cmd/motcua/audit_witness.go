@@ -104,8 +104,8 @@ func (w *witness) collect(ctx context.Context, files []string) error {
 	return w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, checkpointServer{server}) })
 }
 
-// repeat calls round immediately and then at every interval of --every, until the process is interrupted. If a round
-// fails, repeat prints the error and carries on. With --once, it calls round only once and returns its error.
+// repeat calls the given function immediately and then at every interval of --every, until the process is interrupted.
+// If a call fails, repeat prints the error and carries on. With --once, it makes a single call and returns its error.
 func (w *witness) repeat(ctx context.Context, round func(context.Context) error) error {
 	if w.once {
 		return round(ctx)
@@ -152,9 +152,8 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 // take fetches each district's current checkpoint (a signed hash of its logs) from the source, saves it in w.folder,
 // and prints the results.
 //
-// If a district's checkpoint cannot be fetched, take reports it as missing and continues with the other districts. If a
-// district has saved checkpoints but no longer exists in the source, its history has vanished, so take also sets
-// w.isContradicted.
+// A checkpoint that cannot be fetched is reported as missing, and the other districts are still tried. If a district
+// has saved checkpoints but no longer exists in the source, its history has vanished, so w.isContradicted is set too.
 func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	listed, err := from.Logs(ctx)
 	if err != nil {
@@ -223,8 +222,8 @@ func takeCheckpoint(
 	if err != nil {
 		return checkpoint.Witnessed{}, err
 	}
-	// Do not trust the source. The archive files a checkpoint under the district that the checkpoint names, so a
-	// checkpoint of another district would leave the requested district unchecked.
+	// Do not trust the source. A checkpoint is archived under the district that it names, so accepting another
+	// district's checkpoint would leave the requested district unchecked.
 	if current.District != district {
 		return checkpoint.Witnessed{}, i18n.NewError("asked for one district's checkpoint, but received a checkpoint of another district, %s", current.District)
 	}
@@ -282,9 +281,10 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 	return text, nil
 }
 
-// report prints the results of one round of collecting checkpoints (signed hashes of each district's logs). If a
-// checkpoint is missing or contradicts an earlier checkpoint, report records that in w, for the exit status. With
+// report prints the results of one round of collecting checkpoints (signed hashes of each district's logs). With
 // --json, the whole round is printed on one line.
+//
+// If a checkpoint is missing or contradicts an earlier one, a flag is set in w for the command's exit status.
 func (w *witness) report(all []checkpoint.Witnessed) error {
 	doc := render.Witnessed{OK: true, Checkpoints: all}
 	for _, witnessed := range all {
@@ -307,8 +307,10 @@ func (w *witness) report(all []checkpoint.Witnessed) error {
 // checkpointServer is a [checkpointSource] that fetches checkpoints from a motcua server's HTTP API.
 type checkpointServer struct{ url *url.URL }
 
-// checkpointTimeout limits each request to the server. It must stay well below the five minutes of clock difference
-// that an audit tolerates. Otherwise entries that were recorded while a checkpoint was in transit could look backdated.
+// checkpointTimeout limits each request for a checkpoint (a signed hash of a district's logs).
+//
+// An audit suspects backdating if an entry is missing from a checkpoint that arrived more than five minutes after the
+// entry's time. The timeout must stay well below that, or a slow response could make honest entries look backdated.
 const checkpointTimeout = time.Minute
 
 func (s checkpointServer) Logs(ctx context.Context) (doc audit.CheckpointedLogs, err error) {

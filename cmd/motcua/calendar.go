@@ -31,9 +31,9 @@ func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar
 	}
 }
 
-// findCalendar loads the working calendar that the user named with --calendar. The name may be a built-in calendar or a
-// file. It may also be a calendar version that is stored in the database, as a journal would name it. Such names
-// contain "#", which is how findCalendar recognises them. An existing path takes precedence.
+// findCalendar loads the working calendar that the user named with --calendar. The name is normally that of a built-in
+// calendar or a file. If it contains "#" and is not an existing path, it identifies a version of a calendar stored in
+// the database. Journals cite calendars in that form.
 func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar, error) {
 	if pathExists(name) || !strings.Contains(name, "#") {
 		return loadCalendar(name)

@@ -60,9 +60,10 @@ func caseConfirmCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// correctionFlags holds the flags of the commands that correct a mistake in a case, such as `motcua case correct`. A
-// correction may have to be confirmed by a unit's head. The declines field is set by --decline, which rejects or
-// withdraws a pending correction instead.
+// correctionFlags holds the flags of the commands that correct a mistake in a case, such as `motcua case correct`.
+//
+// Some corrections stay pending until the head of a unit confirms them. With --decline, the command rejects or
+// withdraws a pending correction instead of making one.
 type correctionFlags struct {
 	*commandFlags
 	declines bool
@@ -85,8 +86,7 @@ func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
 }
 
 // parseReceived handles the flag --received of `motcua case correct`, which gives the time at which the office really
-// received the papers. Without this flag, the command corrects field values. That is a different engine event, so
-// parseReceived also changes f.Event.
+// received the papers. It also changes f.Event, because the command's default event is for correcting field values.
 func (f *correctionFlags) parseReceived(typed string) error {
 	f.Event = engine.ReceivedEarlier
 	return f.setter(engine.KeyStated)(typed)

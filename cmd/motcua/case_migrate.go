@@ -59,8 +59,8 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// migrateCases moves open cases to another version of their procedure, and prints the result. The district and at
-// parameters are the values of --district and --at.
+// migrateCases moves open cases to another version of their procedure, and prints the result. The last two parameters
+// are the values of --district and --at.
 //
 // A case that does not fit the new version is listed with the reason, but does not fail the command. An unreadable
 // district does fail the command, because its cases were not examined and the user must try again.

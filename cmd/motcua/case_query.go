@@ -154,14 +154,14 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 }
 
 // switchToViewer implements --as for a query about one case: the session then shows only what the named officer may
-// see. The typed parameter is the CASE argument. The caller must use the returned reference to look up the case from
-// then on. It is either the typed text or the case's ID.
+// see. It takes the CASE argument, and returns the reference to use for that case in later queries. That reference is
+// either the argument itself or the case's ID.
 func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string) (ref string, err error) {
 	district, id, err := s.locate(ctx, typed, q.viewer)
 	if errors.Is(err, errs.ErrNotFound) {
-		// The case may be confidential. locate looked for the viewer in the case's own district, but the viewer may be
-		// an auditor from another district who is allowed to see it. So switch to the viewer's rights, and let the
-		// caller search again. If that fails too, report the case as not found.
+		// The case may exist but be confidential. The lookup above assumed that the viewer works in the case's
+		// district, but the viewer may be an auditor from elsewhere who is allowed to see it. So switch to the viewer's
+		// rights, and let the caller search again. If the switch fails, report the case as not found.
 		if err := s.viewAs(ctx, q.district, q.viewer); err == nil {
 			return typed, nil
 		}

@@ -75,12 +75,12 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 	return s.printAnswer(ctx, result, err)
 }
 
-// mayMeanAdvice helps `motcua case request --due` to choose between its two meanings: extending an open request, or
-// asking another office for advice by that date. The command tries the extension first, and passes the resulting error.
-// mayMeanAdvice reports whether the command should now try asking for advice.
+// mayMeanAdvice reports whether `motcua case request --due` should send another office a new request for advice. The
+// command first assumes that the office already has an open request, and tries to extend its due date. The argument is
+// the error from that attempt.
 //
-// It returns true if there is no open request to extend. It also returns true for a conflict, because the same --id may
-// already have been used to ask for advice.
+// It returns true if there was no request to extend. It also returns true for a conflict, because this may be a retry
+// of a command that has already used its idempotency key (--id) to ask for advice.
 func mayMeanAdvice(err error) bool {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return refused.Detail.Code == casefile.CodeNoSuchTransition

@@ -14,9 +14,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// completions says how to find the shell completion candidates for each placeholder in a usage line, such as UNIT in
-// "--unit UNIT". Each function collects the candidates of one district. It stores a candidate as titles[id] =
-// description.
+// completions maps each placeholder in a usage line, such as UNIT in "--unit UNIT", to a function that lists its values
+// for shell completion. The function adds one district's values to the given map, from ID to display name.
 var completions = map[string]func(d *view.District, titles map[string]string){
 	"DISTRICT": func(d *view.District, titles map[string]string) { titles[d.District] = d.Title },
 	"PROCEDURE": func(d *view.District, titles map[string]string) {

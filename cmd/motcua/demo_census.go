@@ -17,7 +17,8 @@ const maxCensusCases = 50_000
 // list of all overdue cases. This requires listing every open case, so addCensus does nothing if the city may have more
 // than maxCensusCases cases.
 func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
-	// Behind counts the recent entries that the overview does not include yet. Each of them may have opened a case.
+	// city.Behind is the number of recent entries that the overview does not include yet. Each of them may have opened
+	// a case.
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
@@ -34,7 +35,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 		}
 		countOpenByStatus(district, open.Cases)
 
-		// Details is needed to fill in Delay.
+		// Ask for details, because otherwise the cases' Delay field is not set.
 		overdue, err := client.Cases(ctx, view.Query{Open: true, AnyOverdue: true, Details: true})
 		if err != nil {
 			return err

@@ -179,8 +179,8 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 	if table == nil { // --cases was not given
 		return page, nil
 	}
-	// Write the file only now. The flag --unit may be repeated, and the file groups its rows by each value. The log is
-	// read just once, so the rows arrive mixed.
+	// The --unit flag can be repeated, and each value produces its own rows. The rows arrive interleaved, but the file
+	// groups them by value, so it can only be written at the end.
 	err = cli.WriteFile(l.casesFile, func(w io.Writer) error {
 		return cli.WriteError(l.casesFile, table.Write(w, page.Figures))
 	})

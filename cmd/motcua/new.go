@@ -20,12 +20,13 @@ import (
 
 var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// skeletonFunc generates the text of a starter file for a command such as `motcua procedure new`. The next result is
+// skeletonFunc generates the text of a starter file for a command such as `motcua procedure new`. The second result is
 // the command to suggest afterwards, such as "procedure lint "; the caller appends the file's name.
 type skeletonFunc func(name string) (text []byte, next string, err error)
 
-// starterFunc is like [skeletonFunc], for a file whose content depends on the country. The calendar parameter names the
-// country's working calendar. If isPlain is true, the file must be in English and contain nothing specific to Viet Nam.
+// starterFunc generates the text of a starter file whose content depends on the country. Its results are as for
+// [skeletonFunc]. The second argument names the country's working calendar. If isPlain is true, the file must be in
+// English and contain nothing specific to Viet Nam.
 type starterFunc func(name, calendar string, isPlain bool) (text []byte, next string, err error)
 
 // procedureNewCmd builds `motcua procedure new`, which writes a commented starter procedure that passes lint.
@@ -104,7 +105,7 @@ func proceduresInFolder() (found []*procedure.Definition) {
 }
 
 // newStarterCommand builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The
-// short parameter is the subcommand's one-line help.
+// first argument is the subcommand's one-line help.
 //
 // The file's content depends on the country, which is inferred from a working calendar. The subcommand uses the
 // calendar named by --calendar, or else a calendar in the current folder, or else Viet Nam's. If neither the country
@@ -141,9 +142,9 @@ func calendarInFolder() (found string) {
 	return found
 }
 
-// newFileCommand builds a "new NAME" subcommand, such as `motcua calendar new`. The subcommand calls skeleton to
-// generate a starter file, writes the file as NAME.yaml, and suggests what to run next. It never overwrites a file. The
-// short parameter is the one-line help.
+// newFileCommand builds a "new NAME" subcommand, such as `motcua calendar new`, with the given one-line help. The
+// subcommand generates a starter file with the given function, writes it as NAME.yaml, and suggests what to run next.
+// It never overwrites a file.
 func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new NAME",

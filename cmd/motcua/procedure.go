@@ -53,7 +53,7 @@ func procedureSchemaCmd(app *app) *cobra.Command {
 // database. The argument is a file or a name. A name is looked up in the database if the database can be opened, and
 // then among the built-in procedures.
 //
-// The note result is a warning to print if the version is published but not in force; see [session.versionNote].
+// The second result is a warning to print if the version is published but not in force; see [session.versionNote].
 func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedure, note string, err error) {
 	if !isPath(arg) {
 		if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {

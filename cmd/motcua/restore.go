@@ -69,10 +69,13 @@ func checkBackupFile(file string) error {
 }
 
 // mayShareAttachments reports whether another database may be using the same attachments folder as --db, so that a
-// restore can warn about it. It returns false if attachments are stored in a bucket.
+// restore can warn about it. It looks for either of two signs:
 //
-// One sign of sharing is that the folder already has files. Another is a second .db file next to the default folder,
-// because that database would use the same default. The backup file that is being restored does not count.
+//   - The folder already has files.
+//   - The folder is in its default location, and another .db file beside it would use the same default. The backup that
+//     is being restored does not count.
+//
+// It returns false if attachments are stored in a bucket.
 func (a *app) mayShareAttachments(backup string) bool {
 	place := a.AttachmentPlace(a.DB)
 	if attachments, _ := os.ReadDir(place); len(attachments) > 0 {
@@ -154,8 +157,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	// Give these two warnings only for a full restore. A single district may be restored into a database that is in
 	// use, whose attachments folder is expected to have files.
 	//
-	// An empty epochs list means that the same restore was run before. That run may have filled the folder itself, so
-	// skip the second warning then.
+	// Also skip the folder warning if the user has run this restore before (len(epochs) == 0), because the earlier run
+	// may have filled the folder.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
 		if mayShare && len(epochs) > 0 {
@@ -196,8 +199,8 @@ func (a *app) openForRestore(ctx context.Context, virtual bool) (*session, error
 // adviseAfterRestore prints the manual steps that remain after a restore. The user may have to close the district in
 // its old database, or copy attachments that are missing. The district parameter is "" if all districts were restored.
 //
-// A restore records a break in each district's history, called an epoch, and the epochs parameter lists them. The list
-// is empty if the user has repeated an earlier restore, which only copies missing attachments.
+// Each epoch is the record of this restore in one district. There are none if the user ran the same restore again,
+// because a second run only copies missing attachments.
 func (s *session) adviseAfterRestore(district string, result backup.Result, epochs []view.Epoch) {
 	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
@@ -214,8 +217,8 @@ func (s *session) adviseAfterRestore(district string, result backup.Result, epoc
 	}
 }
 
-// warnOfRescuedWork prints a warning if a rescued file is newer than the backup that was just restored. A server writes
-// a rescued file, which is an emergency copy of its data, when its SQLite file is deleted or replaced while in use.
+// warnOfRescuedWork warns the user if there is an emergency copy of the database that is newer than the backup just
+// restored. A server writes such a copy when its SQLite file is deleted or replaced while in use.
 //
 // backupAt is when the backup was made. It is zero if the source was a live database, and nothing is printed then.
 func (s *session) warnOfRescuedWork(backupAt time.Time) {

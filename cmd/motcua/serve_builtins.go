@@ -36,13 +36,12 @@ func (s *serve) checkSettings() []i18n.Text {
 	return diags
 }
 
-// checkBuiltinsChosen guards against serving another program's database with the wrong built-in commands, such as
-// "forward". A Go program that embeds the engine may rely on some of those commands being disabled, but the server
-// enables them all by default. For such a database, checkBuiltinsChosen returns an error unless the operator has set
-// --builtins.
+// checkBuiltinsChosen requires the flag --builtins if the database belongs to another Go program that embeds the
+// engine. The flag selects which built-in commands, such as "forward", the server offers. The default is all of them,
+// but the other program may rely on some being disabled.
 //
-// The database deliberately does not record which commands are enabled. Otherwise any script that opened it with a
-// default engine.Config would disable them for everyone.
+// The database deliberately does not store that selection. Otherwise any script that opened it with a default
+// engine.Config would disable the commands for everyone.
 func (s *serve) checkBuiltinsChosen(ctx context.Context, eng *engine.Engine) error {
 	if len(s.builtins) > 0 {
 		return nil

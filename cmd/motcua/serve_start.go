@@ -105,8 +105,8 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	}
 }
 
-// browse opens the URL in address in the user's browser. The URL may contain a secret, and other users can read a
-// process's arguments. The browser is therefore given a private file that redirects to the URL.
+// browse opens the given URL in the user's browser. The URL may contain a secret, and other users can read a process's
+// arguments. The browser is therefore given a private file that redirects to the URL.
 func (s *serve) browse(address string) {
 	page := fmt.Sprintf(`<!doctype html><title>motcua</title><meta http-equiv="refresh" content="0; url=%[1]s"><a href="%[1]s">motcua</a>`, html.EscapeString(address))
 	_ = cli.OpenBrowser([]byte(page)) // if this fails, the user can open the printed URL by hand

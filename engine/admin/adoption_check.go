@@ -45,11 +45,11 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 	return nil
 }
 
-// checkNotSuperseded refuses a request to put one procedure version in force, if a higher version would override it in
-// every district. The caller probably wants to roll back, which requires withdrawing the higher version instead.
+// checkNotSuperseded refuses a request to put a procedure version in force if every district would keep running a
+// higher version. The caller probably wants to roll back, which requires withdrawing the higher version instead.
 //
-// It is called once for each affected province or independent district, and stores its finding in std.hidesSubject. It
-// refuses the request only when that field is true for all of them.
+// Call it once for each province or independent district in the request. It sets std.hidesSubject if the version would
+// go unused there, and refuses once that is true for all of them.
 func (x *adopter) checkNotSuperseded(std *standard, check *districts.DraftCheck) {
 	if x.req.Withdraw || x.isList() {
 		return
@@ -59,7 +59,7 @@ func (x *adopter) checkNotSuperseded(std *standard, check *districts.DraftCheck)
 	std.hidesSubject = !slices.ContainsFunc(check.Districts, func(district *configlog.State) bool {
 		return only.concerns(district) && check.Runs(district, only.Procedure, only.Version)
 	})
-	// Refuse only if at least one affected district could be read. A department that is unreachable might run the
+	// Refuse only if at least one affected district could be read, because an unreachable district might run the
 	// version.
 	isAnswered := slices.ContainsFunc(check.Districts, only.concerns)
 	if isAnswered && !slices.ContainsFunc(x.standards, func(other *standard) bool { return !other.hidesSubject }) {
@@ -77,13 +77,12 @@ func (x *adopter) refuse(msg i18n.Msg, args ...any) {
 	}
 }
 
-// listUnbound checks that a district has assigned a unit to each role of a procedure version that it is about to get.
-// The arrival parameter gives the district and the version. If a required role has no unit, listUnbound refuses the
-// request, and lists the role in the response with a suggested unit.
+// listUnbound checks, before a district adopts a procedure version, that it has assigned a unit to each of the
+// procedure's roles. If a required role has no unit, listUnbound refuses the adoption, and lists the role in
+// x.doc.Unbound with a suggested unit.
 //
-// Some roles represent an outside office that the procedure consults. Such a role is optional, because the front desk
-// can record the office's answers. It is listed only if none of the checked districts (the all parameter) has assigned
-// it.
+// A role that represents an outside office is optional, because the front desk can record that office's answers. Such a
+// role is listed only if none of the given districts has a unit for it.
 func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State) {
 	org := arrival.District.Timeline.Latest()
 	machine := arrival.Machine
@@ -96,8 +95,8 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State)
 		}
 
 		name, why := arrival.Unbound(role.Name)
-		// A department (an office above the province's wards) assigns roles in its own district file, not through this
-		// request. So do not list the role or suggest a unit.
+		// A provincial department must assign roles in its own district file, so do not invite the caller to choose a
+		// unit for it.
 		if org.Membership() != nil && org.IsDepartment() {
 			if isRequired {
 				x.refuse("%v", why)
@@ -160,8 +159,8 @@ func likelyUnit(org *organisation.View, name string) string {
 // checkCalendar checks a request to put a working calendar in force in one province or independent district. It returns
 // ErrInvalid if the calendar does not cover the date on which it would take effect.
 //
-// Other reasons for refusal are added to x.problems. For example, the calendar may have another time zone. Or its
-// contents may have changed while its edition (its version label) is the same as that of the calendar in force.
+// Other reasons for refusal are added to x.problems, such as a different time zone, or a calendar that was edited
+// without being given a new edition (version label).
 func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	if x.req.Withdraw {
 		return nil

@@ -32,12 +32,12 @@ func (x *adopter) inheritRepeal(std *standard, subj *subject, next *configlog.Ad
 	x.note("%v", districts.InheritedRepealText(subj.published, next.Until, std.StandardOwner.Zone()))
 }
 
-// adoptionsByDistrict returns the existing adoptions of a procedure that a new adoption could conflict with. An
-// adoption is a record that puts a version in force, and the next parameter is the new one.
+// adoptionsByDistrict returns the existing adoptions of a procedure that could conflict with the given new one. An
+// adoption is a record that puts a version in force, either in named districts or generally (for example, in all of a
+// province's wards).
 //
-// If the new adoption names districts, the result has one list for each of them. Otherwise it applies generally, for
-// example to all the wards of a province. The result is then a single list, which omits pilots (adoptions that name
-// districts).
+// If the new adoption names districts, the result has one list for each of them. Otherwise it has a single list, of the
+// existing general adoptions.
 func (std *standard) adoptionsByDistrict(procedure string, next configlog.Adoption) (lists [][]configlog.Adoption) {
 	if next.Districts == nil {
 		isPilot := func(a configlog.Adoption) bool { return a.Districts != nil }
@@ -53,15 +53,14 @@ func (std *standard) adoptionsByDistrict(procedure string, next configlog.Adopti
 	return lists
 }
 
-// cancels reports whether a request to put a procedure version in force is meant to cancel a scheduled withdrawal. The
-// ending parameter records that withdrawal. The isRunning parameter says whether the requested version is already in
-// use.
+// cancels reports whether a request to adopt a procedure version should cancel the given scheduled withdrawal. That is
+// so in two situations:
 //
-// The result is true in two situations:
+//   - The requested version is the one that is to be withdrawn as faulty.
+//   - The requested version is already in use (isRunning), and the request selects it by name.
 //
-//   - The withdrawal marks the requested version itself as faulty.
-//   - The requested version is in use, and the request gives neither files nor the reference of a legal decision. A
-//     request that gives either may be only a repeat of the original adoption.
+// A request can also select versions by giving files or a legal decision. That is not enough in the second situation,
+// because such a request may merely repeat the one that first adopted the version.
 func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool) bool {
 	isNamed := len(x.req.Files) == 0 && x.req.Decision == ""
 	return (ending.IsFaulty && ending.Version == version) || (isNamed && isRunning)
@@ -70,9 +69,9 @@ func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool
 // checkOverrides handles the scheduled changes that a newly adopted procedure version would override. For example,
 // version 2 is scheduled for July, but never starts if version 3 is adopted in June, because the highest version wins.
 //
-// It refuses a request that overrides an upgrade. It also refuses one that overrides a withdrawal, unless the request
-// is meant to cancel that withdrawal. Any other conflict, including one with a scheduled district file, only adds a
-// note to the response.
+// It refuses the adoption if it would override a scheduled upgrade. It also refuses to override a scheduled withdrawal
+// of the procedure, unless the adoption is meant to cancel that withdrawal. Any other conflict only adds a note to the
+// response.
 func (x *adopter) checkOverrides(std *standard, overrides []districts.Override) {
 	if x.req.Withdraw { // a withdrawal can only move the date of an earlier withdrawal, which is allowed
 		return

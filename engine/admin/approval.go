@@ -28,7 +28,8 @@ type Approval struct {
 	// Messages is the number of messages that applicants get after the approval. It includes status updates for open
 	// cases, and notifications that were waiting.
 	Messages int `json:"messages"`
-	// Base identifies the listed epochs. Send it with the approval, so that a later epoch is not approved by accident.
+	// Base is a fingerprint of the listed epochs. Send it back when approving, so that a later epoch is not approved by
+	// accident.
 	Base   string `json:"base"`
 	IsDone bool   `json:"done"` // whether this request recorded the approval
 }
@@ -75,13 +76,13 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 // relocated, or has lost work. Until then its districts send nothing, call no handler or worker, and accept no token;
 // see package backup.
 //
-// Approval makes the backup's tokens and webhooks work again, and notifies applicants of the restored status of their
-// cases. So redo the lost work first; see [Approval.Precautions]. Each district's configuration log records who
-// approved.
+// Redo any lost work before approving, because approval notifies applicants of the status of their cases. It also
+// reactivates the tokens and webhooks that were restored; see [Approval.Precautions]. Each district's configuration log
+// records who approved.
 //
-// First call [Client.Approval] to see which districts await approval, and pass the Base field of its result to Approve.
-// If what awaits approval has changed between the two calls, Approve returns [errs.ErrConflict]. An empty base skips
-// this check. Approve does nothing if no district awaits approval.
+// First call [Client.Approval] to list the pending approvals, and pass the Base field of its result to Approve. If that
+// list has changed between the two calls, Approve returns [errs.ErrConflict]. Pass "" to skip this check. Approve does
+// nothing if no district awaits approval.
 //
 // After an error, some districts may already be approved; call Approve again for the rest. If the error only reports
 // unreachable districts, the result describes the other districts.
@@ -189,8 +190,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 		doc.Epochs = append(doc.Epochs, unapproved...)
 		doc.Messages += messages
 		waiting = append(waiting, state)
-		// doc.Base is a hash of each waiting district's latest restore or relocation, which lets Approve detect a newer
-		// one. LastSignOut ignores a failover that lost no work, so such a failover causes no conflict.
+		// Hash the ID of the district's latest restore, relocation or loss of work, so that Approve can detect a newer
+		// one.
 		io.WriteString(base, state.LastSignOut().ID)
 	}
 
@@ -211,11 +212,11 @@ func (c *call) metadataOf(ctx context.Context, districts []string) ([]*configlog
 	return c.Districts.ListMetadata(ctx, logs)
 }
 
-// recordApproval records in a district's configuration log that the restored database is approved. The by parameter is
-// the author of the approval. Nothing is written if the district is already approved.
+// recordApproval records in a district's configuration log that a restored database is approved for use. It takes the
+// district's configuration as read before the approval, and the approver. Nothing is written if the district is already
+// approved.
 //
-// The seen parameter is the district's configuration as it was read before the approval. If the database has been
-// restored or relocated again since then, recordApproval returns ErrConflict.
+// It returns ErrConflict if the database has been restored or relocated again since that configuration was read.
 func (c *call) recordApproval(ctx context.Context, seen *configlog.State, by string) error {
 	epoch := seen.LastSignOut().ID
 	defer c.Hooks.Wake(seen.District)

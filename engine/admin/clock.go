@@ -43,8 +43,7 @@ func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock
 }
 
 // ConfirmClock tells the engine that a jump of the system clock is correct, as after a long downtime, so that work can
-// resume; see [UntrustedClock]. The stated parameter is the current date and time, as a person has read it from another
-// clock.
+// resume; see [UntrustedClock]. Pass the current date and time, as a person has read it from another clock.
 //
 // The jump and the person who confirmed it are recorded in the configuration log of every district that is still in
 // this database. Overdue timers then fire with the times at which they were due, so the interruption hides no lateness.
@@ -53,8 +52,8 @@ func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock
 // if it is not nil, once all checks have passed. If backUp fails, its error is returned and nothing is written.
 //
 // The caller needs [auth.OpClockConfirm] in every district. The error is [errs.ErrInvalid] if the clock is already
-// trusted, if stated differs from the system clock by five minutes or more, or if the system clock is behind the latest
-// entry.
+// trusted, if the given time differs from the system clock by five minutes or more, or if the system clock is behind
+// the latest entry.
 func (c Client) ConfirmClock(
 	ctx context.Context, stated time.Time, backUp func(context.Context) error,
 ) (ClockConfirmed, error) {
@@ -86,10 +85,10 @@ func (c Client) ConfirmClock(
 	return ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}, nil
 }
 
-// checkStated validates a person's confirmation that the system clock is right after a jump. The stated parameter is
-// the time that the person has entered.
+// checkStated is called when the system clock has jumped, and a person confirms the new time by typing it in. It
+// validates the typed time, which is the last argument.
 //
-// It returns ErrInvalid if there was no jump (untrusted is nil), if the entered time differs from the system clock by
+// It returns ErrInvalid if there was no jump (untrusted == nil), if the typed time differs from the system clock by
 // clock.MaxJump or more, or if a journal entry is later than the system clock.
 func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, stated time.Time) error {
 	if untrusted == nil {

@@ -21,13 +21,14 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Coverage reports where districts differ from their province's standard. The standard consists of the procedure
-// versions, calendar and units that a province prescribes for its member districts. The report also lists the roles
-// that lack staff. It covers all districts, even if the client is limited to one.
+// Coverage reports where districts differ from the procedure versions, calendar and units that their province
+// prescribes. It also lists the roles that lack staff. It covers all districts, even if the client is limited to one.
 //
-// An independent district follows no province, so it is reported as differing if it handles cases. Its unstaffed roles
-// are listed only if it is the caller's own district, because reading thousands of districts would be slow. If the
-// store has only one district, that district is not reported as differing, and its unstaffed roles are always listed.
+// If the store has several districts, two rules apply to a district that follows no province:
+//
+//   - It counts as differing, unless it only oversees other districts.
+//   - Its staff are checked only if it is the caller's own district, because reading thousands of districts would be
+//     slow.
 //
 // The caller needs [auth.OpProcedureShow].
 func (c Client) Coverage(ctx context.Context) (Coverage, error) {
@@ -72,9 +73,9 @@ type survey struct {
 	vacancies  *vacancyFinder
 }
 
-// newSurvey starts a [Coverage] report, which lists how districts differ from their province's configuration. The all
-// parameter lists the reachable districts; the caller must then pass each of them to addDistrict. Unreachable districts
-// are added to the report at once, as districts that cannot be compared.
+// newSurvey starts a [Coverage] report, which lists how districts differ from their province's configuration. Pass it
+// the reachable districts, and then call addDistrict for each of them. newSurvey itself adds the unreachable districts
+// to the report.
 func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*survey, error) {
 	now, err := c.Districts.Now(ctx)
 	if err != nil {
@@ -126,8 +127,8 @@ func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*
 // addDistrict adds one district to the [Coverage] report. It records how the district differs from the configuration
 // that its province prescribes, and which of its roles lack staff.
 //
-// An independent district is neither a province nor a member of one. It is reported as differing, unless it only
-// oversees other districts or is the only district in the store (s.doc.Titles lists them all).
+// A district that is neither a province nor a member of one is reported as independent, unless it only oversees other
+// districts or is the only district in the store.
 func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) error {
 	switch {
 	case meta.HasLeft: // relocated to another database
@@ -164,7 +165,8 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 // prescribes. If the member is a ward (a lowest-level district, as opposed to a department), compare also counts it in
 // the report's totals.
 func (s *survey) compare(ctx context.Context, member *configlog.State) error {
-	// A province is listed in s.differs only if it could not be read. Do not try it again for each of its members.
+	// The member cannot be compared if its province is unknown, or has already proved unreadable. (That is the only
+	// reason for a province to be in s.differs.)
 	if s.doc.Titles[member.StandardOwner()] == "" || s.differs[member.StandardOwner()] {
 		s.addUnreachable(member.District)
 		return nil
@@ -203,8 +205,8 @@ func (s *survey) compare(ctx context.Context, member *configlog.State) error {
 }
 
 // hasStandardUnits reports whether a member district has the units and role assignments that its province prescribes.
-// It applies the province's configuration to a copy of the member's configuration, and checks that nothing changes. It
-// also returns false if the member assigns roles separately for any one procedure.
+// It applies the province's configuration to a copy of the member's configuration, and checks that nothing changes. A
+// role assignment that applies to just one procedure always counts as a difference.
 func (s *survey) hasStandardUnits(province, member *configlog.State) bool {
 	org := member.Timeline.Latest()
 	if province.Timeline.Latest().Wards() == nil {
@@ -215,8 +217,8 @@ func (s *survey) hasStandardUnits(province, member *configlog.State) bool {
 	held := file.Facts()
 	file.Follow(organisation.NewMembership(province.District, province.Timeline.Latest(), org.IsDepartment()))
 
-	// A role may be assigned to a unit of another district, which may since have been merged. The member then uses the
-	// successor district, while the province may still name the old one. Do not count that as a difference.
+	// The province may assign a role to a unit of district A, although A has since been merged into B. The member then
+	// uses a unit of B. Do not count that as a difference.
 	wasMerged := func(unit string) bool {
 		district, _, isElsewhere := strings.Cut(unit, ":")
 		return isElsewhere && s.doc.Titles[district] == ""
@@ -289,8 +291,8 @@ func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calend
 }
 
 // differingDays returns the dates, in order, on which a member district's working hours differ from those in its
-// province's calendar (standard). It omits past dates from before the oldest open case was received, because those can
-// no longer affect a due date.
+// province's standard calendar. It omits past dates from before the oldest open case was received, because those can no
+// longer affect a due date.
 func (s *survey) differingDays(
 	ctx context.Context, standard *calendar.Calendar, member *configlog.State,
 ) (dates []calendar.Date, err error) {

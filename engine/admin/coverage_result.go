@@ -24,10 +24,12 @@ type Coverage struct {
 // Exception is one way in which some districts differ from the configuration that their province prescribes.
 type Exception struct {
 	Kind ExceptionKind `json:"kind"` // version, calendar, behind or independent
-	// Subject identifies what differs, and its form depends on the kind. For "version" it is NAME@VERSION, where
-	// version 0 means that the procedure is not run. For "calendar" it is a date, "hours" or NAME@EDITION. For "behind"
-	// it is "standard" if the district has not copied the latest changes, or "unreachable". For "independent" it is
-	// empty.
+	// Subject identifies what differs. Its form depends on the kind:
+	//
+	//   - "version": NAME@VERSION, where version 0 means that the procedure is not run;
+	//   - "calendar": a date, "hours" or NAME@EDITION;
+	//   - "behind": "standard" if the district has not copied the latest changes, or "unreachable";
+	//   - "independent": empty.
 	Subject   string   `json:"subject"`
 	Title     string   `json:"title"`     // a description of the difference, in the reader's language
 	Districts []string `json:"districts"` // the ids of the districts that differ in this way, sorted

@@ -10,9 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 )
 
-// countOpenCases counts the open cases that will stay on an old version when a district changes the version of a
-// procedure. It adds the cases on any version other than version.To to version.OpenCases. Pass the district's
-// configuration from before the change.
+// countOpenCases counts the open cases that will stay on another version when a district switches a procedure to
+// version.To. It adds the count to version.OpenCases. Pass the district's configuration from before the change.
 //
 // The count includes the districts that were merged into this one, but omits confidential cases.
 func (c *call) countOpenCases(ctx context.Context, district *configlog.State, version *VersionChange) error {
@@ -21,8 +20,7 @@ func (c *call) countOpenCases(ctx context.Context, district *configlog.State, ve
 	}
 
 	open, err := c.Districts.OpenByVersion(ctx, district.District, version.Procedure)
-	// The count is only informative, so an unreachable predecessor district must not block a change to the whole
-	// province.
+	// The count is only informative, so do not refuse the change just because some cases cannot be read at the moment.
 	if err != nil && !errors.Is(err, errs.ErrUnavailable) {
 		return err
 	}

@@ -11,10 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// DistrictsFromFiles returns the sorted IDs of the districts that were loaded through Config.Files. A non-empty result
-// shows that the database belongs to a program which embeds the engine. Such a program may have disabled some of the
-// engine's built-in commands, such as forwarding a case. The motcua server therefore calls DistrictsFromFiles at
-// start-up, before it enables them all.
+// DistrictsFromFiles returns the sorted IDs of the districts that were loaded through Config.Files.
+//
+// The motcua server calls it at start-up to detect a database that belongs to another program, one that embeds the
+// engine. The server enables every built-in command, such as forwarding a case, whereas that program may rely on some
+// being disabled.
 //
 // An unreachable district is omitted, so that one failed machine cannot keep a server from starting. If no district
 // responds, DistrictsFromFiles returns an error. It checks no permissions.

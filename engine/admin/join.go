@@ -55,7 +55,8 @@ func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 
 	load := call.newLoader(districts.LoadOptions{Joins: true}, req.DryRun, req.Progress)
 	load.check = call.checkJoining
-	// The text needs no edit, because the Joins option makes the change.
+	// Set load.edit so that, after a conflict, the loader retries with a fresh copy of the district's configuration
+	// file. The function leaves that file as it is, because the Joins option makes the change.
 	load.edit = func(export []byte) []byte { return export }
 	doc, err := load.run(ctx, files)
 	for i := range doc.Districts {

@@ -30,8 +30,9 @@ type VacantRole struct {
 	DistrictTitles []string `json:"-"`
 }
 
-// vacancyFinder finds vacancies: roles that a procedure needs, but for which a district has no officer. Call include
-// for each procedure version, then search for each district, and finally list.
+// vacancyFinder finds vacancies: roles that a procedure needs, but for which a district has no officer. Call
+// [vacancyFinder.include] for each procedure version, then [vacancyFinder.search] for each district.
+// [vacancyFinder.list] returns the result.
 //
 // It groups the versions by role, because thousands of procedures share a few dozen roles.
 type vacancyFinder struct {
@@ -57,7 +58,8 @@ func (c *call) newVacancyFinder() *vacancyFinder {
 	}
 }
 
-// include registers the roles that a procedure version needs, so that search will check them.
+// include registers the roles that a procedure version needs, so that [vacancyFinder.search] will check whether they
+// have staff.
 func (f *vacancyFinder) include(version catalogue.Version, needs []source.RoleNeed) {
 	for _, need := range needs {
 		f.neededBy[need] = append(f.neededBy[need], version)
@@ -67,15 +69,15 @@ func (f *vacancyFinder) include(version catalogue.Version, needs []source.RoleNe
 // search finds the roles that a district's cases need but that have no staff, and records them in f. Such a role may be
 // in the district itself, or in another office to which the district sends requests.
 //
-// It checks the procedure versions that were registered with include. The runs function reports whether the district
-// uses a version; unused versions are ignored.
+// It checks the procedure versions that were passed to [vacancyFinder.include]. The given function reports whether the
+// district uses a version, and unused versions are ignored.
 func (f *vacancyFinder) search(
 	ctx context.Context, district string, org *organisation.View, runs func(catalogue.Version) bool,
 ) error {
 	bindsByProcedure := org.BindsByProcedure()
 	for need, versions := range f.neededBy {
-		// alike is how many versions one check can cover. One check covers them all, unless the district assigns roles
-		// to different units for different procedures.
+		// One check covers all the versions that need the role. But if the district assigns roles separately for each
+		// procedure, check the versions one by one.
 		alike := len(versions)
 		if bindsByProcedure {
 			alike = 1
@@ -97,7 +99,7 @@ func (f *vacancyFinder) search(
 // lacking checks whether a role that a procedure needs has staff, for the cases of the given district. It returns the
 // IDs of the districts where staff is missing, or nil.
 //
-// A procedure can send work to another office, such as a request for advice. If the role is needed in that office,
+// A procedure can send work, such as a request for advice, to another office. If the role is needed in that office,
 // need.Office is set, and the result can name the office's district. That district also counts as lacking staff if it
 // does not exist, or does not accept this district's requests.
 func (f *vacancyFinder) lacking(
@@ -110,9 +112,9 @@ func (f *vacancyFinder) lacking(
 		return []string{district}, nil
 	}
 
-	// The district chooses the other office by assigning the role need.Office to a unit. A unit of another district is
-	// written as "district:unit". If no unit is assigned, no staff is needed, because the district's own front desk
-	// records the office's answers.
+	// need.Office is the role that represents the other office. Its unit may be in another district, and is then
+	// written as "district:unit". If it has no unit, no staff is needed, because the district's own front desk records
+	// the office's answers.
 	for _, bound := range org.BoundUnits(procedure, need.Office) {
 		other, unit, isElsewhere := strings.Cut(bound, ":")
 		if !isElsewhere {
@@ -137,10 +139,10 @@ func (f *vacancyFinder) lacking(
 }
 
 // canAnswer reports whether a district has an officer who can handle a request that another district sends to the given
-// unit. The office parameter is the organisation of the receiving district.
+// unit. The View is the organisation of the receiving district.
 //
-// The officer normally needs the role need.Role. If that equals need.Office, the request asks only for an opinion (the
-// office's advice on a case), which an officer in any role can give.
+// The officer normally must have the role need.Role. However, any role will do if the request asks only for an opinion
+// on a case. Such a request is recognised by need.Role being equal to need.Office.
 func (f *vacancyFinder) canAnswer(office *organisation.View, unit, procedure string, need source.RoleNeed) bool {
 	if isOpinion := need.Role == need.Office; isOpinion {
 		need.Role = organisation.AnyRole
@@ -219,9 +221,8 @@ func (f *vacancyFinder) office(ctx context.Context, district string) (*organisat
 	return org, nil
 }
 
-// note records that no officer has a needed role. The lacking parameter lists the districts where the officer is
-// missing, and versions lists the procedure versions that need the role. The runs function reports whether a version is
-// in use; unused versions are not recorded.
+// note records that the given districts have no officer for a role, and which procedures need that role. It ignores
+// procedure versions that are not in use, as reported by the given function.
 func (f *vacancyFinder) note(
 	need source.RoleNeed, lacking []string, versions []catalogue.Version, runs func(catalogue.Version) bool,
 ) {
@@ -243,7 +244,7 @@ func (f *vacancyFinder) note(
 	}
 }
 
-// list returns the vacancies that search has found, sorted by role. The result is never nil.
+// list returns the vacant roles collected in f.found, sorted by name. The result is never nil.
 func (f *vacancyFinder) list(ctx context.Context) []VacantRole {
 	keys := slices.SortedFunc(maps.Keys(f.found), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
 	list := []VacantRole{}

@@ -36,7 +36,8 @@ func (c *Client) Apply(ctx context.Context, application Application) (Case, erro
 	if err := c.requirePerson(); err != nil {
 		return Case{}, err
 	}
-	// Use queryCtx only to find the offer, because it caches the districts' configuration logs. The command uses ctx.
+	// queryCtx caches the districts' configuration logs, so use it only to look up the procedure. Open the case with
+	// ctx.
 	queryCtx, call, err := c.beginAsService(ctx)
 	if err != nil {
 		return Case{}, err

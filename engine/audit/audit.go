@@ -127,9 +127,11 @@ type Options struct {
 	// [engine.Config]. A district could hide lateness by adding days off to its calendar. The audit uses the copy to
 	// find such additions, and lists each calendar version that has kept a case from being late.
 	//
-	// The audit asks for the shared calendar on which the district's first calendar was based. Failing that, it asks
-	// for "vietnam" if the district is in that time zone. If there is still no copy, it compares later versions with
-	// the district's first calendar.
+	// The audit compares a district's calendars with the first of these that is available:
+	//
+	//   - the shared calendar on which the district's first calendar was based;
+	//   - the calendar "vietnam", if the district is in that time zone;
+	//   - the district's own first calendar.
 	Calendars func(name string) (*calendar.Calendar, error)
 	// Period limits the audit's statistics to the cases that were received in that period. The statistics cover
 	// original due dates, and cases that were passed on without being worked on (buck-passing). Every case is still

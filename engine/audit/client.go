@@ -17,7 +17,7 @@ import (
 // method checks that caller's rights. It is immutable, cheap to make and safe for concurrent use.
 type Client struct{ client *engine.Client }
 
-// For returns a Client that acts for the caller of c.
+// For returns a Client with the same identity and permissions as c.
 func For(c *engine.Client) Client { return Client{c} }
 
 // call holds the state of one call to a [Client] method. It wraps [core.Call] so that this package can define methods
@@ -31,12 +31,12 @@ func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *ca
 	return ctx, &call{begun}, err
 }
 
-// Journal iterates over a case's journal entries in order, exactly as they were hashed. Personal values therefore
-// appear only as salted hashes. The ref parameter identifies the case. The after parameter is the sequence number of
-// the last entry to skip, or 0 for the whole journal. Iteration stops at the first error.
+// Journal iterates over the journal entries of case ref in order, exactly as they were hashed. Personal values
+// therefore appear only as salted hashes. Iteration starts after the given sequence number, so pass 0 for the whole
+// journal. It stops at the first error.
 //
-// It needs the right [auth.OpCaseShow]. A front desk can receive an application on behalf of another district. That
-// does not let the desk read the journal, because entries may name other cases.
+// The caller needs permission for [auth.OpCaseShow]. A front desk that merely received the application on another
+// district's behalf cannot read the journal, because entries may name other cases.
 func (c Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[journal.Entry, error] {
 	return query.Journal(ctx, core.Unwrap(c.client), ref, after)
 }

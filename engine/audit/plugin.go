@@ -50,7 +50,7 @@ type worker struct {
 }
 
 // runNext runs the oldest queued audit, skipping districts that another engine is already auditing. The scheduler calls
-// it periodically. The again result is true if an audit was run, so that the scheduler should call runNext again.
+// it periodically. The first result is true if an audit was run, which tells the scheduler to call again.
 //
 // If one audit returns an error, runNext tries the next audit, and returns all the errors joined. It does nothing if
 // another call to runNext is in progress.
@@ -102,9 +102,8 @@ func (w *worker) run(ctx context.Context, audited scope) error {
 	}
 
 	verdict, err := w.replay(ctx, &job)
-	// An interruption or a database outage is temporary, so the job stays queued. Check for an interruption first,
-	// because it may be the cause of err. An outage can come from the store or from the engine, which use different
-	// errors. Any other error would probably recur on every retry, so the job fails.
+	// Keep the job queued after an interruption or a database outage, which are temporary. Any other error would
+	// probably recur, so mark the job as failed. Check for an interruption first, because it may be the cause of err.
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

@@ -50,8 +50,8 @@ type storeSource struct {
 	// live is set if the store may be written to during the audit. It lists the districts to audit, with the lengths of
 	// their logs when the audit began; anything later is ignored. If live is nil, the whole store is audited.
 	live []store.District
-	// before, if not nil, holds the store's log positions at the start of an audit that assumes that there are no
-	// concurrent writes. WillRepeat uses it to detect such writes.
+	// before is set if the audit assumes that nobody is writing to the store. It holds the log positions at the start
+	// of the audit, so that WillRepeat can detect a write.
 	before *storeProgress
 	// machines, if not nil, supplies the procedures that the engine has already compiled.
 	machines *catalogue.Machines
@@ -95,8 +95,8 @@ func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource,
 	return source, nil
 }
 
-// takeUntil returns an iterator that yields the elements of all, and stops before the first element for which isPast
-// returns true. Errors are yielded without calling isPast.
+// takeUntil returns an iterator over the given sequence that stops before the first element for which isPast returns
+// true. Errors are yielded without calling isPast.
 func takeUntil[T any](all iter.Seq2[T, error], isPast func(T) bool) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for v, err := range all {
@@ -168,8 +168,8 @@ func (s *storeSource) Journal(key store.Key) iter.Seq2[store.Record, error] {
 // personal values and cached summaries). Each element of rows is the database row of one case. There must be at least
 // one, and all must be in the same district.
 //
-// A case may be written to while it is being read. The journals are read last, so any write that has changed a case's
-// other data also shows in its journal.
+// The journals are read last. If a command changes a case's other data during the read, the new journal entry is then
+// sure to be seen too, which reveals the concurrent write.
 func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	district := rows[0].District
 	ids := make([]uuid.UUID, len(rows))

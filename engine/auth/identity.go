@@ -2,9 +2,9 @@ package auth
 
 import "github.com/motcua/motcua/engine/journal"
 
-// PublicPages is the service name that the server's built-in pages for applicants use, just as an external portal has a
-// service name. No API token can claim this name, because a token's service name cannot contain a dot. The built-in
-// pages can open cases only in districts that set apply_online.
+// PublicPages is the service name of the server's built-in pages for applicants. A service name identifies a calling
+// program, such as an external portal. No API token can claim this name, because a token's service name cannot contain
+// a dot. The built-in pages can open cases only in districts that set apply_online.
 const PublicPages = "motcua.public"
 
 // Values of view.Identity.Channel, which records how a command reached the engine.

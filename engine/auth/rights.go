@@ -56,8 +56,8 @@ var opsForServices = []Operation{
 // perform op.
 func IsOpenToServices(op Operation) bool { return slices.Contains(opsForServices, op) }
 
-// Reach says to whose data a permission applies, such as the officer's own work or the whole district. The values are
-// ordered from the narrowest to the widest.
+// Reach is the scope of a permission, such as the officer's own work or the whole district. The values are ordered from
+// the narrowest to the widest.
 type Reach uint8
 
 // The values of Reach.

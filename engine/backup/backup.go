@@ -119,8 +119,8 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	copied, damaged, err := storecopy.Backup(ctx, host.Node, to, logs, opts)
 	result := Result{BackupResult: copied}
 	if errors.Is(err, store.ErrCorrupt) {
-		// Copying stopped where the damage was noticed, which may not be in the damaged case. Search for the damaged
-		// cases, only to raise the alert.
+		// The copy failed because of corrupt data, but the error may not identify the damaged cases. Search for them,
+		// so that the engine can alert the operator.
 		damaged, _ = storecopy.FindDamaged(ctx, host.Store, logs)
 		_, _ = storecopy.NoteDamaged(ctx, host.Node, host.Store, damaged)
 	}
@@ -279,8 +279,8 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		refusal := errs.New(errs.ErrInvalid, "nothing was written, because the database already contains data of the district «%s»", occupied.District)
-		// The district that is in the way is not in the backup. The operator can therefore still restore a single
-		// district alongside it.
+		// The destination holds a district that is not in the backup. That blocks a full restore, but the operator can
+		// still restore a single district alongside it.
 		if occupied.IsOther {
 			return refusal.WithHint("use an empty database, or name the district to add")
 		}

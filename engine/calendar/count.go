@@ -11,10 +11,10 @@ import (
 // Monday are due at closing time on Thursday, if there is no holiday. The package documentation gives the rules.
 //
 // The timer does not run during pauses, which must be sorted and must not overlap. The timer may start during a pause.
-// If a pause without an end begins before the limit is used up, due is the zero time and err is nil.
+// If it is paused indefinitely before the limit is used up, Due returns the zero time and no error.
 //
-// The provisional result reports whether the due time depends on a year whose days off are not decided yet. The error
-// is an *InputError if the limit is invalid, or a *RangeError if a date outside the calendar's range is needed.
+// The second result reports whether the due time depends on a year whose days off are not decided yet. The error is an
+// *InputError if the limit is invalid, or a *RangeError if a date outside the calendar's range is needed.
 func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time, provisional bool, err error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, false, err
@@ -69,12 +69,13 @@ func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, 
 	return c.AtCount(l, l.N, start, pauses)
 }
 
-// IsLater reports whether the due a is after the due b. Zero is no due, which is the latest.
+// IsLater reports whether the first deadline is later than the second. The zero time means "no deadline", and counts as
+// later than any other time.
 func IsLater(a, b time.Time) bool { return !b.IsZero() && (a.IsZero() || a.After(b)) }
 
 // toInstant converts an internally computed due time to a time.Time in UTC. The time is zero if the timer is paused
-// indefinitely. The provisional result reports whether the time depends on a year whose days off are not decided yet.
-// It returns a *RangeError for a time after the year 9999.
+// indefinitely. The boolean reports whether the time depends on a year whose days off are not decided yet. The error is
+// a *RangeError for a time after the year 9999.
 func (c *Calendar) toInstant(end result) (at time.Time, provisional bool, err error) {
 	if end.never {
 		return time.Time{}, end.provisional, nil
@@ -106,8 +107,8 @@ type result struct {
 // in minutes.
 const maxCount = 1 << 37
 
-// count returns the time at which a timer will have run for the given number of units, not counting pauses. The from
-// parameter is the timer's start. The limit supplies the unit and the counting rules, but limit.N is ignored.
+// count returns the time at which a timer with the given start will have run for the given number of units, not
+// counting pauses. The limit supplies the unit and the counting rules, but limit.N is ignored.
 //
 // Set isDue when computing a due date, which may move forward from a closed date to the next open day. Warnings and
 // reminders pass false.
@@ -146,16 +147,16 @@ func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Paus
 	return end, nil
 }
 
-// baseDate returns day zero of a time limit in days or months. Counting begins on the following day. The start is in
-// local microseconds, and the result is in days, both since 1970. Day zero is the date of the start, with two
-// exceptions:
+// baseDate returns day zero of a time limit in days or months. Counting begins on the following day. Day zero is
+// normally the date on which the timer starts, with two exceptions:
 //
-//   - An ordinary limit may have a cut-off time, such as 15:00. If it starts at or after the cut-off, or on a closed
-//     day, day zero is the next open day.
+//   - An ordinary limit may have a cut-off time, such as 15:00. If the timer then starts at or after the cut-off, or on
+//     a closed day, day zero is the next open day.
 //   - A "same day" limit is counted as one working day. If it starts early enough to be due today, day zero is
 //     yesterday, so that today is day one.
 //
-// The provisional result reports whether day zero depends on a year whose days off are not decided yet.
+// The start time is in local microseconds and day zero is in days, both since 1970. The boolean reports whether day
+// zero depends on a year whose days off are not decided yet.
 func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional bool, err error) {
 	date := dayOf(start)
 	// Without a cut-off or "same day", it does not matter whether the date is open, so the calendar need not cover it.
@@ -190,9 +191,9 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	return base, c.anyProvisional(date, base), nil
 }
 
-// countOpenDays returns the time at which a limit of n working days is used up. The base parameter is day zero, in days
-// since 1970; counting begins on the following day. A day counts only if the timer is not paused when the day ends. The
-// ending parameter selects whether a day ends at closing time or at 24:00.
+// countOpenDays returns the time at which a limit of n working days is used up. Counting begins on day base+1, in days
+// since 1970. A day counts only if the timer is not paused when the day ends. The given [Ending] selects whether a day
+// ends at closing time or at 24:00.
 func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (result, error) {
 	// Fail if counting would begin outside the calendar's range, unless the timer is already paused indefinitely by
 	// then.
@@ -203,8 +204,8 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 		return result{}, c.rangeError()
 	}
 
-	// From here on, days are indexes into c.open. Each day that ends during a pause moves target on by one. Days before
-	// the first counted day are ignored, even if a pause covers them.
+	// From here on, a day is an index into c.open, the list of working days. Begin with the day on which the limit
+	// would end without pauses. Then add one for each day that would have counted but ends during a pause.
 	first := c.rankOf(base + 1)
 	target := int64(first) + n - 1
 	for i := range pauses {
@@ -232,20 +233,20 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 	return result{at: c.endOf(last, ending), provisional: c.anyProvisional(base+1, last)}, nil
 }
 
-// countDates returns the time at which a limit in calendar days or months is used up. Dates are in days since 1970.
-// Counting begins on the day after base. Without pauses, the limit ends at 24:00 on the target date. Each date that
-// ends during a pause adds one day.
+// countDates returns the time at which a limit in calendar days or months is used up. Counting begins on the day after
+// the base date. Without pauses, the limit ends at 24:00 on the target date. Both dates are in days since 1970. Each
+// midnight that passes while the timer is paused adds one day.
 //
-// Set isDue to compute a due date, which moves from a closed day to the next open day if c.rollsForward allows that.
-// Pass false to compute the time of a warning or reminder about a due date. Such a time never moves.
+// Set isDue to compute a due date, which may move from a closed day to the next open day. Pass false for a warning or
+// reminder, which may fall on a closed day.
 func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
 		if firstPaused > target { // the limit is used up before this pause and the later ones
 			break
 		}
-		// A pause without an end stops the timer. That is certain even outside the calendar's range, because calendar
-		// days do not depend on office hours.
+		// If the pause has no end, the limit is never used up. There is no need to check that the calendar covers these
+		// dates, because calendar days do not depend on office hours.
 		if pauses[i].Open() {
 			return result{never: true}, nil
 		}
@@ -271,8 +272,9 @@ func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause,
 	return c.rollForward(target, pauses)
 }
 
-// rollsForward reports whether a due date that falls on a closed day moves to the next open day. It does unless the
-// calendar has NoRollForward, and a limit's ending can override that setting.
+// rollsForward reports whether a due date that falls on a closed day moves to the next open day. That is the default. A
+// calendar can turn it off with NoRollForward, and an individual time limit can turn it back on with
+// Ending.RollsForward.
 func (c *Calendar) rollsForward(ending Ending) bool {
 	return ending.RollsForward || !c.data.NoRollForward
 }
@@ -298,10 +300,10 @@ func (c *Calendar) rollForward(target int64, pauses []Pause) (result, error) {
 }
 
 // nextRunning finds the day to which a due date moves when it falls on a closed day. It returns the first open day
-// after the given date, skipping days on which the timer is paused at 24:00. Dates are in days since 1970.
+// after the given date, skipping any day that ends during a pause of the timer. Dates are in days since 1970.
 //
-// The never result is true if there is no such day because a pause has no end yet. If the calendar simply runs out of
-// open days, never is false and next is math.MaxInt64.
+// The second result is true if there is no such day because the timer is paused indefinitely. If the calendar simply
+// runs out of open days, the results are math.MaxInt64 and false.
 func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool) {
 	candidate := c.rankOf(d + 1) // an index in c.open
 	for i := range pauses {
@@ -316,8 +318,8 @@ func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool)
 		if pauses[i].Open() {
 			return 0, true
 		}
-		// Skip the open days that end during this pause. firstResumed is the first date that ends once the pause is
-		// over. A pause that was over before candidate ends changes nothing.
+		// Skip the open days that end during this pause. If the pause was over before the candidate day ends, keep the
+		// candidate.
 		firstResumed := firstEnding(c.local(pauses[i].To))
 		candidate = max(candidate, c.rankOf(firstResumed))
 	}
@@ -336,13 +338,14 @@ func (c *Calendar) isPausedFrom(pauses []Pause, from int64) bool {
 	return n > 0 && pauses[n-1].Open() && c.local(pauses[n-1].From) <= from
 }
 
-// firstEnding returns the first date that ends (at 24:00) at or after the given time. That is the time's own date,
-// except that Tuesday 00:00 gives Monday. The time is in local microseconds and the date is in days, both since 1970.
+// firstEnding returns the date of the given time, treating midnight as the end of a day. For example, Tuesday 09:00
+// gives Tuesday, but Tuesday 00:00 gives Monday. The time is in local microseconds and the date is in days, both since
+// 1970.
 func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 
 // countOpenTime returns the time at which a limit in working minutes is used up. Only time that is within office hours
-// and outside pauses counts. The need parameter is the length of the limit in microseconds. The start is in local
-// microseconds since 1970.
+// and outside pauses counts. The first argument is the limit's length in microseconds. The second is its start, in
+// microseconds since 1970 in local time.
 func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
 	startDate := dayOf(start)
 	// Fail if the start is outside the calendar's range, because openTimeBefore would treat the unknown dates as
@@ -351,8 +354,8 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 		return result{}, c.rangeError()
 	}
 
-	// From here on, a moment is represented by the total working time before it, so the limit ends at begin+need. Each
-	// pause postpones that by the working time that it covers after the start.
+	// From here on, a moment is represented by the total working time before it, so the limit ends at begin+need.
+	// Working time spent in pauses after the start is then added to that sum.
 	begin := c.openTimeBefore(start)
 	target := begin + need
 	for i := range pauses {
@@ -381,7 +384,7 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 }
 
 // countElapsed returns the time at which a limit in elapsed time, such as 48 hours, is used up. Pauses postpone the
-// result, but office hours, holidays and daylight saving do not affect it. The need parameter is the length of the
+// result, but office hours, holidays and daylight saving do not affect it. The first argument is the length of the
 // limit in microseconds. The start is in Unix microseconds.
 func countElapsed(need, start int64, pauses []Pause) result {
 	due := start + need
@@ -523,9 +526,11 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 // local time.
 const minInstant = -62135596800_000000 + day
 
-// latestWithOpenTime returns the latest time at which exactly openTime microseconds of working time have passed since
-// the calendar's first day. For example, if that amount is reached at closing time, the result is the next opening
-// time. The result is in local microseconds. openTime must be less than the calendar's total working time.
+// latestWithOpenTime converts a running total of working time, counted from the calendar's first day, to a local time.
+// Both are in microseconds. The total stands still while the office is closed, so many times can match, and the latest
+// is returned. For example, a total that is reached at closing time gives the next opening time.
+//
+// The argument must be less than the working time of the whole calendar.
 func (c *Calendar) latestWithOpenTime(openTime int64) int64 {
 	// Find where one more microsecond of working time ends, and step back by that microsecond.
 	return c.earliestWithOpenTime(openTime+1) - 1
@@ -583,7 +588,7 @@ func MergePauses(pauses []Pause) []Pause {
 			return merged
 		case pause.From.After(last.To):
 			merged = append(merged, pause)
-		// The pause extends last. In the remaining case it lies within last, and is dropped.
+		// Extend the previous pause if this one ends later. Otherwise this pause is already covered, and is dropped.
 		case pause.Open() || pause.To.After(last.To):
 			last.To = pause.To
 		}

@@ -17,9 +17,9 @@ func (c *Calendar) CounterHours(d Date) []Session {
 	return hours
 }
 
-// splitSessions divides a district's weekly opening hours into working time, which counts towards time limits, and
-// counter hours, which only let applicants visit. The own parameter holds the district's hours. The base parameter
-// holds the hours of the shared calendar, which decide the working days of the week.
+// splitSessions divides a district's own weekly opening hours into two kinds. Working time counts towards time limits,
+// whereas counter hours only let applicants visit. The second argument holds the hours of the shared calendar, which
+// decide the working days of the week.
 //
 // For example, if the shared calendar is open from Monday to Friday, the district's Saturday hours are counter hours.
 // If the district lists only counter hours, it keeps the shared calendar's working time.

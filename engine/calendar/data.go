@@ -94,12 +94,12 @@ type WorkedDay struct {
 	Basis []string  `json:"basis,omitempty"` // the decisions that order the exchange
 }
 
-// Overrides holds a district's changes to a shared base calendar, such as that of its country. Closures and Worked add
-// to the base calendar's holidays, and to its days off that are worked in exchange for another day.
+// Overrides holds a district's changes to a shared base calendar, such as that of its country. The Closures field adds
+// holidays. The Worked field adds make-up days: days off that are worked in exchange for another day.
 //
-// Sessions replaces the base calendar's weekly office hours, but cannot add a working day to the week. For example, if
-// the base calendar is closed on Saturdays, a district's Saturday hours let applicants visit but do not count as
-// working time. If Sessions lists only such hours, the base calendar's office hours still apply.
+// The Sessions field replaces the base calendar's weekly office hours, but cannot add a working day to the week. For
+// example, if the base calendar is closed on Saturdays, a district's Saturday hours let applicants visit but do not
+// count as working time. If Sessions lists only such hours, the base calendar's office hours still apply.
 type Overrides struct {
 	District string      `json:"district"`
 	Sessions []Sessions  `json:"sessions,omitempty"`
@@ -357,7 +357,7 @@ func (w *Weekdays) UnmarshalText(b []byte) error {
 // checkData validates a calendar's data, and returns an *InputError for the first problem that it finds. Checks that
 // need the calendar's lookup tables are made later, by newFrom.
 func checkData(d *Data) error {
-	// The name and the edition become parts of the version, in which @ and # are separators.
+	// A calendar's version has the form "name@edition#hash", so the name and edition must not contain those separators.
 	switch {
 	case d.Name == "" || strings.ContainsAny(d.Name, "@# \t\n"):
 		return inputError("a calendar needs a name without @, # or spaces")

@@ -107,8 +107,7 @@ func totalMinutes(sessions []Session) int {
 	return sum
 }
 
-// local converts t to local microseconds, and instant converts back. covers reports whether a date is in the calendar's
-// range.
+// local converts t to microseconds since 1970-01-01T00:00 in the calendar's time zone.
 func (c *Calendar) local(t time.Time) int64       { return c.zone.local(t.UnixMicro()) }
 func (c *Calendar) instant(local int64) time.Time { return time.UnixMicro(c.zone.utc(local)).UTC() }
 func (c *Calendar) covers(d int64) bool           { return c.first <= d && d <= c.last }
@@ -121,7 +120,8 @@ func (c *Calendar) rangeError() error {
 // dayOf converts local microseconds to a date, in days since 1970.
 func dayOf(local int64) int64 { return floorDiv(local, day) }
 
-// on returns the times, in local microseconds, at which the session begins and ends on the date d.
+// on returns the times at which this period of office hours begins and ends on the given date. The date is in days and
+// the results are in microseconds of local time, all since 1970.
 func (s Session) on(d int64) (from, to int64) {
 	return d*day + int64(s.From)*minute, d*day + int64(s.To)*minute
 }

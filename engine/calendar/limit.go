@@ -14,7 +14,8 @@ import (
 )
 
 // Limit is a time limit of N units, such as 3 working days. N must be at least 1, except that [SameDay] accepts 0 or 1,
-// which mean the same. Ending optionally changes when the last day ends, such as at 24:00 instead of closing time.
+// which mean the same. The optional Ending field sets the time at which the last day ends, such as 24:00 instead of
+// closing time.
 //
 // CutOff is an optional time of day, such as 15:00. If it is set, a start at or after the cut-off, or on a day off, is
 // treated as received on the next working day. CutOff is in minutes after local midnight: 0 means no cut-off, and
@@ -34,8 +35,8 @@ type Ending struct {
 	RollsForward bool // a due date on a day off moves to the next working day, even if the calendar sets NoRollForward
 }
 
-// CutOffMidnight is the value of Limit.CutOff for a cut-off at 00:00, which is needed because 0 means no cut-off. Every
-// start misses this cut-off.
+// CutOffMidnight is the value of Limit.CutOff for a cut-off at 00:00, since 0 means no cut-off. With this cut-off,
+// every application is treated as received on the next working day.
 const CutOffMidnight = -1
 
 // unitSpellings lists the English and Vietnamese unit names that [ParseLimit] accepts. Each name stands for a multiple
@@ -84,7 +85,8 @@ func ParseLimit(s string) (Limit, error) {
 	return limit, limit.Check()
 }
 
-// parseLength parses the part of a limit before any cut-off, such as "3 working days" or "same day".
+// parseLength parses the length of a time limit, such as "3 working days" or "same day". The text must not include a
+// cut-off time.
 func parseLength(s string) (Limit, bool) {
 	//i18n:keep vocabulary
 	if s == "same day" || strings.EqualFold(s, "trong ngày") {
@@ -233,8 +235,7 @@ func (l Limit) Text() i18n.Text {
 
 // lengthText formats the limit for display without its cut-off, as in "3 working days".
 func (l Limit) lengthText() i18n.Text {
-	// Hours are stored as minutes and years as months, so a whole number of them is shown in the larger unit. Weeks are
-	// stored as days too, but are not converted back: "2 weeks" is shown as "14 days".
+	// Show 120 minutes as "2 hours", and 24 months as "2 years". Days are never shown as weeks.
 	switch {
 	case l.Unit == SameDay:
 		return i18n.T("time_limit::same day")

@@ -41,9 +41,9 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 	return c, nil
 }
 
-// renamed is the fast path of [Pool.Read]. It looks for a cached calendar whose JSON equals text apart from the name,
-// and returns a shallow copy with the name from text. It returns nil if there is no match or the name is invalid. The
-// caller must then parse text in full.
+// renamed is the fast path of [Pool.Read]. It looks for a cached calendar that differs from the given JSON only in
+// name, and returns a shallow copy with the new name. It returns nil if there is no match or the name is invalid. The
+// caller must then parse the JSON in full.
 func (p *Pool) renamed(text string) *Calendar {
 	named, rest := cutName(text)
 	pooled := p.byRest[rest]
@@ -85,8 +85,9 @@ func parseCanonicalName(named string) (string, bool) {
 	return fields.Name, string(canonical) == object
 }
 
-// cutName splits the canonical JSON of a calendar after its first field, the name. For example, named is
-// `{"name":"england"` and rest begins with `,"edition":`. If text has no such field after the name, named is "".
+// cutName splits the canonical JSON of a calendar after its first field, the name. For example, the first part is
+// `{"name":"england"` and the second begins with `,"edition":`. If the JSON has no "edition" field, the first part is
+// empty.
 func cutName(text string) (named, rest string) {
 	i := max(0, strings.Index(text, `,"edition":`))
 	return text[:i], text[i:]

@@ -15,9 +15,10 @@ type Question struct {
 	Start   time.Time
 	Pauses  []Pause // in any order
 	Restart bool
-	// Running is set if the question describes the timer of a real case, which needs laxer checks. Such a timer may
-	// start paused, so a pause may begin at or before Start. Its [SameDay] limit may have been extended, so N may be
-	// above 1, which means N working days.
+	// Running is set for the timer of a real case. It relaxes two checks:
+	//
+	//   - A pause may begin at or before Start, because a timer may start paused.
+	//   - A [SameDay] limit may have an N above 1, because it may have been extended to N working days.
 	Running bool
 }
 
@@ -63,8 +64,8 @@ func (c *Calendar) answerOf(runs []run) (Answer, error) {
 	return answer, nil
 }
 
-// run is one count of a time limit from a start time. A timer has several runs only if it restarts from zero after a
-// pause.
+// run is one countdown of a timer, from its start towards its due time. A timer has several runs only if it starts
+// afresh after a pause.
 type run struct {
 	start       time.Time
 	pauses      []Pause
@@ -72,13 +73,14 @@ type run struct {
 	provisional bool
 }
 
-// runs validates the inputs for computing a due time, and counts the time limit. Each count from a start time is called
-// a run. There is a single run, unless question.Restart makes the count start from zero after each pause.
+// runs validates its input and computes the due time for a time limit. It normally returns one run, which holds a start
+// time and the resulting due time. If question.Restart is set, the limit starts afresh after a pause, and each start
+// has its own run.
 //
-// It also normalises the question in place: times are truncated to microseconds, and pauses are sorted and merged.
+// It also normalises *question in place: times are truncated to microseconds, and pauses are sorted and merged.
 func (c *Calendar) runs(question *Question) ([]run, error) {
-	// Running marks the timer of a real case. An officer may have extended its "same day" limit to several days. Check
-	// allows at most 1 for that unit, so validate a copy in which N is capped.
+	// Limit.Check rejects a "same day" limit of more than one day. But on a real case (question.Running), an officer
+	// may have extended such a limit, so validate a copy that is capped at one day.
 	limit := question.Limit
 	if question.Running && limit.Unit == SameDay {
 		limit.N = min(limit.N, 1)
@@ -94,7 +96,8 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	}
 	question.Pauses = pauses
 
-	// Callers never set both Running and Restart, so restartedRuns need not handle an extended "same day" limit.
+	// Callers never set Restart for the timer of a real case, so restartedRuns need not handle an extended "same day"
+	// limit.
 	if question.Restart {
 		return c.restartedRuns(question)
 	}
@@ -206,14 +209,14 @@ type RunProof struct {
 	Start time.Time  `json:"start"`              // the time from which this run counts
 	Full  *time.Time `json:"full"`               // when the count reached its limit; null if it never did
 	Ended *time.Time `json:"ended_by,omitempty"` // the start of the pause that ended the run, if one did
-	// NotCounted is the date on which the case counts as received; counting begins on the next day. It is the start
-	// date, unless a cut-off moved it. It is omitted for "same day" and for limits in hours or minutes.
+	// NotCounted is the official day of receipt; counting begins on the next day. It is the date of Start, unless Moved
+	// is true. It is omitted for "same day" and for limits in hours or minutes.
 	NotCounted *Date `json:"not_counted,omitempty"`
-	// Moved reports whether the case counts as received on the next working day. That happens only if the limit has a
-	// cut-off time, and the start either missed the cut-off or was on a day off.
+	// Moved reports whether the case is treated as received on the next working day. That happens only if the limit has
+	// a daily cut-off time, and Start either missed the cut-off or fell on a non-working day.
 	Moved bool `json:"moved_by_cut_off,omitempty"`
-	// LastCounted is the day off on which the count reached its limit. It is set only if the due date was therefore
-	// moved to a working day.
+	// LastCounted is set only if the limit ran out on a non-working day, so that the due date was moved to a working
+	// day. It holds the date before the move.
 	LastCounted *Date `json:"moved_off,omitempty"`
 	// Steps lists the dates of the run in order, grouped by how they were treated.
 	Steps []Step `json:"steps"`
@@ -273,9 +276,9 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 	return c.explain(q, runs, answer), nil
 }
 
-// explain builds the date-by-date explanation of a due time that has already been computed. The runs are the counts of
-// the time limit: one from the start, and one for each restart after a pause. They must come from [Calendar.runs],
-// which also normalises the question.
+// explain builds the date-by-date explanation of a due time that has already been computed. A run is one countdown of
+// the time limit, and there are several if pauses restart the countdown. The runs must come from [Calendar.runs], which
+// also normalises the question.
 func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 	proof := Proof{
 		Calendar:    c.version,
@@ -298,7 +301,7 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 		proof.OnPause = onPauseRestart
 		pauseSource = restartSource
 	}
-	// Both sources are Vietnamese decrees, so cite them only in Viet Nam.
+	// The legal sources for resuming and restarting are both Vietnamese decrees, so cite them only in Viet Nam.
 	if len(question.Pauses) > 0 && c.zone.IsVietnam() {
 		proof.PauseSource = pauseSource
 	}
@@ -360,8 +363,8 @@ func nilIfZero(t time.Time) *time.Time {
 	return &t
 }
 
-// gross returns the total time from start to due, without subtracting pauses. It returns nil if due is zero, or if the
-// calendar does not cover the whole period.
+// gross returns the total time from a timer's start to its due time, including any pauses. It returns nil if the due
+// time is zero, or if the calendar does not cover the whole period.
 func (c *Calendar) gross(start, due time.Time) *Gross {
 	if due.IsZero() {
 		return nil
@@ -415,8 +418,8 @@ func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) Pau
 	return proof
 }
 
-// uncountedDays returns how many days one pause excluded from a limit in days or months. A day is excluded if the timer
-// is paused when the day ends.
+// uncountedDays returns how many days do not count towards a time limit because of one pause. A day does not count if
+// the timer is paused when the day ends. The limit must be measured in days or months.
 //
 // The start parameter is the timer's start, and the pause is the interval [from, to). All three times are local, in
 // microseconds since 1970.

@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// walk builds the explanation of a due date. It visits each date of a run (one count of a time limit from a start
-// time), and records in steps whether the date counted and why.
+// walk builds the explanation of a due date. It visits each date from the timer's start, or from a restart after a
+// pause, and records whether the date counted and why. Each [Step] is one line of the explanation.
 type walk struct {
 	calendar   *Calendar
 	limit      Limit
@@ -18,8 +18,8 @@ type walk struct {
 	pastPauses int   // the number of pauses that ended before the current date
 }
 
-// longDays is the number of days above which a proof groups its counted working days by month, instead of listing each
-// day.
+// longDays is the length in days above which the explanation of a due date is abridged. Consecutive working days of the
+// same month then share one line.
 const longDays = 100
 
 // proof returns the date-by-date explanation of one count of a time limit (w.run), from its start to its due time. If a
@@ -38,8 +38,8 @@ func (w *walk) proof() RunProof {
 	if err != nil { // cannot happen, because computing the due time would have failed first
 		return proof
 	}
-	// Counting begins after the base date, so show that date as not counted. Moved means that a cut-off time made it
-	// later than the start date. Omit both for "same day", where the start date itself may count.
+	// The day of receipt does not count towards the limit. It is normally the start date, but a daily cut-off time can
+	// move it to the next working day. A "same day" limit is the exception: there the start date itself may count.
 	if w.limit.Unit != SameDay {
 		proof.NotCounted = new(Date(base))
 		proof.Moved = base != dayOf(start)
@@ -63,8 +63,8 @@ func (w *walk) lastStep() *Step {
 	return &w.steps[len(w.steps)-1]
 }
 
-// lastDate returns the last date to show in the explanation of a due date, in days since 1970. That is the due date, if
-// there is one. If a pause kept the count from reaching its limit, it is the date on which that pause began.
+// lastDate returns the last date to show in the explanation of a due date, in days since 1970. That is normally the due
+// date itself. If there is none because the timer was paused, it is the date on which the last pause began.
 func (w *walk) lastDate() int64 {
 	if !w.run.due.IsZero() {
 		return dayOf(w.calendar.local(w.run.due) - 1) // a due time of 24:00 belongs to the day that it ends
@@ -108,7 +108,7 @@ func (w *walk) isPaused(local int64) bool {
 // addDates explains, date by date, how a limit in days or months was counted. It appends the lines of the explanation
 // to w.steps. Similar consecutive dates, such as a weekend, share one line.
 //
-// It covers the dates from base+1 to last inclusive, in days since 1970.
+// It covers the dates in the interval (base, last], in days since 1970.
 func (w *walk) addDates(base, last int64) {
 	isLong := last-base > longDays
 	need := w.datesNeeded(base)
@@ -129,12 +129,11 @@ func (w *walk) addDates(base, last int64) {
 	}
 }
 
-// datesNeeded returns the length of a limit in calendar days or months, as a number of days after the base date. For
-// example, one month from 15 April is 30 days.
+// datesNeeded returns how many days w.limit lasts from the given date. For example, one month from 15 April is 30 days.
 //
-// If such a limit runs out on a day off, the due date may move to the next working day. The caller uses the result to
-// recognise those extra dates. A limit in working days has no extra dates, so the result is then a number too large to
-// reach.
+// A limit in calendar days or months can run out on a non-working day, and the due date is then later. The explanation
+// of a due date uses datesNeeded to find that day. Limits in working time need no such search, so for them the result
+// is effectively infinite.
 func (w *walk) datesNeeded(base int64) int64 {
 	switch w.limit.Unit {
 	case Day:
@@ -145,9 +144,9 @@ func (w *walk) datesNeeded(base int64) int64 {
 	return 1 << 62
 }
 
-// dateStep returns the line (step) for one date in the explanation of a due date. The step says whether the date counts
-// towards the time limit. It must be called for each date in order, because it keeps a running total in w.soFar. The
-// need parameter is the length of the limit in counted days.
+// dateStep returns one line of a due date's explanation, which says whether the given date counts towards the time
+// limit. The second argument is the length of that limit in counted days. Call dateStep for each date in order, because
+// it keeps a running total in w.soFar.
 func (w *walk) dateStep(date, need int64) Step {
 	step := Step{From: Date(date), To: Date(date)}
 	if w.soFar == need { // the limit ran out on a day off, and this date only leads to the next working day
@@ -191,9 +190,9 @@ func (w *walk) countDay(step *Step) {
 	step.SoFar = w.soFar
 }
 
-// explainHours says why a working day has unusual hours, in the explanation of a due date. The day may be partly
-// closed, or may be a day off that was made a working day. The reason and its legal basis are added to the day's line
-// (step). An ordinary working day is left unchanged.
+// explainHours annotates one line of a due date's explanation, if that line is for a working day with unusual hours.
+// The day may be partly closed, or may be a day off that was made a working day. explainHours adds the reason and its
+// legal basis.
 func (w *walk) explainHours(step *Step) {
 	if closure, ok := w.calendar.closureOn(step.From); ok {
 		step.Title = closure.Title
@@ -205,8 +204,8 @@ func (w *walk) explainHours(step *Step) {
 	}
 }
 
-// explainClosed says why a date has no working hours, in the explanation of a due date. It marks the date's line (step)
-// as a closure, such as a public holiday, or else as a weekly day off.
+// explainClosed fills in one line of a due date's explanation, for a day that has no working hours. It marks the day as
+// a closure, such as a public holiday, or else as a weekly day off.
 //
 // The public counter may open on a weekly day off, such as Saturday morning. The line then notes that those hours do
 // not count.
@@ -226,8 +225,8 @@ func (w *walk) explainClosed(step *Step) {
 // canMerge reports whether two consecutive lines (steps) in the explanation of a due date can be shown as one. They
 // must have the same kind, title and legal basis.
 //
-// Working days that counted normally stay separate, so that each can show its hours. The caller sets isLong if the
-// explanation spans many days. Those of the same month are then merged, to keep it short.
+// Each counted working day usually keeps its own line, to show its hours. If the explanation spans many days (isLong),
+// such lines can be merged within a month.
 func (w *walk) canMerge(prev, next Step, isLong bool) bool {
 	if prev.Kind != next.Kind || prev.Title != next.Title {
 		return false
@@ -287,11 +286,12 @@ func (w *walk) addDurations(start int64) {
 	}
 }
 
-// openTimeStep returns the line (step) for one date in the explanation of a limit in working hours or minutes. The step
-// shows the office hours during which the timer was running. If there are none on a working day, the step is marked as
-// paused.
+// openTimeStep returns the line for one date in a day-by-day explanation of a due date. It is used for time limits in
+// working hours or minutes. The line shows the office hours during which the timer was running. If there are none on a
+// working day, the line is marked as paused.
 //
-// The start and end parameters bound the whole count. Both are local times, in microseconds since 1970.
+// The last two arguments are the start and end of the whole period being explained. Both are local times, in
+// microseconds since 1970.
 func (w *walk) openTimeStep(date, start, end int64) Step {
 	step := Step{From: Date(date), To: Date(date), Kind: StepCounted}
 	sessions := w.calendar.hoursOf(date)

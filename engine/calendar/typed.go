@@ -153,7 +153,7 @@ func standardInstant(s string, z Zone) string {
 		typed = match[4]
 	}
 
-	// If neither pattern matched, typed is empty, so ParseDate fails and s is returned as it is.
+	// If neither pattern matched, the date is empty, so ParseDate fails and s is returned as it is.
 	date, ok := z.ParseDate(typed)
 	if !ok {
 		return s

@@ -121,8 +121,7 @@ func (z Zone) At(d Date, minutes int) time.Time {
 }
 
 // lastShift returns the most recent change of the zone's offset at or before the given time, which is in microseconds
-// since 1970 UTC. If there is no such change, it returns a shift whose before and after are both the zone's initial
-// offset.
+// since 1970 UTC. If there is no such change, both offsets in the result are the zone's initial offset.
 func (z Zone) lastShift(at int64) shift {
 	if z.named != nil {
 		changes := z.named.changes
@@ -202,12 +201,13 @@ func checkChanges(d *Data) error {
 // within office hours occurs exactly once.
 func (c *Calendar) checkChangesAreOutsideHours() error {
 	for _, recorded := range c.data.Changes {
-		// The clocks skip or repeat the local time between from and to.
+		// Find the range of local times that the clocks skip or repeat.
 		change := c.zone.lastShift(recorded.At.UnixMicro())
 		from := change.at + min(change.before, change.after)
 		to := change.at + max(change.before, change.after)
 
-		// Start at from-1, because a change at midnight also touches office hours that end at 24:00 on the day before.
+		// Start one microsecond early, because a change at midnight also touches office hours that end at 24:00 on the
+		// day before.
 		for date := dayOf(from - 1); date <= dayOf(to); date++ {
 			for _, session := range c.hoursOf(date) {
 				opens, closes := session.on(date)

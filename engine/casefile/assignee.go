@@ -55,8 +55,8 @@ func ReceivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) [
 	return posts
 }
 
-// OpeningPosts returns the roles and units of person that entitle them to open a case of procedure m. The result is
-// empty if person has no such role in org.
+// OpeningPosts returns the posts (roles in units) that entitle the given person to open a case of procedure m. The
+// result is empty if the person holds no such post in org.
 func OpeningPosts(m *procedure.Machine, org *organisation.View, person string) (posts []RoleUnit) {
 	for _, role := range m.Open.By {
 		for _, unit := range org.BoundUnits(m.Name, role) {
@@ -73,8 +73,8 @@ func OpeningPosts(m *procedure.Machine, org *organisation.View, person string) (
 //
 //   - the unit already has the case;
 //   - the unit is in another district, and so is written "district:unit"; or
-//   - the case is held under [organisation.AnyRole]. Such a case, for example another district's request for an
-//     opinion, must stay in the unit that was asked.
+//   - the case is assigned to its unit without a particular role ([organisation.AnyRole]). For example, another
+//     district's request for an opinion must stay in the unit that was asked.
 func (c *Case) MayGoTo(unit string) bool {
 	return unit != c.Assignee.Unit && !strings.Contains(unit, ":") && c.Assignee.Role != organisation.AnyRole
 }
@@ -103,9 +103,9 @@ func deskPosts(m *procedure.Machine, org *organisation.View) (posts []RoleUnit) 
 	return posts
 }
 
-// recordHandover records that journal entry seq passed the case from one unit or office to another. h replaces any
-// earlier handover between the same two parties, in either direction, in f.Handovers. If h sends the case back, it is
-// also appended to f.Returns.
+// recordHandover records that the journal entry numbered seq passed the case from one unit or office to another.
+// f.Handovers keeps only the latest handover between each pair, whatever its direction. A handover that sends the case
+// back is also appended to f.Returns.
 func (f *FoldState) recordHandover(h journal.Handover, seq int64) {
 	latest := loop.Handover{Seq: seq, From: h.From, To: h.To}
 	if h.ReturnNumber > 0 {
@@ -128,14 +128,12 @@ type LastOfficer struct {
 	Officer string
 }
 
-// rememberOfficer updates c.Fold.LastOfficers, so that a case can go back to the same officer when it returns to a role
-// and unit. If entry e moves the case on, it records e.HeldBy, the officer whom the case leaves. If the officer
-// released the case, lost the role or was barred, the case should not go back to them, so "" is recorded.
+// rememberOfficer records which officer the case is leaving (e.HeldBy), so that it can go back to them when it returns
+// to the same role and unit. It forgets the officer instead if they released the case, lost the role or were barred.
 //
 // Call it before c.Assignee is updated from e.
 func (c *Case) rememberOfficer(e *journal.Entry) {
-	// Losing the officer does not count while the case waits for the applicant, whom any officer at the counter may
-	// serve.
+	// Do not forget the officer while the case waits for the applicant, whom any officer at the counter may serve.
 	isWaiting := c.Wait == procedure.WaitsForApplicant || c.Supplied
 	mayDrop := e.Kind == journal.Released || e.Kind == journal.Reorganised ||
 		e.Kind == journal.Recomputed || e.Kind == journal.Excluded

@@ -20,8 +20,8 @@ type ParentChanges struct {
 	Suspension int64
 	// Extension is the sequence number, in the parent's journal, of the latest extension that has arrived.
 	Extension int64
-	// prolongs means that the child was already suspended when the parent's suspension arrived, and that the parent has
-	// not resumed yet.
+	// prolongs is set if the parent's suspension arrives while the child is already suspended. The child must then stay
+	// suspended until the parent resumes or no longer needs it.
 	prolongs bool
 
 	// MissedDue is the new due date from an extension that arrived after the child had ended, or 0. The extension is
@@ -32,9 +32,11 @@ type ParentChanges struct {
 	reopened time.Time // reopened is when the child was last reopened other than by its parent, or zero.
 }
 
-// record updates f, a child case's record of the changes that its parent has sent. In entry e, the child receives a
-// suspension, a resumption or an extension. The hasEnded parameter says whether the child has already ended. If so, the
-// change is not counted in f.Count, and an extension is saved in f.MissedDue, to be applied if the child is reopened.
+// record updates f when a child case receives a suspension, resumption or extension from its parent. The child's
+// journal entry e describes the change.
+//
+// If the child has already ended, f.Count is unchanged. An extension is then saved in f.MissedDue, to be applied if the
+// child is reopened.
 func (f *ParentChanges) record(e *journal.Entry, hasEnded bool) {
 	if !hasEnded {
 		f.Count++
@@ -93,8 +95,8 @@ func (c *Case) recordChanges(e *journal.Entry) {
 // fixed date in ch.Due.
 func (ch *Child) WasExtended() bool { return ch.Limit.Unit == 0 && !ch.Due.IsZero() }
 
-// PausesWith returns ch.Pauses with pause appended, and does not modify ch. Any part of pause before ch.RequestedAt is
-// cut off, because the child did not exist yet. If nothing remains of pause, the result is ch.Pauses.
+// PausesWith returns the periods that do not count towards the child case's time limit, with the given pause appended.
+// It does not modify ch. Only the part of the pause after the child was requested is added, if there is such a part.
 func (ch *Child) PausesWith(pause calendar.Pause) []calendar.Pause {
 	pause.From = calendar.Later(pause.From, ch.RequestedAt)
 	if !pause.To.After(pause.From) {
@@ -109,16 +111,13 @@ func (c *Case) SuspensionUntil(e *journal.Entry) calendar.Pause {
 	return calendar.Pause{From: c.Suspension.Since, To: e.EffectiveAt()}
 }
 
-// EarliestEffect returns how far back a child case may date a suspension, resumption or extension from its parent. Such
-// a change can arrive late, and is backdated to when the parent made it. This bound keeps each timer's pauses in
-// chronological order. The event parameter says which change it is.
+// EarliestEffect returns the earliest time at which the given event can take effect in a child case. The event is a
+// suspension, resumption or extension made by the parent. It can arrive late, and is then backdated to when the parent
+// made it. Limiting the backdating keeps each timer's pauses in chronological order.
 //
-// The result is the latest of these times:
-//
-//   - when the case was opened or suspended;
-//   - when a timer paused or resumed;
-//   - when a timer started, or somebody other than the parent reopened the case. These times do not bound an extension,
-//     because it adds no pause.
+// The result is the last time that the case was opened or suspended, or that one of its timers paused or resumed. For a
+// suspension or resumption, the result is also no earlier than the start of any timer, or than a reopening by anybody
+// but the parent.
 func (c *Case) EarliestEffect(event string) time.Time {
 	last := calendar.Later(c.Opened, c.Suspension.Since)
 	if event != journal.EventParentExtended {

@@ -101,8 +101,8 @@ func (c *Case) snapshot(source *Case) *Case {
 	return c
 }
 
-// spareCapacity is the number of free elements that reserve leaves in a slice, so that applying an ordinary transition
-// allocates no memory.
+// spareCapacity is the number of unused elements that the reserve function allocates in a slice, so that applying an
+// ordinary transition needs no more memory.
 const spareCapacity = 8
 
 // reserve grows the capacity of the slices that ordinary transitions append to, so that applying such a transition

@@ -28,8 +28,8 @@ func (c *Case) EndingSeq() int64 { return c.Fold.Ending.Seq }
 // ReopenUntil returns the deadline for reopening the case, which is 10 working days after it ended. It returns the zero
 // time if the case has no ending that can be undone; see [Case.EndingSeq].
 //
-// own is the calendar that the case uses, and latest is the district's newest calendar, which may have gained days off
-// since the case ended. The deadline is counted in both calendars, and the later result is returned.
+// Pass the case's own calendar and the district's latest calendar, which may have gained days off since the case ended.
+// The deadline is counted in both, and the later result is returned.
 func (c *Case) ReopenUntil(own, latest *calendar.Calendar) time.Time {
 	if c.Fold.Ending.Seq == 0 {
 		return time.Time{}
@@ -63,9 +63,9 @@ func (c *Case) BeforeEnding() *Case {
 	return c.Fold.LastTransition.Before
 }
 
-// snapshotFor returns the earlier state of c that the Reopened entry e restores, or nil if there is none. If e names a
-// child case, that is the state from just before c acted on the child's answer. Otherwise it is the state from just
-// before c ended.
+// snapshotFor returns the saved copy of c to restore when journal entry e reopens the case, or nil if there is none.
+// The copy normally dates from just before c ended. If e names a child case, the copy dates from just before c acted on
+// that child's answer.
 func (c *Case) snapshotFor(e *journal.Entry) *Case {
 	if ch := c.Child(e.Child.ID); ch != nil {
 		return ch.Wait
@@ -83,25 +83,26 @@ func (c *Case) WaitingSince() time.Time {
 	return c.StepTimer.Started
 }
 
-// correctBeforeEnding applies the data correction e to the snapshot from before the case ended, so that reopening the
-// case does not bring the wrong values back. It does nothing if there is no such snapshot.
+// correctBeforeEnding ensures that reopening an ended case does not bring back values that entry e corrects. Reopening
+// restores a snapshot taken before the case ended, so the correction is applied to that snapshot, if there is one.
 func (c *Case) correctBeforeEnding(e *journal.Entry) {
 	if before := c.BeforeEnding(); before != nil {
 		c.correctSnapshot(before, e)
 	}
 }
 
-// correctSnapshot applies the data correction e to snapshot, an earlier state of c that a reopening may restore. Call
-// it before e is applied to c.
+// correctSnapshot applies the data correction e to a snapshot of the case, so that restoring the snapshot does not
+// bring wrong data back. Call it before e is applied to c.
 //
-// A value or document is copied if snapshot already has it, or if e adds it to c for the first time. It is skipped if c
-// has it and snapshot does not, because it then came from a later entry, which restoring the snapshot cancels.
+// It skips values and documents that were first entered between the snapshot and the correction, because restoring the
+// snapshot should remove those.
 func (c *Case) correctSnapshot(snapshot *Case, e *journal.Entry) {
 	c.CorrectTransitions(snapshot.Fold.Transitions, e)
 
-	// Do not add a value that records the delivery of the result, such as who collected it, because restoring the
-	// snapshot undoes that delivery. Do not add a value from a child case either, because it would be left behind if
-	// the child's answer were undone.
+	// A correction may fill in a field that was never set. Add the field to the snapshot too, with two exceptions:
+	//
+	//   - Skip details of the result's delivery, such as who collected it. Restoring the snapshot undoes the delivery.
+	//   - Skip values from a child case. They must not remain if the child's answer is undone.
 	isFromChild := e.Actor == journal.Engine // a correction passed on by a child has this actor
 	for _, fieldValue := range e.Data {
 		name := fieldValue.Name
@@ -125,9 +126,9 @@ func (c *Case) correctSnapshot(snapshot *Case, e *journal.Entry) {
 	}
 }
 
-// applyReopening applies a Reopened entry by replacing c with an earlier snapshot of itself. If the entry names a child
-// case, c is rolled back to the state in which it received that child's answer. Otherwise c returns to just before it
-// ended. Some later information is kept; see carryOverTo.
+// applyReopening applies a Reopened entry by replacing c with an earlier snapshot of itself. Normally c returns to just
+// before it ended. If the entry names a child case, c instead returns to the state in which it received that child's
+// answer. This is called a rollback. Either way, some later information is kept; see carryOverTo.
 func (c *Case) applyReopening(reopening *journal.Entry) {
 	before := c.snapshotFor(reopening).Clone() // cloned, because the snapshot is part of c
 	returnsToWait := c.Child(reopening.Child.ID) != nil
@@ -149,28 +150,28 @@ func (c *Case) applyReopening(reopening *journal.Entry) {
 	c.At = reopening.At
 	c.Fold.MinExpect = reopening.Seq
 
-	// A timed action, such as a timeout, may have fallen due between the undone entry and the reopening. Such an action
-	// is normally backdated to when it fell due. NotBefore makes it take effect at the reopening instead in two
-	// situations:
+	// A timeout or other timed action may have fallen due since the snapshot, and is normally backdated to that moment.
+	// Make it take effect at the reopening instead in two situations:
 	//
-	//   - This is a rollback, or a child has ended since the snapshot. Nobody must be made responsible for the case at
-	//     a time when they could not work on it.
-	//   - The entry states when the applicant brought documents. The action must not precede those documents.
+	//   - This is a rollback, or a child has ended since the snapshot. Backdating could make somebody responsible for a
+	//     period in which they could not work on the case.
+	//   - The reopening records a time at which the applicant brought documents (Correction.Stated). The action must
+	//     not precede their arrival.
 	c.Fold.NotBefore = calendar.Later(c.Fold.NotBefore, reopening.Gap.From)
 	if hasChildEnded || !reopening.Correction.Stated.IsZero() {
 		c.Fold.NotBefore = reopening.At
 	}
 
-	// If c is a child case, its own office may have reopened it. Record when, so that the office gets time to answer
-	// before c can time out. That is not needed while c waits for somebody else. (reopening.Child.ID is set only if c's
-	// parent or child caused the reopening.)
+	// If c is a child case that its own office has reopened, record the time, so that the office can answer before c
+	// times out. That is not needed while c waits for somebody else. An empty Child.ID means that no related case
+	// caused the reopening.
 	isReopenedByOwnOffice := c.Parent.Case != "" && reopening.Child.ID == ""
 	if isReopenedByOwnOffice && c.Wait == "" {
 		c.Fold.RequestReopened = reopening.At
 	}
-	// A suspension or resumption from the parent may arrive late, and is then backdated. Record this reopening, so that
-	// such a change is not dated before it; see EarliestEffect. Do not record a reopening by the parent, which had
-	// closed this case by mistake and may have been suspended all that time.
+	// A suspension or resumption from the parent may arrive late, and is then backdated. Keep it from being dated
+	// before this reopening; see EarliestEffect. Set no such bound if the parent itself reopened c, because the parent
+	// may have been suspended while c was closed.
 	if c.Parent.Case != "" && reopening.Actor != journal.Parent {
 		c.Fold.Followed.reopened = reopening.At
 	}
@@ -182,8 +183,8 @@ func (c *Case) applyReopening(reopening *journal.Entry) {
 func checkReopenedEntry(c *Case, e *journal.Entry) string {
 	const final = "reopens an ending that is final"
 
-	// An entry that names a child rolls the case back to its wait for that child. Any other entry undoes the ending of
-	// the case. There is no ending to undo if the case is open, was voided or ended in its first entry.
+	// If the entry names a child case, it rolls c back to before c acted on that child's answer. Otherwise it undoes
+	// the ending of c. There is no ending to undo if c is open, was voided or ended in its first entry.
 	canUndo := c.Fold.Ending.Seq != 0
 	if child := c.Child(e.Child.ID); child != nil {
 		// undoneEndSeq is set only while a head has yet to decide on the rollback.
@@ -201,8 +202,8 @@ func checkReopenedEntry(c *Case, e *journal.Entry) string {
 	return ""
 }
 
-// carryOverTo preserves the information that must survive the reopening of a case. The before parameter is the earlier
-// snapshot that is about to replace c. carryOverTo copies the following from c into that snapshot:
+// carryOverTo preserves the information that must survive the reopening of a case. Reopening replaces c with an earlier
+// snapshot, which is the first argument. carryOverTo copies the following from c into that snapshot:
 //
 //   - the latest news of the parent and child cases;
 //   - supervisors' open reminders and requests for explanations, and the explanations that await review;
@@ -235,8 +236,8 @@ func (c *Case) applyChildReopening(e *journal.Entry) {
 		child.undoneEndSeq = child.EndedSeq
 	}
 
-	// If the request was abandoned, undoEnding must restore no field values. The child's values were removed when the
-	// transition that made the request was undone, and c may have received another answer since.
+	// undoEnding normally restores the field values that the child's answer overwrote. Prevent that for an abandoned
+	// request. Its answer has already been removed, and the fields may now hold a newer answer.
 	if child.IsDropped {
 		child.replaced = nil
 	}
@@ -245,9 +246,10 @@ func (c *Case) applyChildReopening(e *journal.Entry) {
 	c.undoEnding(child)
 }
 
-// undoEnding marks child case ch as open again, and clears its outcome. If c is still in the state visit in which it
-// received the child's answer, the values that the answer overwrote are restored. Otherwise c keeps the answer's
-// values, because it has made a decision based on them.
+// undoEnding marks child case ch as open again, and clears its outcome.
+//
+// The child's answer may have overwritten fields of c. Their old values are restored, unless c has entered a state
+// since the answer arrived. In that event c has acted on the answer, and keeps its values.
 func (c *Case) undoEnding(ch *Child) {
 	if endedInThisVisit := ch.EndedSeq > c.Fold.VisitSeq; endedInThisVisit {
 		for _, was := range ch.replaced {
@@ -284,9 +286,11 @@ func (c *Case) restoreFieldValue(name string, from []journal.FieldValue) {
 	c.Data = Upsert(c.Data, name, *was, NameOfFieldValue)
 }
 
-// rememberReplaced saves field values that may have to be restored if entry e is undone later. If e records a child's
-// answer, the values that the answer will overwrite are saved in Child.replaced. If e repeats a request, the values
-// from the previous answer are saved in Child.returned. Call it before e's values are applied.
+// rememberReplaced saves field values that may have to be restored if entry e is undone later. Call it before e's
+// values are applied.
+//
+//   - If e records a child case's answer, it saves the values that the answer will overwrite.
+//   - If e repeats a request to another office, it saves the values of that office's previous answer.
 func (c *Case) rememberReplaced(e *journal.Entry) {
 	if e.Kind == journal.ChildEnded && !e.IsWithheld() {
 		c.Child(e.Child.ID).replaced = c.valuesNamed(e.Data)
@@ -334,11 +338,14 @@ func (c *Case) saveRollbackSnapshot() {
 	}
 }
 
-// laterRequestEdition is the first rules edition in which a child's correction skips snapshots older than the child.
+// laterRequestEdition is the edition of the engine's rules that changed how corrections from child cases are applied. A
+// parent case keeps snapshots of itself for rollbacks. From this edition on, a child's correction does not alter
+// snapshots that were taken before the child was requested.
 const laterRequestEdition = 7
 
-// correctRollbackSnapshots applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be
-// rolled back to one of those snapshots if a child case is reopened.
+// correctRollbackSnapshots updates the case's snapshots for entry e, a correction or a migration. A snapshot
+// ([Child.Wait]) is taken after a child case has ended, just before c next changes state. If that child is reopened, c
+// can be rolled back to the snapshot.
 //
 // A correction of data is applied to the snapshots, so that a rollback does not bring the wrong values back. But some
 // entries make the snapshots' due dates wrong: a migration, a corrected time of receipt, or a change to any timer
@@ -357,7 +364,8 @@ func (c *Case) correctRollbackSnapshots(e *journal.Entry) {
 			continue
 		}
 
-		// A rollback drops the requests that were made after the snapshot, so their corrections must not reach it.
+		// Skip a correction from a child case that was requested after this snapshot. Rolling back to the snapshot
+		// abandons that child, so its values must not appear there.
 		isFromLaterRequest := c.Child(e.Child.ID) != nil && child.Wait.Child(e.Child.ID) == nil
 		if isFromLaterRequest && e.Rules >= laterRequestEdition {
 			continue
@@ -376,8 +384,8 @@ func (ch Child) IsRollbackPending() bool { return ch.undoneEndSeq > 0 }
 // shown with a caveat. The case can still make transitions meanwhile. There are two causes:
 //
 //   - The case acted on the answer of a child case, and the child was then reopened; see [Child.IsRollbackPending].
-//   - The case got an older version of its procedure because an officer stated that the application had arrived
-//     earlier. That time is not confirmed yet; see [Case.HasVersionOfStatedReceipt].
+//   - An officer backdated the application's receipt, so the case uses the older procedure version that was in force
+//     then. The backdating is not confirmed yet; see [Case.HasVersionOfStatedReceipt].
 //
 // It always returns false for a voided or transferred case.
 func (c *Case) IsRollbackPending(org *organisation.Timeline) bool {
@@ -387,9 +395,11 @@ func (c *Case) IsRollbackPending(org *organisation.Timeline) bool {
 	return slices.ContainsFunc(c.Children, Child.IsRollbackPending) || c.HasVersionOfStatedReceipt(org)
 }
 
-// ChildPendingRollback returns a reopened child case for which the engine should now ask a unit head whether to roll c
-// back; see [Child.IsRollbackPending]. It returns nil if there is no such child, or if c was voided or transferred. It
-// also returns nil while c.Pending is set, because a case can have only one pending correction at a time.
+// ChildPendingRollback returns a child case that was reopened after c had acted on its answer. The engine should then
+// ask a unit head whether to roll c back.
+//
+// It returns nil if no child needs that decision, or if c was voided or transferred. It also returns nil while a
+// correction awaits confirmation, because only one can be pending at a time.
 func (c *Case) ChildPendingRollback() *Child {
 	if c.Pending != nil || c.Voided || c.IsTransferred() {
 		return nil
@@ -402,7 +412,8 @@ func (c *Case) ChildPendingRollback() *Child {
 	return nil
 }
 
-// reopens reports whether e, an entry that reopens c, also reopens ch, a child case that has ended.
+// reopens reports whether reopening c also reopens the given child case. Entry e records the reopening of c. The result
+// is false if the child is still open.
 func (c *Case) reopens(e *journal.Entry, ch *Child) bool {
 	notice := journal.ChildNotice{ID: ch.ID, District: ch.District, Reopens: true}
 	return !ch.Open() && slices.Contains(e.Notices, notice)
@@ -421,15 +432,15 @@ func (c *Case) HasClosed(ch *Child) bool {
 	return c.Ended() && ch.IsClosedAfter(c.Fold.Ending.Seq)
 }
 
-// IsClosedAfter reports whether the parent case told this child case to stop, and recorded the child's end after entry
-// seq of the parent's journal. Such a child can be reopened together with the parent. The result is false for a child
-// that timed out; see [Child.IsCrossed].
+// IsClosedAfter reports whether this child case ended because its parent told it to stop, and the ending comes after
+// the given entry in the parent's journal. Such a child can be reopened together with the parent. The result is false
+// for a child that timed out; see [Child.IsCrossed].
 func (ch *Child) IsClosedAfter(seq int64) bool {
 	return ch.EndedSeq > seq && ch.IsRecalled && !ch.IsCrossed
 }
 
-// passChildrenTo keeps the latest information about child cases when a case is reopened. The before parameter is the
-// earlier snapshot that is about to replace c, and e is the Reopened entry.
+// passChildrenTo keeps the latest information about child cases when entry e reopens c. Reopening replaces c with an
+// earlier snapshot, which is the first argument.
 //
 // Children that were requested after the snapshot are marked as dropped, and children that e reopens are marked as
 // open. c.Children is modified and then copied into the snapshot.
@@ -453,12 +464,12 @@ func (c *Case) passChildrenTo(before *Case, e *journal.Entry) {
 	before.Children = slices.Clone(c.Children)
 }
 
-// passChildTo brings a snapshot of c up to date with one child case. It is called during a reopening, which is about to
-// replace c with the snapshot. The child may have answered or been reopened since the snapshot was taken, so the
-// snapshot's field values are changed to match the child's latest answer.
+// passChildTo preserves a child case's latest answer when c is reopened. Reopening replaces c with an earlier snapshot,
+// but the child may have answered or been reopened since then. So passChildTo updates the snapshot's field values to
+// match the child's latest answer.
 //
-// The before parameter is the snapshot. The was parameter is the snapshot's record of the child, and the child
-// parameter is c's current record, which may be modified.
+// The arguments are the snapshot, the snapshot's record of the child, and c's current record of the child. All three
+// may be modified.
 func (c *Case) passChildTo(before *Case, was, child *Child) {
 	// If c acts on a child's answer and the child is then reopened, a unit head must decide whether to roll c back.
 	// undoneEndSeq marks that pending decision. It is no longer needed if the snapshot is from before c acted.
@@ -466,9 +477,8 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		child.undoneEndSeq = 0
 	}
 
-	// If the head decided against the rollback (IsReturnDeclined), c ignores the child's later answers. Forget that
-	// decision if it was made after the snapshot, and c had not yet acted on the answer in the snapshot. If
-	// was.undoneEndSeq is set, c had already acted.
+	// If the head declined the rollback (IsReturnDeclined), c ignores the child's later answers. Forget that refusal if
+	// the snapshot predates both the refusal and c's use of the answer.
 	hadNotActed := was.Open() || was.EndedSeq > before.Fold.VisitSeq
 	if was.undoneEndSeq == 0 && hadNotActed {
 		child.IsReturnDeclined = child.IsReturnDeclined && was.IsReturnDeclined
@@ -498,9 +508,10 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 	}
 }
 
-// takeWithheld applies an answer from child case ch that c ignored when it arrived, as when a newer request had
-// replaced ch. It is called when a reopening makes c need that answer after all. It moves the values from ch.withheld
-// into c.Data, and saves the overwritten values in ch.replaced.
+// takeWithheld applies a previously ignored answer from child case ch. An answer is ignored if, for example, a newer
+// request has replaced ch. Reopening a case can make the answer needed after all.
+//
+// It moves the answer's values from ch.withheld into c.Data, and saves the overwritten values in ch.replaced.
 func (c *Case) takeWithheld(ch *Child) {
 	ch.replaced = c.valuesNamed(ch.withheld)
 	for _, d := range ch.withheld {

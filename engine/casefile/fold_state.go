@@ -59,25 +59,26 @@ type FoldState struct {
 	// replaced and never modified.
 	Granted []GrantedTime
 
-	// Supplies records each time that the applicant ended a wait, as by bringing documents, the oldest first. Copies of
-	// a case share the list.
+	// Supplies lists the occasions on which the applicant ended a wait, for example by bringing documents. The oldest
+	// is first. Copies of a case share the list.
 	Supplies []Supply
 	// Uploaded names the requested documents that the applicant has just sent online. No officer has checked them, so
 	// the office may request them again. Copies of a case share the list.
 	Uploaded []string
-	// hasRepeatedRequest reports that the office has requested such documents again; see [Case.IsRepeatedRequest].
+	// hasRepeatedRequest reports that the office has asked again for documents that were sent online; see
+	// [Case.IsRepeatedRequest].
 	hasRepeatedRequest bool
-	// IsBacklog reports that the application dates from before the district adopted the procedure, so nobody is charged
-	// with the time between its receipt and the opening.
+	// IsBacklog reports that the application dates from before the district adopted the procedure. Nobody is then
+	// blamed for the time between receiving the application and opening the case.
 	IsBacklog bool
 	// isDuplicate reports that the case was voided as a duplicate of another case.
 	isDuplicate bool
 	// HasPostponedReceipt means that the time of receipt was corrected to a later time after the case ended. It is set
-	// only in the snapshot that a reopening restores. A later receipt gives later due dates, so the reopening must
-	// retract any of the snapshot's expiries that no longer hold.
+	// only in the snapshot that is kept for reopening the case. The due dates have moved too, so a reopening must
+	// recheck the timers that had expired.
 	HasPostponedReceipt bool
-	// endingBreaksOriginalDue reports that the case was last transferred too late for the next district to be held to
-	// the applicant's original due date; see [journal.Entry.BreaksOriginalDue].
+	// endingBreaksOriginalDue reports that the case's last transfer came too late. The receiving district is then not
+	// held to the due date that the applicant was first given; see [journal.Entry.BreaksOriginalDue].
 	endingBreaksOriginalDue bool
 	// leftLate reports that the case had missed a limit at its last transfer, even if that has been excused since.
 	leftLate bool
@@ -88,16 +89,19 @@ type FoldState struct {
 	cameByTransfer  bool
 	service         string // the program that sent the opening command, or ""
 
-	// Outdated names the documents, and the result's number, that date from before the result was last reissued.
+	// Outdated names the items that went out of date when the office withdrew an incorrect result in order to issue a
+	// new one. At first, these are the case's documents and the field that holds the result's number. A name is removed
+	// when its item is supplied again.
 	Outdated []string
 
 	excluded []string     // the officers who are barred from a confidential case
 	Grants   []Grant      // the officers who were given access to a confidential case
 	Answers  []OpenAnswer // the explanations that await a supervisor's review
 
-	// ParentCorrected is the sequence number, in the parent's journal, of the latest correction that has arrived.
+	// ParentCorrected identifies the parent case's latest correction of which this case has been notified. It is a
+	// sequence number in the parent's journal.
 	ParentCorrected int64
-	// ParentHeard is the sequence number, in the parent's journal, of the latest ending or reopening that has arrived.
+	// ParentHeard is like ParentCorrected, but for the parent's latest ending or reopening.
 	ParentHeard int64
 
 	Followed ParentChanges // the parent's suspensions, resumptions and extensions that have arrived
@@ -107,9 +111,9 @@ type FoldState struct {
 // opening.
 type Action struct{ Event, Person string }
 
-// recordMakers adds to f.Actions the person who made entry e and the person on whose behalf it was made, both under
-// event. It skips duplicates, and actors that are not people, such as the engine. Rules such as the separation of
-// duties read f.Actions.
+// recordMakers records who made the named transition, for rules such as the separation of duties. It adds the actor of
+// entry e to f.Actions, together with anybody on whose behalf they acted. It skips duplicates, and actors that are not
+// people, such as the engine.
 func (f *FoldState) recordMakers(event string, e *journal.Entry) {
 	for _, person := range [...]string{e.Actor, e.For} {
 		made := Action{event, person}

@@ -2,9 +2,9 @@ package casefile
 
 import "github.com/motcua/motcua/engine/procedure"
 
-// Field names for the form that submits a [journal.Ruling], a unit head's decision to excuse a delay or charge it to a
-// unit. The fields give the period's start and end, the officer who had the case, the unit to charge, and any earlier
-// ruling to revoke. Field errors use the same names.
+// Field names for the form that submits a [journal.Ruling], in which a unit head decides which unit, if any, is to
+// blame for a delay. The fields give the start and end of the delay, the officer who had the case, the unit to blame,
+// and any earlier ruling to revoke. Field errors use the same names.
 const (
 	RulingFrom   = "from"
 	RulingTo     = "to"

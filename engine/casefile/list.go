@@ -7,9 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Upsert stores item under name in list, and returns the updated list. It replaces the element with that name or, if
-// there is none, inserts item in order. list must be sorted by the names that nameOf returns, and may be modified in
-// place.
+// Upsert adds an item to a list that is sorted by name, and returns the updated list. The item replaces any element
+// with the same name. The nameOf function returns an element's name. The list may be modified in place.
 func Upsert[T any](list []T, name string, item T, nameOf func(*T) string) []T {
 	for i := range list {
 		switch order := strings.Compare(nameOf(&list[i]), name); {

@@ -122,7 +122,8 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	}
 	c.StateCounts = counts
 
-	// Name is that of a state or of a timer. Timer names are not in m, and so are left unchanged.
+	// Each limit that the district has shortened is named after a state or a timer. Timer names are not in m, and so
+	// are left unchanged.
 	for i := range c.Tightened {
 		c.Tightened[i].Name = m.Rename(c.Tightened[i].Name)
 	}

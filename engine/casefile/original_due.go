@@ -52,17 +52,19 @@ type OriginalDueLedger struct {
 	cause   journal.Attester // attester of the latest command or child's answer
 	causeAt time.Time        // when that command or answer was recorded
 	waitDue time.Time        // the date that the case is waiting for, or zero
-	// awaitsOtherDistrict reports that the case is waiting for another district to answer a prescribed request.
+	// awaitsOtherDistrict reports that the case is waiting for another district to answer a request that the procedure
+	// prescribes.
 	awaitsOtherDistrict bool
-	// isWaitRepeated reports that this case replaces a voided case, and that the voided case had already been in the
-	// current waiting state.
+	// isWaitRepeated reports that the case is repeating a wait for a date. That happens if it replaces a voided
+	// (cancelled) case that had already been in the same state.
 	isWaitRepeated bool
 }
 
-// Step records how entry e affects the due dates of c's timers: it notes each timer's first due date and any
-// postponement. Call it just after e has been applied to c.
+// Step records each timer's first due date, and any postponement that entry e causes. Call it just after e has been
+// applied to c.
 //
-// It returns the party who can confirm that what e records really happened, such as the applicant or the office itself.
+// A postponement gives the office more time, so Step also records and returns who can confirm the reason for it. That
+// may be the applicant, for example. If there is only the office's word, it is the office itself.
 func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	if e.Kind == journal.Opened {
 		l.OriginalDues = inheritedOriginalDues(c.Predecessor.OriginalDues)
@@ -88,11 +90,11 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	return move.AttestedBy
 }
 
-// follow updates one timer's element of l.OriginalDues after entry e. The element holds the timer's original (soonest)
-// due date and every postponement of that date. It is added when the timer first has a due date.
+// follow keeps the history of one timer's due date up to date after entry e. The history holds the original (soonest)
+// due date and every postponement, and begins when the timer first has a due date.
 //
-// If e has made the due date later, follow fills in the new date in move, and records move as a postponement. If e
-// undoes earlier entries, follow removes their postponements.
+// If e has made the due date later, the given postponement is recorded with the new date. If e undoes earlier entries,
+// their postponements are removed.
 func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move journal.Postponement) {
 	i := slices.IndexFunc(l.OriginalDues, func(p journal.OriginalDue) bool { return p.Timer == timer.Name })
 	if i < 0 {
@@ -120,21 +122,21 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 		promise.MoveDate(move)
 		promise.NextAttester = ""
 	case timer.Paused() && move.AttestedBy == journal.AttestedByOffice && promise.GainsInPause(e):
-		// The entry postpones a paused timer, as an extension does, and only the office can confirm the reason. The new
-		// due date is known only when the pause ends. Make sure that the postponement is then attributed to the office,
-		// and not to whoever ends the pause.
+		// The office has given a paused timer more time, for example by an extension. That postponement can be recorded
+		// only when the pause ends and the new due date is known. Remember to attribute it to the office then, and not
+		// to whoever ends the pause.
 		promise.NextAttester = journal.AttestedByOffice
 	}
 }
 
-// attesterOf returns the attester of entry e: the party who can confirm that what e records really happened. This
-// matters if e postpones a due date, because the office gains from the postponement. The attester is:
+// attesterOf returns who or what vouches for the event that entry e records. This matters if e postpones a due date,
+// because the office gains from the postponement. The result, called the attester, is:
 //
 //   - the applicant, if they acted personally. Using the access code printed on their receipt is not enough, because
 //     the office knows that code too;
 //   - another district, if it answered a request;
-//   - the procedure, if a wait that it prescribes ran out;
-//   - otherwise only the office itself.
+//   - the procedure itself, if e marks the end of a prescribed waiting period;
+//   - otherwise only the office that has the case.
 //
 // A command or a child case's answer can trigger an automatic transition at once. That transition gets the attester of
 // its trigger, which attesterOf saves in l.cause.
@@ -152,8 +154,8 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 		attester = journal.AttestedByApplicant
 	case e.Kind == journal.ChildEnded:
 		attester = c.AttesterOfAnswer(c.Child(e.Child.ID))
-	// This case replaces a voided case that had already been in this wait. The procedure prescribes the wait only once,
-	// so only the office attests to the repetition.
+	// The entry ends a waiting period, but c replaces a voided case that had already entered the same wait. The
+	// procedure prescribes the wait only once, so only the office vouches for the repetition.
 	case endsWaitForDate && l.isWaitRepeated && e.Rules >= applicationEdition:
 	case endsWaitForDate && !isUnanswered:
 		attester = journal.AttestedByProcedure
@@ -170,8 +172,9 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	return attester
 }
 
-// attestedTimeoutEdition is the first [journal.RulesEdition] in which a wait for another district counts as confirmed
-// if it ends by a timeout. Older entries keep their old attester, because it may be stored in a later case's opening.
+// attestedTimeoutEdition is the first [journal.RulesEdition] with this rule: if a case waits for another district and
+// the wait times out, the delay counts as allowed by the procedure ([journal.AttestedByProcedure]). Older entries keep
+// the old rule, because its result may already be stored in the first entry of a later case.
 const attestedTimeoutEdition = 7
 
 // awaitsOtherDistrict reports whether the case is waiting for another district to answer a request that the procedure
@@ -189,12 +192,13 @@ func (c *Case) awaitsOtherDistrict() bool {
 	return false
 }
 
-// AttesterOfAnswer returns who can confirm how long the case had to wait for another office. The child parameter is the
-// request to that office. An open request is treated as if it had been answered.
+// AttesterOfAnswer returns who or what vouches for the time that the case spent waiting for another office. The child
+// parameter is the request to that office. An open request is treated as if it had been answered. The result is:
 //
-// If the procedure prescribed the request and another district answered it, that district is the attester. If such a
-// request timed out, the procedure is the attester. Otherwise only the case's own office vouches for the wait, as when
-// the request stayed in the same district or was declined or recalled.
+//   - AttestedByOtherDistrict if the procedure prescribed the request, and another district answered it;
+//   - AttestedByProcedure if such a request timed out;
+//   - otherwise AttestedByOffice, meaning that there is only the word of the case's own office. For example, the
+//     request stayed in the same district, or was declined or recalled.
 func (c *Case) AttesterOfAnswer(child *Child) journal.Attester {
 	switch {
 	case child.District == c.District, child.AtDesk != "", child.IsDeclined, child.IsRecalled:
@@ -221,8 +225,8 @@ func inheritedOriginalDues(earlier []journal.OriginalDue) (promises []journal.Or
 	return promises
 }
 
-// noteOriginalDues adds entry e to p.ledger, which tracks the original due dates. If e ends the case, it also saves who
-// can attest to that ending.
+// noteOriginalDues records how entry e affects the due dates that the applicant was first given. If e ends the case, it
+// also saves who can confirm why the case ended, such as the applicant or the office.
 func (p *PredecessorBuilder) noteOriginalDues(e *journal.Entry) {
 	attester := p.ledger.Step(&p.c, e)
 	if e.Outcome != "" {
@@ -230,13 +234,13 @@ func (p *PredecessorBuilder) noteOriginalDues(e *journal.Entry) {
 	}
 }
 
-// originalDuesToInherit returns, for each timer, the soonest due date that the earlier case had and the postponements
-// of that date. A new case for the same application inherits them, so that applying again does not hide how long the
-// applicant has waited. The result is nil if the earlier case was granted, was voided as a duplicate, or is still open
-// and has issued no refusal.
+// originalDuesToInherit returns the history of due dates that a new case inherits from an earlier case of the same
+// application. This keeps a fresh start from hiding how long the applicant has waited. For each timer, the history has
+// the soonest due date and every postponement. The result is nil if the earlier case was granted, was voided as a
+// duplicate, or is still open and has issued no refusal.
 //
-// A later due date in the new case is treated as one more postponement, caused by the end of the earlier case. Each
-// result's NextAttester says who can confirm that cause.
+// If the new case gets a later due date, that counts as one more postponement. NextAttester in each result says who can
+// confirm why the earlier case ended: for example, the applicant, if they withdrew it themselves.
 func (p *PredecessorBuilder) originalDuesToInherit() []journal.OriginalDue {
 	isAtWork := !p.c.Ended() && !p.isRefused
 	if isAtWork || p.c.Outcome == procedure.Done || p.c.IsDuplicate() {

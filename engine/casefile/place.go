@@ -5,13 +5,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ForeignPlace returns the ID of another district that a command concerns, or "" if there is none. A command concerns
-// another district if it names that district in the field [procedure.Place], which says where the land or business
-// lies. The caller must then look up that district's categories, such as "remote", and put them in the command's
-// Classes.
+// ForeignPlace returns the ID of another district that a command concerns, or "" if there is none. Some procedures have
+// a field, [procedure.Place], for the district in which the land or business lies. If a command sets it to another
+// district, the caller must put that district's categories, such as "remote", in the command's Classes.
 //
-// The event parameter is the command's event. The given parameter is the command's value for the field, or "" if it has
-// none.
+// The last two arguments are the command's event and its value for that field, which may be "".
 func ForeignPlace(m *procedure.Machine, c *Case, event, given string) string {
 	if !m.HasPlace() {
 		return ""
@@ -20,8 +18,8 @@ func ForeignPlace(m *procedure.Machine, c *Case, event, given string) string {
 		return ForeignDistrict(c, given)
 	}
 
-	// Confirming a correction applies the values in c.Pending, which may include the place. An empty event means that
-	// the caller is building forms, which preview that confirmation.
+	// A command can also set the field indirectly, by confirming a pending correction. Treat an empty event in the same
+	// way: the caller is then building forms, which preview that confirmation.
 	mayConfirm := c.Pending != nil && (event == journal.EventConfirm || event == "")
 	if !mayConfirm {
 		return ""

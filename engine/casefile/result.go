@@ -16,11 +16,11 @@ func (c *Case) MayIssueDecision(m *procedure.Machine) bool {
 	})
 }
 
-// trackOutdated updates c.Fold.Outdated for entry e, whose values must not have been applied yet.
+// trackOutdated updates c.Fold.Outdated for entry e. Call it before e's fields and documents are applied.
 //
-// A reissue is a transition that withdraws an incorrect result so that the office can issue a new result. It marks all
-// the case's documents and the result's number as outdated. A document or number stops being outdated when an entry
-// supplies it again, even if that entry is the reissue itself.
+// An office can withdraw an incorrect result, such as a permit, in order to reissue it. All the case's documents then
+// become outdated, as does the field that holds the result's reference number. Each stays outdated until e or a later
+// entry supplies it again.
 func (c *Case) trackOutdated(e *journal.Entry) {
 	fold := &c.Fold
 	if e.Kind == journal.Moved && e.Event == procedure.ReissueEvent && fold.HasResult {
@@ -38,9 +38,11 @@ func (c *Case) trackOutdated(e *journal.Entry) {
 	})
 }
 
-// IsWithdrawn reports whether the named document or field is invalid because the office is reissuing an incorrect
-// result, and has not supplied a replacement yet. A reissue withdraws the result's number and the documents that the
-// office wrote. The applicant's documents remain valid. m is the case's procedure.
+// IsWithdrawn reports whether the named document or field has been withdrawn and not yet replaced. m is the case's
+// procedure.
+//
+// To reissue an incorrect result, such as a permit, an office withdraws the documents that it wrote and the field that
+// holds the result's reference number. The applicant's documents remain valid.
 func (c *Case) IsWithdrawn(m *procedure.Machine, name string) bool {
 	return slices.Contains(c.Fold.Outdated, name) && (name == procedure.ResultNumber || m.IsOfficesOwn(name))
 }

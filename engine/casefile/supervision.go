@@ -26,12 +26,11 @@ type Prompt struct {
 	Officer string
 }
 
-// OpenAnswer links one person to an answer that awaits review. An answer is an officer's explanation of a case, or a
-// response to a finding (a detected problem, such as buck-passing). It is open until a unit head accepts or returns it.
-// Seq is the entry that holds the answer.
+// OpenAnswer bars one person from reviewing an officer's answer. An answer is an explanation of a case, or a response
+// to a detected problem such as buck-passing. It is recorded in journal entry Seq, and awaits review by a unit head.
 //
-// Nobody may review an answer if they gave it or are named in its findings. An answer has one OpenAnswer for each of
-// those people, and the author's comes first.
+// There is one OpenAnswer for each barred person. The first names the answer's author. The others name any substitute
+// who acted for the author, and the officers involved in the problem.
 type OpenAnswer struct {
 	Seq    int64
 	kind   journal.Kind // journal.Answered or journal.Explained
@@ -57,7 +56,7 @@ func (c *Case) applySupervision(e *journal.Entry) {
 	}
 }
 
-// addPrompt records that entry e sends officer a reminder or a request for an explanation, as kind says. A reminder
+// addPrompt records that entry e sends the given officer either a reminder or a request for an explanation. A reminder
 // replaces any earlier reminder. A request replaces any earlier request to the same officer.
 func (c *Case) addPrompt(e *journal.Entry, kind journal.Kind, officer string) {
 	c.endPrompts(kind, officer)
@@ -73,8 +72,8 @@ func (c *Case) endPrompts(kind journal.Kind, officer string) {
 	})
 }
 
-// endsReminder reports whether entry e makes a unit head's reminder to work on the case obsolete. It does if e records
-// an officer's work, or changes the state or the assignee. e must not have been applied yet.
+// endsReminder reports whether entry e clears a reminder, which a unit's head sends to urge work on a case. An entry
+// does so if it records an officer's work, or changes the state or the assignee. Call endsReminder before e is applied.
 func (c *Case) endsReminder(e *journal.Entry) bool {
 	changesHands := e.Kind.ChangesState() ||
 		e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Officer != c.Assignee.Officer
@@ -98,9 +97,12 @@ func (c *Case) rememberPassers(e *journal.Entry) {
 	}
 }
 
-// addOpenAnswer records that the explanation or response to a finding in entry e awaits review by a unit head. It adds
-// an [OpenAnswer] for each person who may not do that review: the author, a substitute who acted for the author, and
-// the officers named in the findings.
+// addOpenAnswer records that entry e awaits review by a unit head. The entry holds an officer's explanation of the
+// case, or a response to problems detected in it. An [OpenAnswer] is added for each person who may not do the review:
+//
+//   - the author;
+//   - any substitute who acted for the author;
+//   - the officers involved in those problems.
 func (c *Case) addOpenAnswer(e *journal.Entry) {
 	author := cmp.Or(e.For, e.Actor)
 	// An explanation closes the head's request for it. A response to a finding does not.
@@ -135,9 +137,8 @@ func (c *Case) closeAnswer(e *journal.Entry) {
 	c.Fold.Answers = slices.DeleteFunc(c.Fold.Answers, func(a OpenAnswer) bool { return a.Seq == e.Answer })
 }
 
-// OpenAnswer looks up the answer in entry seq, which is an officer's explanation of the case or response to a detected
-// problem. It returns the record that names the answer's author. It returns nil unless the entry holds an answer that
-// awaits a unit head's review.
+// OpenAnswer returns the answer in journal entry seq if that answer awaits a unit head's review, and nil otherwise. An
+// answer is an officer's explanation of the case or of a detected problem. The result identifies the author.
 func (f *FoldState) OpenAnswer(seq int64) *OpenAnswer {
 	if i := slices.IndexFunc(f.Answers, func(a OpenAnswer) bool { return a.Seq == seq }); i >= 0 {
 		return &f.Answers[i]
@@ -152,16 +153,15 @@ func (c *Case) IsAsked(officer string) bool {
 	})
 }
 
-// MayRuleOn reports whether officer may make a ruling about unit, which must not be nil. A ruling is a decision to
-// excuse a delay, or to charge the delay to a unit. The officer must head a unit above unit. For a top-level unit, the
-// officer must be its own head.
+// MayRuleOn reports whether the officer may decide if the given unit is to blame for a delay. Only the head of a higher
+// unit may do so. A top-level unit has none above it, so its own head decides. The unit must not be nil.
 func MayRuleOn(org *organisation.View, officer string, unit *organisation.Unit) bool {
 	return org.Oversees(officer, cmp.Or(unit.Parent, unit.ID))
 }
 
-// checkRulingEntry validates e.Ruling, a unit head's decision to excuse a delay or charge it to a unit. It returns a
-// description of the problem, or "" if e is valid. [Apply] calls it for entries of every kind. Package decider never
-// writes an invalid ruling, so this check only guards against a damaged or forged journal.
+// checkRulingEntry validates e.Ruling, in which a unit's head decides who, if anyone, is to blame for a delay. It
+// returns a description of the problem, or "" if e is valid. [Apply] calls it for entries of every kind. Package
+// decider never writes an invalid ruling, so this check only guards against a damaged or forged journal.
 func checkRulingEntry(e *journal.Entry) string {
 	ruling := e.Ruling
 	if (e.Kind == journal.Ruled) != (ruling != nil) {

@@ -31,14 +31,16 @@ func (c *Case) StillLacked(m *procedure.Machine) []string {
 // for documents.
 const deskEdition = 7
 
-// recordUploads updates c.Fold.Uploaded for entry e, which must not have been applied yet. The list names the requested
-// documents (c.Lacks) that the applicant has just sent online. No officer has checked those files, so the office may
-// request them once more; see [Case.IsRepeatedRequest].
+// recordUploads updates c.Fold.Uploaded for entry e, which must not have been applied yet.
+//
+// When an office requests missing documents, the case waits for the applicant, who may send them online.
+// c.Fold.Uploaded lists the documents sent in this way. No officer has checked those files, so the office may request
+// them once more; see [Case.IsRepeatedRequest].
 //
 // The list is cleared when:
 //
-//   - an officer makes a transition while the case is still in the state that waits for the applicant;
-//   - the case leaves the step that follows the wait; or
+//   - an officer makes a transition in the waiting state;
+//   - the case, having left the waiting state, moves on again; or
 //   - the office has repeated the request.
 func (c *Case) recordUploads(e *journal.Entry) {
 	if e.Kind != journal.Moved && e.Kind != journal.Stayed {
@@ -92,8 +94,9 @@ type Supply struct {
 	Timers []sla.Change
 }
 
-// IsCorrectable reports whether s.Came, the time at which the applicant responded, could be corrected to another time.
-// It returns false if the response was entered at the very instant at which the wait began.
+// IsCorrectable reports whether s.Came, the time at which the applicant responded, can be corrected. The corrected time
+// must lie between the start of the wait for the applicant (s.Awaited) and the recording of the response (s.Entered).
+// If those are equal, there is no other time to choose.
 func (s Supply) IsCorrectable() bool { return s.Entered.After(s.Awaited) }
 
 // moveTimer adjusts timer t when an officer corrects the time at which the applicant responded, from s.Came to the

@@ -68,9 +68,8 @@ func (c *Case) retractDeadline(e *journal.Entry) {
 		timer.ClearLateness(passed.Run, passed.Seq)
 	}
 
-	// The flags below describe the timer's latest run, which is the period since it last started. Leave them alone if
-	// the deadline belongs to an earlier run. Also leave them if the timer has stopped, because an sla.Recalculate
-	// change then clears Expired.
+	// Update the timer's flags only if it has neither restarted nor stopped since the deadline. After a restart, the
+	// flags describe a different deadline. For a stopped timer, a separate sla.Recalculate change clears Expired.
 	if !timer.IsInRun(passed.Run) {
 		return
 	}

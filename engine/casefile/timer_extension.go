@@ -38,17 +38,17 @@ func CorrectableExtension(m *procedure.Machine, c *Case, timer string) (*Granted
 		return nil, nil
 	}
 
-	// A correction or a migration may have given the timer a new limit. The extension survives that only if it can be
-	// added to the new limit; see withExtensions in package decider. It cannot be added to a fixed date (unit 0) or to
-	// a unit of another kind, except that any extension can be converted to working minutes.
+	// If the timer was later given a new limit, the extension was kept only if the units were compatible; see
+	// withExtensions in package decider. A limit in working minutes accepts any extension, and a fixed date (unit 0)
+	// accepts none. Other limits need a unit of the same kind.
 	unit := c.Timer(timer).Limit.Unit
 	if unit == 0 || (unit != calendar.WorkingMinute && unit.Kind() != granted.Gained.Unit.Kind()) {
 		return nil, nil
 	}
 
-	// Several states may have a transition with this event, so prefer the state in which the extension was granted.
-	// Fall back on the others, because that state is unknown for an inherited extension, and a migration may have
-	// renamed it.
+	// Find the rule on the transition that granted the extension. Several states may have a transition of that name, so
+	// prefer the state that the case was in then. Fall back on the others, because that state is unknown for an
+	// inherited extension, and a migration may have renamed it.
 	var rule *procedure.Extension
 	for _, state := range m.States {
 		transition := state.Transition(granted.event)
@@ -62,9 +62,11 @@ func CorrectableExtension(m *procedure.Machine, c *Case, timer string) (*Granted
 	return granted, rule
 }
 
-// InheritedExtensions returns how many times the transition named event extended a timer in the voided (cancelled)
-// cases that c replaces. If the transition extended several timers, the result is the highest count for any one timer.
-// The count is needed so that voiding and re-entering a case does not reset the limit on the number of extensions.
+// InheritedExtensions returns the number of deadline extensions that c inherits from the voided (cancelled) cases that
+// it replaces. Only extensions granted by the given event are counted. If several timers were extended, the result is
+// the highest count for any one timer.
+//
+// These extensions count towards c's maximum, so that voiding a case and entering it again does not reset the count.
 func (c *Case) InheritedExtensions(event string) (most int64) {
 	for i := range c.Predecessor.Timers {
 		var n int64
@@ -105,13 +107,14 @@ func (c *Case) FollowOf(seq int64) *GrantedTime {
 // recordGranted updates c.Fold.Granted, the list of extensions, for one change to timer t. The change belongs to entry
 // e, and must not have been applied to t yet. Only these kinds of change matter:
 //
-//   - Extend extends t.
-//   - Follow gives the step timer the time by which another timer was extended.
-//   - Inherit takes t over from a voided case, together with its extensions.
-//   - CorrectExtension changes or removes an extension.
+//   - [sla.Extend]: t is extended.
+//   - [sla.Follow]: another timer was extended, and the current step's timer gets the extra time too.
+//   - [sla.Inherit]: t and its extensions are taken over from a voided (cancelled) case.
+//   - [sla.CorrectExtension]: an extension is changed or removed.
 func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry) {
-	// Copies of the case share the list, so clip it before appending. A "same day" limit may have an N of 0, which
-	// means 1; hence the calls of max.
+	// Copies of the case share the list, so clip it before appending.
+	//
+	// The calls of max below count a "same day" limit as 1, because its N may be 0.
 	switch change.Kind {
 	case sla.Extend, sla.Follow:
 		granted := GrantedTime{
@@ -138,9 +141,10 @@ func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry)
 	}
 }
 
-// correctGranted updates the records of an extension for change, whose kind is sla.CorrectExtension. It sets the
-// extension's amount to change.Added, or removes the extension if change.Added is zero. change must not have been
-// applied to timer yet.
+// correctGranted updates the case's record of a timer extension when that extension is corrected. It sets the
+// extension's amount to change.Added, or removes the extension if change.Added is zero.
+//
+// The given change must be of kind sla.CorrectExtension, and must not have been applied to the timer yet.
 func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	index := -1
 	// Take the last match, because one opening entry may inherit several extensions.
@@ -172,18 +176,21 @@ func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	if granted.Gained.Unit.Kind() == timer.Limit.Unit.Kind() {
 		granted.Gained.N += change.Limit.N - timer.Limit.N
 	} else {
-		// The limit has since been converted to another unit, so only the granted amount is known; see withoutExtension
-		// in package decider.
+		// The timer's limit has changed its unit since the extension, so the gain cannot be computed. Use the corrected
+		// amount instead; see withoutExtension in package decider.
 		granted.Gained = change.Added
 	}
 }
 
-// uncountTransition is called after a correction has removed an extension of a timer. A procedure can limit how often
-// the extending transition is made, and a mistake should not use up that allowance. uncountTransition therefore
-// subtracts one from the transition's count.
+// uncountTransition subtracts one from the number of times that a transition was made, after a correction has removed
+// the timer extension that it granted. A procedure can limit that number, and a mistake should not use up the
+// allowance.
 //
-// It does nothing if the same entry still extends another timer. It also does nothing if the removed time was never
-// counted here, because it was inherited from a voided case or was only a side effect of another extension.
+// The count is unchanged if:
+//
+//   - the transition also extended another timer, and that extension remains;
+//   - the removed extension was inherited from a voided case; or
+//   - the removed extension was only a side effect of another extension.
 func (c *Case) uncountTransition(removed *GrantedTime) {
 	isOfSameTransition := func(granted GrantedTime) bool { return granted.Seq == removed.Seq && !granted.IsFollow }
 	isInherited := removed.state == ""

@@ -29,10 +29,10 @@ func (d *env) withUnitDetails(h journal.Assignee) journal.Assignee {
 	return h
 }
 
-// nextAssignee returns the unit, and perhaps the officer, that gets the case after a planned transition. The result is
+// nextAssignee returns the unit, and perhaps the officer, that gets the case after the given transition. The result is
 // zero if the transition ends the case.
 //
-// The named parameter is the unit that the command asks for, or "". nextAssignee returns a refusal if that unit is not
+// The second argument is the unit that the command asks for, or "". nextAssignee returns a refusal if that unit is not
 // allowed, or if no unit can be chosen.
 func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assignee, error) {
 	to := next.to
@@ -43,8 +43,8 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 		}
 		return journal.Assignee{}, nil
 	}
-	// Some requests for an opinion, such as those from another district, go to the unit that was asked, whether or not
-	// that unit has the state's role.
+	// This case may be a request for a particular unit's opinion, sent from another district for example. That unit
+	// handles it even without the role that the state requires.
 	if d.isHeldInAnyRole() {
 		return d.askedAssignee(next, named)
 	}
@@ -55,15 +55,15 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 		named = "" // a parent case may name a unit that does not have the role here
 	}
 	last := d.defaultUnit(to.Owner, bound)
-	// bound lists the units that have the state's role, and last is the default unit. An applicant cannot take their
-	// case away from that unit, as long as it still has the role.
+	// An applicant may not choose a different unit while the default unit still has the role that the next state
+	// requires.
 	avoidsLast := named != "" && named != last && slices.Contains(bound, last)
 	if avoidsLast && d.cmd.Actor == journal.Applicant {
 		return journal.Assignee{}, d.refuseNotNeeded(casefile.UnitName)
 	}
 
-	// If another office does the step, this case's own unit only follows up, so do not make anybody choose that unit.
-	// If there is no valid default, use the first unit that has the role.
+	// If another office does the step, the assigned unit only keeps track of that office's work. Do not make the user
+	// choose a unit for that: if there is no valid default, take the first unit that has the role.
 	office := d.officeIn(to, next.choice)
 	if !office.IsZero() && !slices.Contains(bound, last) && len(bound) > 0 {
 		last = bound[0]
@@ -84,16 +84,16 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 	return assignee, d.checkSomebodyIsLeft(assignee, "")
 }
 
-// defaultUnit returns the unit that should get the case in the given role if the command names no unit. The bound
-// parameter lists the units that have the role. The result may be "" or missing from that list, so the caller must
-// check it.
+// defaultUnit returns the unit that should get the case in the given role if the command names no unit. The second
+// argument lists the units that have the role. The result may be "" or missing from that list, so the caller must check
+// it.
 //
-// The default is normally the unit that last had the case in the role. But a role may be written "rank@body", where the
-// body is a department or agency. When the case moves within one body, as from officer@finance to head@finance, it
-// stays in its current unit if that unit has the new role and either:
+// The default is normally the unit that last had the case in the role. The exception is a move between two roles of one
+// department or agency, as from officer@finance to head@finance. The case then stays in its current unit if that unit
+// has the new role and either:
 //
-//   - the current rank is officer, because the case should reach that officer's own head; or
-//   - the case has no valid unit to return to.
+//   - the case comes from an officer, and so should reach that officer's own head; or
+//   - the normal default is not in the list.
 func (d *env) defaultUnit(role string, bound []string) string {
 	last := d.view.CurrentUnit(d.c.Fold.LastUnit(role))
 	if d.isBeforeEdition6() {
@@ -112,13 +112,13 @@ func (d *env) defaultUnit(role string, bound []string) string {
 // pickUnit chooses the unit that gets a case or a request. The bound parameter lists the candidates, which are the
 // units that have the given role. In order of preference, pickUnit returns:
 //
-//   - the unit that the command asks for (named);
+//   - the unit named in the command;
 //   - the only candidate;
-//   - the unit that had the case before (last), if it is still a candidate;
+//   - the default given in last, such as the unit that had the case before, if it is a candidate;
 //   - the first candidate, if the engine or the applicant is acting, because neither can be expected to choose.
 //
-// Otherwise it refuses the command and asks the actor to name a unit. The key parameter is the name of the input for
-// that. pickUnit also refuses if there are no candidates, or if the command asks for a unit that is not a candidate.
+// Otherwise it refuses the command, and asks for a unit in the input field with the given key. It also refuses if there
+// are no candidates, or if the command names a unit that is not a candidate.
 func (d *env) pickUnit(key string, bound []string, named, last, role string, choice unitChoice) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {

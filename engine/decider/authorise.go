@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// authorise checks that the command's actor may make a transition, and returns a refusal if not. by lists the roles and
-// other parties (such as "applicant") that may make the transition. whom is the person on whose behalf the actor acts:
-// the applicant, an absent officer, or "" for the actor themselves.
+// authorise returns a refusal unless the command's actor may act as one of the given roles or other parties, such as
+// "applicant". On success, it returns the person on whose behalf the actor acts: the applicant, an absent officer, or
+// "" for the actor themselves.
 func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
 	// An officer may act for the applicant only if the list includes both the officer's role and the applicant.
 	actor := d.cmd.Actor
@@ -30,12 +30,15 @@ func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
 	return "", d.refuseActor(by)
 }
 
-// findPrincipal works out on whose authority the actor sends the command: their own, or that of an absent officer for
-// whom they are now a substitute. The passes function tests whether a person has that authority. findPrincipal returns
-// the absent officer, or "" if the actor qualifies personally. It returns false if nobody qualifies.
+// findPrincipal finds the person on whose authority the actor sends the command. The callback reports whether a person
+// has the necessary authority. The results are:
 //
-// If Command.For names an officer, only that officer is considered. Otherwise the actor is tried first. In a
-// confidential case, both the actor and the absent officer must have access.
+//   - "" and true, if the actor has it;
+//   - an absent officer and true, if that officer has it and the actor is their substitute;
+//   - false, if nobody qualifies.
+//
+// If Command.For names an officer, only that officer is considered. In a confidential case, both the actor and the
+// absent officer must have access.
 func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
 	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor := d.cmd.Actor
@@ -62,8 +65,9 @@ func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (who
 	return "", false
 }
 
-// refuseActor returns the refusal for an actor who may not send the command. by lists the roles and other parties that
-// may. The refusal names those parties, or says that the actor is not on the district's staff.
+// refuseActor returns the refusal for an actor who is not allowed to send the command. The argument lists the roles and
+// other parties that are allowed to send it. The refusal names those parties, or says that the actor is not on the
+// district's staff.
 func (d *env) refuseActor(by []string) error {
 	refusal := d.refuse(casefile.CodeNotYours, textNotYours(d.m, by))
 
@@ -79,8 +83,8 @@ func (d *env) refuseActor(by []string) error {
 	return refusal
 }
 
-// allows reports whether person matches an element of by, which lists the roles and other parties that may make a
-// transition. It considers only person's own rights, and not those of an officer for whom person is a substitute.
+// allows reports whether the person matches any of the given roles or other parties, such as "applicant". It ignores
+// any rights that the person has as the substitute of an absent officer.
 func (d *env) allows(by []string, person string) bool {
 	if isOfOtherDistrict := strings.Contains(person, ":"); isOfOtherDistrict {
 		return d.allowsOtherDesk(by)
@@ -106,9 +110,8 @@ func (d *env) allows(by []string, person string) bool {
 	return false
 }
 
-// overseesAny reports whether officer supervises any of the officers who may make a transition. by lists the roles and
-// other parties that may make the transition. To supervise those officers, officer must head their unit or a unit above
-// it.
+// overseesAny reports whether the officer supervises any of the given parties to the case, such as a role or the
+// assignee. To supervise a party, the officer must head its unit or a unit above it.
 func (d *env) overseesAny(by []string, officer string) bool {
 	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
 	return slices.ContainsFunc(by, func(party string) bool {
@@ -120,16 +123,17 @@ func (d *env) overseesAny(by []string, officer string) bool {
 }
 
 // isAssignee reports whether officer may act as the case's assignee. The officer must have the assigned role in the
-// assigned unit, and the case must not be locked to a colleague who claimed it or was assigned it by a head.
+// assigned unit, and the case must not be locked to somebody else. A case is locked to an officer who claims it, or to
+// whom a head assigns it.
 func (d *env) isAssignee(officer string) bool {
 	assignee := d.c.Assignee
 	isLockedToOther := assignee.IsLocked() && assignee.Officer != officer
 	return !isLockedToOther && assignee.Unit != "" && d.view.HasRole(officer, assignee.Unit, assignee.Role)
 }
 
-// hasRole reports whether the officer has the given role for this case. The officer must have the role in a unit to
-// which the case could be assigned in that role. Some requests for an opinion may be answered by anybody in the asked
-// unit (see isHeldInAnyRole), and any role in that unit is then enough.
+// hasRole reports whether the officer has the given role in one of the units that can handle this case. If the case is
+// a request for an opinion that anybody in the assigned unit may answer, any role in that unit is enough; see
+// isHeldInAnyRole.
 func (d *env) hasRole(officer, role string) bool {
 	if d.isHeldInAnyRole() {
 		return d.view.HasRole(officer, d.c.Assignee.Unit, organisation.AnyRole)
@@ -143,18 +147,18 @@ func (d *env) hasRole(officer, role string) bool {
 	return false
 }
 
-// checkRestrictions makes the checks that apply once the actor is known to have the right role for transition. whom is
-// the person on whose behalf the actor acts, or "". It refuses the command if:
+// checkRestrictions makes the remaining checks on an actor who has the right role for the transition. The second
+// argument is the person whom the actor represents, or "". The command is refused if:
 //
-//   - the actor or whom made an earlier transition that is listed in transition.NotBy, as when an officer would approve
+//   - either person made an earlier transition that is listed in transition.NotBy, as when an officer would approve
 //     their own draft;
-//   - the case is a request for an opinion that the actor or whom asked for;
+//   - either person would be answering their own request for an opinion;
 //   - the transition is for another office to make, and that office is still working on it;
 //   - the actor is a program that is not permitted to do the current task;
 //   - the transition has already been made as often as the procedure allows (at_most).
 func (d *env) checkRestrictions(transition *procedure.Transition, whom string) error {
 	// IsUnwitnessed means that the sender can name any actor, so an officer could evade NotBy by using a colleague's
-	// name. The applicant and a program cannot, because each has one fixed ID.
+	// name. There is no such risk if the actor is the applicant or a program, because each has one fixed ID.
 	if d.cmd.IsUnwitnessed && len(transition.NotBy) > 0 && journal.IsOfficer(d.cmd.Actor) {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
 	}
@@ -190,9 +194,9 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 	return nil
 }
 
-// requirePrincipal is like findPrincipal, but refuses the command with the given reason if nobody qualifies. The passes
-// function tests whether a person qualifies. That person may be the actor, or an absent officer for whom the actor is a
-// substitute. The result is the absent officer, or "" if the actor qualifies personally.
+// requirePrincipal refuses the command with the given reason unless the callback accepts either the actor, or an absent
+// officer for whom the actor is a substitute. It returns that absent officer, or "" if the actor qualifies personally.
+// See findPrincipal.
 func (d *env) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
 	if whom, ok := d.findPrincipal(now, passes); ok {
 		return whom, nil
@@ -266,8 +270,8 @@ const (
 	MemberAccess
 )
 
-// AccessOf returns whether, and on what grounds, person may read the personal data of c at time now. A substitute also
-// has the access of the absent officer.
+// AccessOf returns the grounds, if any, on which a person may read the personal data of c at the given time. Somebody
+// who substitutes for an absent officer also has that officer's access.
 //
 // If c is confidential, an officer has MemberAccess if they were admitted to the case as a reader, and otherwise
 // NoAccess.

@@ -6,15 +6,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// allowsOtherDesk reports whether an officer at the front desk of another district may send the command. The by
-// parameter lists the roles and other parties that may make the transition.
+// allowsOtherDesk reports whether an officer at the front desk of another district may send the command. The argument
+// lists the roles and other parties that the procedure allows to send it.
 //
 // Some procedures let an applicant apply at any district's desk in the province. An officer there may open the case,
-// issue its receipt, and serve the applicant whenever that case waits for them. Such an officer may never send a
-// built-in command.
+// issue its receipt, and serve the applicant whenever the case waits for the applicant. Such an officer may never send
+// a built-in command.
 //
-// allowsOtherDesk does not check that the officer really works at the desk that opened the case. That takes the other
-// district's configuration log, so the caller of Decide must check it, and an audit's replay cannot.
+// The caller of Decide must check that the officer really works at the desk that opened the case. That check needs the
+// other district's configuration, which is not available here or when an audit replays the journal.
 func (d *env) allowsOtherDesk(by []string) bool {
 	// Districts receive applications for each other only within a province, and only if the procedure allows it.
 	if !d.m.IsReceivedAnywhere() || d.view.Province() == "" {
@@ -28,13 +28,13 @@ func (d *env) allowsOtherDesk(by []string) bool {
 	state := d.m.State(d.c.State)
 	transition := state.Transition(d.cmd.Event)
 	takenInBy, _ := d.c.TakenInBy()
-	// Other districts' desks have no rights in a case that was opened here. transition is nil for a built-in command,
-	// and for any other event that the state does not declare.
+	// Refuse if the case was not opened at another district's desk. Also refuse any event that the state does not
+	// declare, such as a built-in command.
 	if takenInBy == "" || transition == nil {
 		return false
 	}
 
-	// Many procedures issue the receipt in a separate transition from the case's first state (Visits == 1). Allow that
+	// Many procedures issue the receipt with a second command, while the case is still in its first state. Allow that
 	// too, because at the counter it is part of opening the case.
 	completesReception := d.c.Visits == 1 && d.onlyReceives(transition)
 	// Once the requested documents are supplied, the wait is over and the next transition is the assignee's work.

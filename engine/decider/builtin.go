@@ -16,28 +16,28 @@ import (
 type builtin struct {
 	event string
 	group group
-	// by lists who may send the command, as in [Option.By]. It is nil for the resume command, where the procedure
-	// decides who may.
+	// by is the list of parties that may send the command, as in [Option.By]. It is nil for "resume", because each
+	// procedure defines who may resume a case.
 	by []string
-	// needs lists the inputs that the command asks for. It is nil for a correction, whose inputs depend on the case;
-	// see ruleOf.
+	// needs is the list of the command's inputs. It is nil for a correction, whose inputs depend on the case; see
+	// ruleOf.
 	needs []procedure.Need
-	// hasOwnInput reports that take validates the input itself. Otherwise the command may carry only a reason and the
-	// inputs in needs.
+	// hasOwnInput reports that the take callback validates the input itself. Otherwise the command may carry only a
+	// reason and the inputs listed above.
 	hasOwnInput bool
 
 	// check returns a refusal if the case's current condition does not allow the command. If check is nil, the command
 	// is always possible, even in an ended case.
 	check func(*env, time.Time) error
-	// authorise returns a refusal if the actor may not send the command. whom is the person on whose behalf the actor
-	// acts, or "".
+	// authorise returns the person on whose behalf the actor acts, or "". It returns a refusal if the actor may not
+	// send the command.
 	authorise func(*env, time.Time) (whom string, err error)
 	// checkReceiver validates the officer, unit or district that is to get the case. It may be nil.
 	checkReceiver func(*env, time.Time) error
-	// take carries out the command: it completes the draft journal entry and emits it.
+	// take carries out the command, by filling in the given journal entry and emitting it.
 	take func(*decider, *journal.Entry) error
-	// form adds to o any form fields beyond those in needs, and may be nil. Its refused parameter says why the actor
-	// may not send the command, or is nil if they may. It returns the reason why the command is unavailable, or nil.
+	// form, if not nil, adds extra fields to o, the command's form. It is passed the refusal from the earlier checks,
+	// if any. It returns the reason why the command is unavailable, or nil.
 	form func(d *decider, o *Option, refused error, now time.Time) error
 }
 
@@ -201,9 +201,9 @@ func init() {
 	}
 }
 
-// correctionRow returns a row for the table builtins. The row defines a command that requests a correction, such as
-// voiding or reopening a case. The by parameter lists who may send the command. All corrections use the same handler
-// functions, which look up the details for each event with ruleOf.
+// correctionRow returns the definition of a built-in command that requests a correction, such as voiding or reopening a
+// case. The second argument lists who may send the command. All corrections use the same handler functions, which look
+// up the details for each event with ruleOf.
 func correctionRow(event string, by []string) builtin {
 	return builtin{
 		event: event, group: correcting, by: by, hasOwnInput: true,
@@ -274,9 +274,10 @@ func (d *decider) decideBuiltin(now time.Time) error {
 	return nil
 }
 
-// takeBuiltin validates the input of the built-in command b, and then completes and emits e, the command's draft
-// journal entry. badReceiver is the error from b.checkReceiver, or nil. It is combined with any other input errors, so
-// that one refusal lists every invalid input.
+// takeBuiltin validates the input of the built-in command b, and then fills in and emits its journal entry e.
+//
+// Some commands hand the case to an officer, unit or district. The caller validates that recipient, and passes any
+// error as badReceiver. All input errors are combined into one refusal.
 func (d *decider) takeBuiltin(b *builtin, e *journal.Entry, badReceiver error) error {
 	if b.hasOwnInput { // such a command has no checkReceiver, so badReceiver is nil
 		return b.take(d, e)
@@ -287,9 +288,8 @@ func (d *decider) takeBuiltin(b *builtin, e *journal.Entry, badReceiver error) e
 		return b.take(d, e)
 	}
 
-	// The command is refused, but the refusal should list every invalid input. A command without a checkReceiver may
-	// validate further input in b.take, such as the officer to ask, so run b.take on a copy of the case. Ignore an
-	// error that is not a refusal, because the draft is incomplete and the command is refused anyway.
+	// The command is refused, but b.take may find more invalid inputs to report. Run it on a copy of the case to
+	// collect them. Ignore its other errors, because the trial entry is incomplete.
 	if b.checkReceiver == nil {
 		trial := d.fork()
 		draft := trial.draft(e.At, e.Kind)
@@ -301,9 +301,9 @@ func (d *decider) takeBuiltin(b *builtin, e *journal.Entry, badReceiver error) e
 	return refused
 }
 
-// checkBuiltinInput validates the input of the built-in command b, and copies it into e, the draft journal entry. The
-// command must carry the required inputs in b.needs, and nothing beyond b.needs except a reason. One refusal lists
-// every invalid input.
+// checkBuiltinInput validates the input of the built-in command b, and copies it into the new journal entry e. Only a
+// reason and the inputs in b.needs are accepted, and the required inputs must be present. One refusal lists every
+// invalid input.
 func (d *env) checkBuiltinInput(b *builtin, e *journal.Entry) error {
 	accepts := func(name string) bool { return name == procedure.NeedReason || procedure.HasNeed(b.needs, name) }
 	unwanted := d.checkAccepted(accepts, textNotNeeded)

@@ -21,9 +21,8 @@ func (d *env) authoriseErase(now time.Time) (string, error) {
 	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
 }
 
-// eraseForm completes o, the form for erasing personal data, by adding the field "What to erase" at the top. The field
-// has no choices, because only the caller knows which personal values are still stored. eraseForm refuses nothing
-// itself, and only passes on the caller's error.
+// eraseForm adds the field "What to erase" at the top of o, the form for erasing personal data. The field has no
+// choices, because only the caller knows which personal values are still stored. The given error is returned unchanged.
 func (d *env) eraseForm(o *Option, refused error, _ time.Time) error {
 	o.Fields = slices.Insert(o.Fields, 0, Field{
 		Name:   casefile.FieldName,
@@ -36,11 +35,11 @@ func (d *env) eraseForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// erase handles an officer's command to erase personal data from the case, by completing and emitting the draft entry
-// e. The command must give a reason, and must list the values to erase in Command.Documents. The entry only records the
-// erasure: the data itself is stored outside the journal.
+// erase fills in and emits e, the journal entry for an officer's command to erase personal data. The command must give
+// a reason, and must list the values to erase in Command.Documents. The entry only records the erasure: the data itself
+// is stored outside the journal.
 func (d *decider) erase(e *journal.Entry) error {
-	// During a transfer, the receiving district does not have its copy of the data yet.
+	// Refuse while the case is being transferred to another district, which has yet to copy the data.
 	if d.cmd.IsInTransit {
 		return d.refuse(casefile.CodePending, textInTransit)
 	}
@@ -66,8 +65,8 @@ func (d *decider) erase(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// propagateErase writes the entry which records that personal values of this child case were erased because they were
-// erased in its parent, or in a case further up. The engine sends this command, so no permission or reason is needed.
+// propagateErase records the erasure of personal values in this child case's journal. It is used when the values were
+// erased in the parent case or another ancestor. The engine sends this command, so no permission or reason is needed.
 func (d *decider) propagateErase(now time.Time) error {
 	e := d.draft(now, journal.Erased)
 	e.Event = journal.EventErase

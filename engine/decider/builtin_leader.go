@@ -38,8 +38,8 @@ func (d *env) isLeader(officer string) bool {
 	return d.view.HeadsAnyUnit(officer) && slices.ContainsFunc(d.heldUnits(), oversees)
 }
 
-// checkRemindable refuses a unit head's reminder to work on the case if there is no work to do, because the case has
-// ended, is suspended or is waiting for somebody else.
+// checkRemindable checks that there is work on the case about which a unit head can send a reminder. It returns a
+// refusal if the case has ended, is suspended or is waiting for somebody else.
 func (d *env) checkRemindable(time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(casefile.CodeClosed, textEnded(d.m, d.c))
@@ -83,7 +83,7 @@ func (d *env) authoriseExplain(now time.Time) (string, error) {
 
 // authoriseReview checks that the actor may review an officer's answer, by accepting or returning it. An answer is an
 // explanation of the case, or a response to a detected problem. The actor must supervise the case (see isLeader).
-// Nobody may review an answer that involves them, so at least one waiting answer must not involve the actor.
+// Nobody may review an answer that involves them, so the check fails if all the waiting answers involve the actor.
 //
 // authoriseReview returns the officer on whose behalf the actor acts, or "".
 func (d *env) authoriseReview(now time.Time) (string, error) {
@@ -101,12 +101,15 @@ func (d *env) authoriseReview(now time.Time) (string, error) {
 	return whom, nil
 }
 
-// askable returns the officers whom the actor may ask to explain their handling of the case, sorted by ID. If the actor
-// is a substitute, the whom parameter names the absent unit head. Otherwise it is "".
+// askable returns the officers whom a unit head may ask to explain their handling of the case, sorted by ID. The head
+// is the actor or, if the actor is a substitute, the absent head given as the argument.
 //
-// An officer must have had a part in the case. That is true of the assigned officer, of everybody who made a
-// transition, and of the heads of the units that have had the case. From rules edition 7, it is also true of everybody
-// who passed the case on. The officer must also have access to the case, and must work under the head who asks.
+// An officer must work under that head, have access to the case, and be one of these:
+//
+//   - the assigned officer;
+//   - an officer who made a transition;
+//   - the head of a unit that has had the case;
+//   - an officer who passed the case on (since edition 7 of the engine's rules).
 func (d *env) askable(whom string) []string {
 	people := []string{d.c.Assignee.Officer}
 	for _, made := range d.c.Fold.Actions {
@@ -150,11 +153,11 @@ func (d *env) defaultAsked() string {
 	return ""
 }
 
-// reviewable returns the entry numbers of the answers that the actor may accept or return. An answer is an officer's
-// explanation of the case, or a response to a finding (a detected problem).
+// reviewable returns the entry numbers of the answers that the actor may accept or reject. An answer is an officer's
+// explanation of the case, or a response to a detected problem.
 //
-// Nobody may review an answer if they gave it or are named in its finding. If the actor is a substitute, the whom
-// parameter names the absent officer, and the rule applies to both.
+// Nobody may review their own answer, or an answer about a problem that involves them. If the actor is a substitute,
+// the argument is the absent officer, and the rule applies to both.
 func (d *env) reviewable(whom string) (seqs []int64) {
 	answers := d.c.Fold.Answers
 	for _, answer := range answers {
@@ -191,9 +194,9 @@ func (d *decider) explain(e *journal.Entry) error {
 func (d *decider) acceptAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerAccepted) }
 func (d *decider) returnAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerReturned) }
 
-// review records a unit head's verdict on an officer's explanation or response to a finding, by completing and emitting
-// the draft entry e. verdict is journal.AnswerAccepted or journal.AnswerReturned. Command.Answer gives the entry number
-// of the answer under review.
+// review fills in and emits e, the journal entry in which a unit head accepts or rejects an officer's answer, such as
+// an explanation of a delay. The verdict is journal.AnswerAccepted or journal.AnswerReturned. Command.Answer gives the
+// entry number of the answer.
 func (d *decider) review(e *journal.Entry, verdict journal.Kind) error {
 	e.Kind = verdict
 	e.Answer = d.cmd.Answer
@@ -241,9 +244,9 @@ func supervisionOptions(
 	return list
 }
 
-// askForm completes o, the form on which a unit head asks for an explanation, by adding a field at the top for choosing
-// the officer. The field is optional if the default officer (see defaultAsked) can be asked. askForm refuses nothing
-// itself, and only passes on the caller's error.
+// askForm completes o, the form on which a unit head asks an officer for an explanation. It adds a field at the top for
+// choosing the officer. The field is optional if the default officer (see defaultAsked) can be asked. The given error
+// is returned unchanged.
 func (d *env) askForm(o *Option, refused error, _ time.Time) error {
 	askable := d.askable(o.For)
 	field := d.officerField(labelAsked, askable)
@@ -255,9 +258,11 @@ func (d *env) askForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// reviewForm completes o, the form on which a unit head accepts or returns an officer's answer. An answer is an
-// explanation of the case, or a response to a detected problem. reviewForm adds a field at the top for choosing the
-// answer, which is optional if there is only one. It refuses nothing itself, and only passes on the caller's error.
+// reviewForm completes the form on which a unit head accepts an officer's answer or sends it back. An answer is an
+// explanation of the case, or a response to a detected problem.
+//
+// It adds a field at the top for choosing which answer to review. The field is optional if there is only one answer.
+// The given error is returned unchanged.
 func (d *env) reviewForm(o *Option, refused error, _ time.Time) error {
 	field := Field{
 		Name: casefile.AnswerName, Title: labelAnswer, kind: answerField, Need: Required, Filled: d.cmd.Answer != 0,

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// RulingInput is the input of the [journal.EventRule] command, by which a unit head excuses a past delay, charges it to
-// a unit, or revokes such a ruling.
+// RulingInput is the input of the [journal.EventRule] command. With that command, a unit head rules on which unit, if
+// any, is to blame for a past delay. The command can also revoke an earlier ruling.
 type RulingInput struct {
 	journal.Ruling
 	// Unreadable names the form fields that the caller could not parse. If there are any, the command is refused.
@@ -25,9 +25,9 @@ type RulingInput struct {
 	Refusal *casefile.Refusal
 }
 
-// IsRuling reports whether sending event to case c would run the built-in [journal.EventRule] command, by which a unit
-// head excuses a delay or charges it to a unit. It returns false if the current state has a transition of the same
-// name, because the transition takes precedence.
+// IsRuling reports whether sending the event to case c would run the built-in [journal.EventRule] command. With that
+// command, a unit head decides which unit, if any, is to blame for a delay. IsRuling returns false if the current state
+// has a transition of the same name, because the transition takes precedence.
 func IsRuling(m *procedure.Machine, c *casefile.Case, event string) bool {
 	return event == journal.EventRule && c.Started() && m.State(c.State).Transition(event) == nil
 }
@@ -40,9 +40,11 @@ func (d *env) rulingInput() RulingInput {
 	return *d.cmd.Ruling
 }
 
-// authoriseRule checks that the actor may make a ruling, a decision to excuse a delay or charge it to a unit. The actor
-// must be entitled to rule on at least one unit; see [casefile.MayRuleOn]. A substitute may not rule, because they
-// could excuse their own delay in the name of their head. The string result is therefore always "".
+// authoriseRule checks that the actor may make a ruling, which excuses a delay or blames it on a unit. The actor must
+// be entitled to rule on at least one unit; see [casefile.MayRuleOn].
+//
+// Nobody may rule on another officer's behalf, because a head's substitute could then excuse their own delay. The
+// string result, which would name that other officer, is always "".
 func (d *env) authoriseRule(time.Time) (string, error) {
 	mayRuleOn := func(unit organisation.Unit) bool { return casefile.MayRuleOn(d.view, d.cmd.Actor, &unit) }
 	isHead := journal.IsOfficer(d.cmd.Actor) && slices.ContainsFunc(d.view.Units(), mayRuleOn)
@@ -52,8 +54,8 @@ func (d *env) authoriseRule(time.Time) (string, error) {
 	return "", nil
 }
 
-// rule handles a unit head's command to excuse a past delay, charge it to a unit, or revoke such a ruling. It validates
-// the input, and then completes and emits the draft entry e.
+// rule handles a unit head's command to excuse a past delay, blame a unit for it, or revoke such a decision. It
+// validates the input, and then fills in and emits the journal entry e.
 func (d *decider) rule(e *journal.Entry) error {
 	request := d.rulingInput()
 	if err := d.checkRulingInput(&request, e); err != nil {
@@ -68,11 +70,11 @@ func (d *decider) rule(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// checkRulingInput validates a ruling, which is a unit head's decision to excuse a past delay or charge it to a unit.
-// It makes only the checks that do not need the case's history.
+// checkRulingInput validates a ruling, which is a unit head's decision about who, if anyone, is to blame for a past
+// delay. It makes only the checks that do not need the case's history. e is the journal entry that will record the
+// ruling.
 //
-// A new ruling must pass checkTerms. A request to revoke a ruling must give only that ruling's entry number, which must
-// be lower than that of the draft entry e.
+// A new ruling must pass checkTerms. A revocation must give the number of an earlier entry, and nothing else.
 func (d *env) checkRulingInput(request *RulingInput, e *journal.Entry) error {
 	if err := d.checkReadable(request); err != nil {
 		return err
@@ -103,9 +105,12 @@ func (d *env) checkReadable(request *RulingInput) error {
 	return joinRefusals(refusals...)
 }
 
-// checkTerms validates a new ruling, a unit head's decision to excuse a delay or charge it to a unit. The period must
-// not be empty, and must have ended by now. The officer and the unit are optional, but must be known to the district if
-// they are given. One refusal lists every invalid field.
+// checkTerms validates a new ruling, in which a unit head decides who, if anyone, is to blame for a delay. It returns
+// one refusal that lists every field that breaks these rules:
+//
+//   - From and To must give a period that is not empty and has ended.
+//   - HeldBy, if set, must be a present or former officer of the district.
+//   - Charge, if set, must be one of the district's units.
 func (d *env) checkTerms(ruling *journal.Ruling, now time.Time) error {
 	var badStart, badEnd, badOfficer, badUnit error
 	if ruling.From.IsZero() {
@@ -145,11 +150,10 @@ func (d *env) hasEverServed(officer string, now time.Time) bool {
 	return false
 }
 
-// rulingForm adds fields at the top of o, the form on which a unit head excuses a delay or charges it to a unit. If the
-// command revokes an earlier ruling, the only added field is that ruling's entry number.
+// rulingForm adds fields at the top of o, the form on which a unit head rules which unit, if any, is to blame for a
+// delay. If the command revokes an earlier ruling, the only added field is that ruling's entry number.
 //
-// If the actor may not send the command, the caller passes that refusal in refused, and rulingForm returns it.
-// Otherwise rulingForm refuses only values that could not be parsed.
+// It returns the given error if that is not nil. Otherwise it returns a refusal if any value could not be parsed.
 func (d *env) rulingForm(o *Option, refused error, now time.Time) error {
 	request := d.rulingInput()
 
@@ -170,9 +174,9 @@ func (d *env) rulingForm(o *Option, refused error, now time.Time) error {
 	return cmp.Or(refused, d.checkReadable(&request))
 }
 
-// termFields returns the form fields for a ruling, a unit head's decision to excuse a delay or charge it to a unit. The
-// fields are the start and end of the period, and optionally the officer concerned and the unit to charge. given holds
-// the values entered so far.
+// termFields returns the form fields with which a unit head excuses a delay or blames a unit for it. The fields are the
+// start and end of the delay, and optionally the officer concerned and the unit to blame. The first argument holds the
+// values entered so far.
 func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 	bound := Field{kind: valueField, Type: procedure.Instant, Need: Required, Max: now.UTC().Format(time.RFC3339Nano)}
 	name := Field{kind: valueField, Type: procedure.String, Need: Optional}
@@ -184,8 +188,8 @@ func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 	}
 
 	charge := field(name, casefile.RulingCharge, labelCharge, given.Charge != "")
-	// Offer only the units on which the actor may rule. The actor journal.Engine requests a generic form, as for a
-	// viewer who has no part in the case, so it gets all units.
+	// Offer only the units that the actor may blame for a delay. If the actor is journal.Engine, the form is for nobody
+	// in particular, so offer all units.
 	for _, unit := range d.view.Units() {
 		if d.cmd.Actor == journal.Engine || casefile.MayRuleOn(d.view, d.cmd.Actor, &unit) {
 			charge.Choices = append(charge.Choices, Choice{Value: unit.ID, Title: unit.Title})

@@ -84,7 +84,8 @@ func (d *env) authoriseClaim(now time.Time) (string, error) {
 // current state. For example, whoever drafted a decision may not approve it.
 //
 // A barred officer must not claim the case or be assigned to it. That would lock their colleagues out, and nobody could
-// make the transition. Rules editions before 7 had no such check, so the result is false for them.
+// make the transition. This check was added in edition 7 of the engine's rules. Under earlier editions, the result is
+// always false.
 func (d *env) isBarredFromStep(officer string) bool {
 	return !d.isBeforeEdition7() && d.isBarred(officer, transitionPlan{route: route{to: d.m.State(d.c.State)}})
 }
@@ -95,9 +96,8 @@ func textBarredFromStep(officer string) casefile.ReasonFunc {
 	}
 }
 
-// claim reserves the case for the actor, or for the officer on whose behalf the actor acts. It completes and emits the
-// draft entry e. An officer may claim a case that the engine gave automatically to a colleague, and e.TakenFrom then
-// records that colleague.
+// claim reserves the case for the actor, or for the officer on whose behalf the actor acts. It fills in and emits the
+// journal entry e. If the engine had automatically given the case to a colleague, e.TakenFrom records that colleague.
 func (d *decider) claim(e *journal.Entry) error {
 	e.Kind = journal.Claimed
 	e.Assignee = e.Assignee.WithOfficer(cmp.Or(e.For, e.Actor))
@@ -173,10 +173,9 @@ func (d *decider) assign(e *journal.Entry) error {
 }
 
 // assignForm completes o, the form on which a unit head assigns the case, by adding a field for choosing the officer.
-// It returns the reason why the command is unavailable, or nil.
 //
-// If the actor may not assign the case, the caller passes that refusal in refused, and assignForm returns it. Otherwise
-// assignForm refuses only if the chosen officer is invalid or there is nobody to choose.
+// If the caller has already found a reason to refuse the command, it passes that error, and assignForm returns it
+// unchanged. Otherwise assignForm returns a refusal if the chosen officer is invalid or there is nobody to choose.
 func (d *env) assignForm(o *Option, refused error, now time.Time) error {
 	field := d.officerField(labelOfficer, d.presentOfficers(now))
 	o.Fields = append(o.Fields, field)
@@ -203,9 +202,11 @@ func (d *env) authoriseForward(now time.Time) (string, error) {
 	return d.authoriseForwardTo(receivers, now)
 }
 
-// authoriseForwardTo checks that the actor may forward the case to at least one of the units in receivers. The assignee
-// may do so. From rules edition 7, so may a head who supervises both the current unit and the receiving unit, which
-// lets that head end a dispute between the two. It returns the officer on whose behalf the actor acts, or "".
+// authoriseForwardTo checks that the actor may forward the case to at least one of the given units. It returns the
+// officer on whose behalf the actor acts, or "".
+//
+// The assignee may forward the case. A head who supervises both the current and the receiving unit may too, and can
+// thus end a dispute between them. Heads have this right since edition 7 of the engine's rules.
 func (d *env) authoriseForwardTo(receivers []string, now time.Time) (string, error) {
 	whom, refused := d.authoriseAssignee(now)
 	if refused == nil || d.isBeforeEdition7() {
@@ -238,8 +239,8 @@ func (d *env) forwardAssignee() (journal.Assignee, error) {
 	if unit != "" && d.c.MayGoTo(unit) {
 		for _, role := range rolesToForwardTo(state) {
 			if slices.Contains(d.c.UnitsFor(d.m, d.view, role), unit) {
-				// Keep Office, because a forward does not change which other office does the step. If the case is
-				// confidential, somebody in the new unit must be able to read it.
+				// If an outside office is doing the step, it continues to do so. If the case is confidential, somebody
+				// in the new unit must be able to read it.
 				assignee := journal.Assignee{Unit: unit, Role: role, Office: d.c.Assignee.Office}
 				return assignee, d.checkSomebodyIsLeft(assignee, "")
 			}
@@ -259,13 +260,13 @@ func (d *env) forwardAssignee() (journal.Assignee, error) {
 	return journal.Assignee{}, withFieldError(refusal, casefile.UnitName, casefile.Invalid)
 }
 
-// rolesToForwardTo returns the roles whose units may receive a case that is forwarded in state. The role that owns the
-// state comes first.
+// rolesToForwardTo returns the roles to which a case in the given state may be forwarded. The role that owns the state
+// comes first.
 func rolesToForwardTo(state *procedure.State) []string {
 	return append([]string{state.Owner}, state.ForwardTo...)
 }
 
-// forward passes the case to the unit in Command.Unit without changing its state, by completing and emitting the draft
+// forward passes the case to the unit in Command.Unit without changing its state. It fills in and emits the journal
 // entry e.
 func (d *decider) forward(e *journal.Entry) error {
 	assignee, err := d.forwardAssignee()
@@ -287,11 +288,10 @@ func (d *decider) forward(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// forwardForm completes o, the form for forwarding the case, by adding a field for choosing the receiving unit. It
-// returns the reason why the command is unavailable, or nil.
+// forwardForm completes o, the form for forwarding the case, with a field for choosing the receiving unit.
 //
-// If the actor may not forward the case, the caller passes that refusal in refused, and forwardForm returns it.
-// Otherwise forwardForm refuses only if the chosen unit is invalid or there is no unit to choose.
+// If the command has already been refused, pass that error, which is returned unchanged. Otherwise forwardForm returns
+// a refusal if the chosen unit is invalid or there is no unit to choose.
 func (d *env) forwardForm(o *Option, refused error, now time.Time) error {
 	targets := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
 	if refused == nil { // offer a head only the units that they supervise
@@ -405,9 +405,9 @@ func (d *env) presentOfficers(now time.Time) []string {
 	})
 }
 
-// BackAtWork returns when an officer who is on leave at now will be back: the first time after the leave at which the
-// office is open according to cal. For example, if the leave ends on Friday evening and the office is closed at
-// weekends, the result is opening time on Monday. BackAtWork returns zero if the officer is not on leave.
+// BackAtWork returns when an officer will be back from leave: the first time after the leave at which the office is
+// open according to cal. For example, if the leave ends on Friday evening and the office is closed at weekends, the
+// result is opening time on Monday. BackAtWork returns zero if the officer is not on leave at the given time.
 func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
 	// Another period of leave may have begun by the time that the office next opens.
 	for until := org.AwayUntil(officer, now); !until.IsZero(); until = org.AwayUntil(officer, back) {
@@ -416,8 +416,7 @@ func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, 
 	return back
 }
 
-// forwardTargets returns the IDs of the other units to which c can be forwarded while it is in state, without
-// duplicates.
+// forwardTargets returns the distinct IDs of the other units to which c can be forwarded in the given state.
 func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *casefile.Case) []string {
 	var units []string
 	for _, role := range rolesToForwardTo(state) {

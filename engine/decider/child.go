@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// childID returns the ID of a new child case. The parameters are the parent's ID, the request's name, and the sequence
-// number of the parent's entry that makes the request. The ID is deterministic, so a request that is delivered twice
-// opens only one case.
+// childID returns the ID for a child case that a parent case asks to open. The parameters are the parent's ID, the name
+// of that request, and the sequence number of the parent's entry that makes it. The ID is deterministic, so a request
+// that is delivered twice opens only one case.
 //
 // The ID is a version 8 UUID: the first 16 bytes of a SHA-256 hash, with the version and variant bits set. The hash
 // covers "motcua-child-1", parent, name and seq in decimal, each followed by a zero byte.
@@ -57,9 +57,9 @@ func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refus
 		}
 	}
 
-	// Check the unit of each child that will really be requested, by calling addressOf only for its error. Skip a child
-	// that asks another office to do the state's work (IsSteps). Such a request is not always sent, so requestSteps
-	// checks its unit instead.
+	// Check the unit of each child case that will be opened; addressOf fails if the unit is invalid. Skip children in
+	// which another office carries out steps of this procedure. They are not always opened, so requestSteps checks
+	// their units instead.
 	for i := range opens {
 		declared := &opens[i]
 		isAsked, err := d.asks(declared, choice)
@@ -74,9 +74,9 @@ func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refus
 	return refused
 }
 
-// requestChildren adds a request to the draft entry for each child case that the destination state opens. A child case
-// asks another office for an opinion or for other work. If an earlier request of the same name is still open, the entry
-// also recalls that request. The choice parameter holds any units that the command names for the children.
+// requestChildren requests the child cases that a state opens when the case enters it, and records the requests in the
+// given journal entry. A child case asks another office for an opinion or for other work. If an earlier request for the
+// same child is still open, it is cancelled. The last argument holds any units that the command chose for the children.
 func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, choice unitChoice) error {
 	for i := range to.Opens {
 		declared := &to.Opens[i]
@@ -108,10 +108,10 @@ func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, cho
 }
 
 // newChildRequest builds the request that opens a child case for another office. It works out the child's ID, district,
-// unit, time limit and initial data from the procedure's declaration of the child. The choice parameter holds any unit
-// that the command names for the child.
+// unit, time limit and initial data from the procedure's declaration of the child. If the current command selects a
+// unit for the child, the last argument holds that unit.
 //
-// The request is meant for the given draft entry, but the caller must add it there.
+// The caller must add the result to the given journal entry.
 func (d *decider) newChildRequest(
 	entry *journal.Entry, declared *procedure.Child, choice unitChoice,
 ) (journal.ChildRequest, error) {
@@ -140,7 +140,7 @@ func (d *decider) newChildRequest(
 	if err := d.resolveLimit(entry, declared, &req); err != nil {
 		return journal.ChildRequest{}, err
 	}
-	// The office has no district to send the request to, so this case's own unit records the office's answer.
+	// The office is outside the system, so this case's own unit must enter the office's answer.
 	if district == "" {
 		d.giveToDesk(&req, entry, journal.OfficeUnbound)
 	}
@@ -149,12 +149,12 @@ func (d *decider) newChildRequest(
 	return req, nil
 }
 
-// passToChild copies into req the data with which a child case starts: the field values and documents that
-// declared.With lists, under the child's names for them.
+// passToChild copies into req the field values and documents with which a child case starts. The With list in the
+// child's declaration says what to copy, and what each item is called in the child.
 func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Child) {
-	// IsRequest means that the child has no procedure of its own, as with a request for an opinion. Its time limits
-	// depend on the categories of this case's district, such as "remote", so pass those on. Any other child records its
-	// own categories.
+	// A child without a procedure of its own, such as a request for an opinion, has time limits that depend on the
+	// categories of the parent's district (for example, "remote"). Pass those on. Any other child records its own
+	// categories.
 	if declared.IsRequest() {
 		req.Classes = d.facts.Classes()
 	}
@@ -184,8 +184,8 @@ func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Chi
 	}
 }
 
-// notifyChildren adds a notice for each open child case to e, the draft entry that ends the case. The notice tells the
-// child that its parent has ended.
+// notifyChildren tells each open child case that its parent has ended, by adding notices to e, the journal entry that
+// ends the parent.
 func (d *env) notifyChildren(e *journal.Entry) {
 	for i := range d.c.Children {
 		if ch := &d.c.Children[i]; ch.Open() {
@@ -194,16 +194,15 @@ func (d *env) notifyChildren(e *journal.Entry) {
 	}
 }
 
-// ErrNotRelated means that the engine delivered a message between a parent case and a child case to a case that has no
-// such parent or child.
+// ErrNotRelated means that a case received a message from a supposed parent or child case, but has no such parent or
+// child.
 var ErrNotRelated = errors.New("decider: the delivery is not from a child or the parent of this case")
 
-// decideDelivery handles the command if it is a delivery: a message that the engine itself sends to a case, usually
-// about a related case, such as "your child case has ended". It returns done == false for any other command, which the
-// caller must then handle.
+// decideDelivery handles the command if it is a delivery: a message that the engine itself sends to a case, such as
+// "your child case has ended". It returns false for any other command, which the caller must then handle.
 //
-// It handles an opening only if that continues a case that another district has transferred, so the caller must open a
-// child case. It handles a reopening only if that undoes a transfer that the receiving district refused.
+// An opening or a reopening counts as a delivery only as part of a transfer between districts. In particular, opening a
+// child case is left to the caller.
 func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 	// Deliveries skip authorisation, so they must be told apart from outside commands. An outside command has an ID, or
 	// has a person as its actor.
@@ -232,7 +231,8 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 			return true, d.applyPassedCorrection(now)
 		}
 	case journal.EventExclude:
-		// the parent has barred an officer; the same command from Engine must be refused
+		// This event bars an officer from all access to a confidential case. It is a delivery only if the parent case
+		// sends it.
 		if d.cmd.Actor == journal.Parent {
 			return true, d.takeExclusion(now)
 		}
@@ -253,9 +253,8 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 }
 
 // childEnded handles the engine's message that a child case, such as a request for another office's opinion, has ended.
-// It writes an entry in the parent with the child's outcome and the values that the child returns. The entry also notes
-// whether a timeout may have been unfair to that office; see isCrossed. childEnded ignores a repeated or outdated
-// message.
+// It writes an entry in the parent with the child's outcome and the values that the child returns. It ignores a
+// repeated or outdated message.
 func (d *decider) childEnded(now time.Time) error {
 	end := d.cmd.End
 	if end == nil || d.c.Child(end.Case) == nil {
@@ -292,7 +291,8 @@ func (d *decider) childEnded(now time.Time) error {
 		d.recordAnswer(entry, child, end)
 		return d.emit(entry)
 	}
-	// The other district declined the request, so this case's own unit may have to record the office's answer.
+	// The request went to an office in another district, and that district declined it. This case's own unit may then
+	// have to enter the office's answer on its behalf.
 	if end.IsDeclined {
 		if err := d.askDeskInstead(entry, child); err != nil {
 			return err
@@ -305,19 +305,18 @@ func (d *decider) childEnded(now time.Time) error {
 	}
 	entry.Data = appendRenamed(entry.Data, end.Data, returnedFields(d.m, child))
 
-	// The answer does not count if a later request has replaced this one. Nor does it count if this case has already
-	// acted on an earlier answer, and the child was then reopened (IsSetAside).
+	// The answer does not count if a later request has replaced this one. Nor does it count if the child was reopened
+	// after this case had acted on its first answer (IsSetAside).
 	//
-	// Record the values of such an answer, but set WasActedOn so that they are not copied into this case. They are
-	// copied only if the case is later rolled back to a point at which the request counted. An answer to a replaced
-	// request needs no such flag if it has no values.
+	// Set WasActedOn, so that the answer's values are recorded but not applied. They take effect only if the case is
+	// later rolled back to a point at which the request counted.
 	answersReplacedRequest := !d.c.IsCurrent(child) && len(entry.Data) > 0
 	if child.IsSetAside() || answersReplacedRequest {
 		entry.Child.WasActedOn = true
 		return d.emit(entry)
 	}
 
-	// A returned value may be the date that an "until" time limit refers to, so update those due dates.
+	// A time limit may run until the date in a field that the child has just returned, so update such due dates.
 	if err := d.moveUntilDates(entry); err != nil {
 		return err
 	}

@@ -15,8 +15,8 @@ import (
 // answer: make a transition, claim, forward or correct. An asker may still read that case and add notes, and a head may
 // still assign it to somebody else.
 
-// askersOf returns the officers who count as asking for the opinion called name, which the draft entry e requests from
-// another office. These officers may not give the opinion themselves. The result is sorted.
+// askersOf returns, sorted, the officers who count as requesting the named opinion from another office. They may not
+// give that opinion themselves. e is the journal entry that makes the request.
 //
 // Officers who asked for the same opinion earlier are included. This stops an officer who got an unfavourable answer
 // from having a colleague ask again, and then answering that request themselves.
@@ -45,9 +45,9 @@ func (d *env) askersOf(e *journal.Entry, name string) []string {
 	return slices.Compact(askers)
 }
 
-// checkNotAsker stops officers from answering their own request. If the case is a request for an opinion, it refuses
-// the command when the actor asked for that opinion. It also refuses when whom, the officer on whose behalf the actor
-// acts, asked for it.
+// checkNotAsker stops officers from answering their own request for an opinion. If the case is such a request, it
+// refuses a command sent by or on behalf of an officer who asked. The argument is the officer on whose behalf the
+// command is sent.
 func (d *env) checkNotAsker(whom string) error {
 	if len(d.c.Askers) == 0 || !journal.IsOfficer(d.cmd.Actor) {
 		return nil
@@ -61,8 +61,8 @@ func (d *env) checkNotAsker(whom string) error {
 	return cmp.Or(d.refuseIfAsker(d.cmd.Actor), d.refuseIfAsker(whom))
 }
 
-// unlessAsker wraps a call to an authorise function, whose results are whom and err. If that call succeeded,
-// unlessAsker also checks that the actor is not answering their own request for an opinion; see checkNotAsker.
+// unlessAsker takes the results of an authorisation check, and adds a further check: the actor must not be answering
+// their own request for an opinion. See checkNotAsker.
 func (d *env) unlessAsker(whom string, err error) (string, error) {
 	if err != nil {
 		return "", err
@@ -83,19 +83,19 @@ func (d *env) refuseIfAsker(officer string) error {
 	return withArg(d.refuseWithNames(casefile.CodeSeparation, reason, journal.EventOpen), "officer", officer)
 }
 
-// isHeldInAnyRole reports whether the case is a request for an opinion that any officer of the asked unit may answer.
-// Normally the officer needs the role that the procedure names, but that role cannot be used in these situations:
+// isHeldInAnyRole reports whether the case is a request for an opinion that any officer of the receiving unit may
+// answer. Normally the officer needs a role that the procedure names. No role is required if:
 //
-//   - Another district asked, and a role of the same name may mean something else here.
-//   - An officer chose the unit freely (IsAdvisory), so the district has given the role to no unit.
-//   - The asking unit records an outside office's answer itself (AtDesk), and does not have that office's role.
+//   - the request comes from another district, where the role's name may mean something else;
+//   - the request is ad hoc, and so can go to any unit (IsAdvisory); or
+//   - the unit only enters the answer of an outside office (AtDesk).
 func (d *env) isHeldInAnyRole() bool {
 	isFromElsewhere := d.c.Parent.District != d.c.District
 	return d.m.IsOpinion() && (isFromElsewhere || d.m.IsAdvisory() || d.c.AtDesk != "")
 }
 
-// askedAssignee returns the assignee of a child case in which a unit is asked for its opinion, when any officer of that
-// unit may answer; see isHeldInAnyRole. The next parameter is the transition being made, and named is the asked unit.
+// askedAssignee returns the assignee for a case that asks the given unit for its opinion. It is used when any officer
+// of that unit may answer; see isHeldInAnyRole.
 //
 // The assignee is that unit, or its successor if it was dissolved, with the role [organisation.AnyRole]. askedAssignee
 // returns a refusal if there is no such unit.

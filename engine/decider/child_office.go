@@ -30,12 +30,12 @@ import (
 // transition, or if the case is confidential. A request for an opinion that no district takes is opened in the parent's
 // own district instead; see [journal.DeskReason].
 
-// officeIn returns the other office that does the work of the given state, or zero if the case's own unit does that
-// work. The state must not be final. The choice parameter holds any unit that the command has chosen within the other
+// officeIn returns the office to which the work of the given state is delegated, or zero if the case's own unit does
+// the work. The state must not be final. The choice parameter holds any unit that the command has chosen within that
 // office.
 func (d *decider) officeIn(state *procedure.State, choice unitChoice) journal.Office {
 	switch {
-	// this child case only records an outside office's answer, and its state's owner names that office
+	// This case exists only to record the answer of an outside office, which state.Owner names.
 	case d.c.AtDesk != "":
 		return journal.Office{Name: state.Owner}
 	case state.WaitsFor != procedure.WaitsForAgency:
@@ -49,15 +49,15 @@ func (d *decider) officeIn(state *procedure.State, choice unitChoice) journal.Of
 	return journal.Office{Name: state.At, District: district}
 }
 
-// addressOf returns the district and the unit to which a request for a child case must be sent. The declared parameter
-// is the procedure's declaration of the child, and choice holds any unit that the command names for it.
+// addressOf returns the district and the unit to which a request for a child case must be sent. It takes the
+// procedure's declaration of the child, and any unit that the command has chosen for it.
 //
-// The returned unit is "" if the receiving district chooses the unit. Both results are "" if the office has no district
-// in the system.
+// The returned unit is "" if the receiving district chooses the unit. Both results are "" if the office being asked has
+// no district in the system.
 func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (district, unit string, err error) {
-	// IsRequest is true of a child without a procedure of its own, such as a request for an opinion. declared.At names
-	// either the role of the office to ask, or a field that holds its district. There are no units to choose from if it
-	// names a field, or a role that no unit has. Refuse a named unit then, rather than silently ignore it.
+	// A simple request (IsRequest), as for an opinion, may have no units to choose from. That happens if its
+	// destination (declared.At) is a role that no unit has, or is a field that holds a district. Refuse a unit in the
+	// command then, rather than silently ignore it.
 	hasUnits := len(d.unitsToAsk(declared)) > 0
 	if declared.IsRequest() && !hasUnits && choice.unitOf(declared.Name) != "" {
 		return "", "", d.refuseUnit(casefile.UnitPrefix + declared.Name)
@@ -69,8 +69,8 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	case declared.IsAtField:
 		return d.districtInField(declared), "", nil
 	case declared.IsRequest() && !hasUnits:
-		// No unit has the role declared.At, so this case's own unit records the office's answer. That is impossible for
-		// a child with a procedure of its own, which pickUnitToAsk refuses below.
+		// No unit has the role, so this case's own unit will enter the office's answer. That works for a simple
+		// request, as for an opinion. A child that runs a procedure of its own is refused below.
 		return "", "", nil
 	}
 
@@ -85,9 +85,9 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	return d.c.District, bound, nil
 }
 
-// districtInField returns the district to which a request must go, when the procedure takes that district from a field
-// of the case. The field's name is declared.At. districtInField returns "" if the field is unset, or if it has the
-// value "other", which means an office outside the system.
+// districtInField returns the district in which to open a child case, when the procedure reads that district from the
+// parent case's data. [procedure.Child.At] names the field to read. The result is "" if the field is unset, or if its
+// value is "other", which means an office outside the system.
 func (d *decider) districtInField(declared *procedure.Child) string {
 	if place := d.facts.Value(declared.At).Text; place != procedure.OtherDistrict {
 		return place
@@ -95,11 +95,11 @@ func (d *decider) districtInField(declared *procedure.Child) string {
 	return ""
 }
 
-// requestSteps asks another office to do the work of the given state, by adding a request for a child case to the draft
-// entry.
+// requestSteps asks another office to do the work of the given state in a child case. It records the request in the
+// given journal entry.
 //
-// No request is sent if the office has no district in the system, or if the case is confidential and must not be
-// disclosed. The case's own unit then records the office's answer itself.
+// No request is sent if the office does not use this system, or if the case is confidential. The case's own unit then
+// enters the office's answer itself.
 func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, choice unitChoice) error {
 	// The request would carry all the case's values and documents, which only the readers of a confidential case may
 	// see.
@@ -116,8 +116,8 @@ func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, cho
 	if err != nil {
 		return err
 	}
-	// AtDesk means that the office has no district. No child case is needed, because this case's own unit records all
-	// of the office's work in one transition.
+	// AtDesk is set if the office does not use this system. No child case is needed, because this case's own unit
+	// records all of the office's work in one transition.
 	if req.AtDesk != "" {
 		return nil
 	}
@@ -132,9 +132,9 @@ func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, cho
 	return nil
 }
 
-// giveToDesk readdresses the request req to this case's own unit (the "desk"), because the office for which it was
-// meant cannot receive it. The unit's officers then record that office's answer on its behalf. The unit is the assignee
-// in the given draft entry. The why parameter says why the office cannot be asked directly.
+// giveToDesk redirects a request that another office cannot receive, and records the given reason. The request goes
+// instead to this case's own unit (the "desk", entry.Assignee.Unit), whose officers will enter that office's answer on
+// its behalf.
 func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why journal.DeskReason) {
 	req.AtDesk = why
 	req.District = d.c.District
@@ -149,14 +149,14 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 		return
 	}
 	for _, officer := range d.view.OfficersInRole(req.Unit, organisation.AnyRole) {
-		// The entry may be bringing the case to this unit, so also count an officer in the assigned role who gets
-		// access on its arrival.
+		// The case may only now be arriving at this unit. Do not exclude an officer who has the assigned role and will
+		// gain access when the case arrives.
 		isReader := d.isOpenTo(officer)
 		if d.view.HasRole(officer, req.Unit, entry.Assignee.Role) {
 			isReader = isReader || d.readsOnArrival(officer, entry.Assignee)
 		} else if !d.c.Started() {
-			// This entry opens the case. Until then isOpenTo is true of everybody, so count only the opening officer as
-			// a reader.
+			// The case is only now being opened, so isOpenTo still returns true for everybody. Count only the officer
+			// who opens it as a reader.
 			isReader = officer == entry.Actor
 		}
 
@@ -166,12 +166,12 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 	}
 }
 
-// askDeskInstead is called when this case has asked another district for its opinion, and that district has declined to
-// take the request. It adds a replacement request to the draft entry. The replacement goes to this case's own unit,
-// which then records the other office's answer.
+// askDeskInstead replaces a request for an opinion that another district has declined to take. The new request, which
+// is added to the given journal entry, goes to this case's own unit. That unit then enters the other office's answer on
+// its behalf.
 //
-// Nothing is added if the case no longer waits for the opinion. A request that an officer chose to make (IsAdvisory) is
-// replaced only if the office objected in an earlier answer, because it takes a new answer to resolve that objection.
+// Nothing is added if the case no longer waits for the opinion. An ad hoc request (IsAdvisory) is not replaced either,
+// unless the office has objected earlier and a new answer is needed to lift the objection.
 func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child) error {
 	declared := declaration(d.m, declined)
 	isAwaited := !d.c.Ended() && d.c.Heeds(declined)
@@ -203,17 +203,16 @@ func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child)
 	return nil
 }
 
-// recallSteps tells another office to stop working on the case's current step, by adding a notice to the draft entry.
-// It is called when the entry takes the step away from that office. It does nothing if no office has an open request
-// for the step.
+// recallSteps tells another office to stop working on the case's current step, by adding a notice to the journal entry
+// being built. It does nothing if no office has an open request for the step.
 func (d *env) recallSteps(entry *journal.Entry) {
 	if request := d.c.OpenStepsRequest(); request != nil {
 		entry.Notices = append(entry.Notices, journal.ChildNotice{ID: request.ID, District: request.District})
 	}
 }
 
-// isLeftToOffice reports whether transition is reserved for another office: that office has an open request to do the
-// current step of c, and transition is one of the answers that the office can choose.
+// isLeftToOffice reports whether a transition is reserved for another office, which has been asked to do the case's
+// current step. While that request is open, the transitions with which the office can answer are reserved for it.
 func isLeftToOffice(m *procedure.Machine, c *casefile.Case, transition *procedure.Transition) bool {
 	return c.OpenStepsRequest() != nil && m.State(c.State).IsOfficeTransition(transition)
 }
@@ -222,8 +221,8 @@ func isLeftToOffice(m *procedure.Machine, c *casefile.Case, transition *procedur
 // current step, some transitions are for that office to choose, and an officer who tries to make one is refused. The
 // whom parameter is the person on whose behalf the actor acts, or "".
 func (d *env) checkNotLeftToOffice(transition *procedure.Transition, whom string) error {
-	// A preview of due dates (WaiveBy) is exempt, because no office could answer in a preview. So is an officer who
-	// acts for the applicant, because the applicant may be entitled to make the same transition.
+	// Make two exceptions. A preview of due dates (WaiveBy) cannot wait for the office to answer. And the applicant may
+	// be entitled to make the same transition, through an officer.
 	isPreview := d.waive&WaiveBy != 0
 	isDesk := journal.IsOfficer(d.cmd.Actor) && whom != journal.Applicant
 	if isPreview || !isDesk || !isLeftToOffice(d.m, d.c, transition) {
@@ -237,17 +236,18 @@ func textOfficeHasStep(office i18n.Text) i18n.Text {
 	return i18n.T("«%s» is handling this step, so only that office can take this action; wait for it to act, or ask a head to recall the request", office)
 }
 
-// recordAnswer completes the draft entry which records that another office has finished doing a step for this case.
-// request is the child case in which the office worked, and end says how that child ended.
+// recordAnswer fills in a journal entry with the answer of another office, which was asked to do a step of this case.
+// The last two arguments are the child case that carried this request, and how that child ended.
 //
-// The office answers by choosing one of this case's transitions. recordAnswer copies the reason, and the values and
-// documents which that transition accepts, into the entry. They are applied to the case only when the transition is
-// made.
+// The office answers by choosing one of this case's transitions and supplying its input: a reason, values and
+// documents. recordAnswer copies that input into the entry. The input is applied to the case only when the transition
+// is made.
 func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *ChildEnd) {
 	entry.Child.IsSteps = true
 
-	// Copy nothing if a migration has removed the state, or if the request was abandoned or cancelled. If a newer
-	// request has merely replaced it, do copy the answer, which counts again if the case is rolled back.
+	// Copy nothing if the request was abandoned or cancelled, or if a migration has removed the state in which this
+	// case waited for it. Do copy the answer if the request was merely replaced by a newer one, because the answer
+	// counts again if the case is rolled back.
 	state := d.m.State(request.State)
 	if state == nil || request.IsDropped || request.IsWithdrawn {
 		return
@@ -271,11 +271,12 @@ func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *C
 	d.markUnchanged(entry, d.cmd.Unchanged)
 }
 
-// offerAnswer takes part in the search for the case's next automatic action, of which *first is the earliest found so
-// far. If another office has finished doing the current step, the transition that it chose is such an action. It is due
-// at the time when the office finished, and replaces *first if it comes earlier.
+// offerAnswer proposes a candidate for the case's next automatic action. The given alarm holds the earliest candidate
+// so far, and is overwritten if the new one is earlier.
 //
-// A transition that has already been tried and has failed is not offered again. The case's own unit must then act.
+// The current step may be delegated to another office, whose answer selects the case's next transition. That transition
+// is the candidate, and is due from the time of the answer. It is not proposed again after it has failed; the case's
+// own unit must then act.
 func (d *env) offerAnswer(first *alarm, state *procedure.State) {
 	request := d.c.StepsRequest()
 	if request == nil || request.Open() || !d.takesAnswerOf(request) {
@@ -290,15 +291,15 @@ func (d *env) offerAnswer(first *alarm, state *procedure.State) {
 	}
 }
 
-// inputOf returns the input for a transition that another office has chosen. An office that does a step for this case
-// finishes by choosing the next transition, and supplies a reason, values and documents for it. inputOf returns them as
-// an entry, so that the transition's conditions can read them.
+// inputOf returns the input for a transition that another office has chosen. An office can do a step of this case in a
+// child case. It finishes by choosing this case's next transition, and supplies a reason, values and documents. inputOf
+// returns those as an entry, so that the transition's conditions can read them.
 //
-// The trigger parameter is the pending action that fires the transition. The result is nil if no office chose the
-// transition, as for a timeout.
+// The argument is the pending action that fires the transition. The result is nil if no office chose the transition, as
+// for a timeout.
 func (d *env) inputOf(trigger *alarm) *journal.Entry {
-	// Answer is set only for an office that did this case's steps. An automatic transition, such as one that waits for
-	// all children, may have the same child as its trigger, but the office did not choose it.
+	// Answer is set only if the child did steps of this case. Such a child can also trigger an automatic transition,
+	// such as one that waits for all children. Exclude that too, because no office chose it.
 	if trigger.child == nil || trigger.child.Answer == nil || trigger.transition.Automatic() {
 		return nil
 	}
@@ -321,9 +322,9 @@ func (d *env) inputOf(trigger *alarm) *journal.Entry {
 	return input
 }
 
-// checkUnitsForSteps is called before opening a child case in which this district carries out steps for another case.
-// It refuses the opening if any of the steps has no unit to do it, because the child would get stuck there. After a
-// refusal, the asking district can still record this office's answer itself.
+// checkUnitsForSteps refuses to open a child case if any of its steps has no unit to do it, because the child would get
+// stuck there. It is called when a parent case delegates some of its steps to an office in this district. After a
+// refusal, the parent's district can still record that office's answer by hand.
 func (d *env) checkUnitsForSteps() error {
 	for _, step := range d.m.States {
 		if !step.Final() && len(d.c.UnitsFor(d.m, d.view, step.Owner)) == 0 {

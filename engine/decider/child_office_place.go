@@ -8,17 +8,17 @@ import (
 // A procedure can send a request to whichever district a field of the case names. This file redirects such requests
 // when that field changes.
 
-// redirectRequests sends requests to the right office after the field that names the office's district has changed. For
-// example, a procedure may ask the district in which the land lies, and an officer may correct that district.
+// redirectRequests resends any of the case's requests that should now go to a different office. For example, a
+// procedure may consult the district in which a plot of land lies, and an officer may correct the field that holds that
+// district.
 //
-// redirectRequests emits one entry that recalls the old requests and makes new requests, or no entry if nothing has
-// changed. The current step passes to the new office too, even if the case's own unit had been acting for the old
-// office.
+// It emits one entry that cancels the old requests and makes new ones, or no entry if nothing has changed. If the
+// current step was delegated to the old office, the step passes to the new office too.
 func (d *decider) redirectRequests() error {
 	state := d.m.State(d.c.State)
 	steps := state.Request()
-	// steps is the request that gives this state's work to another office, or nil if there is none. It is redirected
-	// only if it takes its district from a field (IsAtField), and that field now names a different office.
+	// If this state delegates its work to a district that is given in a field (IsAtField), check whether that field has
+	// changed.
 	hasOtherOffice := steps != nil && steps.IsAtField && d.officeIn(state, nobodyChooses) != d.c.Assignee.Office
 	misdirected := d.misdirectedOpinions()
 	if !hasOtherOffice && len(misdirected) == 0 {
@@ -39,8 +39,8 @@ func (d *decider) redirectRequests() error {
 	return d.emit(e)
 }
 
-// redirect is called when a field that names another office's district has changed. It adds requests for the new
-// district to the draft entry e, and recalls the requests that they replace.
+// redirect resends a case's requests to a different office. It is needed when a field of the case determines which
+// office to ask, and that field has changed. It adds the new requests to the journal entry e, and cancels the old ones.
 //
 // The opinions parameter lists the opinions to ask for again. If hasOtherOffice is true, the work of the current step
 // passes to the new office too.

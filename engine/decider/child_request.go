@@ -42,9 +42,9 @@ func (d *env) mayManageRequests(person string) bool {
 	return d.isAssignee(person) || d.mayAssign(person)
 }
 
-// beginRequestChange does the setup shared by the commands that make, extend or recall a request to another office. It
-// copies Command.Request into the draft entry e. The command must say which request it means. Only a command that makes
-// a new request may also name a unit.
+// beginRequestChange starts filling in the journal entry e for a command that makes, extends or recalls a request to
+// another office. The command is refused if it does not name the request. Only a command that makes a new request may
+// also name a unit.
 func (d *decider) beginRequestChange(e *journal.Entry) error {
 	e.Kind = journal.RequestChanged
 	e.Request = d.cmd.Request
@@ -61,9 +61,11 @@ func (d *decider) beginRequestChange(e *journal.Entry) error {
 	return nil
 }
 
-// askRequest handles an officer's command to ask another office for an opinion or for other work, by completing and
-// emitting the draft entry e. Command.Request names either a request that the procedure declares, or any unit to ask
-// for advice. The new request replaces the current request of the same name.
+// askRequest handles an officer's command to ask another office for an opinion or for other work. It fills in and emits
+// the journal entry e.
+//
+// Command.Request is either the name of a request that the procedure declares, or a unit to ask for advice. If the case
+// already has a request of that name, the new one replaces it.
 func (d *decider) askRequest(e *journal.Entry) error {
 	if err := d.beginRequestChange(e); err != nil {
 		return err
@@ -104,8 +106,8 @@ func (d *env) askableRequests() (list []*procedure.Child) {
 	return list
 }
 
-// askableRequest returns the procedure's request to another office that has the given name, or nil if an officer cannot
-// make such a request now; see askableRequests.
+// askableRequest looks up, by name, one of the requests that the procedure lets an officer send to other offices. It
+// returns nil if that request cannot be made now; see askableRequests.
 func (d *env) askableRequest(name string) *procedure.Child {
 	for _, declared := range d.askableRequests() {
 		if declared.Name == name {
@@ -115,9 +117,10 @@ func (d *env) askableRequest(name string) *procedure.Child {
 	return nil
 }
 
-// askDeclared handles an officer's command to send one of the procedure's own requests to another office. It adds the
-// named request to the draft entry e. Any condition on the request is ignored, because the officer has asked for it
-// explicitly. The command must not give a due date, because the procedure sets the time limit.
+// askDeclared handles an officer's command to send a request to another office, when the procedure declares that
+// request under the given name. It adds the request to e, the journal entry being built. Any condition in the
+// declaration is ignored, because the officer has asked explicitly. The command must not give a due date, because the
+// procedure sets the time limit.
 func (d *decider) askDeclared(e *journal.Entry, name string) error {
 	declared := d.askableRequest(name)
 	if declared == nil { // only another state declares the request, and only opinions can be asked for from any state
@@ -143,10 +146,9 @@ func (d *decider) askDeclared(e *journal.Entry, name string) error {
 	return nil
 }
 
-// askForSteps handles an officer's command to send the current step to another office again, when the procedure gives
-// that step to the other office. It adds the new request to the draft entry e, and recalls any open request for the
-// step. It returns a refusal if no request can be sent, because the case is confidential or the office has no district
-// in the system.
+// askForSteps handles an officer's command to ask another office, once more, to do the current step. It adds the new
+// request to the journal entry e, and cancels any open request for the step. It returns a refusal if the case is
+// confidential or the office is outside the system.
 func (d *decider) askForSteps(e *journal.Entry, declared *procedure.Child, choice unitChoice) error {
 	state := d.m.State(d.c.State)
 	if err := d.requestSteps(e, state, choice); err != nil {
@@ -164,9 +166,9 @@ func (d *decider) askForSteps(e *journal.Entry, declared *procedure.Child, choic
 	return nil
 }
 
-// askAdvice adds a request for advice to the draft entry. In such a request, an officer asks a unit of their own choice
-// for an opinion that the procedure does not declare. draft.Request.Name gives that unit, as "unit" or "district:unit".
-// The new request cancels any open request of the same name.
+// askAdvice adds a request for advice to the journal entry being built. Advice is an extra opinion that the procedure
+// does not declare. The officer chooses which unit to ask, and draft.Request.Name gives that choice as "unit" or
+// "district:unit". The new request cancels any open request of the same name.
 func (d *decider) askAdvice(draft *journal.Entry) error {
 	district, unit, isUnit := d.adviserOf(draft.Request.Name)
 	switch {
@@ -211,15 +213,15 @@ func (d *decider) askAdvice(draft *journal.Entry) error {
 	return nil
 }
 
-// leastTimeToAnswer is the minimum time that an office gets to answer an advisory request. It stops an officer from
-// making another office late by setting an impossible date.
+// leastTimeToAnswer is the minimum time that an office gets to answer an ad hoc request for its opinion. It stops an
+// officer from making that office late by setting an impossible date.
 var leastTimeToAnswer = calendar.Limit{N: 5, Unit: calendar.WorkingDay}
 
-// adviceDue returns when the answer to a request for advice is due. In such a request, an officer asks a unit of their
-// own choice for an opinion. The officer may give a due date in the draft entry. If that date is missing or too soon,
-// the unit gets leastTimeToAnswer (5 working days) instead.
+// adviceDue returns when a unit must answer an officer's ad hoc request for its opinion. That is normally the date that
+// the officer chose, draft.Request.Due. If the date is missing or too soon, the unit gets leastTimeToAnswer (5 working
+// days) instead.
 //
-// Before rules edition 6, a date was required and there was no minimum.
+// Before edition 6 of the engine's rules, a date was required and there was no minimum.
 func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 	date := draft.Request.Due
 	if d.isBeforeEdition6() {
@@ -239,12 +241,11 @@ func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 	return d.laterDue(date, draft.At)
 }
 
-// inheritedObjection is called when an officer asks the given unit for advice. An earlier request may have been
-// answered with an objection (a refusal to agree) by a unit that has since been dissolved. If that objection is
-// unresolved and the given unit is a successor, inheritedObjection returns the earlier request's name. Otherwise it
-// returns "".
+// inheritedObjection looks for an unresolved objection from a dissolved unit that the given unit has replaced. It
+// returns the name of the request that was answered with the objection, or "".
 //
-// The new request must reuse that name, because only an agreement under the same name resolves the objection.
+// For example, unit A is asked for its opinion, objects, and is then merged into unit B. A new request to B must reuse
+// the name of the request to A, so that B's agreement resolves A's objection.
 func (d *env) inheritedObjection(district, unit string) string {
 	if district != d.c.District {
 		return ""
@@ -266,9 +267,11 @@ func (d *env) inheritedObjection(district, unit string) string {
 // of the journal.
 var unitElsewhere = regexp.MustCompile(`^[a-z0-9_-]{1,64}:[a-z0-9_-]{1,64}$`)
 
-// adviserOf parses name, the unit that an officer wants to ask for advice, which is "unit" or "district:unit". isUnit
-// is false if this district has no such unit. For another district's unit only the syntax is checked, and a unit that
-// does not exist is detected when the request is delivered.
+// adviserOf parses the name of the unit that an officer wants to ask for advice. The name has the form "unit" or
+// "district:unit".
+//
+// For a unit of this district, isUnit reports whether the unit exists. For another district's unit, it reports only
+// whether the syntax is valid; existence is checked when the request is delivered.
 func (d *env) adviserOf(name string) (district, unit string, isUnit bool) {
 	district, unit, namesDistrict := strings.Cut(name, ":")
 	if !namesDistrict {
@@ -292,9 +295,9 @@ func (d *env) adviceName(district, unit string) string {
 	return district + ":" + unit
 }
 
-// laterDue converts the due date that an officer gave for a request to another office into an instant, using the
-// district's calendar. It returns a refusal if the date is missing or outside the calendar, or if the instant is not
-// after the given time.
+// laterDue returns the instant at which a request to another office falls due, given the date that an officer chose. It
+// uses the district's calendar. It returns a refusal if the date is missing or outside the calendar, or if the instant
+// is not after the given time.
 func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 	if date == 0 {
 		return time.Time{}, withProblem(
@@ -321,9 +324,8 @@ func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 	return due, nil
 }
 
-// openRequest returns the request to another office that a command wants to extend or recall. The draft entry gives its
-// name in e.Request.Name. openRequest returns a refusal if the case is not waiting for an answer to a request of that
-// name.
+// openRequest returns the unanswered request to another office that e.Request.Name identifies, so that a command can
+// extend or cancel it. It returns a refusal if the case is waiting for no such request.
 func (d *env) openRequest(e *journal.Entry) (*casefile.Child, error) {
 	name := e.Request.Name
 	if district, unit, isUnit := d.adviserOf(name); isUnit && !declaresRequest(d.m, name) {
@@ -337,8 +339,9 @@ func (d *env) openRequest(e *journal.Entry) (*casefile.Child, error) {
 	return child, nil
 }
 
-// extendRequest handles an officer's command to give another office more time to answer an open request. It completes
-// and emits the draft entry e, which notifies the office's child case of the new due date.
+// extendRequest handles an officer's command to give another office more time to answer an open request. That office
+// works on the request in a child case. extendRequest completes and emits the new journal entry e, which tells the
+// child case its new due date.
 func (d *decider) extendRequest(e *journal.Entry) error {
 	if err := d.beginRequestChange(e); err != nil {
 		return err
@@ -351,8 +354,7 @@ func (d *decider) extendRequest(e *journal.Entry) error {
 		return d.refuse(casefile.CodeTimer, textHasOwnLimits, casefile.RequestName)
 	}
 
-	// The new date must be after the old date. It must also be in the future, which does not follow if the request is
-	// overdue.
+	// The new due date must be after the old one, and also in the future, because the old one may have passed.
 	due, err := d.laterDue(e.Request.Due, calendar.Later(child.Due, e.At))
 	if err != nil {
 		return err
@@ -365,13 +367,14 @@ func (d *decider) extendRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// isExtensible reports whether this case sets the due date of its child case ch, and so may extend it. That is true of
-// a request for an opinion or for some of this case's steps. It is false of a child that runs a procedure of its own,
-// with its own time limits.
+// isExtensible reports whether this case sets the due date of its child case ch, and so may extend it. That is true if
+// the child was opened to give an opinion, or to carry out some of this case's steps. It is false if the child runs a
+// procedure of its own, with its own time limits.
 func (d *env) isExtensible(ch *casefile.Child) bool { return declaration(d.m, ch).IsRequest() }
 
-// recallRequest handles an officer's command to cancel an open request to another office. It completes and emits the
-// draft entry e, which notifies the office's child case that its answer is no longer needed.
+// recallRequest handles an officer's command to cancel an open request to another office. That office works on the
+// request in a child case. recallRequest completes and emits the new journal entry e, which tells the child case that
+// its answer is no longer needed.
 func (d *decider) recallRequest(e *journal.Entry) error {
 	if err := d.beginRequestChange(e); err != nil {
 		return err
@@ -392,9 +395,9 @@ func (d *decider) recallRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// checkRecall returns a refusal if officer may not cancel child, an open request to another office. Only a head may
-// recall a step that the other office is doing. Nobody may recall an opinion or other child case that the procedure
-// requires.
+// checkRecall returns a refusal if the officer may not recall (cancel) an open request to another office. If that
+// office is carrying out one of the case's steps, only a head may recall the request. Nobody may recall an opinion or
+// other child case that the procedure requires.
 func (d *decider) checkRecall(child *casefile.Child, officer string) error {
 	// After a recall, this case's own unit does the step. Require a head, because otherwise the unit could take over
 	// any office's work at will.
@@ -427,11 +430,11 @@ func (d *decider) isIndispensable(child *casefile.Child) bool {
 	return isTrue
 }
 
-// requestObstacle checks whether the case's requests to other offices allow it to migrate to the given version of its
-// procedure. It returns a description of the obstacle, or a zero Text if there is none.
+// requestObstacle returns the reason why the case's requests to other offices prevent its migration to the given
+// version of its procedure, or a zero Text if they do not. The new version:
 //
-// The new version must accept every possible answer to each open request. An officer may also have asked for advice
-// that the procedure does not declare. The new version must not declare a request under that same name.
+//   - must accept every possible answer to each open request;
+//   - must not declare a request whose name the case already uses for an ad hoc request.
 func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]

@@ -20,8 +20,9 @@ import (
 // it has sent, and a request that times out reports how many changes it had received. If the request's count is lower,
 // the timeout has "crossed" a notice and does not count as an answer; see isCrossed.
 
-// suspendRequests adds a notice to e, the draft entry that suspends the case, for each child case whose answer is still
-// awaited. Each child is suspended too when its notice is delivered.
+// suspendRequests passes a case's suspension on to the child cases that have yet to answer it. The argument is the new
+// journal entry that records the suspension. It gets a notice for each such child, and the child is suspended when its
+// notice is delivered.
 func (d *env) suspendRequests(e *journal.Entry) {
 	for i := range d.c.Children {
 		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) {
@@ -32,11 +33,11 @@ func (d *env) suspendRequests(e *journal.Entry) {
 	}
 }
 
-// resumeRequests tells the case's children to resume, by adding notices to e, the draft entry that ends the case's
+// resumeRequests tells the case's children to resume, by adding notices to e, the journal entry that ends the case's
 // suspension. A notice goes to each child whose answer is still awaited, and to each child that was told to suspend.
 //
-// A child that was told to suspend gets the notice even if it has ended since. It could be reopened before the notice
-// to suspend reaches it, and would otherwise stay suspended.
+// A child that was told to suspend is notified even if it has ended. Otherwise it could be reopened, receive a delayed
+// notice to suspend, and never resume.
 func (d *decider) resumeRequests(e *journal.Entry) (err error) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
@@ -75,12 +76,15 @@ func (d *decider) dueAfterPause(child *casefile.Child, pause calendar.Pause) (du
 	return d.counter().LimitDue(limit, child.RequestedAt, child.PausesWith(pause))
 }
 
-// isCrossed reports whether a child case timed out unfairly, so that its parent must disregard the timeout. It applies
-// only to a child that asks another office to agree or object, and is false if end is not a timeout.
+// isCrossed reports whether a child case, which asks another office for its opinion, timed out unfairly. Its parent
+// must disregard such a timeout. The result is false for any other child or ending.
 //
-// The parent notifies the child of each suspension, resumption and extension. A timeout is unfair if one of those
-// notices was still on its way, like letters crossing in the post. It is also unfair if the parent has been suspended
-// at any time since the timeout, because a reopened child may never have been sent a notice.
+// When the parent is suspended, or extends the child's due date, it sends the child a notice. The child gets more time
+// only once that notice arrives. A timeout is unfair if:
+//
+//   - a notice was still on its way, like letters crossing in the post; or
+//   - the parent was suspended at or after the timeout. This rule covers a reopened child, which may never have had a
+//     notice.
 func (d *env) isCrossed(child *casefile.Child, end *ChildEnd) bool {
 	if !end.IsSilent || !declaration(d.m, child).IsOpinion() {
 		return false
@@ -121,13 +125,13 @@ func (d *decider) followMissedExtension(now time.Time) error {
 	return d.followChange(&missed, now)
 }
 
-// followChange records in a child case that its parent has been suspended or resumed, or has extended the child's due
-// date. The change parameter is the parent's notice. The new entry pauses, resumes or extends the child's timers
-// accordingly, and is written even if no timer changes.
+// followChange handles a notice from a parent case to its child. The notice says that the parent has been suspended or
+// resumed, or has extended the child's due date. followChange writes a journal entry that pauses, resumes or extends
+// the child's timers accordingly. It writes the entry even if no timer changes.
 func (d *decider) followChange(change *Command, now time.Time) error {
-	// The kind stays RequestChanged unless the notice pauses or resumes the timers. Even a notice that changes no timer
-	// is recorded, so that older notices are ignored afterwards, and because it may decide whether the case can end a
-	// suspension of its own; see [casefile.Case.IsSuspensionProlonged].
+	// Record the notice even if it changes no timer, so that older notices are ignored afterwards.
+	// [casefile.Case.IsSuspensionProlonged] depends on the record too. The entry's kind is replaced below if the case
+	// is suspended or resumed.
 	e := d.draft(now, journal.RequestChanged)
 	e.Event = change.Event
 	e.Actor = journal.Parent
@@ -157,9 +161,10 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 	return d.emit(e)
 }
 
-// followSuspension suspends a child case because its parent was suspended. It completes and emits the draft entry e,
-// which pauses the child's timers from the time at which e takes effect. Deadlines recorded as missed after that time
-// are retracted.
+// followSuspension suspends a child case because its parent was suspended. It fills in and emits the journal entry e.
+//
+// The parent's notice may arrive late, so e may be backdated. The timers are paused from e.EffectiveAt(), and any
+// deadline recorded as missed after that time is retracted.
 func (d *decider) followSuspension(e *journal.Entry) error {
 	from := e.EffectiveAt()
 	e.Kind = journal.Suspended
@@ -175,9 +180,9 @@ func (d *decider) followSuspension(e *journal.Entry) error {
 	return d.retractAfter(from) // these deadlines would not have passed if the notice had arrived at once
 }
 
-// followExtension extends a child case to the date that its parent has granted (draft.Request.Due), and emits draft. If
-// the current step has a due date, the step gains as much working time as the case. If the new date is not later than
-// the old date in this district's calendar, draft is emitted without any change to the timers.
+// followExtension extends a child case to the date that its parent has granted (draft.Request.Due), and emits the given
+// journal entry. If the current step has a due date, the step gains as much working time as the case. If the new date
+// is not later than the old one, the entry changes no timer.
 func (d *decider) followExtension(draft *journal.Entry) error {
 	from := draft.EffectiveAt()
 	due, err := sla.Counter{Calendar: d.cal}.DateDue(draft.Request.Due, calendar.Ending{})
@@ -206,7 +211,7 @@ func (d *decider) followExtension(draft *journal.Entry) error {
 	if err := d.moveDue(draft, timer.Name, due); err != nil {
 		return err
 	}
-	// If the case has no case timer, timer is the step timer, which has just been extended.
+	// Extend the step timer too, unless it is the timer that was just extended.
 	if !stepDue.IsZero() && timer.Name != sla.StepTimer {
 		if err := d.moveDue(draft, sla.StepTimer, stepDue); err != nil {
 			return err
@@ -216,8 +221,8 @@ func (d *decider) followExtension(draft *journal.Entry) error {
 	if err := d.emit(draft); err != nil {
 		return err
 	}
-	// Retract deadlines that passed while the notice was on its way. Lateness from before the extension stays on
-	// record.
+	// A deadline may have passed after the parent granted the extension, but before this case heard of it. Retract any
+	// record of missing such a deadline. Lateness from before the extension stays on record.
 	return d.retractAfter(from)
 }
 
@@ -240,8 +245,8 @@ func (d *decider) stepDueAfter(oldDue, newDue time.Time) (time.Time, error) {
 	return d.counter().LimitDue(sla.Limit{Limit: gained}, stepDue, nil)
 }
 
-// moveDue extends the named timer to a new due date, by adding a timer change to the draft entry e. The timer gets a
-// new limit that ends on that date; see limitEndingAt.
+// moveDue extends the named timer to a new due date, by adding a timer change to e, the journal entry being built. The
+// timer gets a new limit that ends on that date; see limitEndingAt.
 func (d *decider) moveDue(e *journal.Entry, name string, due time.Time) error {
 	timer := d.draftTimer(e, name)
 	// Leave out a pause that is still in progress, because its length is unknown. It postpones the due date when it
@@ -259,16 +264,16 @@ func (d *decider) moveDue(e *journal.Entry, name string, due time.Time) error {
 		return err
 	}
 
-	// BaseLimit is the limit without extensions. The new limit may be in a different unit from the old one, so it
-	// replaces BaseLimit instead of being added to it. Added records the working time that the timer gains.
+	// BaseLimit normally excludes extensions. Replace it here instead of adding to it, because the new limit may use a
+	// different unit of time. Record the working time that the timer gains in change.Added.
 	added := calendar.Limit{N: d.counter().WorkingMinutes(oldDue, due), Unit: calendar.WorkingMinute}
 	change := sla.Change{Kind: sla.Follow, Added: added, BaseLimit: limit, FirstLimit: d.firstLimit(timer)}
 	timer.Limit = limit
 	return d.addExtension(e, timer, change)
 }
 
-// followCommand is the part of [CommandOf] for an entry in which a child case recorded that its parent was suspended or
-// resumed, or extended the child's due date. It rebuilds the command that delivered that notice.
+// followCommand rebuilds the command that produced entry e, for [CommandOf]. The entry must record a notice that a
+// child case received from its parent, about a suspension, a resumption or an extension.
 func followCommand(e *journal.Entry) *Command {
 	return &Command{
 		Event:   string(e.Change()),
@@ -279,12 +284,12 @@ func followCommand(e *journal.Entry) *Command {
 	}
 }
 
-// limitEndingAt converts a due date into a time limit: it returns the limit that, counted from start and not during
-// pauses, ends at due. All pauses must have ended.
+// limitEndingAt converts a due date into a time limit that counts from the given start and excludes the given pauses.
+// All pauses must have ended.
 //
-// The limit is in working days if a whole number of them ends exactly at due. Otherwise it is in working minutes,
-// rounded down but at least 1. For example, with a five-day week, Monday to closing time on the next Monday is 5
-// working days, while 09:00 to 11:00 on one working morning is 120 working minutes.
+// The limit is in working days if a whole number of them fits exactly. Otherwise it is in working minutes, rounded down
+// but at least 1. For example, with a five-day week, Monday to closing time on the next Monday is 5 working days, while
+// 09:00 to 11:00 on one working morning is 120 working minutes.
 func (d *decider) limitEndingAt(due, start time.Time, pauses []calendar.Pause) (sla.Limit, error) {
 	inDays := func(n int) sla.Limit {
 		return sla.Limit{Limit: calendar.Limit{N: int64(max(n, 1)), Unit: calendar.WorkingDay}}
@@ -305,7 +310,7 @@ func (d *decider) limitEndingAt(due, start time.Time, pauses []calendar.Pause) (
 		return inDays(days), nil
 	}
 
-	// No whole number of days ends at due, so use the working time until due, minus the pauses.
+	// No whole number of days fits, so use the working time up to the due date, minus the pauses.
 	allowed := d.cal.Between(start, calendar.Later(start, due))
 	for _, pause := range pauses {
 		allowed -= d.cal.Between(calendar.Earliest(pause.From, due), calendar.Earliest(pause.To, due))

@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// requestOptions returns the actions that cmd.Actor can take now on the requests of case c (child cases that ask other
-// offices for work): send a request, extend its due date, or recall it. An action is listed only if there is at least
-// one office or request to choose for it.
+// requestOptions returns the actions with which cmd.Actor can now manage c's requests to other offices. Each request is
+// a child case. The possible actions are to send a request, extend its due date, or recall it. An action is omitted if
+// there is no office or request to apply it to.
 func requestOptions(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
 ) (list []Option) {
@@ -46,11 +46,13 @@ func requestOptions(
 	return list
 }
 
-// askRequestForm builds o, the form for sending a request to another office. It adds a field at the top that selects
-// the office. A request that the procedure declares may also need a choice of unit, and an ad hoc ("advisory") request
-// for an opinion takes a due date.
+// askRequestForm adds these fields at the top of o, the form for sending a request to another office:
 //
-// The refused parameter says why the actor may not use the form, or is nil, and is returned unchanged.
+//   - the office to ask;
+//   - the unit, if the procedure declares the request and several units could take it;
+//   - the due date, for an ad hoc ("advisory") request, which the procedure does not declare.
+//
+// The given error is returned unchanged.
 func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 	choices := d.declaredChoices()
 	declaresAny := len(choices) > 0
@@ -62,8 +64,8 @@ func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 			fields = append(fields, d.unitField(casefile.UnitName, labelUnit, unitField, units, d.cmd.Request.Unit))
 		}
 	} else if d.m.Advisory() != nil {
-		// No declared request is selected, so offer the due date of an advisory request. A declared request takes no
-		// date, so the field is conditional while the officer may still select such a request.
+		// Only an ad hoc request takes a date, so the field is conditional while the officer could still select a
+		// declared request.
 		due := d.requestDueField(now)
 		due.Need = Optional
 		if named == "" && declaresAny {
@@ -139,8 +141,7 @@ func (d *env) adviserChoices() (choices []Choice) {
 }
 
 // extendRequestForm builds o, the form for giving another office more time to answer. It adds two fields at the top:
-// which request to extend, and the new due date. The refused parameter says why the actor may not use the form, or is
-// nil, and is returned unchanged.
+// which request to extend, and the new due date. The given error is returned unchanged.
 func (d *env) extendRequestForm(o *Option, refused error, now time.Time) error {
 	// The new date must be later than the request's current due date. Until the officer has selected a request, use the
 	// due date of the request that is due soonest.
@@ -158,19 +159,19 @@ func (d *env) extendRequestForm(o *Option, refused error, now time.Time) error {
 }
 
 // recallRequestForm builds o, the form for withdrawing a request to another office. It adds a field at the top that
-// selects the request. The refused parameter says why the actor may not use the form, or is nil, and is returned
-// unchanged.
+// selects the request. The given error is returned unchanged.
 func (d *decider) recallRequestForm(o *Option, refused error, now time.Time) error {
 	d.setFacts(nil, "", now)
 	o.Fields = slices.Insert(o.Fields, 0, d.requestField(labelRequest, d.recallableChoices(o.For)))
 	return refused
 }
 
-// extensibleChoices returns a form choice for each unanswered request whose due date this case can extend.
+// extensibleChoices returns a form choice for each unanswered request that the case has sent to another office. It
+// omits requests whose due date cannot be extended.
 func (d *env) extensibleChoices() []Choice { return d.openRequestChoices(d.isExtensible) }
 
-// recallableChoices returns a form choice for each unanswered request that the actor may withdraw. whom is the officer
-// on whose behalf the actor acts, or "" if the actor acts for themselves.
+// recallableChoices returns a form choice for each unanswered request to another office that the actor may withdraw.
+// The argument is the officer on whose behalf the actor acts, or "".
 func (d *decider) recallableChoices(whom string) []Choice {
 	return d.openRequestChoices(func(ch *casefile.Child) bool {
 		return d.checkRecall(ch, cmp.Or(whom, d.cmd.Actor)) == nil

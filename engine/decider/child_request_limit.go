@@ -13,8 +13,8 @@ import (
 // parent has. The parent therefore works out the limit and sends it with the request. The request counts that limit in
 // its own calendar, in place of the limit that its own procedure declares.
 
-// resolveLimit works out how long another office has to answer req, a child case that the draft entry is about to
-// request. It selects one of the limits that the procedure declares, and sets req.Limit and req.Due.
+// resolveLimit works out how long another office has to answer req, and sets req.Limit and req.Due. It selects one of
+// the limits that the procedure declares. The given journal entry is the one that will make the request.
 //
 // The request may be for a step that the case has visited before. If the step's time carries over between visits, the
 // office gets only what is left, and req.Balance is set too.
@@ -57,7 +57,7 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 	return nil
 }
 
-// limitUpTo returns the time limit for a request to another office that is sent at start and must be answered by due.
+// limitUpTo returns the time limit for a request to another office, given when it is sent and when its answer is due.
 // If less than a working minute is left, it returns one working day, because otherwise the request would time out
 // before the office could answer.
 func (d *decider) limitUpTo(start, due time.Time) (sla.Limit, error) {

@@ -29,8 +29,8 @@ import (
 // the case's values require it, and it was never requested or its request was recalled. It is also missing if its
 // request timed out unfairly, for example while this case was suspended; see isCrossed.
 //
-// The entering parameter is the state that the case is about to enter, or nil. That state's opinions are left out,
-// because entering the state asks for them.
+// The argument is the state that the case is about to enter, or nil. Opinions that will be requested on entry to that
+// state are left out.
 func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedure.Child) {
 	for _, state := range d.m.States {
 		for i := range state.Opens {
@@ -73,17 +73,17 @@ func (d *decider) checkNothingRequired(way route) error {
 	return d.refuse(casefile.CodeRequired, reason, missing[0].Name)
 }
 
-// givesResult reports whether a planned transition gives the applicant the result. That is so if it issues the result,
-// or if it ends the case as done before any decision was issued, as in a procedure that issues no document. Ending the
-// case after the decision only hands the result over, and does not count.
+// givesResult reports whether the given transition grants the application. It does if it issues the result, such as a
+// permit. Some procedures issue no document, so ending the case as done counts too, unless a decision was issued
+// earlier.
 func (d *env) givesResult(way route) bool {
 	endsAsDone := way.to != nil && way.to.Outcome == procedure.Done
 	return way.issues(procedure.Result) || (endsAsDone && !d.c.Fold.HasDecision)
 }
 
-// followFacts brings the case's requests to other offices into line with its current values, which a correction, for
-// example, may have changed. It runs each time before timers are fired, and its entries have the time of the case's
-// last entry.
+// followFacts updates the case's requests to other offices after the case's data has changed, for example through a
+// correction. It always runs before timers are fired. Any entries that it writes get the same time as the case's last
+// entry.
 //
 // It redirects requests whose destination district has changed, and asks for opinions that have become required. If the
 // case could now reach its result without those opinions, followFacts moves it back to a state that waits for them. A
@@ -112,9 +112,9 @@ func (d *decider) followFacts() error {
 	return nil
 }
 
-// isDecided reports whether the office's decision on the case is made: the result or a refusal has been issued, and no
-// further result lies ahead. If an incorrect result is withdrawn for a reissue, the case is undecided again until the
-// new result is issued.
+// isDecided reports whether the office has made its final decision: it has issued a result (such as a permit) or a
+// refusal, and no later step can issue a result. If the office withdraws an incorrect result, the case is undecided
+// until the replacement is issued.
 func (d *env) isDecided() bool {
 	if !d.c.Fold.HasDecision {
 		return false
@@ -132,9 +132,11 @@ func mayIssueResult(state *procedure.State) bool {
 	})
 }
 
-// askRequired writes an entry that requests the missing opinions from other offices. It skips any request that cannot
-// be made, and writes no entry if none can. A skipped opinion stays missing, so checkNothingRequired keeps the case
-// from getting its result.
+// askRequired asks other offices for the given opinions, which the case requires but does not have. It records the
+// requests in one journal entry.
+//
+// It skips any request that cannot be made, and writes no entry if none can. A skipped opinion stays missing, so
+// checkNothingRequired keeps the case from getting its result.
 func (d *decider) askRequired(missing []*procedure.Child) error {
 	e := d.draft(d.c.At, journal.Stayed)
 	e.Event = journal.EventRequestAsk
@@ -177,8 +179,8 @@ func (d *env) unitAskedBefore(declared *procedure.Child) []ChildUnit {
 	return []ChildUnit{{Child: declared.Name, Unit: unit}}
 }
 
-// awaitsRequests reports whether a case in state waits for answers from its child cases: either state is declared as
-// such a wait, or it has an automatic transition that fires once all children have ended.
+// awaitsRequests reports whether the given state waits for answers from child cases. It does if the procedure says so,
+// or if the state has an automatic transition that fires once all children have ended.
 func awaitsRequests(state *procedure.State) bool {
 	followsAll := func(trans *procedure.Transition) bool {
 		return trans.Automatic() && trans.After.Kind == procedure.TriggerAllChildren
@@ -189,20 +191,18 @@ func awaitsRequests(state *procedure.State) bool {
 // waitToRepeat returns the state to which the case must go back to wait for another office's opinion, or nil if the
 // case can stay where it is.
 //
-// A correction, for example, can make an opinion required after the case has passed the state that waits for opinions.
-// The opinion is then requested without a transition. The case must go back if it has not waited since, and could reach
-// its result without waiting again.
+// For example, a case has passed the state that waits for opinions, and a correction then makes one more opinion
+// necessary. The engine requests that opinion at once, without a transition. The case must go back if it could
+// otherwise get its result without ever waiting for that opinion.
 //
-// The answer can change as the case moves, so followFacts checks every time. For example, a case that is heading for a
-// refusal need not wait, but may later be sent back and head for a result again.
+// The answer depends on the case's current state, so call waitToRepeat again after each move.
 func (d *env) waitToRepeat() *procedure.State {
 	if !slices.ContainsFunc(d.c.Children, func(ch casefile.Child) bool { return ch.IsAskedWithoutTransition }) {
 		return nil // the common case, which needs no search of the procedure
 	}
 
-	// Let a wait for the applicant's documents end first, so that the applicant keeps the time that they were given;
-	// the office may be unable to ask for those documents again. But if the next transition could give the result,
-	// going back afterwards would be too late.
+	// Do not interrupt a wait for the applicant's documents, because the office may be unable to ask for them again. Go
+	// back later, unless the very next transition could give the result.
 	if d.c.Fold.AwaitsDocuments && !d.mayGiveResultAtOnce() {
 		return nil
 	}
@@ -225,9 +225,8 @@ func (d *env) waitToRepeat() *procedure.State {
 	return lastWait
 }
 
-// mayGiveResultAtOnce reports whether the case is one transition away from issuing its result or ending as done,
-// ignoring guards. It is used when a case has to go back and wait for another office's opinion. Going back can be put
-// off only while the result is further away than that.
+// mayGiveResultAtOnce reports whether the case is one transition away from issuing its result or ending as done. The
+// transitions' conditions are ignored.
 func (d *env) mayGiveResultAtOnce() bool {
 	state := d.m.State(d.c.State)
 	isFirstTransition := func(from *procedure.State, _ *procedure.Transition) bool { return from == state }
@@ -249,9 +248,10 @@ func (d *env) lastWait() (wait *procedure.State, enteredSeq int64) {
 	return wait, enteredSeq
 }
 
-// bypassedWait returns a state that waits for child cases and from which the case's current state can be reached, or
-// nil. It is used when an opinion becomes required in a case that never waited, because a procedure may skip the
-// waiting state if there is nobody to ask.
+// bypassedWait returns a state that waits for child cases and comes before the case's current state, or nil.
+//
+// A case may skip such a state if it needs no other office's opinion. If an opinion becomes required later, the case
+// goes back to this state to wait for it.
 func (d *env) bypassedWait() *procedure.State {
 	current := d.m.State(d.c.State)
 	anyTransition := func(*procedure.State, *procedure.Transition) bool { return true }
@@ -274,12 +274,12 @@ func (d *env) canSkipWait() bool {
 	return slices.ContainsFunc(d.m.Ahead(d.c.State, leavesNoWait), givesResult)
 }
 
-// repeatWait writes an entry that moves the case to wait, a state that waits for other offices' answers. It is called
-// when an opinion was requested after the case had passed that state. No declared transition is used, so nobody is
-// counted as having sent the case back.
+// repeatWait writes an entry that moves the case back to the given state, to wait for other offices' answers. It is
+// called when an opinion was requested after the case had passed that state. No declared transition is used, so nobody
+// is counted as having sent the case back.
 //
-// If the case cannot enter wait, for example because no unit has the role that owns the state, repeatWait writes
-// nothing and returns nil.
+// If the case cannot enter the state, for example because no unit has the necessary role, repeatWait writes nothing and
+// returns nil.
 func (d *decider) repeatWait(wait *procedure.State) error {
 	e := d.draft(d.c.At, journal.Moved)
 	e.Event = journal.EventRequestAsk

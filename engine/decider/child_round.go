@@ -34,17 +34,20 @@ import (
 //     other requests and has no condition. The head decides even if the request is replaced or recalled meanwhile.
 
 // takesAnswerOf reports whether the answer of child case ch counts, so that it can trigger a transition and supply
-// values. It does not count if, for example, a newer request has replaced ch, or ch was reopened after this case had
-// acted on its first answer and no head has rolled this case back.
+// values. For example, it does not count if:
+//
+//   - a newer request has replaced ch; or
+//   - ch was reopened after this case had acted on its first answer, and that action has not been undone.
 func (d *env) takesAnswerOf(ch *casefile.Child) bool { return d.c.Heeds(ch) && !ch.IsSetAside() }
 
-// reliesOn reports whether trans may depend on the answer of the child case ch. The transition is automatic, and leaves
-// state once all children have ended.
+// reliesOn reports whether a transition may depend on the answer of the child case ch. The parent case makes this
+// transition automatically, from the given state, once all its children have ended. If ch is reopened after the parent
+// has acted on its answer, a dependent transition must wait until a unit head decides whether to roll the parent back.
 //
-// It is called when ch has been reopened after its parent acted on the answer. If the result is true, trans is held
-// back until the unit's head decides whether to return the parent to where it was when ch ended.
+// To be safe, the result is false only if both of these hold:
 //
-// To be safe, the result is false only if entering state starts other children but not ch, and trans has no guards.
+//   - The state opens child cases, and ch is not one of them.
+//   - The transition has no conditions.
 func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.Child) bool {
 	if len(state.Opens) == 0 || ch.IsOpenedBy(state) {
 		return true
@@ -53,12 +56,13 @@ func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.
 		slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.When != nil })
 }
 
-// asks reports whether a transition should send the request ch (a child case) that its destination state declares. The
+// asks reports whether the case should send request ch to another office on entering the state that declares ch. The
 // choice parameter holds any units that the officer has picked.
 //
-// The guard ch.When decides, with two exceptions. An office that has objected is always asked again, so that the
-// objection can be resolved. An opinion is not requested if that would only repeat the previous request; see
-// hasSameQuestion.
+// The condition ch.When decides, with two exceptions:
+//
+//   - An office that has objected is always asked again, so that the objection can be resolved.
+//   - An opinion is not requested if that would only repeat the previous request; see hasSameQuestion.
 func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
 	if d.c.Objection(ch.Name) != nil {
 		return true, nil
@@ -99,8 +103,8 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 	return hasSameValues && slices.Equal(again.Documents, current.SentDocuments)
 }
 
-// unitsToAsk returns the units to which the request ch (a child case) can be sent: the units to which the district has
-// given the role ch.At. It returns nil if a field of the case names the destination district.
+// unitsToAsk returns the units that may receive a request (a child case). Normally these are all units that have the
+// role ch.At. The result is nil if the request instead goes to a district that is named in one of the case's fields.
 //
 // The list is narrower if a unit has objected to an earlier request of the same name. Until that objection is resolved,
 // only that unit or its successors can be asked, provided that any of them still has the role.
@@ -115,8 +119,8 @@ func (d *env) unitsToAsk(ch *procedure.Child) []string {
 		return bound
 	}
 
-	// The list of bound units names a unit of another district as "district:unit", so write the objector that way too.
-	// No prefix is needed if the case's district has taken over the objector's district.
+	// A unit of another district is listed as "district:unit", so write the objecting unit that way too. No prefix is
+	// needed if its district has been merged into this one.
 	objectors := append(d.view.Successors(objection.Unit), objection.Unit)
 	if objection.District != d.c.District && !slices.Contains(d.view.Continues(), objection.District) {
 		objectors = []string{objection.District + ":" + objection.Unit}
@@ -129,11 +133,11 @@ func (d *env) unitsToAsk(ch *procedure.Child) []string {
 	return objectors
 }
 
-// pickUnitToAsk returns the unit that gets the request ch (a child case). The choice parameter holds any unit that the
-// officer has picked.
+// pickUnitToAsk returns the unit that is to receive a request (a child case that asks for an opinion or for work). The
+// second argument holds the unit that the officer has picked, if any.
 //
-// A unit may have objected to an earlier request of the same name. Until that objection is resolved, pickUnitToAsk
-// refuses a different unit, so that an officer cannot get round the objection by asking somebody else.
+// The same request may have been sent before, and answered with an objection. Until that objection is resolved,
+// pickUnitToAsk refuses a different unit, so that an officer cannot get round the objection by asking somebody else.
 func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, error) {
 	units := d.unitsToAsk(ch)
 	named := choice.unitOf(ch.Name)
@@ -155,8 +159,9 @@ func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, err
 	return d.pickUnit(casefile.UnitPrefix+ch.Name, units, named, last, ch.At, choice)
 }
 
-// recallReplaced tells a child case that its answer is no longer needed, because the draft entry e replaces it with a
-// new request of the same name. It adds that notice to e, unless there is no such child or the child has ended.
+// recallReplaced is called when journal entry e sends a request to another office. If an earlier request of the same
+// name is still open, recallReplaced cancels it. It does so by adding a notice to e for the child case that handles the
+// earlier request.
 func (d *env) recallReplaced(e *journal.Entry, name string) {
 	if earlier := casefile.CurrentAmong(d.c.Children, name); earlier != nil && earlier.Open() {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: earlier.ID, District: earlier.District})

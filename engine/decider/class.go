@@ -11,13 +11,14 @@ import (
 // A district can have classes, such as "remote", and a procedure can choose time limits by class. This file copies the
 // classes into the case's journal, so that a later change to a district's classes moves no due date.
 
-// recordClasses sets e.Classes in the draft entry e. Classes are categories of a district, such as "remote", and can
-// select a case's time limits. The first rule that applies decides:
+// recordClasses sets e.Classes in a new journal entry. Classes are categories of districts, such as "remote", and a
+// case's time limits can depend on them. The first rule that applies decides:
 //
-//   - If e sets the field [procedure.Place], which names the district where the land or business lies, e gets that
-//     district's classes. e.Place is set too.
+//   - An application may concern a place, such as a plot of land. If the entry says which district that place is in,
+//     that district's classes are used, and e.Place is set too.
 //   - A case that has already been opened keeps its classes.
-//   - A new case that exists only to carry its parent's request to another office gets the parent's classes.
+//   - A child case without a procedure of its own, such as a request for another office's opinion, gets its parent's
+//     classes.
 //   - Any other new case gets the classes of its own district.
 func (d *env) recordClasses(e *journal.Entry) {
 	place := journal.FindFieldValue(e.Data, procedure.Place)

@@ -62,8 +62,8 @@ type Command struct {
 	// Answer is used when Actor accepts an explanation that somebody has given, or sends it back. It is the sequence
 	// number of the entry with that explanation, and may be 0 if Actor has only one explanation to review.
 	Answer int64
-	// Ruling is the input of [journal.EventRule], by which a unit head excuses a delay or charges it to a unit. It is
-	// set if [IsRuling] is true for Event.
+	// Ruling is the input of [journal.EventRule], by which a unit head decides that a delay is nobody's fault, or
+	// blames a unit for it. It is set if [IsRuling] is true for Event.
 	Ruling *RulingInput
 	// Request is the input for sending, extending or recalling a request to another office; see
 	// [journal.ManagesRequest]. For [journal.EventParentExtended], it holds the new due date.
@@ -77,12 +77,12 @@ type Command struct {
 	Data []journal.FieldValue
 	// Documents holds the documents that come with the command. For [journal.EventErase], it names what to erase.
 	Documents []journal.Document
-	// Unchanged names the documents that are handed in again with files that the case or its predecessor already had.
-	// The documents may be in Documents, End or Passed. Package engine compares the files, because the journal holds
-	// only salted hashes. A replay trusts [journal.Entry.Unchanged].
+	// Unchanged names the documents in Documents, End or Passed whose files were already submitted to this case or its
+	// predecessor. Package engine compares the files, because the journal holds only salted hashes. A replay trusts
+	// [journal.Entry.Unchanged].
 	Unchanged []string
-	// Lacks names the documents to request from the applicant, including those in ExtraDocuments. In an officer's
-	// opening, it may name the documents that the applicant has not brought; see [MayOpenIncomplete].
+	// Lacks names the documents to request from the applicant, including those in ExtraDocuments. When an officer opens
+	// a case, it may name the documents that the applicant has not brought; see [MayOpenIncomplete].
 	Lacks []string
 	// ExtraDocuments holds the documents in Lacks that the procedure does not declare, and that the officer describes
 	// in free text. Each has the case's next [journal.ExtraDocumentName] and a salted hash of its description.
@@ -95,9 +95,8 @@ type Command struct {
 	// file that has expired, and has left out of the fields above. If there are any, the command is refused, and the
 	// refusal lists them with its other field errors. The Reason of an invalid input must not repeat the input's name.
 	FieldErrors []casefile.FieldError
-	// Questions is the input of [journal.EventAnswer], by which a person explains findings (suspicious patterns, such
-	// as a long delay). Each element identifies one finding. The first must concern that person. The explanation covers
-	// the others only if they concern that person too.
+	// Questions lists the detected problems, such as a long delay, that a person explains with [journal.EventAnswer].
+	// The first must concern that person. Any others that do not are ignored.
 	Questions []journal.Question
 
 	// Stated is a past time that Actor attests, or zero: when the application was really received, or when the
@@ -106,8 +105,9 @@ type Command struct {
 	Stated time.Time
 	// DuplicateOf is the number of the original case if this case is voided as a duplicate, or "".
 	DuplicateOf string
-	// NumberTakenBy is the number of another case that already has the result number that this command gives, or "".
-	// The journal does not record it, so a replay does not repeat that check.
+	// NumberTakenBy is set if the command numbers a result document, such as a permit, and another case already uses
+	// that document number. It holds the other case's number. The journal does not record it, so a replay does not
+	// repeat that check.
 	NumberTakenBy string
 	// HasOtherApplicant reports that this case and the case in DuplicateOf have different applicants. It is derived
 	// from personal data, so a replay does not repeat that check.
@@ -127,8 +127,9 @@ type Command struct {
 	// voided meanwhile. The request then cannot be confirmed.
 	IsOriginalVoided bool
 	// Classes holds the sorted categories (such as "remote") of another district, which can select the case's time
-	// limits. It is needed if the land or business lies in that district; see [casefile.ForeignPlace]. When a case is
-	// opened as another case's request, Classes is [journal.ChildRequest.Classes].
+	// limits. It is needed if the application concerns land or a business in that district; see
+	// [casefile.ForeignPlace]. When a case is opened as another case's request, Classes is
+	// [journal.ChildRequest.Classes].
 	Classes []string
 	// Versions holds the procedure versions to which a corrected time of receipt would migrate the case. It is set if
 	// the command states such a time, or such a correction is pending.
@@ -156,13 +157,12 @@ type Command struct {
 type Amount struct {
 	Timer string // the name of a case timer, or [sla.StepTimer]
 	Limit calendar.Limit
-	// Until, if not zero, is used instead of Limit. The timer is extended by the largest amount that makes it due on
-	// that date, and the entry records that amount.
+	// Until, if not zero, is the desired due date, and is used instead of Limit. The engine converts it to the longest
+	// permitted extension that gives that due date.
 	Until calendar.Date
 }
 
-// ChildUnit selects the unit that is first assigned a new child case. Child is the child's name in the parent's
-// procedure.
+// ChildUnit selects the unit in which a new child case starts. Child is the child's name in the parent's procedure.
 type ChildUnit struct{ Child, Unit string }
 
 // ChildEnd tells a parent case how its child case ended; see [Command.End]. Case is the child's id. State and Outcome
@@ -183,14 +183,14 @@ type ChildEnd struct {
 	// Followed counts the parent's suspensions, resumptions and extensions that had reached the child when it timed
 	// out.
 	Followed int
-	// IsDeclined means that the asked district did not accept the request, so the child was never opened. Outcome is
-	// then Cancelled, and At is the time of the request.
+	// IsDeclined means that the child was never opened, because its district did not accept the parent's request to
+	// open it. Outcome is then Cancelled, and At is the time of that request.
 	IsDeclined bool
 }
 
-// Sender identifies the journal entry of a parent or child case that a message to this case reports, such as the entry
-// that ended the child. Messages may be repeated or arrive out of order, so a case uses Seq to ignore any that is no
-// newer than the last message that it recorded.
+// Sender identifies the source of a message between a parent case and its child: the sending case, and the journal
+// entry that caused the message. Messages may be repeated or arrive out of order, so the receiver uses Seq to ignore
+// old ones.
 type Sender struct {
 	Case string
 	Seq  int64 // 0 if it is not known

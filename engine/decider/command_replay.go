@@ -10,11 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// CommandOf rebuilds the command that produced entry, so that an audit can decide the command again and compare the
-// outcome with entry. It returns nil for an entry that the engine writes without a command, such as a timer's expiry.
-// Command.Expect and the text of personal values are not in the journal, and stay empty.
+// CommandOf rebuilds the command that produced a journal entry, so that an audit can run the command again and compare
+// the outcome with the entry. It returns nil for an entry that the engine writes without a command, such as a timer's
+// expiry. Command.Expect and the text of personal values are not in the journal, and stay empty.
 //
-// c is the case before entry. Before replaying the command, the caller must supply what the journal only refers to:
+// c is the case as it was just before the entry. To replay the command, the caller must first supply what the journal
+// only refers to:
 //
 //   - For an opening, fill in c from entry.Opening.
 //   - For a migration, set Command.Migration.To to the version that entry.Migration names.
@@ -63,9 +64,9 @@ func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Co
 		}
 	}
 
-	// Decide writes the remaining entries of the engine by itself, so they need no command. The same goes for a
-	// transition that a notice from the parent case triggers. Such an entry has the parent as its actor and no command
-	// id. A child's opening may look the same, but does need a command.
+	// Return nil for the entries that Decide writes unprompted: the engine's own, and transitions that follow a parent
+	// case's notice. The latter have the parent as their actor, and no command id. A child's opening may look the same,
+	// but does need a command.
 	followsNotice := entry.Actor == journal.Parent && entry.Kind != journal.Opened && entry.Command == ""
 	if entry.Actor == journal.Engine || followsNotice {
 		return nil
@@ -83,8 +84,8 @@ func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Co
 	return cmd
 }
 
-// ordinaryCommandOf is the general case of [CommandOf]. It rebuilds the command that produced entry if that was an
-// opening, a transition or a built-in command such as a claim.
+// ordinaryCommandOf rebuilds the command that produced the given entry, for [CommandOf]. It handles openings,
+// transitions and built-in commands such as a claim.
 func ordinaryCommandOf(entry *journal.Entry) *Command {
 	cmd := &Command{
 		ID:              entry.Command,
@@ -124,8 +125,8 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 		}
 	}
 
-	// An opening records the documents that the applicant has not brought in Opening.Lacks. Its Entry.Lacks is empty,
-	// because nothing has been requested from the applicant yet.
+	// In a case's first entry, the missing documents are listed in Opening.Lacks. Entry.Lacks is empty there, because
+	// nothing has been requested from the applicant yet.
 	if entry.Opening != nil && len(entry.Opening.Lacks) > 0 {
 		cmd.Lacks = entry.Opening.Lacks
 	}
@@ -155,8 +156,9 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 	return cmd
 }
 
-// migrationCommandOf rebuilds, for an audit's replay, the command that migrated a case to another procedure version in
-// entry e. The caller must set Migration.To, because e only names that version.
+// migrationCommandOf rebuilds the command that produced entry e, so that an audit can replay it. The entry records a
+// case's migration to another procedure version. The caller must load that version and set Migration.To, because e only
+// names it.
 func migrationCommandOf(e *journal.Entry) *Command {
 	migration := cmp.Or(e.Migration, &journal.Migration{})
 	return &Command{
@@ -191,8 +193,8 @@ func childEndedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry)
 	return &Command{Event: journal.EventChildEnded, End: end, Sender: sender, Unchanged: e.Unchanged}
 }
 
-// passedCommand rebuilds, for an audit's replay, the command by which a parent or child case passed corrected values on
-// to case c. e is the Corrected entry that the command produced.
+// passedCommand rebuilds the command that produced a Corrected entry, so that an audit can replay it. It is for
+// corrections that were made in a parent or child case, and then passed on to c.
 func passedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry) *Command {
 	passed := &PassedCorrection{From: e.Child.ID, Seq: e.Child.Seq, Data: e.Data, Documents: e.Documents}
 	if isFromChild := e.Actor != journal.Parent; isFromChild {
@@ -221,8 +223,12 @@ func asInChild(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []journ
 	return data
 }
 
-// notifiedCommand rebuilds, for an audit's replay, the message from a related case that entry e records: the parent has
-// ended, the parent or a child was reopened, or a child has replied to a notice from this case.
+// notifiedCommand rebuilds the command that produced entry e, so that an audit can replay it. The entry records one of
+// these messages from a related case:
+//
+//   - the parent has ended;
+//   - the parent or a child was reopened;
+//   - a child has replied to a notice from this case.
 func notifiedCommand(e *journal.Entry) *Command {
 	switch e.Event {
 	case journal.EventParentEnded, journal.EventParentReopened, journal.EventChildReopened:
@@ -231,9 +237,11 @@ func notifiedCommand(e *journal.Entry) *Command {
 	return &Command{Event: journal.EventChildNotified, Reply: &NoticeReply{Case: e.Child.ID, Event: e.Child.Event}}
 }
 
-// namedUnit returns the Command.Unit that an audit's replay needs to reproduce entry e, or "" if it needs none. The
-// journal does not record whether the original command named a unit, so the replay always names the unit that got the
-// case. For a refused handover, it names the intended unit.
+// namedUnit helps an audit to rebuild the command that produced entry e. It returns the value for Command.Unit, or ""
+// if none is needed.
+//
+// The journal does not record whether the original command named a unit, so namedUnit returns the unit that got the
+// case. For a refused handover, it returns the intended unit.
 func namedUnit(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.RefusedByPolicy:

@@ -26,8 +26,8 @@ func (d *env) checkConfidential() error {
 // mayExclude reports whether the given officer may bar somebody from a confidential case, such as a colleague whom a
 // complaint accuses. The caller must check that the officer has access to the case.
 //
-// While the case is open, only its assignee and the officers of the desk that received it may. An ended case has no
-// assignee, so any officer with access may.
+// In an open case, this right belongs only to the assignee and to the officers of the desk that received the
+// application. An ended case has no assignee, so every officer with access has the right.
 func (d *env) mayExclude(officer string) bool {
 	return journal.IsOfficer(officer) && (d.c.Ended() || d.isAssignee(officer) || d.received(officer))
 }
@@ -47,8 +47,8 @@ func (d *env) excludeForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// exclude bars d.cmd.Officer from a confidential case, by completing and emitting the draft entry e. If that officer is
-// assigned the case, the case returns to the unit's queue. The command is refused if it would bar the last officer who
+// exclude bars d.cmd.Officer from a confidential case, and records that in the new journal entry e. If the case is
+// assigned to that officer, it returns to the unit's queue. The command is refused if it would bar the last officer who
 // has access and could do the current step.
 func (d *decider) exclude(e *journal.Entry) error {
 	e.Kind = journal.Excluded
@@ -57,8 +57,8 @@ func (d *decider) exclude(e *journal.Entry) error {
 	if !slices.Contains(d.excludable(), e.Officer) {
 		return d.refuse(casefile.CodeNeeds, textBadExcluded, casefile.OfficerName)
 	}
-	// At the receiving desk, only the officer who opened the case may exclude others. A colleague may be the accused,
-	// and must not be able to lock the others out.
+	// At the receiving desk, only the officer who opened the case may exclude others. The case may be an accusation
+	// against a colleague, who must not be able to lock the others out.
 	author := cmp.Or(e.For, e.Actor)
 	if excludesOther := e.Officer != author; excludesOther && d.isColleagueOfOpener(author) {
 		return d.refuse(casefile.CodeNotYours, textOnlyOpenerExcludes)
@@ -113,8 +113,8 @@ func (d *env) isColleagueOfOpener(officer string) bool {
 // checkSomebodyIsLeft prevents a confidential case from getting stuck where nobody can see it. It returns a refusal if
 // the assignee's unit has officers in the assignee's role, but none of them would have access.
 //
-// It is called before the case is handed over, and before an officer is barred from the case. The excluding parameter
-// is the officer about to be barred, or "".
+// It is called before the case is handed over, and before an officer is excluded from the case. The second argument is
+// the officer about to be excluded, or "".
 func (d *env) checkSomebodyIsLeft(assignee journal.Assignee, excluding string) error {
 	if !d.m.Confidential {
 		return nil
@@ -134,9 +134,11 @@ func (d *env) checkSomebodyIsLeft(assignee journal.Assignee, excluding string) e
 	return d.refuse(casefile.CodeNameTheUnit, textNobodyLeft)
 }
 
-// readsOnArrival reports whether officer will have access to the case once it is assigned to h. For a confidential
-// case, the officer must not be barred, and must either have access already or have had h's role in h's unit ever since
-// the case was opened.
+// readsOnArrival reports whether the officer will have access to the case once it is assigned to h. An officer who is
+// barred from the case will not. For a confidential case, one of these must also be true:
+//
+//   - The officer already has access.
+//   - The officer has held h.Role in h.Unit ever since the case was opened.
 func (d *env) readsOnArrival(officer string, h journal.Assignee) bool {
 	if d.c.IsExcluded(officer) {
 		return false

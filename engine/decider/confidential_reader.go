@@ -32,8 +32,9 @@ func Readers(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case,
 	return d.readers()
 }
 
-// MayAdmit reports whether person may now give another officer access to the confidential case c. Any officer who has
-// access may. An auditor may if nobody with access is available; see [journal.EventAdmit] for the details.
+// MayAdmit reports whether the given person may now grant another officer access to the confidential case c. Any
+// officer who has access can grant it. So can an auditor, if nobody with access is available; see [journal.EventAdmit]
+// for the details.
 func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person string, now time.Time) bool {
 	at := calendar.Later(now, c.At)
 	d := env{m: m, org: org, c: c, cmd: &Command{Actor: person}}
@@ -69,9 +70,9 @@ func (d *env) isShutOut(officer string) bool {
 	return d.c.IsExcluded(officer) || !d.isOpenTo(officer)
 }
 
-// hasHadSinceOpening reports whether officer has had the role post.Role in post.Unit without a break since the case was
-// opened. Time in a dissolved unit that post.Unit has succeeded counts too. A confidential case requires this before it
-// gives access automatically, so that nobody gains access by being appointed later.
+// hasHadSinceOpening reports whether the officer has held the given post (a role in a unit) without a break since the
+// case was opened. If the unit replaced a dissolved unit, time in the old unit counts too. Automatic access to a
+// confidential case requires this, so that nobody gains access by being appointed later.
 func (d *env) hasHadSinceOpening(officer string, post casefile.RoleUnit) bool {
 	atOpening := d.org.At(d.c.Opened)
 	return slices.ContainsFunc(atOpening.BoundUnits(d.m.Name, post.Role), func(unit string) bool {
@@ -108,9 +109,9 @@ func (d *env) hasKeptRole(g casefile.Grant) bool {
 	return true
 }
 
-// nameReaders sets e.Readers to the officers who gain access to a confidential case through the draft entry e. Access
-// is granted when the case is opened, when an officer is admitted, and when the case changes state or is forwarded.
-// emit calls nameReaders for every entry of a confidential case.
+// nameReaders sets e.Readers to the officers who gain access to a confidential case through the new journal entry e.
+// Access is granted when the case is opened, changes state or is forwarded, and when an officer is explicitly added as
+// a reader. emit calls nameReaders for every entry of a confidential case.
 func (d *env) nameReaders(e *journal.Entry) {
 	e.Readers = nil
 	switch {
@@ -123,9 +124,13 @@ func (d *env) nameReaders(e *journal.Entry) {
 	}
 }
 
-// nameFirstReaders records in e, the opening of a confidential case, who has access from the start: all officers with
-// the unit and role in which the case is opened, and all officers with the unit and role of its first assignee. Barred
-// officers are left out.
+// nameFirstReaders decides who has access to a new confidential case, and records them in its opening entry e. Access
+// goes to all holders of these posts (a post is a role in a unit):
+//
+//   - each post that entitles the opening officer to open the case;
+//   - the post to which the case is first assigned.
+//
+// Officers who are barred from the case are left out.
 func (d *env) nameFirstReaders(e *journal.Entry) {
 	posts := slices.Concat(
 		casefile.OpeningPosts(d.m, d.view, e.Actor),
@@ -145,9 +150,8 @@ func (d *env) nameFirstReaders(e *journal.Entry) {
 	}
 }
 
-// nameReadersOfAssignee gives access to the officers who receive a confidential case when the draft entry e hands it
-// on. It adds to e.Readers the officers who have the new assignee's role in the new assignee's unit, skipping grants
-// that are already recorded.
+// nameReadersOfAssignee adds to e.Readers the officers who gain access to a confidential case when entry e hands it
+// over. They are the officers with the new assignee's unit and role, unless that access is already recorded.
 //
 // Officers who got the role after the case was opened are left out, because a change to the organisation must never
 // give access.
@@ -208,17 +212,21 @@ func (d *env) asReader(officer string) []journal.Reader {
 		}
 	}
 
-	// Prefer the roles in the procedure, because otherwise an officer who left the procedure would keep access through
-	// an unrelated role. But an officer with no such role can still be admitted, or open the case as a substitute, and
-	// the grant then needs another role.
+	// Prefer the roles in the procedure, so that an officer who loses them does not keep access through an unrelated
+	// role. The fallback is for an officer who gets access without such a role, such as a substitute who opens the
+	// case.
 	if len(inProcedure) > 0 {
 		return inProcedure
 	}
 	return others
 }
 
-// mayAdmit reports whether person may give another officer access to a confidential case. Any officer who has access
-// may. An auditor may if nobody with access is left, or if the case is open and everybody with access is on leave.
+// mayAdmit reports whether the given person may give another officer access to a confidential case. This is allowed
+// for:
+//
+//   - any officer who already has access;
+//   - an auditor, if nobody with access is left;
+//   - an auditor, if the case is open and everybody with access is on leave.
 func (d *env) mayAdmit(person string, now time.Time) bool {
 	hasReaders := d.m.Confidential && d.c.Started()
 	if !hasReaders || !journal.IsOfficer(person) || d.c.IsExcluded(person) {
@@ -236,7 +244,7 @@ func (d *env) mayAdmit(person string, now time.Time) bool {
 
 // isAuditor reports whether person is an auditor who may give an officer access to this confidential case. An auditor
 // of this district must have had that role since the case was opened, so that nobody can be appointed just to get
-// access. A newer auditor must use the command line.
+// access. That restriction does not apply on the command line.
 //
 // An auditor of another district is written "district:id". This district has no list of those auditors, so isAuditor
 // only checks that another district audits this one. The caller must have checked the person's role there.
@@ -290,15 +298,14 @@ func (d *env) authoriseAdmit(now time.Time) (string, error) {
 }
 
 // admitForm builds o, the form for giving an officer access to a confidential case. It adds a field at the top that
-// selects the officer. The refused parameter says why the actor may not use the form, or is nil, and is returned
-// unchanged.
+// selects the officer. The given error is returned unchanged.
 func (d *env) admitForm(o *Option, refused error, _ time.Time) error {
 	o.Fields = slices.Insert(o.Fields, 0, d.officerField(labelAdmitted, d.admissible()))
 	return refused
 }
 
-// admit gives d.cmd.Officer access to a confidential case, by completing and emitting the draft entry e. It returns a
-// refusal if that officer cannot be admitted; see admissible.
+// admit gives d.cmd.Officer access to a confidential case, and records this in journal entry e. It returns a refusal if
+// that officer cannot be admitted; see admissible.
 func (d *decider) admit(e *journal.Entry) error {
 	e.Kind = journal.Admitted
 	e.Officer = d.cmd.Officer

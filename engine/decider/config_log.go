@@ -31,9 +31,8 @@ func (d *decider) followConfigLog(now time.Time) error {
 		}
 		at := recorded.Add(calendar.Tick) // a configuration change applies only after its own timestamp
 
-		// First fire the timers that are due by the time of the change. Many changes do not affect the case, so search
-		// for alarms again only if the previous change did, or Wake has been reached. A zero Wake means that there is
-		// no alarm.
+		// First fire the timers that are due by the time of the change. Skip the search if the time of the next alarm
+		// (Wake) is known and has not been reached. A zero Wake means that there is no alarm.
 		isTimerDue := !d.out.Wake.IsZero() && !d.out.Wake.After(at)
 		if !isWakeValid || isTimerDue {
 			if err := d.fireTimers(at); err != nil {
@@ -63,8 +62,8 @@ func (d *decider) followConfigLog(now time.Time) error {
 	return nil
 }
 
-// configLogRecordAfter returns the time of the first change to the district's configuration strictly after recorded, or
-// zero if there is none.
+// configLogRecordAfter returns the time of the first change to the district's configuration strictly after the given
+// time, or zero if there is none.
 func (d *env) configLogRecordAfter(recorded time.Time) time.Time {
 	return d.org.NextChange(recorded.Add(calendar.Tick))
 }
@@ -76,9 +75,10 @@ func (d *env) followsConfigLog() bool {
 }
 
 // applyConfigLogChange updates an open case to the district's configuration as of the given time, and reports whether
-// it wrote any entries. If a reorganisation has changed the assignee, it records the new assignee. If the calendar has
-// changed, it sets d.cal to the new calendar, recomputes the due dates, and retracts the missed deadlines that the new
-// calendar has moved.
+// it wrote any entries.
+//
+// If a reorganisation has changed the assignee, it records the new assignee. If the calendar has changed, it updates
+// d.cal and recomputes the due dates. It then retracts any record of a missed deadline that no longer holds.
 func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 	d.setView(at)
 	cal := d.calendars.CalendarAt(at)
@@ -92,9 +92,8 @@ func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 		return false, nil
 	}
 
-	// former is the calendar under which the case's dates were computed. That is d.cal, unless reopening the case has
-	// restored an earlier version. It is needed only to find out whether the changed days affect work that ended late,
-	// so d.cal will do if the earlier version cannot be found.
+	// Find the old calendar, to check whether the changed days affect work that ended late. The old calendar is d.cal,
+	// unless reopening the case has restored an earlier version. Fall back on d.cal if that version cannot be found.
 	former := d.cal
 	if former.Version() != d.c.Calendar {
 		former = cmp.Or(d.calendars.Calendar(d.c.Calendar), former)
@@ -116,7 +115,8 @@ func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 
 // IsBehindConfigLog reports whether the district's configuration log, as of now, contains a change that case c has yet
 // to record. For an open case, that is a new calendar or a reorganisation that changes the assignee. For an ended case,
-// it is a calendar correction that postpones the due date of late work. [DecideIn] brings such a case up to date.
+// it is a calendar correction that postpones a due date which the case missed. [DecideIn] brings such a case up to
+// date.
 func IsBehindConfigLog(calendars casefile.Calendars, org *organisation.Timeline, c *casefile.Case, now time.Time) bool {
 	d := env{calendars: calendars, org: org, c: c}
 	if c.Ended() {
@@ -129,9 +129,9 @@ func IsBehindConfigLog(calendars casefile.Calendars, org *organisation.Timeline,
 	return hasNewCalendar || d.reorganisedAssignee() != c.Assignee
 }
 
-// reorganisedAssignee returns who should be assigned the case given the organisation in d.view. If the assigned unit
-// was dissolved, a successor unit takes over. If the assigned officer no longer has the role, the case returns to the
-// unit's queue. Otherwise the result is the current assignee.
+// reorganisedAssignee returns who should have the case after a reorganisation. It reads the new organisation from
+// d.view. If the assigned unit was dissolved, a successor unit takes over. If the assigned officer no longer has the
+// role, the case returns to the unit's queue. Otherwise the result is the current assignee.
 func (d *env) reorganisedAssignee() journal.Assignee {
 	assignee := d.c.Assignee
 	if successors := d.view.Successors(assignee.Unit); len(successors) > 0 {
@@ -145,9 +145,12 @@ func (d *env) reorganisedAssignee() journal.Assignee {
 	return assignee
 }
 
-// pickSuccessor returns which of successors takes over the case from its dissolved unit. It prefers the unit in which
-// the assigned officer now has the step's role, then the first unit that is bound to that role, and otherwise returns
-// successors[0].
+// pickSuccessor chooses one of the given units to take over a case whose unit has been dissolved. In order of
+// preference, it returns:
+//
+//   - a unit in which the assigned officer now has the step's role
+//   - a unit that is configured to perform that role
+//   - the first unit in the list
 func (d *env) pickSuccessor(successors []string) string {
 	assignee := d.c.Assignee
 	for _, unit := range successors {
@@ -164,9 +167,8 @@ func (d *env) pickSuccessor(successors []string) string {
 	return successors[0]
 }
 
-// recomputeTimers recalculates the case's due dates after the district's calendar has changed from former to d.cal. It
-// adds the new dates of the active timers, of a suspension, and of work that ended late to the draft entry e, and emits
-// e.
+// recomputeTimers recalculates the case's due dates after d.cal has replaced the given calendar. It covers the active
+// timers, any suspension, and work that ended late. It records the new dates in the journal entry e, and emits e.
 func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) error {
 	e.Event = journal.EventRecompute
 	d.setFacts(nil, "", e.At)
@@ -195,17 +197,17 @@ func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) e
 	return d.emit(e)
 }
 
-// recomputeTimer recalculates the dates of an active timer after the district's calendar has changed, and appends the
-// resulting timer change to draft.
+// recomputeTimer recalculates the dates of an active timer after the district's calendar has changed, and records them
+// in the given journal entry.
 func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 	dates, err := d.recalculate(timer, d.c.State)
 	if err != nil {
 		return err
 	}
 
-	// An "until" limit ends on the date in a field, and recalculate has just read that field. But in an expired or
-	// paused timer, the field may hold a newer date that is not in effect. So start from the recorded due date instead,
-	// and postpone it only if the office is now closed on that day.
+	// An "until" limit ends on the date in a field of the case. If the timer is expired or paused, the field may hold a
+	// newer date that is not in effect. So keep the recorded due date, and postpone it only if the office is now closed
+	// on that day.
 	if timer.Limit.Until != "" && (timer.Expired || timer.Paused()) {
 		dates.Due, err = d.passedDateDue(timer)
 		if err != nil {
@@ -222,16 +224,16 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 		Due:       dates.Due,
 		Target:    dates.Target,
 	}
-	// FirstDue is the timer's original due date. A case timer keeps the one from its first start (run 1). For the step
-	// timer, record it in every run: Timer.Apply ignores it after run 1, but it is part of the entry's hash, which an
-	// audit must reproduce.
+	// Update the timer's original due date, unless the timer has been restarted. For the step timer, set
+	// change.FirstDue even after a restart. That value is then unused, but is part of the entry's hash, which an audit
+	// must reproduce.
 	if timer.Run == 1 || timer.Name == sla.StepTimer {
 		change.FirstDue = dates.First
 	}
 
-	// DueAhead makes an expired timer run again. It is for a timer that expired and was then extended, but only to a
-	// date that had already passed. The new calendar may put that date in the future. If the journal records the expiry
-	// of the current limit itself (HasOwnExpiry), retractCorrected undoes that expiry instead.
+	// Suppose that a timer expired and was then extended, but to a date that had passed too. If the new calendar puts
+	// that date in the future, DueAhead makes the timer run again. An ordinary expiry (HasOwnExpiry) is undone by
+	// retractCorrected instead.
 	change.DueAhead = timer.Expired && calendar.IsLater(dates.Due, draft.At) && !d.c.Fold.HasOwnExpiry(timer)
 	draft.TimerChanges = append(draft.TimerChanges, change)
 	return nil
@@ -259,12 +261,12 @@ func (d *decider) retractCorrected() error {
 	return nil
 }
 
-// isRefuted reports whether a deadline that the journal records as missed must be retracted, now that a corrected
-// calendar or time of receipt has moved the due dates.
+// isRefuted reports whether the record of a missed deadline must be retracted, now that a corrected calendar or time of
+// receipt has moved the due dates.
 //
-// If the timer has stopped or its limit has been replaced, the deadline is retracted only if that happened by the
-// corrected due date. For a running timer, it is enough that the deadline has moved later: if the new date has passed
-// too, the timer expires again.
+// A timer may since have stopped or been given a new limit. The record is then retracted only if the corrected due date
+// had not yet passed at that moment. For a running timer, it is enough that the deadline has moved later. If the new
+// date has passed too, the timer will expire again.
 func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 	timer := d.c.Timer(passed.Timer)
 
@@ -295,13 +297,12 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 	return due.After(passed.Due), nil
 }
 
-// correctedDeadline recalculates a deadline of the running timer t that the journal records as passed. It is called
-// after the calendar or the time of receipt has been corrected. The result is zero if the deadline no longer has a
-// date, as when t was paused with time left.
+// correctedDeadline recalculates a deadline that the running timer t has already reached. It is needed after a
+// correction to the calendar, or to the time when the application was received. The result is zero if the deadline no
+// longer has a date, as when t turns out to have been paused with time left. If the deadline was only an advance
+// warning, its date does not change.
 //
-// A warning keeps its recorded time. A limit that ends on the date in a field (Until) takes t's due date, unless the
-// limit has been replaced. The isBeforeEdition6 test preserves the rules of releases before 0.6.0, for replaying their
-// entries.
+// The isBeforeEdition6 test lets entries from releases before 0.6.0 replay unchanged.
 func (d *decider) correctedDeadline(passed *casefile.PassedDeadline, t *sla.Timer) (time.Time, error) {
 	switch {
 	case passed.Kind == journal.TargetMissed:

@@ -37,12 +37,12 @@ type correctionRule struct {
 	needs func(m *procedure.Machine, c *casefile.Case) []procedure.Need
 	// fields returns the form fields for Command.Stated, Command.DuplicateOf and Command.Amounts. It may be nil.
 	fields func(d *env, now time.Time) []Field
-	// isMinor reports whether the drafted correction e can take effect without a head's confirmation. If isMinor is
-	// nil, confirmation is always needed.
+	// isMinor reports whether the correction described by e can take effect without a head's confirmation. If isMinor
+	// is nil, confirmation is always needed.
 	isMinor func(d *env, e *journal.Entry) bool
-	// take checks, completes and emits the draft entry e. It runs on a copy of the case when the correction is
-	// previewed or requested, and again when it is confirmed. It must therefore read its input from e, never from the
-	// command.
+	// take is the function that carries out the correction, by validating, completing and emitting the new journal
+	// entry e. It runs on a copy of the case when the correction is previewed or requested, and runs again on
+	// confirmation. It must therefore read its input from e, never from the command.
 	take func(d *decider, e *journal.Entry) error
 }
 
@@ -172,22 +172,26 @@ func (d *env) checkAdmits(event string) error {
 	return nil
 }
 
-// decline rejects the correction that is awaiting approval, by completing and emitting the draft entry e.
+// decline rejects the correction that is awaiting approval. It fills in e as the journal entry for the rejection, and
+// emits it.
 func (d *decider) decline(e *journal.Entry) error {
 	e.Kind = journal.CorrectionDeclined
 	e.Correction = d.c.Pending.Answer()
 	e.Child.ID = d.c.Pending.Child
 
-	// The time of receipt determines the procedure version, so declining a stated time may migrate the case.
+	// This correction concerns the time at which the application was received. That time determines the procedure
+	// version, so declining may migrate the case.
 	if e.Correction.Event == journal.EventReceivedEarlier {
 		return d.declineReceipt(e)
 	}
 	return d.emit(e)
 }
 
-// takeCorrection handles a command that requests or confirms a correction, by completing and emitting the draft entry
-// e. It first tries the correction on a copy of the case. If the command is a confirmation, or nobody else has to
-// confirm, the correction takes effect. Otherwise e only records a request, which awaits approval.
+// takeCorrection handles a command that requests or confirms a correction. It completes and emits e, the journal entry
+// being built for the command.
+//
+// It first tries the correction on a copy of the case. If the command is a confirmation, or nobody else has to confirm,
+// the correction takes effect. Otherwise e only records a request, which awaits approval.
 func (d *decider) takeCorrection(e *journal.Entry) error {
 	preview, err := d.previewCorrection(e)
 	if err != nil {
@@ -198,9 +202,9 @@ func (d *decider) takeCorrection(e *journal.Entry) error {
 		return ruleOf(e.Correction.Event).take(d, e)
 	}
 
-	// Classes are categories of a district, such as "remote", that can select time limits. Record those with which the
-	// correction was tried, so that an audit's replay uses the same ones. The request itself does not change the case's
-	// classes.
+	// Time limits can depend on the district's classes, which are categories such as "remote". Record the classes used
+	// for the preview above, so that an audit's replay uses the same ones. The request itself does not change the
+	// case's classes.
 	if e.Correction.Event == journal.EventCorrect {
 		d.recordClasses(e)
 	}
@@ -209,9 +213,12 @@ func (d *decider) takeCorrection(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// draftCorrection fills in entry with the input of a correction, such as the new values and the reason. The input comes
-// from the command or, if the command is a confirmation, from the pending request. It returns a refusal that lists the
-// input that is missing, invalid or not accepted by this kind of correction.
+// draftCorrection fills in the given entry with the input of a correction, such as the new values and the reason. The
+// input normally comes from the command. If the command confirms a correction that was requested earlier, the input
+// comes from that request.
+//
+// If any input is missing, invalid or not accepted by this kind of correction, it returns a refusal that lists the
+// problems.
 func (d *decider) draftCorrection(entry *journal.Entry) error {
 	if d.cmd.Event == journal.EventConfirm {
 		return d.draftConfirmation(entry)
@@ -235,8 +242,8 @@ func (d *decider) draftCorrection(entry *journal.Entry) error {
 	return joinRefusals(unwanted, invalid, badAmount, badField, d.checkRequired(needs), d.checkCorrectedDelivery(needs))
 }
 
-// draftConfirmation fills in the draft entry e, which confirms the correction that is awaiting approval, with the
-// values and documents of that request. It returns a refusal if the case no longer allows the correction.
+// draftConfirmation prepares the journal entry e that approves the case's pending correction. It copies the
+// correction's values and documents into e. It returns a refusal if the case no longer allows the correction.
 func (d *env) draftConfirmation(e *journal.Entry) error {
 	if err := d.checkBuiltinInput(d.builtin(), e); err != nil {
 		return err
@@ -251,18 +258,19 @@ func (d *env) draftConfirmation(e *journal.Entry) error {
 	d.markUnchanged(e, pending.Unchanged)
 	e.Child.ID = pending.Child
 
-	// If Child is set, that child case was reopened, and the engine has asked to return this case to where it was when
-	// the child ended. The request is recorded as a reopening, but this case may still be open, so skip the usual
-	// check. confirmRollback makes its own.
+	// If Child is set, the correction rolls this case back because that child case was reopened. It is recorded as a
+	// reopening, but this case may still be open, so the usual check does not apply. confirmRollback checks it instead.
 	if pending.Child != "" {
 		return nil
 	}
 	return d.checkAdmits(pending.Event) // check again that the case allows the correction, because it may have changed
 }
 
-// checkOwnFields validates Command.Stated and Command.DuplicateOf, which only some kinds of correction take. It refuses
-// a value that this kind of correction does not take, a stated time that is not in the past, and a required field that
-// is left empty.
+// checkOwnFields validates the inputs that only some kinds of correction accept. It refuses the command if:
+//
+//   - Command.Stated or Command.DuplicateOf is set, but this kind of correction does not accept it;
+//   - the time in Command.Stated is not in the past; or
+//   - a required field is empty.
 func (d *env) checkOwnFields(rule *correctionRule, now time.Time) error {
 	var fields []Field
 	if rule.fields != nil {
@@ -292,13 +300,15 @@ func (d *env) checkOwnFields(rule *correctionRule, now time.Time) error {
 // Preview describes what a correction would do if it took effect now. [Forms] returns it in [Option.Preview], so that
 // an officer can see the effect before requesting or confirming the correction.
 type Preview struct {
-	// Event is the kind of correction, such as [journal.EventVoid], even in the preview of a confirmation or a decline.
+	// Event is the kind of correction, such as [journal.EventVoid]. It is the same whether the officer is about to
+	// request, confirm or decline the correction.
 	Event string
 	// DuplicateOf is the number of the original case if this case would be voided as a duplicate, or "".
 	DuplicateOf string
-	// NumberTakenBy warns that the correction gives the case's result a document number that another case already uses.
-	// It is that other case's number, or "". The correction is still allowed, because a number may be shared if a
-	// reason is given, and every correction has a reason.
+	// NumberTakenBy identifies another case that already uses the document number that the correction would give this
+	// case's result. It holds a case number, or "" if there is no clash.
+	//
+	// A clash is only a warning. Documents may share a number if a reason is given, and every correction has a reason.
 	NumberTakenBy string
 	// Confirmers lists the officers who may confirm the correction; see [Confirmers]. It is empty if no confirmation is
 	// needed, or if Alone is true. Alone means that the requester heads a unit and has no superior, and so confirms
@@ -312,8 +322,10 @@ type Preview struct {
 }
 
 // previewCorrection validates a correction and returns what it would do and who must confirm it, without changing the
-// case. It fills in the draft entry e from the command, and tries e on a copy of the case. It is called both to build a
-// form and before a correction is requested or carried out.
+// case. It is called both to build a form and before a correction is requested or carried out.
+//
+// The argument is the journal entry that would record the correction. previewCorrection fills it in from the command,
+// and tries it on a copy of the case.
 func (d *decider) previewCorrection(e *journal.Entry) (*Preview, error) {
 	if err := d.draftCorrection(e); err != nil {
 		return nil, err
@@ -322,8 +334,8 @@ func (d *decider) previewCorrection(e *journal.Entry) (*Preview, error) {
 	preview := &Preview{Event: e.Correction.Event, DuplicateOf: e.Correction.DuplicateOf}
 	preview.NumberTakenBy = d.cmd.NumberTakenBy
 
-	// The preview of a confirmation lists the confirmers too, for display. But it must skip the check that no request
-	// is pending, because it answers that request.
+	// Find out who must approve the correction, if anybody. If this command is itself the approval, the list is only
+	// for display, and the checks for a new request are skipped.
 	isConfirmation := d.cmd.Event == journal.EventConfirm
 	needsHead := isConfirmation || rule.isMinor == nil || !rule.isMinor(&d.env, e)
 	if needsHead {
@@ -355,9 +367,9 @@ func (d *env) checkMayRequestCorrection(preview *Preview) error {
 	return nil
 }
 
-// tryCorrection carries out the correction in draft on a copy of the case, and sets preview.After and preview.MovesOn.
-// It returns the refusal that the real correction would meet, if any. If the correction would migrate the case to
-// another procedure version, the hashes of that version are stored in draft.Correction.
+// tryCorrection carries out the correction in the given entry on a copy of the case, and sets preview.After and
+// preview.MovesOn. It returns the refusal that the real correction would meet, if any. If the correction would migrate
+// the case to another procedure version, the hashes of that version are stored in draft.Correction.
 func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	trial := d.fork()
 	correction := new(*draft.Correction)
@@ -379,8 +391,8 @@ func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	// A correction only repairs the record. So refuse it if it triggers an automatic transition, as a corrected date in
 	// the past might.
 	//
-	// A reopening is different: take has already fired its timers, and allows some transitions, such as one that
-	// follows a child case's answer. preview.MovesOn reports those.
+	// Reopening a case may trigger some transitions, such as one that follows a child case's answer. Those have already
+	// been made above, so they are not refused here.
 	if err := trial.fireTimersUnmoved(draft.At); err != nil {
 		return err
 	}
@@ -397,9 +409,9 @@ func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	return nil
 }
 
-// fireTimersUnmoved fires the timers that are due after a correction, and returns a refusal if that triggers an
-// automatic transition. A correction only repairs the record, and must not move the case on. The engine may still
-// consult another office that the corrected values require, and move the case back to await its answer (FollowsFacts).
+// fireTimersUnmoved fires the timers that are due after a correction. It returns a refusal if that triggers an
+// automatic transition, because a correction must only repair the record. There is one exception (FollowsFacts): if the
+// corrected values require another office's opinion, the case may go back to wait for it.
 //
 // The new entries are not removed after a refusal, so try the correction on a copy of the case first.
 func (d *decider) fireTimersUnmoved(now time.Time) error {
@@ -416,24 +428,24 @@ func (d *decider) fireTimersUnmoved(now time.Time) error {
 	return nil
 }
 
-// correctionForm completes option, the form for requesting, confirming or declining a correction. It adds the fields
-// that are specific to the kind of correction, and sets option.Preview once enough input is given.
+// correctionForm completes the form for requesting, confirming or declining a correction. It adds the fields that are
+// specific to the kind of correction, and sets option.Preview once enough input is given.
 //
-// The refused parameter says why the actor may not use the form, or is nil. The function returns that refusal if there
-// is one, and otherwise any error from the preview.
+// It returns the given error if that is not nil, and otherwise any error from the preview.
 func (d *decider) correctionForm(option *Option, refused error, now time.Time) error {
 	if fields := ruleOf(option.Event).fields; fields != nil {
 		option.Fields = append(fields(&d.env, now), option.Fields...)
 	}
 
-	// A reopening accepts documents only together with the time at which the applicant brought them.
+	// A case may be reopened because the applicant had brought the missing documents after all. Offer fields for the
+	// documents only if the form also asks when they were brought.
 	asksForTime := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.Name == casefile.StatedName })
 	if option.Event == journal.EventReopen && !asksForTime {
 		option.Fields = slices.DeleteFunc(option.Fields, func(f Field) bool { return f.kind == documentField })
 	}
 
-	// In some reopenings, that time and those documents are optional. But checkSupply accepts either all of them or
-	// none, so once any is filled in, mark all as required.
+	// In some reopenings, the documents and the time when they were brought are optional. But checkSupply accepts
+	// either all of these fields or none, so once any is filled in, mark all as required.
 	if option.Event == journal.EventReopen && hasInputBesidesReason(option.Fields) {
 		for i := range option.Fields {
 			option.Fields[i].Need = Required
@@ -459,8 +471,8 @@ func (d *decider) correctionForm(option *Option, refused error, now time.Time) e
 	return cmp.Or(refused, err)
 }
 
-// canPreviewCorrection reports whether option, the form for a correction, is complete enough to preview and has an
-// effect to show. Every required field except the reason must be filled in.
+// canPreviewCorrection reports whether the given correction form is complete enough to preview and has an effect to
+// show. Every required field except the reason must be filled in.
 func (d *env) canPreviewCorrection(option *Option) bool {
 	if slices.ContainsFunc(option.Fields, func(f Field) bool { return f.isMissing() && f.kind != reasonField }) {
 		return false

@@ -24,16 +24,16 @@ func (d *env) authoriseCorrection(now time.Time) (string, error) {
 // authoriseConfirmer returns a refusal unless the actor may confirm or decline the correction that is awaiting
 // approval. The string result is the officer for whom the actor substitutes, or "" if the actor acts for themselves.
 //
-// The unit's head decides or, in a confidential case, another officer with access; see confirmers. The requester may
-// decline their own request, but may confirm it only if they are a head with nobody above.
+// Normally the unit's head decides. In a confidential case, another officer with access does; see [env.confirmers].
+// Whoever requested the correction may decline it, but may confirm it only if they are a head with no superior.
 func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	pending := d.c.Pending
 	heads, isTop := d.confirmers(&pending.Correction, now)
 	declines := d.cmd.Event == journal.EventDecline
 
-	// If Child is set, the engine made the request because that child case was reopened, so no officer can withdraw it
-	// as its author. Once it has expired, any officer who received or holds the case may decline it, so that it does
-	// not block other corrections.
+	// When a child case is reopened, the engine itself can request a correction, and sets pending.Child. Such a request
+	// has no author who could withdraw it. Once it has expired, let any officer who received or holds the case decline
+	// it, so that it does not block other corrections.
 	isExpired := pending.Child != "" && now.After(casefile.ReopenUntil(d.cal, pending.At))
 	mayAnswer := func(person string) bool {
 		if slices.Contains(heads, person) {
@@ -44,7 +44,7 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 
 	if pending.IsBy(d.cmd.Actor) {
 		// The requester may not decide as a head's substitute, because then no second person would see the correction.
-		// There is no need for checkNotAsker here, because the requester passed it when making the request.
+		// Skip checkNotAsker, which already ran when the correction was requested.
 		actsInOwnRight := d.cmd.For == "" && d.view.IsServing(d.cmd.Actor)
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
@@ -64,8 +64,7 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 }
 
 // refuseWithoutConfirmer returns the refusal for a correction that needs a second person's approval when nobody can
-// give it. The approver is normally the head of the unit or, in a confidential case, another officer with access. The
-// message says which is missing.
+// give it. The message says who is needed: a unit head or, in a confidential case, another officer with access.
 func (d *env) refuseWithoutConfirmer() error {
 	if d.m.Confidential {
 		return d.refuse(casefile.CodeNotYours, textNoSecondReader)
@@ -108,11 +107,12 @@ func (d *env) receivedOrHolds(officer string) bool {
 }
 
 // confirmers returns the officers who may confirm the given correction, nearest first. That is normally just the head
-// of the unit that has the case, or had it last. If that head is on leave without a substitute, the next head up is
-// listed too, and so on. A head's own request goes to the heads above, and isTop reports that there are none.
+// of the unit that has the case, or had it last. The exceptions are:
 //
-// In a confidential case, the other officers with access confirm instead. If the case is a request for this office's
-// opinion, the officers who sent that request are left out.
+//   - If that head is on leave without a substitute, the next head up is listed too, and so on.
+//   - A head's own correction goes to the heads above. If there are none, isTop is true.
+//   - In a confidential case, the other officers with access confirm instead.
+//   - If the case is a request for an opinion, the officers who asked for it are left out.
 func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []string, isTop bool) {
 	// A head may have no access to a confidential case, so any other officer with access confirms.
 	if d.m.Confidential {
@@ -120,9 +120,8 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 	}
 
 	start := cmp.Or(d.c.Assignee.Unit, d.c.Fold.FinalUnit)
-	// When a child case is reopened, the engine itself may request a correction that undoes the parent's later steps.
-	// Such a request records in Unit the unit that had the case at the time. Start there, so that the decision stays
-	// with that unit's head even if the case has moved on.
+	// The engine itself may request a correction, to roll the case back after a child case was reopened. Start from the
+	// unit that had the case then (pending.Unit), even if the case has since moved on.
 	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
 		start = cmp.Or(pending.Unit, start)
 	}
@@ -139,8 +138,9 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 		}
 	}
 
-	// Cut the list after the first head who is at work or has a substitute at work. Skip a head whose substitute is the
-	// requester, who may not confirm their own request. If there is no such head, return the whole list.
+	// Cut the list after the first head who is at work or has a substitute at work. If there is none, return the whole
+	// list. A head does not count if the requester is their substitute, because a substitute may not confirm their own
+	// request.
 	for i, head := range heads {
 		if d.view.IsCovered(head, now) && !d.view.IsSubstitute(asked.By, head, now) {
 			return heads[:i+1], false
@@ -149,12 +149,12 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 	return heads, isTop
 }
 
-// Confirmers returns the officers who may confirm c.Pending, the correction that is awaiting approval, at the time now.
-// They are unit heads, nearest first, or for a confidential case the other officers with access. A head's substitute
-// may confirm too, but is not listed.
+// Confirmers returns the officers who, at the given time, may confirm the case's pending correction. It returns nil if
+// no correction is pending.
 //
-// If the requester is a head with nobody above, Confirmers returns only the requester. It returns nil if no correction
-// is pending.
+// Normally they are unit heads, nearest first. A head's substitute may confirm too, but is not listed. In a
+// confidential case, they are the other officers with access. If a head with no superior requested the correction, only
+// that head is returned.
 func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, now time.Time) []string {
 	if c.Pending == nil {
 		return nil

@@ -34,14 +34,15 @@ func (d *env) checkNoNewWrongTurn(after *env) error {
 	return nil
 }
 
-// checkMayGoOn checks a planned transition against the case's corrected values. Those values may show that an earlier
-// transition chose the wrong branch of the procedure. The planned transition is then refused if it gives the applicant
-// the result, or passes on a case that could be sent back; see goesBeyondRemedy.
+// checkMayGoOn stops a case from going further after a corrected value has shown that it took the wrong branch of its
+// procedure. In such a case, it refuses the given transition if that would:
 //
-// An officer's transition is also checked against a correction that is still awaiting approval.
+//   - give the applicant the result; or
+//   - let an officer pass the case on when they could send it back.
+//
+// For an officer's transition, a correction counts even while it is awaiting approval.
 func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
-	// Once the office has issued the result or any other file, it is too late to cancel the case and start again, so
-	// let the case continue.
+	// Once the office has issued the result or any other file, it is too late to change course.
 	if !d.c.Started() || d.c.Fold.HasResult {
 		return nil
 	}
@@ -54,8 +55,8 @@ func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
 	return nil
 }
 
-// goesBeyondRemedy reports whether a planned transition gives up a chance to repair an earlier mistake. It is called
-// when a corrected value shows that the case was sent along the wrong path of its procedure.
+// goesBeyondRemedy is called when a correction to a case's data shows that the case took the wrong path through its
+// procedure. It reports whether the transition about to be made would give up a chance to repair that mistake.
 //
 // The chance is lost if the transition gives the applicant the result. It is also lost if the current step can send the
 // case back, but an officer passes the case on instead.
@@ -67,8 +68,9 @@ func (d *env) goesBeyondRemedy(draft *journal.Entry, way route) bool {
 	return d.givesResult(way) || (passesOn && canSendBack)
 }
 
-// hasPendingWrongTurn reports whether the values in the correction that is awaiting approval would have sent one of the
-// case's past transitions another way. It tries the values on a copy of the case; see wrongTurns.
+// hasPendingWrongTurn examines a correction of the case's data that is awaiting approval. It reports whether the case
+// would have taken a different branch earlier, had it had the corrected values. It tries the values on a copy of the
+// case; see wrongTurns.
 func (d *env) hasPendingWrongTurn() bool {
 	if d.c.Pending == nil || len(d.c.Pending.Data) == 0 {
 		return false
@@ -89,9 +91,9 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 		d.declaredTransition(turn).Title, d.m.State(turn.From).Title))
 }
 
-// wrongTurns returns the past transitions that chose the wrong branch because their guards read values that have since
-// been corrected, earliest first. Each transition keeps the values that it read (Seen) and the corrected values
-// (Right). A transition is left out if the case must make the same choice again before it reaches its result.
+// wrongTurns returns the past transitions that took the wrong branch because of values that have since been corrected,
+// earliest first. It omits a transition whose branch will be chosen again before the case gets its result. In each
+// transition, Seen holds the original values and Right holds the corrected ones.
 //
 // The result is nil once it is too late to change course: the case has ended, or the office has made its decision. It
 // is also nil when an audit replays an entry from release 0.4.0 (isEdition4).
@@ -141,14 +143,18 @@ func (d *env) declaredTransition(transition casefile.PastTransition) *procedure.
 	return nil
 }
 
-// choosesOtherwise reports whether a past transition would have turned out differently with the corrected values
-// (transition.Right) than with the values that its guards saw (transition.Seen).
+// choosesOtherwise reports whether correcting a case's data would change the outcome of a past transition. It evaluates
+// the transition's conditions twice: with the original values (transition.Seen) and with the corrected values
+// (transition.Right).
 //
-// The outcome differs if the transition would have been refused, led to another state, had other inputs or issued other
-// documents, or opened an additional child case.
+// The outcome changes if the transition would have:
 //
-// A missed request for another office's opinion does not count, because the engine can still send it. Nor does a
-// skipped state that only waits for such opinions, if the engine can still take the case there; see makesUpWait.
+//   - been refused, or led to another state;
+//   - needed other inputs, or issued other documents;
+//   - opened an additional child case.
+//
+// A missed request for another office's opinion does not count, because the engine can still send it. Nor does skipping
+// a state that only waits for such opinions, if the engine can still take the case there; see makesUpWait.
 func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 	declared := d.declaredTransition(transition)
 	if declared == nil || staysInState(declared) {
@@ -179,9 +185,12 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 	})
 }
 
-// beforeTransition returns a decider for evaluating the guards of a past transition again, with the given values. The
-// decider works on a copy of the case. The copy has the state, the visit and event counts, and the ended child cases
-// that the case had just before the transition.
+// beforeTransition returns a decider for re-evaluating the conditions of a past transition with the given field values.
+// The decider works on a copy of the case, in which these are rewound to just before the transition:
+//
+//   - the current state;
+//   - how often each state and event has occurred;
+//   - which child cases have ended.
 func (d *env) beforeTransition(transition casefile.PastTransition, given *casefile.Values) *decider {
 	then := d.fork()
 	then.cmd = &Command{Event: transition.Event}
@@ -204,12 +213,12 @@ func (d *env) beforeTransition(transition casefile.PastTransition, given *casefi
 	return then
 }
 
-// makesUpWait reports whether the engine can still take the case to a state that it skipped by mistake. A corrected
-// value has shown that a past transition should have led to that state. If the result is true, the skipped state is no
-// reason to refuse the correction.
+// makesUpWait is used when a wrong value made the given transition skip a state, and that value is now being corrected.
+// It reports whether the engine will take the case back to the skipped state automatically. If so, the skipped state is
+// no reason to refuse the correction.
 //
-// The state must do nothing but wait for other offices to agree or object. In addition, the engine must have sent such
-// a request since the transition, or still have one to send. followFacts then moves the case to the waiting state.
+// The engine does this only for a state that just waits for other offices' opinions; see followFacts. There must also
+// be an opinion to wait for: one that the engine has requested since the transition, or has yet to request.
 func (d *env) makesUpWait(bypassed *procedure.State, transition casefile.PastTransition) bool {
 	if bypassed == nil || !awaitsRequests(bypassed) || len(bypassed.Opens) > 0 {
 		return false

@@ -38,9 +38,10 @@ func (d *env) extensionFields(time.Time) (fields []Field) {
 	return fields
 }
 
-// draftExtensions records in e, the draft of a correction, the timer extensions that the command changes
-// (Command.Amounts), each with its old and new amount. It returns a refusal if a timer has no extension to correct, or
-// if a command other than EventCorrect has amounts.
+// draftExtensions handles a command that corrects how much a timer was extended. For each timer in Command.Amounts, it
+// records the old and new amount in e, the journal entry being built.
+//
+// It returns a refusal if a timer has no extension to correct, or if a command other than EventCorrect has amounts.
 func (d *decider) draftExtensions(e *journal.Entry) error {
 	if d.cmd.Event != journal.EventCorrect {
 		return d.checkExtendsNoTimer()
@@ -55,8 +56,8 @@ func (d *decider) draftExtensions(e *journal.Entry) error {
 		corrected := journal.CorrectedExtension{
 			Timer: amount.Timer, Entry: granted.Seq, Old: granted.Added, New: amount.Limit,
 		}
-		// The command may give a due date instead of an amount. Record the amount that leads to that date, so that the
-		// head confirms exactly what the preview showed.
+		// The command may give a due date instead of an amount. Record the amount that leads to that date, so that a
+		// unit head who approves the correction approves exactly what was previewed.
 		if amount.Until != 0 {
 			timer, err := d.withoutExtension(d.c.Timer(amount.Timer), granted)
 			if err != nil {
@@ -72,8 +73,9 @@ func (d *decider) draftExtensions(e *journal.Entry) error {
 	return nil
 }
 
-// correctExtensions adds to the draft entry e the timer changes that result from the corrected extensions in
-// e.Correction. If the current step got extra time from the extension of a case timer, the step timer is adjusted too.
+// correctExtensions corrects earlier extensions of time limits, as listed in e.Correction.Extensions. It adds the
+// resulting timer changes to e. Extending one of the case's overall timers may have given the current step extra time,
+// so the step timer is adjusted too.
 func (d *decider) correctExtensions(e *journal.Entry) error {
 	var transitions []int64 // the sequence numbers of the entries whose extensions of case timers are corrected
 	for _, corrected := range e.Correction.Extensions {
@@ -87,9 +89,8 @@ func (d *decider) correctExtensions(e *journal.Entry) error {
 		}
 	}
 
-	// The current step got time from such a transition in one of two ways. Either the step was under way and was
-	// extended along with the case timer, or it began with that transition or later and its limit was derived from the
-	// extended timer.
+	// Adjust the current step. If the step began before the extension, it may have been extended too (followAgain).
+	// Otherwise its limit may have been derived from the extended timer (measureStepAgain).
 	for _, seq := range transitions {
 		if err := d.followAgain(e, seq); err != nil {
 			return err
@@ -101,9 +102,9 @@ func (d *decider) correctExtensions(e *journal.Entry) error {
 	return nil
 }
 
-// correctExtension replaces the latest extension of a timer with the amount corrected.New, by adding a timer change to
-// draft. A zero amount removes the extension. The amount must differ from the old amount, and the procedure must allow
-// it.
+// correctExtension changes the amount of a timer's latest extension, by adding a timer change to the given journal
+// entry. The new amount is in corrected.New, and zero removes the extension. It must differ from the old amount, and
+// the procedure must allow it.
 //
 // A correction must not hide lateness or take time from an applicant. It is therefore refused if it lengthens an
 // expired timer, or shortens a wait for the applicant.
@@ -133,8 +134,7 @@ func (d *decider) correctExtension(draft *journal.Entry, corrected journal.Corre
 		}
 	}
 
-	// Like a corrected value, a corrected extension must neither excuse an office whose time has run out, nor cut the
-	// time that an applicant was given.
+	// Do not give more time to an office that is already late, or cut the time that an applicant was given.
 	isLonger := timer.Limit.N > d.c.Timer(name).Limit.N
 	if isLonger && timer.Expired {
 		return d.refuse(casefile.CodeTimer, textExtensionTooLate(title), name)
@@ -168,9 +168,8 @@ func (d *decider) withoutExtension(t *sla.Timer, granted *casefile.GrantedTime) 
 	return timer, nil
 }
 
-// addCorrectedExtension appends to the draft entry e the timer change that corrects an extension, with the recalculated
-// due dates. t is a copy of the timer that already has the corrected limit. seq is the entry that granted the
-// extension, and added is the corrected amount.
+// addCorrectedExtension records in the journal entry e that the extension granted by entry seq is corrected to the
+// given amount. It recalculates the due dates from t, a copy of the timer that must already have the corrected limit.
 func (d *decider) addCorrectedExtension(e *journal.Entry, t *sla.Timer, seq int64, added calendar.Limit) error {
 	old := d.draftTimer(e, t.Name)
 	change := sla.Change{
@@ -191,12 +190,12 @@ func (d *decider) addCorrectedExtension(e *journal.Entry, t *sla.Timer, seq int6
 	return nil
 }
 
-// followAgain adjusts the current step's time limit when draft corrects an extension of a case timer. A transition that
-// extends a case timer can extend the current step along with it. For example, if both timers count working days and
-// the extension is corrected from 5 days to 3, the step's extra time shrinks to 3 days too. The seq parameter
-// identifies the transition's entry.
+// followAgain adjusts the current step's time limit when the extension granted in entry seq is corrected. It records
+// the change in the given entry, which holds the correction.
 //
-// If the transition extended several timers, the step gets the largest gain, as in extendStep.
+// Extending one of a case's overall timers can also extend its current step, so the correction must apply to both. For
+// example, if both count working days and the extension is corrected from 5 days to 3, the step's extra time shrinks to
+// 3 days too. If entry seq extended several timers, the step gets the largest gain, as in extendStep.
 func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 	followed := d.c.FollowOf(seq)
 	if followed == nil {
@@ -210,9 +209,8 @@ func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 	var most calendar.Limit
 	for i := range d.c.Fold.Granted {
 		granted := &d.c.Fold.Granted[i]
-		// Consider only the extensions that this transition gave to case timers. A record with IsFollow is the step's
-		// own gain, which is being recalculated here. A period is a timer that sets no deadline, so it gives the step
-		// no time.
+		// Consider only the extensions that entry seq gave to the case's overall timers. Skip the step's own gain
+		// (IsFollow), and timers that set no deadline (IsPeriod).
 		if granted.Seq != seq || granted.IsFollow || d.m.IsPeriod(granted.Timer) {
 			continue
 		}
@@ -240,9 +238,11 @@ func correctedAmount(c *journal.Correction, granted *casefile.GrantedTime) calen
 	return granted.Added
 }
 
-// gainOfStep returns the total extra time that the current step gets from a corrected extension of a case timer. (A
-// step can be extended along with a case timer.) The granted parameter is the original extension, and amount is its
-// corrected length, or zero if it is removed. The result is in a unit that can be added to the step's limit.
+// gainOfStep recomputes the current step's extra time when an extension is corrected. Extending one of a case's overall
+// timers can also extend its current step. The last two arguments are such an extension and its corrected amount, which
+// is zero if the extension is removed.
+//
+// The result is in a unit that can be added to the step's limit.
 func (d *decider) gainOfStep(
 	step *sla.Timer, granted *casefile.GrantedTime, amount calendar.Limit,
 ) (calendar.Limit, error) {
@@ -253,9 +253,9 @@ func (d *decider) gainOfStep(
 		amount.N = max(amount.N, 1) // "same day" may have an N of 0
 		return amount, nil
 	}
-	// The amount and the step's limit have different kinds of unit, such as calendar days and working days. In that
-	// situation, extending a step converts its limit to working minutes (see stepAfter). If the limit is in any other
-	// unit, this timer never extended the step.
+	// The extension and the step's limit use different kinds of unit, such as calendar days and working days. When such
+	// an extension reaches a step, stepAfter converts the step's limit to working minutes. So a step with any other
+	// unit gained nothing.
 	if step.Limit.Unit != calendar.WorkingMinute {
 		return calendar.Limit{}, nil
 	}
@@ -271,13 +271,12 @@ func (d *decider) gainOfStep(
 	return d.minutesGained(timer, extended.Limit)
 }
 
-// measureStepAgain adjusts the current step's time limit when the draft entry e corrects an extension of a case timer.
-// A step's limit can be derived from a case timer, for example as whatever time the case has left; see stepLimit. So a
-// step that began with or after the extension may have got the wrong limit. The seq parameter identifies the entry that
-// granted the extension.
+// measureStepAgain recalculates the current step's time limit after an extension of the case's deadline is corrected.
+// Entry number seq granted the extension, and e is the correction. For example, a step may get whatever time the case
+// has left. If the case had been extended by too much when the step began, the step's limit is too long as well.
 //
-// The function derives the limit with and without the correction, and applies only the difference, so that the step
-// keeps any extension of its own.
+// The limit is computed with and without the correction. Only the difference is applied, so that the step keeps any
+// extension of its own.
 func (d *decider) measureStepAgain(e *journal.Entry, seq int64) error {
 	step := d.stepInDraft(e)
 	state := d.m.State(d.c.State)
@@ -309,18 +308,17 @@ func (d *decider) measureStepAgain(e *journal.Entry, seq int64) error {
 	return d.changeStep(e, step, seq, calendar.Limit{})
 }
 
-// stepInDraft returns a copy of the step timer with the changes in the draft entry e applied. Unlike the result of
-// draftTimer, the copy is not overwritten by the next call.
+// stepInDraft returns the current step's timer as it will be once the new journal entry e is applied. Unlike
+// draftTimer, it returns a copy that the next call does not overwrite.
 func (d *decider) stepInDraft(e *journal.Entry) *sla.Timer {
 	step := *d.draftTimer(e, sla.StepTimer)
 	step.Pauses = slices.Clone(step.Pauses)
 	return &step
 }
 
-// changeStep updates the step timer after an extension of a case timer was corrected, by adding a timer change to the
-// draft entry e. The step parameter is a copy of the step timer that already has the new limit. The seq parameter
-// identifies the entry that granted the extension. The added parameter is the time that the step now gains along with
-// that extension, or zero.
+// changeStep updates the current step's time limit when an extension is corrected. Entry seq granted the extension, and
+// entry e records the correction. The step parameter is a copy of the step timer that already has the new limit. The
+// last argument is the time that the corrected extension adds directly to the step, or zero.
 //
 // It does nothing if the limit is unchanged. Nor does it lengthen the limit of an expired step, because that would hide
 // the lateness.

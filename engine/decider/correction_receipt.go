@@ -32,9 +32,10 @@ func (v ReceiptVersions) For(kind journal.Kind) *procedure.Machine {
 
 // checkReceiveEarlier returns why the time at which c was received cannot be corrected, or a zero text if it can.
 //
-// An ended case must be reopened first, unless the correction was requested while the case was open. A child case
-// counts from its parent's request, so it has no receipt to correct. A case that came from another district counts from
-// its arrival, so only the receipt of documents that the applicant brought later can be corrected.
+//   - An ended case must be reopened first, unless the correction was requested while the case was open.
+//   - A child case starts with its parent's request, so it has no time of receipt.
+//   - A case that was transferred from another district starts with the transfer. Only the receipt of documents that
+//     the applicant brought later can be corrected.
 func checkReceiveEarlier(c *casefile.Case) i18n.Text {
 	isRequested := c.Pending != nil && c.Pending.Event == journal.EventReceivedEarlier
 	switch {
@@ -48,10 +49,11 @@ func checkReceiveEarlier(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// mayCorrectReceipt reports whether officer may ask to correct a time of receipt. Officers of the desk that received
-// the application always may. If the applicant has since brought requested documents (Supplies), the assignee may have
-// received those, so the assignee and the unit's head may ask too. That second rule does not apply when an audit
-// replays an entry from release 0.4.0 (isEdition4).
+// mayCorrectReceipt reports whether the officer may request a correction to the time of receipt of the application, or
+// of a later document. Officers of the desk that received the application always may.
+//
+// If the applicant has brought further documents (Supplies), the assignee and the unit's head may ask too. That rule
+// does not apply when an audit replays an entry from release 0.4.0 (isEdition4).
 func (d *env) mayCorrectReceipt(officer string) bool {
 	if len(d.c.Fold.Supplies) == 0 || d.isEdition4() {
 		return d.received(officer)
@@ -59,10 +61,9 @@ func (d *env) mayCorrectReceipt(officer string) bool {
 	return d.receivedOrHolds(officer)
 }
 
-// receiptFields returns the form field in which an officer corrects a time of receipt. The time is either that of the
-// application, or that of documents that the applicant brought later. The field's lower bound is the start of the
-// district's calendar. Its upper bound is the time at which the most recent of those receipts was entered in the
-// system.
+// receiptFields returns the form field in which an officer corrects the time when the office received an application or
+// later documents. The earliest allowed time is the start of the district's calendar. The latest is when the most
+// recent such arrival was entered in the system.
 func (d *env) receiptFields(now time.Time) []Field {
 	received, latest := d.c.Arrived, d.c.Opened
 	for _, supplied := range d.c.Fold.Supplies {
@@ -71,8 +72,8 @@ func (d *env) receiptFields(now time.Time) []Field {
 			latest = supplied.Entered
 		}
 	}
-	// The form accepts its upper bound itself. Lower the bound by one tick if that value would be refused, because a
-	// corrected time must be in the past and must differ from the recorded time.
+	// The upper bound is inclusive, but a corrected time must be in the past and must differ from the recorded time.
+	// Lower the bound by one tick if it would break either rule.
 	if latest.Equal(received) || latest.Equal(now) {
 		latest = latest.Add(-calendar.Tick)
 	}
@@ -84,8 +85,8 @@ func (d *env) receiptFields(now time.Time) []Field {
 	return []Field{d.statedField(label, d.cal.Midnight(d.cal.Data().From), latest)}
 }
 
-// statedField returns the required form field in which an officer states a past time (Command.Stated), such as when an
-// application was really received. from and until are inclusive bounds.
+// statedField returns a required form field for entering a time in the past, such as when an application was really
+// received. The field fills Command.Stated. The two times are the earliest and latest values allowed.
 func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 	return Field{
 		Name:   casefile.StatedName,
@@ -100,15 +101,14 @@ func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 }
 
 // receiveEarlier corrects the application's time of receipt to e.Correction.Stated, for example because it arrived on
-// paper some days before it was entered. It recalculates the timers that count from the receipt, emits the draft entry
-// e, and migrates the case if another procedure version was in force at the new time.
+// paper some days before it was entered. It recalculates the timers that count from receipt, and emits the journal
+// entry e. If another procedure version was in force at the new time, the case migrates to it.
 //
-// The delay between receipt and opening is charged to the officer who opened the case. Nobody is charged if the
-// application arrived before the district adopted the procedure; see isBacklog.
+// The officer who opened the case is blamed for the delay between receipt and opening, unless isBacklog reports true.
 //
-// Despite the function's name, the new time may be later than the recorded one, except in the replay of an entry from
-// release 0.4.0 (isEdition4). A time after the opening refers to documents that the applicant brought later; see
-// correctSupply.
+// Despite the name, the time may also move later (except in release 0.4.0; see isEdition4). If the new time is after
+// the case was opened, it cannot be when the application arrived. The correction then applies to documents that the
+// applicant supplied later; see correctSupply.
 func (d *decider) receiveEarlier(e *journal.Entry) error {
 	asked := e.Correction
 	d.setFacts(nil, "", e.At)
@@ -147,12 +147,12 @@ func (d *decider) receiveEarlier(e *journal.Entry) error {
 	return d.emitAndMigrate(e)
 }
 
-// correctSupply corrects the time at which the applicant came with requested documents. The new time is
-// e.Correction.Stated. The function recalculates the timers that started or resumed when the applicant came, and emits
-// the draft entry e.
+// correctSupply corrects the time at which the applicant brought documents that the office had requested. The new time
+// is e.Correction.Stated. It recalculates the timers that started or resumed when the documents arrived, and emits the
+// journal entry e.
 //
-// A case may have waited for the applicant several times. The waits do not overlap, so the new time identifies the
-// wait. A time outside every wait is refused.
+// The case may have waited for documents several times. The correction applies to the wait that contains the new time,
+// and is refused if there is none.
 func (d *decider) correctSupply(e *journal.Entry) error {
 	stated := e.Correction.Stated
 	i := slices.IndexFunc(d.c.Fold.Supplies, func(s casefile.Supply) bool {
@@ -176,12 +176,16 @@ func (d *decider) correctSupply(e *journal.Entry) error {
 	return d.emitReceipt(e)
 }
 
-// keptStart returns the time to which a timer is backdated when the draft entry e starts it, or zero if the timer
-// counts from e. The run parameter is 1 for the timer's first start, 2 for its second, and so on.
+// keptStart returns the time to which a timer is backdated when entry e starts it, or zero if it is not backdated. The
+// run parameter is 1 for the timer's first start, 2 for its second, and so on.
 //
-// A timer that first starts when the application is opened or accepted counts from the real time of receipt. That time
-// may be stated by an officer, be inherited from an earlier case, or be the case's arrival by transfer. Any other timer
-// is backdated only if e states when the applicant came with requested documents.
+// An officer may enter an event some time after it happened, so:
+//
+//   - A timer that first starts when the application is opened or accepted counts from the time of receipt. That time
+//     may be stated by an officer or inherited from an earlier case. After a transfer, it may be the case's arrival in
+//     this district.
+//   - Any other timer counts from the time at which the applicant brought requested documents, if e records such a
+//     time.
 func (d *env) keptStart(e *journal.Entry, timer string, run int) time.Time {
 	switch {
 	case run == 1 && !d.c.Started():
@@ -198,13 +202,13 @@ func (d *env) keptStart(e *journal.Entry, timer string, run int) time.Time {
 // received before the adoption (its backlog).
 var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isBacklog reports whether the case counts as backlog once the draft entry e has corrected its time of receipt. A
-// backlog case was received before the district first adopted the procedure, and opened soon after the adoption
-// (backlogWithin). It could not have been entered sooner, so nobody is charged with the delay.
+// isBacklog reports whether the case counts as backlog once entry e has corrected its time of receipt. A backlog case
+// was received before the district first adopted the procedure, and opened soon after the adoption (backlogWithin). It
+// could not have been entered sooner, so nobody is blamed for the delay.
 //
-// A backlog case stays backlog. Any other case becomes backlog only if e moves its time of receipt (Arrived) earlier,
-// and that time is not already before the opening. When an audit replays an entry from before release 0.6.0, the answer
-// is worked out afresh even for a backlog case.
+// A case can become backlog when its receipt is backdated, but not when an already backdated receipt is moved further
+// back. Once a case is backlog, it stays so. Releases before 0.6.0 decided afresh at each correction, and their entries
+// are still replayed that way.
 func (d *env) isBacklog(e *journal.Entry) bool {
 	stated := e.Correction.Stated
 	keepsItsKind := d.c.Fold.IsBacklog || stated.After(d.c.Arrived)
@@ -216,11 +220,11 @@ func (d *env) isBacklog(e *journal.Entry) bool {
 	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
 }
 
-// isMinorBacklog reports whether e, a correction of the time of receipt, takes effect without a head's confirmation.
-// Such a correction could hide the office's own delay, so only backlog is exempt.
+// isMinorBacklog reports whether correction e may change an application's time of receipt without a head's
+// confirmation. Confirmation is normally required, because such a change could hide the office's own delay.
 //
-// Backlog means applications that were received before the district adopted the procedure. Their time of receipt may be
-// corrected once without confirmation, within backlogWithin of the adoption.
+// The exception is the backlog: applications that were received before the district adopted the procedure. Each may be
+// corrected once without confirmation, for a limited time (backlogWithin) after the adoption.
 func (d *env) isMinorBacklog(e *journal.Entry) bool {
 	isFirstStatement := d.c.Pending == nil && d.c.Arrived.Equal(d.c.Opened)
 	return isFirstStatement && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
@@ -238,14 +242,14 @@ func (d *env) isBacklogOpen(receipt, at time.Time) bool {
 		return false
 	}
 
-	// Find the first configuration change after which a version is in force; adopted is zero if there is none. org.At
-	// sees only the changes strictly before its argument, so add a tick to include the change at adopted.
+	// Find when the district first adopted the procedure, or zero if it never did. Add a tick, because org.At sees only
+	// the changes strictly before its argument.
 	adopted := d.org.NextChange(receipt)
 	for !adopted.IsZero() && d.org.At(adopted.Add(calendar.Tick)).Version(d.m.Name) == 0 {
 		adopted = d.configLogRecordAfter(adopted)
 	}
-	// Backlog must have been received strictly before the adoption. This test also returns false if the district has
-	// never adopted the procedure, because adopted is then zero.
+	// Backlog must have been received strictly before the adoption. The test also fails if there was no adoption (the
+	// zero time).
 	if !receipt.Before(adopted) {
 		return false
 	}
@@ -257,16 +261,16 @@ func (d *env) isBacklogOpen(receipt, at time.Time) bool {
 	return d.cal.DateOf(at) <= d.cal.DueDate(last) // the last day counts in full, even after closing time
 }
 
-// declineReceipt emits the draft entry e, which declines a requested correction of the time of receipt.
+// declineReceipt emits the journal entry e, which declines a request to correct the application's time of receipt.
 //
-// An officer may state an earlier receipt while opening a case. The case then gets the procedure version of that
-// earlier time at once, before the unit's head has confirmed it. Declining therefore migrates the case to
-// d.cmd.Versions.IfDeclined. If the migration is refused, the case keeps its version.
+// An officer may backdate a case while opening it. The case gets the procedure version of that earlier time at once,
+// before the unit's head has approved. Declining therefore migrates the case to d.cmd.Versions.IfDeclined, if possible.
 //
-// Officers may not decline their own request if that leaves the case on the earlier version, because they could then
-// choose a version without a head's approval. A head with no superior is exempt.
+// Officers may withdraw their own request by declining it, but not if the case would keep the earlier version.
+// Otherwise they could choose a version without approval. A head with no superior is exempt.
 func (d *decider) declineReceipt(e *journal.Entry) error {
-	// The migration may be refused after the draft is emitted, so try both on copies first.
+	// The migration may be refused after the entry has been emitted, so first do a dry run on copies of the entry and
+	// the case.
 	draft := *e
 	draft.Correction = new(*e.Correction)
 	trial := d.fork()
@@ -285,9 +289,9 @@ func (d *decider) declineReceipt(e *journal.Entry) error {
 	return d.emitAndMigrate(e)
 }
 
-// previewDeclinedReceipt returns what would happen if the pending correction of the time of receipt were declined,
-// which may migrate the case to another procedure version. It works on a copy of the case, and uses only At and For of
-// the draft entry e.
+// previewDeclinedReceipt previews the effect of declining a pending request to correct the case's time of receipt.
+// Declining may migrate the case to another procedure version. The preview works on a copy of the case. Only the At and
+// For fields of e are used.
 func (d *env) previewDeclinedReceipt(e *journal.Entry) (*Preview, error) {
 	trial := d.fork()
 	draft := trial.draft(e.At, journal.CorrectionDeclined)
@@ -300,9 +304,9 @@ func (d *env) previewDeclinedReceipt(e *journal.Entry) (*Preview, error) {
 	return &Preview{Event: journal.EventReceivedEarlier, After: trial.c}, nil
 }
 
-// emitAndMigrate emits the draft entry e, which carries out or declines a correction of the time of receipt. A case
-// follows the procedure version that was in force when it was received, so e may change the version. If d.cmd.Versions
-// says so and the case is open, emitAndMigrate then migrates the case.
+// emitAndMigrate emits entry e, which applies or declines a correction of the time at which the case was received. A
+// case follows the procedure version that was in force at that time, so it may now need another version. If
+// d.cmd.Versions names one and the case is open, emitAndMigrate then migrates the case to that version.
 //
 // It may return a refusal after it has emitted e, so it must first be tried on a copy of the case (see fork).
 func (d *decider) emitAndMigrate(e *journal.Entry) error {
@@ -325,9 +329,11 @@ func (d *decider) emitAndMigrate(e *journal.Entry) error {
 	return err
 }
 
-// emitReceipt emits the draft entry e, which carries out or declines a correction of the time of receipt. If e moves
-// that time later, due dates may move later too, so emitReceipt also retracts the recorded expiries that no longer
-// hold.
+// emitReceipt adds the new entry e to the decision. The entry applies or declines a correction to the time at which the
+// application was received.
+//
+// If that time becomes later, due dates may too. emitReceipt then retracts the records of missed deadlines that are no
+// longer true.
 func (d *decider) emitReceipt(e *journal.Entry) error {
 	if err := d.emit(e); err != nil {
 		return err
@@ -338,13 +344,13 @@ func (d *decider) emitReceipt(e *journal.Entry) error {
 	return d.retractCorrected()
 }
 
-// migrateForReceipt migrates the case to the procedure version that was in force at its time of receipt, after a
-// correction of that time was carried out or declined. The to parameter is that version, and the by parameter is
-// recorded as the author of the migration. Unlike an ordinary migration, this may change the original due dates, and
-// may make the case overdue.
+// migrateForReceipt migrates the case to the given procedure version, in the name of the given actor. A case follows
+// the version that was in force at its time of receipt. Accepting or rejecting a correction of that time can therefore
+// require a migration. Unlike an ordinary migration, this may change the original due dates, and may make the case
+// overdue.
 //
-// It returns a refusal if the migration would trigger an automatic transition, which a correction must never do. The
-// migration has been emitted by then, so try it on a copy of the case first.
+// It returns a refusal if the migration would trigger an automatic transition, which a correction must never do. This
+// is detected only after the case has been changed, so try the migration on a copy of the case first.
 func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.Time) error {
 	d.setView(now)
 
@@ -375,9 +381,11 @@ func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.T
 	return d.fireTimersUnmoved(now)
 }
 
-// recalculateFirstDues recalculates the original due dates (FirstDue) when a corrected time of receipt migrates the
-// case to another procedure version. An ordinary migration keeps those dates, but this case should have had the new
-// limits from the start. It updates the timer changes in e, the draft of the migration.
+// recalculateFirstDues recalculates the original due dates (FirstDue) in e, a migration entry that is being built.
+//
+// Correcting an application's time of receipt can show that another version of the procedure applies, and the case is
+// then migrated to it. An ordinary migration keeps the original due dates, but this case should have had the new limits
+// from the start.
 func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
@@ -397,13 +405,14 @@ func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 	return nil
 }
 
-// recalculateFromReceipt recalculates the due dates of the named timer because the draft entry e corrects a time of
-// receipt, and appends the timer changes to e. A due date never moves in the opposite direction to the receipt
-// (DueByReceipt). Each start of a timer begins a new run, numbered from 1. The run parameter says which run started or
-// resumed at the time of receipt.
+// recalculateFromReceipt recalculates the due dates of the named timer when a time of receipt is corrected. It adds the
+// changes to the correction's entry, e. A due date can move only in the same direction as the time of receipt.
 //
-// If the timer counts the case's total time, refitRest may adjust the current step too. That is skipped when an audit
-// replays an entry from release 0.4.0 (isEdition4).
+// Each start of a timer begins a new run, numbered from 1. The last argument says which run started or resumed at the
+// time of receipt.
+//
+// If the timer counts the case's total time, the current step's due date may change too; see refitRest. Release 0.4.0
+// (isEdition4) left the step alone.
 func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int) error {
 	timer := d.draftTimer(e, name)
 	change := sla.Change{
@@ -444,10 +453,9 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 	return d.refitRest(e, change.Due)
 }
 
-// refitRest updates the current step after a corrected time of receipt has moved the case's due date to totalDue. It
-// applies only to a step whose limit is whatever time the case has left ([sla.Limit.IsRest]). It adds a timer change to
-// the draft entry e, so that the step is due at totalDue too. A later receipt also postpones the step's former due
-// dates; see refitPastRest.
+// refitRest adjusts the current step's timer when entry e corrects a time of receipt. It applies only to a step that
+// gets whatever time the case has left ([sla.Limit.IsRest]). The step becomes due at totalDue, which is the case's new
+// due date. The timer changes are added to e.
 //
 // The step keeps its limit if it is paused, or if it would be left with no working time. The isBeforeEdition6 tests
 // preserve the rules of releases before 0.6.0, for replaying their entries.
@@ -506,12 +514,14 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	return nil
 }
 
-// refitPastRest postpones the missed former due dates of a step when the draft entry e moves the time of receipt later.
-// Otherwise the step would stay on record as late because of the wrong time of receipt.
+// refitPastRest recalculates the missed due dates of a step that shares its due date with the whole case. It is needed
+// when entry e corrects the application's time of receipt to a later time.
 //
-// It is for a step that is due when the whole case is due. Suppose that both were due on 10 March and were extended on
-// 11 March. If the correction moves the case's former due date to 12 March, refitPastRest moves the step's there too.
-// The totalPast parameter holds the case's former limits, already recalculated.
+// Suppose that the step and the case were due on 10 March, and got an extension only on 11 March. The correction shows
+// that the case was really due on 12 March. refitPastRest moves the step's old due date there too, so that the step no
+// longer counts as late.
+//
+// totalPast holds the case's old limits, already recalculated.
 func refitPastRest(e *journal.Entry, step *sla.Timer, totalPast []sla.PastLimit) {
 	for i, past := range step.Past {
 		isReplacedWithIt := func(other sla.PastLimit) bool { return other.Seq == past.Seq }
@@ -529,9 +539,9 @@ func refitPastRest(e *journal.Entry, step *sla.Timer, totalPast []sla.PastLimit)
 	}
 }
 
-// recalculatePastLimits recalculates the former due dates of timer t when the draft entry e corrects a time of receipt,
-// and appends the changes to e. A former due date is one that an extension or a restart has replaced. It still matters,
-// because it shows whether the work was late by then.
+// recalculatePastLimits recalculates the former due dates of timer t when a time of receipt is corrected. It appends
+// the changes to e, the journal entry that will record the correction. A former due date is one that an extension or a
+// restart has replaced. It still matters, because it shows whether the work was late by then.
 //
 // Each start of a timer begins a new run, numbered from 1. Only the dates of the given run are recalculated.
 func (d *decider) recalculatePastLimits(e *journal.Entry, t *sla.Timer, run int) error {
@@ -555,9 +565,9 @@ func (d *decider) recalculatePastLimits(e *journal.Entry, t *sla.Timer, run int)
 	return nil
 }
 
-// receiver returns who is charged with the delay between the real receipt of an application and its entry in the
-// system. That is the officer who opened the case, with the unit and role that they had then. If no officer opened the
-// case, it is the officer who asked to correct the time of receipt.
+// receiver returns who is to blame when a correction shows that an application was received some time before it was
+// entered in the system. That is the officer who opened the case, with the unit and role that they had then. If no
+// officer opened the case, it is the officer who requested the correction.
 func (d *env) receiver(asked *journal.Correction) journal.Assignee {
 	for _, action := range d.c.Fold.Actions {
 		if action.Event != journal.EventOpen {

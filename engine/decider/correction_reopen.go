@@ -14,8 +14,8 @@ import (
 )
 
 // lastTimeToReopen returns the deadline for reopening the ended case; see [casefile.Case.ReopenUntil]. The deadline is
-// counted in working days, so days off that were added to the district's calendar after the ending extend it. Releases
-// before 0.6.0 ignored those days, and so does the replay of their entries.
+// counted in working days, so it can move later if days off are added to the district's calendar after the case ends.
+// Releases before 0.6.0 ignored such additions, and so does the replay of their entries.
 func (d *env) lastTimeToReopen(now time.Time) time.Time {
 	if d.calendars == nil || d.isBeforeEdition6() {
 		return d.c.ReopenUntil(d.cal, d.cal)
@@ -42,8 +42,8 @@ func checkReopen(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// reopenNeeds returns the documents that a command to reopen c accepts: those that c was awaiting from the applicant
-// when it ended (Case.Lacks). It returns nil if c was not waiting for the applicant.
+// reopenNeeds returns the documents that can be handed in when case c is reopened. They are the ones that the applicant
+// still had to bring when c ended (Case.Lacks). It returns nil if c was not waiting for the applicant.
 //
 // The documents are required if the engine ended the case, as when the wait ran out, because the reopened case would
 // end again at once without them. Otherwise they are optional.
@@ -95,14 +95,16 @@ func (d *env) mayReopen(officer string) bool {
 	return d.receivedOrHolds(officer)
 }
 
-// reopen restores an ended case to how it was just before it ended, by completing and emitting the draft entry e. It
-// then fires the timers that have fallen due since. If the case was waiting for the applicant, e.Correction.Stated and
-// e.Documents may say when the applicant came and with which documents, and the wait then ends at that time.
+// reopen restores an ended case to how it was just before it ended, by filling in and emitting the journal entry e. It
+// then fires the timers that have fallen due since.
 //
-// reopen may return a refusal after it has emitted e. No entry is left behind, because previewCorrection first tries
-// the reopening on a copy of the case.
+// The case may have lapsed for lack of documents that the applicant had in fact brought. The caller then puts the
+// documents in e.Documents, and their time of arrival in e.Correction.Stated. The case stops waiting as of that time.
+//
+// reopen may return a refusal after it has emitted e, so it must first be tried on a copy of the case, as
+// previewCorrection does.
 func (d *decider) reopen(e *journal.Entry) error {
-	if e.Child.ID != "" { // that child case was reopened, so return this case to where it was when the child ended
+	if e.Child.ID != "" { // a child case was reopened, so roll this case back to when the child ended
 		return d.confirmRollback(e)
 	}
 	now := e.At
@@ -134,11 +136,11 @@ func (d *decider) reopen(e *journal.Entry) error {
 	return d.fireTimersWithoutTransition(now, hasChildEnded)
 }
 
-// restore rolls the case back to an earlier snapshot, by completing and emitting the draft entry e. It then reapplies
-// three things that the snapshot may lack:
+// restore rolls the case back to an earlier snapshot. It records the rollback in the new journal entry e, and emits e.
+// It then reapplies three things that the snapshot may lack:
 //
 //   - changes to the district's calendar and organisation;
-//   - the effects of a correction that moved the time of receipt later;
+//   - the effects of a correction that says the application was received later than first recorded;
 //   - an extension that the parent case sent while this case was ended.
 func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 	e.TakesBack = before.Seq + 1
@@ -155,8 +157,8 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 		return err
 	}
 
-	// The snapshot has the calendar and the assignee of its own time, so update them. d.calendars is nil under Decide,
-	// which ignores configuration changes.
+	// The snapshot's calendar and assignee may be out of date, so update them. d.calendars is nil in a call to
+	// [Decide], which ignores configuration changes.
 	now := e.At
 	if d.calendars != nil {
 		if _, err := d.applyConfigLogChange(now); err != nil {
@@ -171,11 +173,11 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 	return d.followMissedExtension(now)
 }
 
-// gapSinceEnding returns the period for which a case was closed by mistake, from its ending until now, when it is
-// reopened. The before parameter is the case just before it ended.
+// gapSinceEnding is used when a case that was ended by mistake is reopened. It returns the period from that ending
+// until now. The first argument is the case just before it ended.
 //
-// The period is charged to the officer who ended the case or, if no officer did, to the last assignee. It counts as
-// waiting rather than working time if the case was waiting or suspended, or if the applicant ended it.
+// Responsibility for the period goes to the officer who ended the case or, if no officer did, to the last assignee. The
+// period counts as waiting rather than working time if the case was waiting or suspended, or if the applicant ended it.
 func (d *env) gapSinceEnding(before *casefile.Case, now time.Time) journal.Gap {
 	gap := journal.Gap{From: d.c.StepTimer.Stopped, To: now, Assignee: before.Assignee, Wait: string(before.Wait)}
 
@@ -219,10 +221,11 @@ func awaitsApplicant(m *procedure.Machine, c *casefile.Case) bool {
 	return c.Wait == procedure.WaitsForApplicant && !c.Suspended() && m.SupplementTransition(m.State(c.State)) != nil
 }
 
-// checkSupply validates the claim, in the reopening e, that the applicant did bring the requested documents in time.
-// The before parameter is the case just before it ended, and before.Lacks names those documents. The stated time must
-// lie within the wait for the applicant, and e must include every requested document. A reopening with neither a time
-// nor documents makes no such claim, and passes.
+// checkSupply validates an entry e that reopens a case because the applicant had brought the requested documents after
+// all. The second argument is the case just before it ended.
+//
+// e must include every requested document. Their time of arrival, e.Correction.Stated, must lie within the wait for
+// them. A reopening with neither documents nor a time always passes.
 func (d *env) checkSupply(e *journal.Entry, before *casefile.Case) error {
 	stated := e.Correction.Stated
 	if stated.IsZero() && len(e.Documents) == 0 {
@@ -241,11 +244,11 @@ func (d *env) checkSupply(e *journal.Entry, before *casefile.Case) error {
 	return nil
 }
 
-// supplyBounds returns the range of times, from and until, that an officer may give for when the applicant brought the
-// requested documents. Case c must be waiting for the applicant.
+// supplyBounds returns the earliest and latest times that an officer may record as the arrival of documents requested
+// from the applicant. Case c must be waiting for the applicant.
 //
-// The range begins when the wait began or last resumed. It ends at the wait's deadline, or at the present time if no
-// deadline has passed.
+// The earliest is when the wait began or last resumed. The latest is the wait's deadline if that has passed, and
+// otherwise the present time.
 func (d *env) supplyBounds(c *casefile.Case, now time.Time) (from, until time.Time) {
 	until = now
 	if due := d.correctedWaitDue(c, now); !due.IsZero() && due.Before(now) {
@@ -254,9 +257,10 @@ func (d *env) supplyBounds(c *casefile.Case, now time.Time) (from, until time.Ti
 	return c.WaitingSince(), until
 }
 
-// correctedWaitDue returns the deadline of c's wait for the applicant under the calendar in force at now, or zero if
-// the wait has none. The calendar may have been corrected since the wait ran out, for example to add a holiday. The
-// result is never earlier than the recorded deadline.
+// correctedWaitDue recomputes the deadline for the applicant to respond, using the calendar in force at the given time.
+// The calendar may have been corrected since the deadline was recorded, for example to add a holiday.
+//
+// The result is never earlier than the recorded deadline, c.StepTimer.Due. It is zero if there was no deadline.
 func (d *env) correctedWaitDue(c *casefile.Case, now time.Time) time.Time {
 	if d.calendars == nil || c.StepTimer.Due.IsZero() {
 		return c.StepTimer.Due
@@ -266,9 +270,11 @@ func (d *env) correctedWaitDue(c *casefile.Case, now time.Time) time.Time {
 	return calendar.Later(c.StepTimer.Due, due)
 }
 
-// endWaitAt ends the wait for the applicant at a past time, in a case that has just been reopened. An officer has
-// stated that the applicant supplied the requested documents at that time. Later warnings and expiries of the wait are
-// retracted, and it becomes the assignee's turn to act.
+// endWaitAt records that the applicant supplied requested documents at a past time, as stated by an officer. It is used
+// when a case that was waiting for those documents has just been reopened.
+//
+// Any warning or expiry that the step's timer raised after that time is retracted, and it becomes the assignee's turn
+// to act.
 func (d *decider) endWaitAt(stated time.Time) error {
 	// Range over a copy, because retracting a deadline removes it from the list.
 	for _, passed := range slices.Clone(d.c.Fold.Deadlines) {
@@ -284,12 +290,11 @@ func (d *decider) endWaitAt(stated time.Time) error {
 }
 
 // fireTimersWithoutTransition fires the timers that are due in a case that has just been reopened. It returns a refusal
-// if a time limit at once causes a transition, for example one that ends the case again. Only the return to the
-// restored step has been approved.
+// if a time limit would at once move the case on, for example by ending it again.
 //
 // Despite the name, transitions with other causes are allowed, such as the arrival of the applicant's documents. A
-// transition caused by the end of a child case is allowed only if hasChildEnded is true, meaning that a child may have
-// answered since the restored step.
+// transition caused by the end of a child case is allowed only if hasChildEnded is true. Pass true if a child may have
+// ended after the point to which the case was restored.
 func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool) error {
 	entriesBefore := len(d.out.Entries)
 	wasWaiting := awaitsApplicant(d.m, d.c)
@@ -305,15 +310,14 @@ func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool)
 			continue
 		}
 		// Skip the entries in which the engine consults another office, or moves the case back to await the answer. No
-		// time limit causes them. To is empty unless the entry enters a state.
+		// time limit causes them, but they may change the state.
 		if fired.FollowsFacts() {
 			state = d.m.State(cmp.Or(fired.To, state.Name))
 			continue
 		}
 
-		// Allow a transition that the requested documents triggered (TriggerSupplied). Also allow one that is not
-		// declared as automatic: the engine makes those only on the parent's notice, or on the answer of an office that
-		// performed the step. The nil check is a safeguard.
+		// Allow a transition that was caused by the arrival of documents. Also allow one that is not automatic, which
+		// must have come from the parent case or another office. The nil check is a safeguard.
 		trans := state.Transition(fired.Event)
 		if trans == nil || !trans.Automatic() || trans.After.Kind == procedure.TriggerSupplied {
 			return nil // no time limit has moved the case

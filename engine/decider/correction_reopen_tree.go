@@ -44,9 +44,9 @@ func (d *decider) childReopened(now time.Time) error {
 		return nil
 	}
 
-	// WasActedOn triggers the question to the head. Set it only if the case has changed state since the child ended,
-	// and depends on the child's answer. Do not ask again after the head has declined, or once it is too late to reopen
-	// the case.
+	// WasActedOn makes the engine propose a rollback to the unit's head. Set it only if the case has changed state
+	// since the child ended, and depends on the child's answer. Do not set it if the head has already declined, or if
+	// it is too late to reopen the case.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.Fold.VisitSeq
 	isTooLate := d.c.Ended() && now.After(d.lastTimeToReopen(now))
@@ -56,8 +56,8 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = journal.RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && d.c.Heeds(child) && !child.IsReturnDeclined && !isTooLate
 
-	// Replied means that the child once acknowledged a notice that it was no longer needed. If this case still needs
-	// the child, cancel that notice now; the child may have missed an earlier cancellation while it was ended.
+	// child.Replied is set if the child was once told to stop. If this case needs the child again, tell it to carry on.
+	// The child may have missed an earlier notice to carry on, because it had ended.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
@@ -122,9 +122,11 @@ func (d *decider) confirmRollback(e *journal.Entry) error {
 	return d.fireTimersWithoutTransition(now, true)
 }
 
-// notifyOfReopening adds notices for the case's children to e, an entry that restores the case to the earlier snapshot
-// before. An open child that was requested after the snapshot is told that it is no longer needed. A child that had
-// already received such a notice is told to reopen or carry on, if the restored case needs it.
+// notifyOfReopening tells child cases what to do when entry e rolls their parent back to the given snapshot. It appends
+// these notices to e:
+//
+//   - An open child that was requested after the snapshot is told to stop.
+//   - A child that was told to stop earlier is told to reopen or carry on, if the restored parent needs it.
 func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
@@ -164,8 +166,8 @@ func (d *env) isNeededAgain(ch *casefile.Child, before *casefile.Case) bool {
 		return (hadNotice && ch.Open()) || ch.IsClosedAfter(before.Seq)
 	}
 
-	// In the snapshot, a later request had already replaced ch. But the child's own office may have reopened ch, which
-	// then ran until the parent's ending told it to stop. Only such a child is needed again.
+	// ch had been replaced before the snapshot, so normally it is not needed. The exception is a child that its own
+	// office reopened, and that was told to stop only when the parent ended.
 	lacksAnswer := ch.Open() || c.HasClosed(ch)
 	if !c.Ended() || !lacksAnswer {
 		return false

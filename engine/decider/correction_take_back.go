@@ -57,14 +57,15 @@ func (d *env) checkTakeBack(now time.Time) error {
 // as it was before that transition.
 //
 // Undoing is refused if a reorganisation has since removed the earlier assignee. It is also refused if a timer or an
-// automatic transition of the earlier state would have fallen due by now. Otherwise work that was handed over in time
-// could become late.
+// automatic transition of the earlier state would have fallen due by now, because undoing could then turn punctual work
+// into late work.
 func (d *env) checkRestorable(before *casefile.Case, now time.Time) error {
 	snapshot := *d
 	snapshot.c = before
 	trial := snapshot.fork()
 
-	// Ignore warnings, because a warning makes nobody late.
+	// Find what would have fallen due next in the earlier state. Ignore warnings about deadlines, because they make
+	// nobody late.
 	trial.setFacts(nil, "", before.At)
 	next, err := trial.nextAlarm(false)
 	trial.setView(now)

@@ -28,9 +28,11 @@ type PassedCorrection struct {
 // PassOn returns the messages that pass a correction on to the parent and children of case c. e is a Corrected entry of
 // c, and m is the procedure of c.
 //
-// A child gets the corrected values and documents that the procedure passes to it. A child is skipped if it already has
-// them, or if its answer no longer counts. The parent gets the values only if they were corrected after c ended,
-// because earlier corrections reach it with c's answer.
+// A child gets corrections only to the values and documents that the procedure shares with it. A child is skipped if it
+// already has the corrections, or if it was cancelled or replaced.
+//
+// When c ends, it sends its answer to its parent, including any corrections so far. The parent therefore gets a message
+// only for values that were corrected after c ended.
 func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCorrection {
 	var deliveries []PassedCorrection
 	for i := range c.Children {
@@ -45,9 +47,8 @@ func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCo
 		}
 	}
 
-	// A correction made before the ending reaches the parent as part of the child's answer. c may include entries after
-	// e, so compare e with VisitSeq, which in an ended case is the entry that ended it. An answer has no documents, so
-	// only corrected values concern the parent.
+	// Tell the parent only if e came after c ended; earlier corrections are included in c's answer. In an ended case,
+	// VisitSeq is the entry that ended it. The parent gets only values, not documents.
 	followsEnding := c.Ended() && e.Seq > c.Fold.VisitSeq
 	if c.Parent.Case != "" && followsEnding && len(e.Data) > 0 {
 		deliveries = append(deliveries, PassedCorrection{To: c.Parent, From: c.ID, Seq: e.Seq, Data: e.Data})
@@ -55,8 +56,9 @@ func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCo
 	return deliveries
 }
 
-// correctionForChild builds the message that passes the correction e of case c on to child. The message has only the
-// values and documents that the procedure passes to that child, under the child's names for them, and so may be empty.
+// correctionForChild builds the message that tells a child case about a correction to its parent, c. The entry e
+// records the correction. The message has only the values and documents that the procedure shares with that child, and
+// so may be empty. It uses the child's names for them.
 func correctionForChild(
 	m *procedure.Machine, c *casefile.Case, e *journal.Entry, child *casefile.Child,
 ) PassedCorrection {

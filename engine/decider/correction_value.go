@@ -23,9 +23,9 @@ func checkCorrect(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// correctNeeds returns the inputs, all optional, that a correction of case c accepts: the values and documents that c
-// has, followed by optional ones that were omitted earlier. Values that a child case returned are left out, because
-// they must be corrected in the child.
+// correctNeeds lists what can be corrected in case c, as optional inputs of the correction command. First come the
+// values and documents that c has, and then the optional ones that were never supplied. Values that a child case
+// returned are left out, because they must be corrected in the child.
 func correctNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	var needs []procedure.Need
 	for i := range c.Data {
@@ -55,8 +55,8 @@ func isReturnedByChild(m *procedure.Machine, c *casefile.Case, field string) boo
 }
 
 // omittedNeeds returns the optional values and documents that could have been given to case c earlier but were not, so
-// that a correction can add them. It considers the inputs of the opening and of past transitions. A transition counts
-// as past if c has been in its state and has had its event.
+// that a correction can add them. It considers the inputs of the opening and of past transitions. A transition is
+// assumed to have been made if both its source state and its event occur in c's history.
 func omittedNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	var omitted []procedure.Need
 	add := func(needs []procedure.Need) {
@@ -96,11 +96,13 @@ func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 	return lacksValue || lacksDocument
 }
 
-// isMinorCorrection reports whether the correction e is minor enough to take effect without a head's confirmation.
+// isMinorCorrection reports whether the correction e can take effect without a unit head's confirmation. The case must
+// be open, must not be confidential, and must have no result yet. The correction must not change:
 //
-// The case must be open, must not be confidential, and must have no result yet. The correction must not change a
-// deadline extension, or a field that a guard or time limit reads. Nor may it replace one of the office's own documents
-// (see isProtected), or a document on which another office has already answered.
+//   - the extension of a deadline;
+//   - a field that a guard or time limit reads;
+//   - one of the office's own documents (see isProtected);
+//   - a document that was sent to another office, once that office has answered.
 func (d *env) isMinorCorrection(e *journal.Entry) bool {
 	if d.c.Ended() || d.m.Confidential || d.c.Fold.HasResult || len(e.Correction.Extensions) > 0 {
 		return false
@@ -113,9 +115,9 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 	return !slices.ContainsFunc(e.Data, isReadByRules) && !slices.ContainsFunc(e.Documents, needsHead)
 }
 
-// isSubjectOfAnswer reports whether the procedure sends doc to a child case that has already ended and has not been
-// replaced. Correcting such a document needs a head's confirmation, because the office that answered will never see the
-// corrected document.
+// isSubjectOfAnswer reports whether another office has already given an answer that may rest on doc. That is so if doc
+// is an input to a child case that has ended and has not been replaced. Correcting such a document needs a head's
+// confirmation, because that office will never see the corrected version.
 func (d *env) isSubjectOfAnswer(doc journal.Document) bool {
 	isPassed := func(p procedure.Pair) bool { return p.From == doc.Name }
 	return slices.ContainsFunc(d.c.Children, func(ch casefile.Child) bool {
@@ -123,15 +125,15 @@ func (d *env) isSubjectOfAnswer(doc journal.Document) bool {
 	})
 }
 
-// isProtected reports whether correcting the named document needs confirmation by a unit's head. The last argument is
-// the correction, which identifies the requester.
+// isProtected reports whether the given correction needs a unit head's confirmation to replace the named document.
 //
-// The office's own documents are protected: those that only the office files, such as a draft decision, and those that
-// a transition can issue, even optionally (written "name?").
+// Only the office's own documents are protected. These are documents that never come from the applicant, such as a
+// draft decision, and documents that a transition can issue, even optionally (written "name?").
 //
-// Officers may still correct such a document alone if they filed it themselves, unless it may have been sent to the
-// applicant with a refusal. An officer counts as the filer if they, and nobody else, made a transition that accepts the
-// document.
+// Such a document needs no confirmation if the case's past transitions show both of these:
+//
+//   - The officer who asks for the correction is the only person who could have attached it.
+//   - It could not have been sent out with a refusal of the application.
 func (d *env) isProtected(name string, asked *journal.Correction) bool {
 	transitions := []*procedure.Transition{d.m.Open}
 	for _, state := range d.m.States {
@@ -163,12 +165,9 @@ func (d *env) isProtected(name string, asked *journal.Correction) bool {
 	return !filedByRequester
 }
 
-// correct carries out a correction that replaces or adds values and documents, or changes a deadline extension. The
-// draft parameter is the Corrected entry, with the new input already filled in. The function completes and emits that
-// entry, or returns a refusal.
-//
-// Corrected values can change the case's time limits, the date promised to the applicant after a delay, and the
-// district categories (classes) that help to select those limits.
+// correct carries out a correction that replaces or adds values and documents, or changes the extension of a deadline.
+// The given journal entry already holds the new input. The function adds any resulting changes, such as new time
+// limits, and emits the entry or returns a refusal.
 func (d *decider) correct(draft *journal.Entry) error {
 	if len(draft.Data)+len(draft.Documents)+len(draft.Correction.Extensions) == 0 {
 		return withProblem(d.refuse(casefile.CodeNeeds, textNameWhat), casefile.Missing)
@@ -242,9 +241,9 @@ func (d *env) checkWaitStays(e *journal.Entry) error {
 	return nil
 }
 
-// mayBringDateForward reports whether correcting a date field would move the deadline that the field sets to an earlier
-// time. It is used to keep a correction from shortening an applicant's time. To be safe, it returns true if the new
-// deadline cannot be computed.
+// mayBringDateForward reports whether correcting a date field would make a deadline earlier. The deadline is computed
+// from the field's value. The check keeps a correction from shortening an applicant's time. To be safe, it returns true
+// if the new deadline cannot be computed.
 func (d *env) mayBringDateForward(date *journal.FieldValue) bool {
 	oldDue, _ := d.valueDue(d.c.Value(date.Name), calendar.Ending{})
 	newDue, err := d.valueDue(date.Value, calendar.Ending{})
@@ -254,12 +253,12 @@ func (d *env) mayBringDateForward(date *journal.FieldValue) bool {
 	return newDue.Before(oldDue)
 }
 
-// chooseLimitAgain updates the named active timer for the corrected values in entry, by adding a timer change to entry
-// if one is needed. For example, if a procedure allows 10 days for a house and 20 for a factory, correcting the kind of
-// building selects the other limit. A correction can also change the date field on which a timer is due.
+// chooseLimitAgain updates the named active timer for the corrected values in the given entry, and adds any timer
+// change to that entry. For example, if a procedure allows 10 days for a house and 20 for a factory, correcting the
+// kind of building selects the other limit. A timer may also take its due date from a corrected field.
 //
 // The timer keeps its start, pauses and extensions. Time used in earlier visits to the same step (Balance) is deducted
-// from the new limit. addCorrectedLimit drops a change that would hide lateness or shorten an applicant's time.
+// from the new limit. No change is made if it would hide lateness or shorten an applicant's time.
 func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	budget := d.budget(name)
 	timer := d.draftTimer(entry, name)
@@ -313,8 +312,8 @@ func isShare(l procedure.GuardedLimit) bool { return l.Limit.IsShare() }
 func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	budget := d.budget(sla.StepTimer)
 
-	// A step can declare several limits, each with a guard. Switch only if the old and the corrected values select
-	// different ones. Ignore the first error, because a guard that fails on a wrong value must not prevent its
+	// A step can declare several limits, each with a condition. Switch only if the old and the corrected values select
+	// different limits. Ignore any error from evaluating the old values, because a wrong value must not block its own
 	// correction.
 	d.setFacts(nil, "", entry.At)
 	oldIndex, _, _ := d.chooseLimit(budget)
@@ -361,23 +360,23 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	return d.addCorrectedLimit(entry, step, base, oldDue)
 }
 
-// addCorrectedLimit adds a timer change to the draft entry, because a correction has changed a time limit. It adds
+// addCorrectedLimit records in the given journal entry that a correction has changed a timer's limit. It records
 // nothing if the change would hide lateness by postponing an expired timer, or would shorten the time that an applicant
 // was given.
 //
-// The timer argument is a copy that already has the new limit. oldDue is the due date before the correction, ignoring
+// The given timer is a copy that already has the new limit. oldDue is the due date before the correction, ignoring
 // pauses.
 //
-// The base argument is zero if the new limit comes straight from the procedure. If the limit was computed, for example
-// as a share of the case's total time, base is that computed limit without extensions.
+// Some limits are computed, for example as a share of the case's total time. The base argument is that computed limit
+// without extensions, or zero if the limit comes straight from the procedure.
 func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base sla.Limit, oldDue time.Time) error {
 	newDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
 	if err != nil {
 		return err
 	}
 
-	// If the limit ends on the date in a field, also compare with the timer's actual due date, because an earlier
-	// correction may have changed the field but not the timer. For any other limit, Due includes pauses and so is not
+	// A limit may run until a date that is entered in the case's data. An earlier correction may have changed that date
+	// but not the timer, so also compare with timer.Due. For any other limit, Due includes pauses and so is not
 	// comparable.
 	dueInForce := oldDue
 	if timer.Limit.Until != "" && !timer.Due.IsZero() {
@@ -409,8 +408,8 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 		Later:      calendar.IsLater(newDue, oldDue),
 	}
 
-	// A timer that is due on the date in a field, and was paused before that date, has no due date until it resumes;
-	// see untilDue.
+	// If the limit runs until a date in the case's data, pausing the timer before that date leaves it without a due
+	// date until it resumes. See untilDue.
 	isPausedUntilLimit := timer.Limit.Until != "" && timer.Paused()
 	isPausedBeforeDate := isPausedUntilLimit && calendar.IsLater(newDue, timer.Pauses[len(timer.Pauses)-1].From)
 	if !isPausedBeforeDate {

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// errCalendar means that the calendar version that was used for the case's due dates was not supplied.
+// errCalendar means that the caller did not supply the calendar version on which the case's due dates are based.
 var errCalendar = errors.New("decider: the case uses a different calendar version")
 
 // Decision holds the result of [Decide]. It can be reused to avoid allocations: its contents are valid until it is
@@ -36,7 +36,8 @@ type Decision struct {
 	decider decider
 }
 
-// After returns the case with Entries applied. The result is overwritten when buf is reused, so Clone it to keep it.
+// After returns the case as it is after the decision's new journal entries. The result is overwritten when buf is
+// reused, so Clone it to keep it.
 func (buf *Decision) After() *casefile.Case { return &buf.after }
 
 // begin resets buf for a new decision, and returns the decider that writes into buf. The decider works on a copy of the
@@ -80,17 +81,23 @@ func (buf *Decision) appendEntry() *journal.Entry {
 	return e
 }
 
-// Decide checks the command cmd against case c at time now, and puts the resulting journal entries into buf. It first
-// fires every timer that is due at or before now, each at its own time. A nil cmd only fires timers. Decide modifies
+// Decide checks the command cmd against case c at the given time, and puts the resulting journal entries into buf. It
+// first fires every timer that is due by then, each at its own time. A nil cmd only fires timers. Decide modifies
 // neither c nor cmd.
 //
-// m is the case's version of its procedure, and cal is the calendar version that was used for its due dates. org is
-// read as of each entry's time. now is truncated to microseconds, and raised to the time of the case's last entry if it
-// is earlier. Decide does not apply changes of the district's calendar or organisation to the case; [DecideIn] does.
+// The other arguments are:
 //
-// If the command is not allowed, the error is a [casefile.Refusal], and buf still holds the entries of the timers. If
-// the reason is that two units have sent the case back to each other too often, buf may also hold a RefusedByPolicy
-// entry. After any other error, such as [ErrNotRelated], buf must not be used.
+//   - m: the case's version of its procedure.
+//   - cal: the calendar version that was used for the case's due dates.
+//   - org: the history of the district's organisation. Each entry uses the organisation as of its own time.
+//   - now: the time, which Decide truncates to microseconds. If the case's last entry is later, that entry's time is
+//     used instead.
+//
+// Decide does not update the case when the district's calendar or organisation has changed; [DecideIn] does.
+//
+// If the command is not allowed, the error is a [casefile.Refusal], and buf still holds the entries of the timers that
+// fired. If the reason is that two units have sent the case back to each other too often, buf may also hold a
+// RefusedByPolicy entry. After any other error, such as [ErrNotRelated], buf must not be used.
 func Decide(
 	m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline,
 	c *casefile.Case, cmd *Command, now time.Time, buf *Decision,
@@ -126,8 +133,8 @@ func DecideUnder(
 	return decide(env{edition: edition, m: m, cal: cal, calendars: calendars, org: org, c: c, cmd: cmd}, now, buf)
 }
 
-// calendarOf returns the calendar version that was used for the due dates of c or, if c has not been opened yet, the
-// version in force at now. It returns nil if calendars has no such version.
+// calendarOf returns the calendar version that was used for the due dates of c. If c has not been opened yet, it
+// returns the version in force at the given time. It returns nil if the version cannot be found.
 func calendarOf(calendars casefile.Calendars, c *casefile.Case, now time.Time) *calendar.Calendar {
 	if c.Started() {
 		return calendars.Calendar(c.Calendar)
@@ -135,8 +142,8 @@ func calendarOf(calendars casefile.Calendars, c *casefile.Case, now time.Time) *
 	return calendars.CalendarAt(now)
 }
 
-// decide implements [Decide] and its variants. It checks that the procedure and the calendar in basis are the ones that
-// the case uses, and then writes the decision into buf.
+// decide implements [Decide] and its variants. It checks that it was given the procedure and the calendar that the case
+// uses, and then writes the decision into buf.
 func decide(basis env, now time.Time, buf *Decision) error {
 	d := buf.begin(basis)
 
@@ -192,15 +199,16 @@ func matchesProcedure(m *procedure.Machine, file *casefile.Case) bool {
 	return file.Fold.ParentTransition == "" || state.Transition(file.Fold.ParentTransition) != nil
 }
 
-// decider holds the working state of one call to [Decide]. Its methods start a new journal entry with draft, fill it
-// in, and then either accept it with emit or discard it with drop. A decider is stored inside its [Decision], so that
-// reusing the Decision avoids an allocation.
+// decider holds the working state of one call to [Decide]. Its methods start a new journal entry with [decider.draft],
+// fill it in, and then either accept it with [decider.emit] or discard it with [decider.drop]. A decider is stored
+// inside its [Decision], so that reusing the Decision avoids an allocation.
 type decider struct {
 	env
 	out *Decision // receives the entries
 
 	facts casefile.Facts // the values that guards see for the entry being drafted
-	// the district's shortened time limits while an opening or a migration is drafted, or nil
+	// draftLimits holds the time limits that the district has made shorter than the procedure's. It is nil except while
+	// building an entry that opens or migrates the case.
 	draftLimits *[]journal.TightenedLimit
 	scratch     sla.Timer // storage for the result of draftTimer
 }
@@ -239,9 +247,9 @@ func (d *decider) run(now time.Time) error {
 	return result
 }
 
-// draft starts a new journal entry for the case, and sets d.view to the organisation at the entry's time. The entry has
-// the engine as its actor, and the case's current assignee. The caller must fill in the rest, and finish with emit or
-// drop.
+// draft starts a new journal entry for the case, and sets d.view to the organisation at the entry's time. By default
+// the entry's actor is the engine, and the case keeps its assignee. The caller must fill in the rest, and then call
+// d.emit or d.drop.
 func (d *decider) draft(at time.Time, kind journal.Kind) *journal.Entry {
 	d.setView(at)
 
@@ -256,14 +264,14 @@ func (d *decider) draft(at time.Time, kind journal.Kind) *journal.Entry {
 	return e
 }
 
-// drop discards the entry that draft last returned.
+// drop discards the journal entry that was begun by the last call to d.draft.
 func (d *decider) drop() { d.out.Entries = d.out.Entries[:len(d.out.Entries)-1] }
 
-// emit accepts the entry e, which draft returned and the caller has filled in, and applies it to d.c, the working copy
-// of the case.
+// emit completes the new journal entry e, and applies it to d.c, the working copy of the case. The entry must come from
+// [decider.draft]. To complete it, emit adds:
 //
-// It first completes e with the current details of the assignee's unit and, for a confidential case, with the officers
-// who gain access. An entry that enters a state has those unit details already.
+//   - the current details of the assignee's unit (an entry that moves the case to a state already has these);
+//   - for a confidential case, the officers who gain access.
 func (d *decider) emit(e *journal.Entry) error {
 	if e.To == "" {
 		e.Assignee = d.withUnitDetails(e.Assignee)

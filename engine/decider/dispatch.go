@@ -10,12 +10,18 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// decideCommand passes d.cmd to the code for its kind: a migration, a message that the engine delivers to the case, a
-// built-in command such as a claim, or a transition that the procedure declares. The due timers must have fired
-// already.
+// decideCommand dispatches d.cmd by its kind, which is one of:
 //
-// An accepted command emits entries, except that a message with no effect, such as a duplicate, emits none. A refused
-// command emits none, except that a refusal to send the case back too often may be recorded.
+//   - a migration to another version of the procedure;
+//   - a message that the engine delivers to the case;
+//   - a built-in command, such as claiming the case;
+//   - a transition that the procedure declares.
+//
+// The caller must first fire any timers that are due.
+//
+// An accepted command emits journal entries, unless it is a message with no effect, such as a duplicate. A refused
+// command normally emits none. But if it is refused because the case has been sent back too often, that refusal may be
+// recorded.
 func (d *decider) decideCommand(now time.Time) error {
 	if d.cmd.Migration != nil {
 		return d.migrate(now)
@@ -92,8 +98,8 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 // checkMovable refuses a transition if the case has ended or is suspended, or if the caller's view of the case is
 // stale. trans is nil if the current state has no transition for the event.
 //
-// An application can be withdrawn even during a suspension. Release 0.4.0 did not allow that, so neither does an
-// audit's replay of an entry from that release.
+// An application can be withdrawn even during a suspension. Release 0.4.0 refused that, and the old rule still applies
+// when an audit replays an entry from that release.
 func (d *env) checkMovable(trans *procedure.Transition, now time.Time) error {
 	if trans != nil && d.m.Withdraws(trans) && !d.isEdition4() {
 		return d.checkOpen(now)
@@ -108,14 +114,16 @@ func (d *env) resolveOpening() (*procedure.Transition, error) {
 		return nil, d.refuse(casefile.CodeClosed, textNotOpened)
 	}
 
-	// A district that another district has taken over opens no more cases, except child cases that a parent requests.
+	// Once another district has taken this one over, for example in a merger, this district opens no more cases. The
+	// exception is a child case that a parent requests.
 	successor := d.view.ContinuedBy()
 	if successor != "" && d.cmd.Actor != journal.Parent {
 		reason := ContinuedReason(i18n.Verbatim(d.c.District), i18n.Verbatim(successor))
 		return nil, d.refuse(casefile.CodeContinued, reason, successor)
 	}
 
-	// The new case is another office's request that this district carry out some steps, so each step needs a unit here.
+	// Another office may be opening this case to delegate some steps to this district. Each of those steps needs a unit
+	// here.
 	if d.m.IsSteps() {
 		if err := d.checkUnitsForSteps(); err != nil {
 			return nil, err
@@ -134,8 +142,8 @@ func (d *env) checkExpect() error {
 	return nil
 }
 
-// stampCommand records in e which command caused it, who sent the command and how it arrived. whom is the person on
-// whose behalf the actor acts, or "".
+// stampCommand records in e which command caused it, who sent the command and how it arrived. The last argument is the
+// person on whose behalf the sender acts, or "".
 func (d *env) stampCommand(e *journal.Entry, whom string) {
 	e.Event = d.cmd.Event
 	e.Actor = d.cmd.Actor

@@ -27,11 +27,11 @@ func withProblem(err error, problem casefile.Problem) error {
 	return withArg(refusal, "problem", string(problem))
 }
 
-// problemOf returns the default classification, Missing or Invalid, of the refused input named key. Callers can
-// override the default with withProblem.
+// problemOf classifies the refused input with the given key as Missing or Invalid. Callers can override the result with
+// withProblem.
 //
-// The result is Missing only if key names the command's Officer, Answer or Stated (an attested past time) and that
-// field is empty. For other inputs, a separate check reports missing values.
+// Only three inputs can be Missing here: the command's Officer, Answer and Stated fields, when empty. For other inputs,
+// a separate check reports missing values.
 func (d *env) problemOf(key string) casefile.Problem {
 	lacksOfficer := key == casefile.OfficerName && d.cmd.Officer == ""
 	lacksAnswer := key == casefile.AnswerName && d.cmd.Answer == 0
@@ -76,8 +76,8 @@ func joinRefusals(results ...error) error {
 	return joined
 }
 
-// appendParts appends refusal to parts, unless parts already covers every input that refusal is about. If refusal is
-// itself a combination made by joinRefusals, its parts are appended individually.
+// appendParts adds a refusal to a list of refusals, unless the list already reports all of its faulty inputs. A
+// combined refusal, as made by joinRefusals, is added one part at a time.
 func appendParts(parts []*casefile.Refusal, refusal *casefile.Refusal) []*casefile.Refusal {
 	if refusal.Parts != nil {
 		for _, part := range refusal.Parts {

@@ -18,8 +18,8 @@ import (
 // Field describes one input on the form for an [Option], an action that can be taken on a case. [Forms] creates the
 // fields.
 type Field struct {
-	// Name identifies the field. It is the name of a value or a document, of a timer to extend, or of a child case for
-	// which a unit is chosen. See also [Field.Key].
+	// Name identifies what the field asks about: a data value, a document, a timer to extend, or a child case that
+	// needs a unit. See also [Field.Key].
 	Name string
 	// Title is the label shown to the user.
 	Title i18n.Text
@@ -32,8 +32,8 @@ type Field struct {
 	Declared *procedure.Field
 	// Need says whether the field must be filled in.
 	Need FieldNeed
-	// Filled reports whether the command passed to Forms has a value for the field. A unit counts only if it is among
-	// Choices.
+	// Filled reports whether the command passed to Forms has a value for the field. If the field asks for a unit, the
+	// value must also be among Choices.
 	Filled bool
 
 	// Choices lists the allowed values. It is nil if the value is not chosen from a list.
@@ -107,18 +107,19 @@ const (
 // isMissing reports whether the field is required and not filled in.
 func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms returns the actions that can be taken on case c, each with the fields of its form, so that a user interface can
-// display and validate them. cmd holds the actor and whatever they have entered so far. If cmd.Event is set, only the
-// option for that event is returned. The other arguments are as for [DecideIn].
+// Forms returns the actions (options) that can be taken on case c, each with the fields of its form, so that a user
+// interface can display and validate them. cmd holds the actor and whatever they have entered so far. If cmd.Event is
+// set, only the option for that event is returned. The other arguments are as for [DecideIn].
 //
 // An option has a Refusal if the actor may not choose it, or if its input is invalid. Once all required fields are
-// filled in, Forms also tries the option as a command, and reports any refusal from that trial. A refusal is never
+// filled in, Forms also makes a dry run of the command, and reports any refusal in the same way. A refusal is never
 // returned as the error.
 //
-// All the forms share cmd, so each option ignores the values and documents that are meant for other options. The real
-// command must leave those out. Likewise, a transition ignores cmd.Officer unless cmd.Event names that transition.
+// cmd may hold input for several forms at once. Each form ignores the values and documents meant for the others, but
+// the command that is finally submitted must leave them out. A transition's form uses cmd.Officer only if cmd.Event
+// names that transition.
 //
-// To get forms for nobody in particular, use the actor [journal.Engine], which skips authorisation and the trial.
+// To get forms for nobody in particular, use the actor [journal.Engine], which skips authorisation and the dry run.
 // Commands that supervise the case or manage its child cases are listed only for an officer who may send them, unless
 // cmd.Event names them.
 func Forms(
@@ -204,8 +205,8 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 		return err
 	}
 
-	// Skip the trial if it would only be refused for missing fields, or if there is no real actor: Engine stands for
-	// anybody.
+	// Skip the trial if it would only be refused for missing fields. Also skip it if the actor is journal.Engine, which
+	// means that the form is for nobody in particular.
 	isIncomplete := slices.ContainsFunc(option.Fields, func(field Field) bool { return field.isMissing() })
 	if cmd.Actor == journal.Engine || isIncomplete {
 		return nil
@@ -222,8 +223,8 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	return err
 }
 
-// deciderFor returns a decider for building the form of option o. The decider works on a fresh copy of the case in
-// f.buf, and its command has only the input in cmd that is meant for o.
+// deciderFor returns a decider for building the form of option o. The decider works on a fresh copy of the case, held
+// in f.buf. Any input in cmd that is not meant for o is left out.
 func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 	d := f.buf.begin(env{m: f.m, calendars: f.calendars, org: f.org, c: f.c})
 	d.waive = WaiveNeeds // missing input is a field to fill in, not a reason to refuse
@@ -259,9 +260,8 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 		option.Fields = append(option.Fields, d.needField(trans, need, now))
 	}
 	for _, name := range d.c.Lacks {
-		// Lacks names the documents that are awaited from the applicant. Some may have been requested in free text
-		// ("extra" documents), so no transition declares them. Offer those as optional, unless the form already has
-		// them.
+		// The applicant still owes this document. If it was requested in free text (an "extra" document), no transition
+		// declares it. Add it as an optional field, unless the form already has it.
 		if d.c.HasExtraDocument(name) && takesExtraDocuments(d.m, d.c, trans) &&
 			!procedure.HasNeed(option.Needs, name) {
 			option.Fields = append(option.Fields, d.needField(trans, procedure.Need{Name: name, Optional: true}, now))
@@ -300,9 +300,10 @@ func (d *decider) buildBuiltinForm(o *Option, now time.Time) error {
 	return refused
 }
 
-// checkActorMayChoose returns a refusal if the command's actor may not take the action o. In a form, the actor
-// journal.Engine stands for anybody, and is refused only a transition that has already been made as often as the
-// procedure allows.
+// checkActorMayChoose returns a refusal if the command's actor may not take the action o.
+//
+// A case's actions can also be listed without naming a user, and the actor is then journal.Engine. For that actor, the
+// only check is whether the transition has already been made as often as the procedure allows.
 func (d *env) checkActorMayChoose(o *Option, now time.Time) error {
 	if d.cmd.Actor != journal.Engine {
 		return d.authoriseOption(o, now)
@@ -334,10 +335,14 @@ func (d *env) officerField(title i18n.Text, officers []string) Field {
 	return f
 }
 
-// addTransitionFields adds to option the form fields that go beyond the transition's own inputs: the amounts by which
-// it extends timers, the inputs of the branch that it will take, and the choice of who gets the case next. draft is a
-// scratch entry for checking the input so far. The function stops at the first refusal, so the fields may then be
-// incomplete.
+// addTransitionFields adds the remaining fields to a transition's form, which already has the inputs that the
+// transition declares. The new fields ask for:
+//
+//   - the amounts by which to extend timers;
+//   - the inputs of the branch that will be taken;
+//   - who gets the case next.
+//
+// The given journal entry is scratch space for validating the input. After a refusal, the form may be incomplete.
 func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) error {
 	trans := option.Transition
 	for i := range trans.Extends {
@@ -370,9 +375,9 @@ func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) erro
 	return d.addUnitFields(option, draft.At, way)
 }
 
-// addBranchFields updates the form of option once the transition's branch, way.branch, is known. It adds fields for the
-// inputs of that branch, and marks the documents that must be uploaded as files. buildForm has already added the inputs
-// of the transition itself.
+// addBranchFields completes a transition's input form once it is known which branch (possible result) the transition
+// will take. It adds the inputs of way.branch to option.Fields, and marks the documents that must be uploaded as files.
+// buildForm has already added the inputs of the transition itself.
 func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 	for _, need := range currentNeeds(d.m, d.c, option.Transition, way.branch.Needs) {
 		if !d.mayFill(need.Name) {
@@ -388,9 +393,9 @@ func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 		}
 	}
 
-	// A document must be a file, not paper, if the transition issues it to the applicant. IsAttachment excludes
-	// standard documents, such as "receipt", which could share a name with a declared one. An applicant who chose
-	// online delivery also needs a file of the office's decision; onlineDocument names that document.
+	// Two kinds of document must be files rather than paper: attachments that the transition issues to the applicant,
+	// and the office's decision if the applicant chose online delivery. The IsAttachment test stops a declared document
+	// from being mistaken for a standard one of the same name, such as "receipt".
 	for i := range option.Fields {
 		field := &option.Fields[i]
 		document := procedure.IssuedDocument(field.Name)
@@ -403,7 +408,7 @@ func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 }
 
 // amountField returns the optional form field that says by how much a transition extends a timer. Its Max is the amount
-// that the procedure declares in extension.
+// that the procedure declares, extension.Limit.
 func (d *env) amountField(extension *procedure.Extension) Field {
 	most := extension.Limit
 	most.CutOff = 0 // the user gives only a length of time; see checkAmount
@@ -414,9 +419,9 @@ func (d *env) amountField(extension *procedure.Extension) Field {
 	return field
 }
 
-// addConditionalFields adds a Conditional form field for each input of any branch of o's transition, unless the form
-// already has that field or the actor may not fill it in. It is used while the input so far does not determine which
-// branch will be taken.
+// addConditionalFields adds the inputs of all the transition's branches to the form o.Fields, marked as Conditional. It
+// is used while it is still unknown which branch will be taken. It skips fields that the form already has, or that the
+// actor may not fill in.
 func (d *env) addConditionalFields(o *Option, now time.Time) {
 	for i := range o.Transition.Branches {
 		for _, need := range o.Transition.Branches[i].Needs {
@@ -432,9 +437,9 @@ func (d *env) addConditionalFields(o *Option, now time.Time) {
 	}
 }
 
-// addUnitFields adds to option the form fields that choose who gets the work in the next state, way.to: a unit for the
-// case, a unit for each child case, and possibly an officer. A unit field is added only if there are several units to
-// choose from.
+// addUnitFields extends a transition's form with fields for choosing who gets the work in the next state. They select a
+// unit for the case, a unit for each child case, and possibly an officer. A unit field is added only if there are
+// several units to choose from.
 //
 // Once the next unit is known, addUnitFields returns a refusal if the case cannot go to that unit, for example because
 // it has been sent back too often.
@@ -475,12 +480,12 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 	return d.checkLoopPolicy(next)
 }
 
-// addChildUnitFields adds to option a form field for each child case that the next state requests, if several units
-// could handle that child. It returns the units that the command has chosen for the children, or the zero unitChoice if
-// it added no field.
+// addChildUnitFields extends a transition's form when the next state opens child cases. For each child that several
+// units could handle, it adds a field for choosing the unit. It returns the units that the command already specifies,
+// or the zero unitChoice if it added no field.
 //
-// Some children hand the state's own work to another office (IsSteps). A confidential case keeps that work instead, so
-// such a child gets no field.
+// Some child cases delegate steps of their parent to another office. A confidential case does not delegate its steps,
+// so it gets no field for such a child.
 func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choice unitChoice) {
 	for i := range to.Opens {
 		child := &to.Opens[i]
@@ -502,15 +507,16 @@ func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choic
 	return choice
 }
 
-// guardsRead reports whether a guard (condition) of trans, or of any of its branches, reads field.
+// guardsRead reports whether the named field is used in a guard (condition) of the transition or of any of its
+// branches.
 func guardsRead(trans *procedure.Transition, field string) bool {
 	branchReads := func(b procedure.Branch) bool { return b.When.Reads(field) }
 	return trans.When.Reads(field) || slices.ContainsFunc(trans.Branches, branchReads)
 }
 
-// unitField returns a required form field for choosing a unit. The bound parameter lists the choices, and the named
-// parameter is the user's choice so far, or "". The field counts as filled in only if that choice is still on the list,
-// because editing another field can change the list.
+// unitField returns a required form field for choosing one of the listed units. The last argument is the user's choice
+// so far, or "". The field counts as filled in only if that choice is still on the list, because editing another field
+// can change the list.
 func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []string, named string) Field {
 	field := Field{Name: name, Title: title, kind: kind, Need: Required}
 	field.Filled = slices.Contains(bound, d.view.CurrentUnit(named))
@@ -525,15 +531,14 @@ func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []st
 	return field
 }
 
-// needField returns the form field for need, one input of the transition trans. The input may be a data value, a
-// document, the reason, or the list of documents to request from the applicant. trans is nil for a built-in command.
+// needField returns the form field for one input of the transition trans. The input may be a data value, a document,
+// the reason, or a list of documents to request from the applicant. trans is nil for a built-in command.
 //
-// Once a transition has requested documents as often as the procedure allows, that list offers only those that the
-// applicant has just uploaded, in case a file is unreadable.
+// A procedure can limit how often documents are requested. Once the limit is reached, the officer can only ask again
+// for files that the applicant has just uploaded, in case one is unreadable.
 func (d *env) needField(trans *procedure.Transition, need procedure.Need, now time.Time) Field {
 	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
-	// An officer may have requested further documents in free text. The applicant then need not bring again a document
-	// that the case already has, and mayOmitDocument reports that.
+	// A required document can become optional if the case already has it; see mayOmitDocument.
 	if need.Optional || d.mayOmitDocument(need.Name) {
 		field.Need = Optional
 	}
@@ -561,8 +566,8 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 		// The declared file types and size apply only to applicants. An officer may enter any file.
 		field.HasFileLimits = d.cmd.Actor == journal.Applicant
 	default:
-		// Some transitions refuse past dates, so show that bound; checkInput exempts personal values. An apology for a
-		// delay promises the applicant a new date, which boundPromise also keeps after the current due date.
+		// If the transition refuses past dates, show that as the field's minimum. Personal data is exempt, as in
+		// checkInput. A date promised in an apology for a delay must also be after the current due date.
 		onlyFuture := trans != nil && needsFutureDates(trans) && !declared.Personal
 		d.describeValue(&field, declared, onlyFuture, now)
 		if onlyFuture && isOnlyForApology(trans, need.Name) {
@@ -574,10 +579,11 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 
 // requestableDocuments returns the documents that an officer can request from the applicant:
 //
-//   - the documents that the procedure declares, except those that only the office files, such as a draft decision;
+//   - the documents that the procedure declares, except the office's own, such as a draft decision;
 //   - undeclared documents that were requested earlier in free text, and that the case has received.
 //
-// When an officer opens a case with documents missing, only the documents that the opening accepts are listed.
+// When an officer opens a case with documents missing, only documents that can be submitted with the application are
+// listed.
 func (d *env) requestableDocuments() (choices []Choice) {
 	isApplication := mayNameLacks(d.m, d.c, d.cmd)
 	for _, doc := range d.m.Documents {

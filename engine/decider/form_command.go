@@ -9,9 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// commandFor returns a copy of cmd with only the input that is meant for option. [Forms] builds the forms of all
-// options from a single command, so input for the other options must be removed, or it would be refused. Values and
-// documents with unknown names are kept, so that they are reported as errors.
+// commandFor returns a copy of cmd with only the input that is meant for one [Option], that is, one possible action on
+// the case. [Forms] builds the forms of all options from a single command, so input for the other options must be
+// removed, or it would be refused. Values and documents with unknown names are kept, so that they are reported as
+// errors.
 func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	trans := option.Transition
 	if trans == nil { // a built-in command has no transition, so make a stand-in for the checks below
@@ -44,14 +45,15 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		return !takesExtraDocuments(f.m, f.c, option.Transition) && !trans.AcceptsInput(doc.Name)
 	}
 
-	// An amount is meant for the transitions that extend its timer, or for a correction if cmd.Event names one.
+	// An Amount says by how much to extend a timer. Keep it if this transition extends that timer, or if the command is
+	// a correction.
 	isOtherAmount := func(amount Amount) bool {
 		return cmd.Event != journal.EventCorrect && trans.Extension(amount.Timer) == nil
 	}
 
-	// FieldErrors lists the inputs that the caller has already rejected. Keep such an error for the options that accept
-	// the input. If there is only one option, also keep errors about anything but a declared document. An input that
-	// was rejected merely as unwanted (NotAccepted) is ignored.
+	// FieldErrors lists the inputs that the caller has already rejected. An option reports the errors about inputs that
+	// it accepts. If it is the only option, it reports the other errors too, except those about declared documents. An
+	// error that only says that an input is unwanted (NotAccepted) is always dropped.
 	isOnlyOption := cmd.Event != "" || !f.c.Started()
 	isOtherFieldError := func(fieldErr casefile.FieldError) bool {
 		isDocument := f.m.Document(fieldErr.Key) != nil
@@ -77,9 +79,9 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	return &out
 }
 
-// trimToForm returns a copy of cmd that keeps only the values, documents and units that fill in a field of option's
-// form. [Forms] tries this copy as a command. Other input, such as a value for a branch that is not taken, could get
-// the trial refused.
+// trimToForm returns a copy of cmd without the values, documents and units that the action's form does not ask for.
+// [Forms] uses the copy for a dry run of the action. Extra input, such as a value for a branch that is not taken, could
+// make the dry run fail.
 func trimToForm(option *Option, cmd *Command) *Command {
 	isFilled := func(name string, kinds ...fieldKind) bool {
 		return slices.ContainsFunc(option.Fields, func(f Field) bool {
@@ -109,9 +111,9 @@ func trimToForm(option *Option, cmd *Command) *Command {
 	if !isFilled(casefile.RequestDue, valueField) { // a date is refused if the procedure sets the request's time limit
 		out.Request.Due = 0
 	}
-	// Stated is a past time that the actor attests, such as when the applicant brought documents. A transition refuses
-	// it if the form has no such field. A built-in command keeps it: a correction validates it, and the others ignore
-	// it.
+	// The Stated field is a past time that the actor attests, such as when the applicant brought documents. Clear it
+	// for a transition whose form does not ask for it, to avoid a refusal. Leave it for built-in commands, which either
+	// validate or ignore it.
 	if option.Transition != nil && !isFilled(casefile.StatedName, valueField) {
 		out.Stated = time.Time{}
 	}

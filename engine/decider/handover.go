@@ -16,8 +16,8 @@ import (
 // back and reverses the last handover between the same two parties; see package loop. A procedure's loop policy limits
 // the number of returns between any two parties. A dissolved unit counts as its successor.
 
-// currentPair returns the two parties of the handover h, replacing any unit that has since been dissolved by its
-// successor.
+// currentPair returns the two parties of the handover h. If a unit has since been dissolved, its successor takes its
+// place.
 func (d *env) currentPair(h loop.Handover) loop.Pair {
 	return loop.PairOf(d.view.CurrentUnit(h.From), d.view.CurrentUnit(h.To))
 }
@@ -76,8 +76,10 @@ func (d *env) checkLoopPolicy(next transitionPlan) error {
 }
 
 // recordPolicyRefusal records in the journal that a handover was refused, because the same two units had already sent
-// the case back to each other too often. It turns e, the draft of the refused transition, into a RefusedByPolicy entry
-// and emits it. The entry keeps the command's input, and lists the earlier returns as evidence.
+// the case back to each other too often.
+//
+// It reuses e, the entry that was being built for the refused transition, and emits it with the kind RefusedByPolicy.
+// The entry keeps the command's input, and lists the earlier returns as evidence.
 func (d *decider) recordPolicyRefusal(e *journal.Entry, handover journal.Handover) error {
 	e.Kind = journal.RefusedByPolicy
 	e.Handover = handover
@@ -91,9 +93,11 @@ func (d *decider) recordPolicyRefusal(e *journal.Entry, handover journal.Handove
 	return d.emit(e)
 }
 
-// wasRefusedBefore reports whether a return of the case has already been refused since the case entered its current
-// state. A procedure's loop policy limits how often two units may send a case back to each other, and only the first
-// refusal is recorded in the journal. The handover argument identifies the two units.
+// wasRefusedBefore reports whether an attempt to send the case back between the handover's two units has already been
+// refused since the case entered its current state.
+//
+// A procedure can limit how often two units may send a case back to each other. Further attempts are refused. While the
+// case stays in its state, only the first refusal is recorded in the journal.
 func (d *env) wasRefusedBefore(handover journal.Handover) bool {
 	pair := loop.PairOf(handover.From, handover.To)
 	return slices.ContainsFunc(d.c.Fold.RefusedReturns, func(h loop.Handover) bool { return d.currentPair(h) == pair })

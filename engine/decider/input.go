@@ -34,8 +34,8 @@ func (d *env) checkInput(e *journal.Entry, trans *procedure.Transition) error {
 	)
 }
 
-// checkAccepted returns a refusal that lists the command's unwanted inputs, or nil if there are none. The accepts
-// function says whether a name is wanted, and the why function builds the message from an input's title.
+// checkAccepted returns a refusal that lists the command's unwanted inputs, or nil if there are none. The first
+// callback reports whether an input is wanted, and the second builds the message for an unwanted one.
 //
 // Names that the procedure does not declare are skipped, because copyInput reports them and can suggest the correct
 // name.
@@ -60,9 +60,9 @@ func (d *env) checkAccepted(accepts func(name string) bool, why func(title i18n.
 		check(fieldErr.Key, fieldErr.Key)
 	}
 
-	// Lacks names all the documents to request from the applicant. The caller gives declared documents under the key
-	// NeedLacks, and those described in free text (ExtraDocuments) under the key ItemsName. Lacks holds both kinds, so
-	// the first key was used only if Lacks is longer than ExtraDocuments.
+	// A request for documents has two form fields: NeedLacks for those picked from a list, and ItemsName for those
+	// described in free text. Lacks holds both kinds and ExtraDocuments only the second, so Lacks is longer only if
+	// something was picked from the list.
 	if len(d.cmd.Lacks) > len(d.cmd.ExtraDocuments) {
 		check(procedure.NeedLacks, procedure.NeedLacks)
 	}
@@ -77,9 +77,9 @@ func (d *env) refuseNotNeeded(name string) error {
 	return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 }
 
-// refuseUnknown returns a refusal for an input name that the procedure does not declare. The first argument is the
-// message for officers, which suggests a similar declared name. That could reveal a name that is only for the office,
-// so an applicant gets a suggestion from their own form instead.
+// refuseUnknown returns a refusal for an input that the procedure does not declare. Officers get the message in the
+// first argument, which suggests an input with a similar name. Applicants get only suggestions from their own form, so
+// that the office's internal inputs are not revealed.
 func (d *env) refuseUnknown(hinted i18n.Text, name string) error {
 	if d.cmd.Actor == journal.Applicant {
 		return d.refuseUnwanted(withNearest(textNotNeeded(i18n.Verbatim(name)), name, d.applicantsKeys()), name)
@@ -127,7 +127,8 @@ func (d *env) copyInput(e *journal.Entry) error {
 }
 
 // copyValue parses and validates one input, which is the command's reason or the value of a field, and stores it in the
-// draft entry. It returns a refusal if the input is unknown, repeated or invalid, or if the actor may not give it.
+// given journal entry. It returns a refusal if the input is unknown, repeated or invalid, or if the actor may not give
+// it.
 func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 	if in.Name == procedure.NeedReason {
 		// An entry stores one reason, and only as a salted hash (Commitment). So refuse a second reason, or a reason
@@ -177,8 +178,11 @@ func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 // brokenLimit returns why an input violates a constraint of field, such as its maximum value or length, or the zero
 // Text if it does not. The input must already have the right type.
 func (d *env) brokenLimit(field *procedure.Field, in *journal.Input) i18n.Text {
-	// When an audit replays a command, a personal value has no text to check. A value from a parent case was already
-	// accepted there, and refusing it would leave the parent waiting for a child that nobody can open.
+	// Skip the check in two situations:
+	//
+	//   - The input has no text, as with personal data when an audit replays a command.
+	//   - The value comes from a parent case, which has already accepted it. Refusing it would leave the parent waiting
+	//     for a child that nobody can open.
 	if in.Text == "" || d.cmd.Actor == journal.Parent {
 		return i18n.Text{}
 	}
@@ -256,17 +260,17 @@ func (d *env) mayFill(name string) bool {
 	return field.MayFill(procedure.ByOffice)
 }
 
-// isAnsweredForApplicant reports whether the engine fills in the named field for the actor, who therefore need not give
-// it. That is so only for an applicant and the boolean field "online", which records that the application was filed
-// online; see markOnline.
+// isAnsweredForApplicant reports whether the engine fills in the named field, so that the command need not supply it.
+// The only such field is the boolean "online", which records that the application was filed online. It is filled in
+// only if the command comes from the applicant; see markOnline.
 func (d *env) isAnsweredForApplicant(name string) bool {
 	field := d.m.Field(name)
 	return d.cmd.Actor == journal.Applicant && field != nil && field.IsOnline()
 }
 
-// markOnline records in draft that the application was filed online, if the applicant is opening the case themselves.
-// It does so by setting the boolean field [procedure.Online], if the procedure declares it. The field is left unset if
-// it is declared as personal data, because that would need a salted hash, which a decision cannot create.
+// markOnline records in the given journal entry that the application was filed online, if the applicant is opening the
+// case themselves. It sets the boolean field "online", provided that the procedure declares it. A field declared as
+// personal data is left unset, because personal values are stored as salted hashes, which this package cannot create.
 func (d *env) markOnline(draft *journal.Entry) {
 	if d.c.Started() || !d.isAnsweredForApplicant(procedure.Online) {
 		return
@@ -278,8 +282,8 @@ func (d *env) markOnline(draft *journal.Entry) {
 	}
 }
 
-// checkRequired returns a refusal that lists the required inputs in needs that the command lacks, or nil if it has them
-// all. WaiveNeeds skips the check.
+// checkRequired checks that the command supplies the given inputs, unless they are optional. It returns a refusal that
+// lists the missing ones, or nil. The flag WaiveNeeds skips the check.
 func (d *env) checkRequired(needs []procedure.Need) error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
@@ -334,9 +338,10 @@ func (d *env) checkBranchNeeds(way route) error {
 	return refused
 }
 
-// needsFutureDates reports whether past dates are refused in the input of trans. That is so if trans suspends the case,
-// because a date may say when the case resumes, or if trans can issue an apology for a delay, which promises the
-// applicant a new date.
+// needsFutureDates reports whether past dates are refused in the input of trans. They are refused for:
+//
+//   - a transition that suspends the case, because a date may say when the case resumes;
+//   - a transition that can issue an apology for a delay, because the apology promises a new date.
 func needsFutureDates(trans *procedure.Transition) bool {
 	return trans.Suspends != nil || trans.MayIssue(procedure.Apology)
 }
@@ -369,9 +374,9 @@ func (d *env) checkFutureDates(e *journal.Entry, trans *procedure.Transition) (r
 	return refused
 }
 
-// checkAmount returns a refusal unless amount, the time by which the command extends a timer, is within what the
-// procedure declares in extension. For example, if the procedure allows 5 working days, then 3 working days is
-// accepted, but 6 working days and 3 calendar days are refused.
+// checkAmount refuses an attempt to extend a timer by more than the procedure allows, or in a different kind of unit.
+// For example, if the procedure allows 5 working days, then 3 working days is accepted, but 6 working days and 3
+// calendar days are refused.
 func (d *env) checkAmount(amount calendar.Limit, extension *procedure.Extension) error {
 	// The amounts are compared by their number of units (N), so the units must be of the same kind. The amount must be
 	// a plain length of time: the timer's limit keeps its own cut-off time of day.
@@ -431,7 +436,8 @@ func (d *decider) checkExtensionDates(trans *procedure.Transition) (refused erro
 	return refused
 }
 
-// maxTextBytes is the maximum size of a value's text. It fits the longest allowed string in any UTF-8 characters.
+// maxTextBytes is the maximum size of a value's text. It is enough for the longest allowed string, even if every
+// character takes four bytes in UTF-8.
 const maxTextBytes = procedure.MaxLength * utf8.UTFMax
 
 // personalNumberDigits is the length of a personal identification number (Luật Căn cước 2023, art. 12).

@@ -51,11 +51,12 @@ type MigrationInput struct {
 	States journal.StateMap
 }
 
-// Target returns the procedure version that the case has after e, a Migrated entry that resulted from cmd.
+// Target returns the procedure version to which cmd migrated the case. e is the resulting Migrated entry.
 //
-// If an administrator migrates the case, the version is in cmd.Migration. A case also follows the version that was in
-// force when it was received, so confirming or declining a correction of that time can migrate it. cmd.Versions holds
-// the version for each of those two outcomes.
+// If an administrator requested the migration, the version comes from cmd.Migration.
+//
+// A case uses the version that was in force when its application was received, so correcting that time can also migrate
+// the case. Such a correction can be confirmed or declined, and cmd.Versions holds the version for each outcome.
 func (cmd *Command) Target(e *journal.Entry) *procedure.Machine {
 	if cmd.Migration != nil {
 		return cmd.Migration.To
@@ -75,8 +76,8 @@ func (d *decider) migrate(now time.Time) error {
 		return err
 	}
 
-	// Work on copies of the case and the old version whose states have their new names, so that the two versions can be
-	// compared by name.
+	// The new version may have renamed states. Apply the new names to copies of the case and of the old version, so
+	// that the two versions can be compared by state name.
 	renamed := d.fork()
 	renamed.m = d.m.WithStatesRenamed(req.States.Rename)
 	renamed.c.RenameStates(req.States)
@@ -246,9 +247,8 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 		return change, nil
 	}
 
-	// The timer's extensions are the difference between its limit and oldBase, the old limit without extensions. That
-	// difference is unknown if the old limit ends on the date in a field (Until). It can be added to the new limit only
-	// if both have the same unit. The new limit must be a duration in any case.
+	// Carry the extensions over: the new limit is newBase + (timer.Limit - oldBase). This needs durations, not limits
+	// that run until a date. If the timer was extended, the units must also match.
 	isCountable := newBase.Unit != 0 && oldBase.Until == ""
 	isExtended := timer.Limit != oldBase
 	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
@@ -330,8 +330,8 @@ func (d *decider) refitShare(step *sla.Timer, share sla.Limit, was *env) (sla.Li
 	return d.shareOfNewTotal(share, limit, oldTotal, &total), nil
 }
 
-// recalculateMigrated returns the due date and target date that timer t would have after change, which migrates it to
-// another procedure version. t is not modified.
+// recalculateMigrated previews the dates that timer t will have after a migration to another procedure version. It
+// applies the given change to a copy of t.
 func (d *decider) recalculateMigrated(t *sla.Timer, change *sla.Change) (sla.Dates, error) {
 	migrated := *t
 	migrated.Apply(change, time.Time{})
@@ -357,12 +357,12 @@ func (d *decider) migratedTotal(was *env) (sla.Timer, error) {
 	return total, nil
 }
 
-// migrateTarget sets change.Target for timer t when the entry e migrates the case to another procedure version. A
-// target is an earlier, internal due date, which comes from a time limit that the district has shortened for itself.
+// migrateTarget sets the target that timer t has after the case migrates to another procedure version. A target is an
+// earlier, internal due date that a district sets by shortening a time limit. It is stored in change.Target.
 //
 // A migration must neither hide nor create a missed target. The old target therefore stays if the timer has stopped,
-// expired or missed its target, or if the new target has already passed. The old shortened limit is then kept in
-// e.Migration.
+// expired or missed its target, or if the new target has already passed. The migration's entry e then records the limit
+// that gave the old target.
 func (d *decider) migrateTarget(e *journal.Entry, t *sla.Timer, change *sla.Change) error {
 	if t.Active && !t.TargetMissed && !t.Expired {
 		dates, err := d.recalculateMigrated(t, change)
@@ -380,14 +380,13 @@ func (d *decider) migrateTarget(e *journal.Entry, t *sla.Timer, change *sla.Chan
 	return nil
 }
 
-// keepTightenedLimit stops a migration from changing the target of timer t. A target is an earlier, internal due date,
-// which comes from a time limit that the district has shortened ("tightened") for itself.
+// keepTightenedLimit preserves the internal due date of timer t when a case migrates to a new procedure version. A
+// district sets such a date by shortening ("tightening") a time limit for itself.
 //
-// The list migration.Tightened holds the shortened limits for the new procedure version. This function replaces the
-// timer's item with the limit that the case had before, or removes the item if the case had none. Recalculating the
-// timer later then gives the old target.
+// It removes the timer's new shortened limit from migration.Tightened, and adds the one that the case had before, if
+// any.
 //
-// A timer can have several declared limits. The newIndex parameter says which of them applies after the migration.
+// A timer can have several declared limits. newIndex says which of them applies after the migration.
 func (d *env) keepTightenedLimit(migration *journal.Migration, t *sla.Timer, newIndex int) {
 	name := t.Name
 	if name == sla.StepTimer {
@@ -404,10 +403,13 @@ func (d *env) keepTightenedLimit(migration *journal.Migration, t *sla.Timer, new
 	}
 }
 
-// checkNothingFollows refuses a migration to a new procedure version if it would have an immediate effect on the case:
-// a due date or the district's earlier target passes, a wait ends, or the case changes state. This stops an
-// administrator from making an office late, or making a case lapse, merely by migrating it. The check applies e, the
-// Migrated entry, to a copy of the case.
+// checkNothingFollows stops an administrator from making an office late, or making a case lapse, merely by migrating
+// the case to a new procedure version. It applies the Migrated entry e to a copy of the case, and refuses the migration
+// if any of these would happen at once:
+//
+//   - a due date, or an earlier target set by the district, is missed;
+//   - a wait ends;
+//   - the case changes state.
 func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error {
 	trial := d.fork()
 	trial.m = to

@@ -28,9 +28,8 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
 
-	// The requested documents have arrived, and endWait has already set the timers for the old version's next state.
-	// The case must finish that transition first. Use the same code as checkNothingFollows does for a wait that would
-	// end at once.
+	// The case was waiting for documents, and they have arrived. Its timers are already set for the old version's next
+	// state (see endWait), so it must enter that state before it migrates.
 	case d.c.Supplied:
 		return "moves_at_once", textWaitIsOver
 	}
@@ -57,8 +56,8 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	return "", i18n.Text{}
 }
 
-// refuseMigration returns the refusal of a migration to another procedure version. obstacle is a machine-readable code
-// for the cause, and why is the message.
+// refuseMigration returns an error saying that the case cannot move to another version of its procedure. The arguments
+// give the cause, as a machine-readable code and as a message.
 func (d *env) refuseMigration(obstacle string, why i18n.Text) error {
 	return withArg(d.refuse(casefile.CodeNotMigrated, why), "obstacle", obstacle)
 }
@@ -83,9 +82,8 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// opensMore reports whether a state requests an additional child case in a new procedure version. The arguments are the
-// state's new and old declarations. If so, the case's visit to that state does not count under the new version, because
-// the case never made that request.
+// opensMore reports whether the new version of a state (the first argument) opens a child case that the old version did
+// not. A case that went through the old state lacks that child, so a migration must not count the new state as visited.
 func opensMore(is, was *procedure.State) bool {
 	return slices.ContainsFunc(is.Opens, func(c procedure.Child) bool {
 		return !slices.ContainsFunc(was.Opens, func(o procedure.Child) bool { return o.Name == c.Name })
@@ -102,8 +100,8 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	wasMade := func(state *procedure.State, trans *procedure.Transition) bool {
 		was := d.m.State(state.Name)
 		wasEntered := casefile.CountOf(d.c.StateCounts, state.Name) > 0
-		// A completed step counts only if the new version gives it the same owner and no additional child cases. was
-		// can be nil even for a step that the case has been in, if an earlier migration removed the step.
+		// A completed step counts only if the new version gives it the same owner and no additional child cases. The
+		// old version may lack even a step that the case has been in, if an earlier migration removed it.
 		if !wasEntered || was == nil || was.Owner != state.Owner || opensMore(state, was) {
 			return false
 		}
@@ -111,8 +109,8 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 			return true
 		}
 
-		// Treat a transition that the old step lacks as renamed, unless the person who made it is barred from another
-		// transition (not_by). That rule could not be enforced, because the case records the person under the old name.
+		// Assume that an unknown transition was only renamed, unless a not_by rule refers to it. Such a rule must know
+		// who made the transition, but the case has recorded that person under the old name.
 		hasNewName := was.Transition(trans.Event) == nil
 		return hasNewName && !to.Separates(trans.Event)
 	}
@@ -210,13 +208,12 @@ func (d *env) keepsSeparationOfDuties(to *procedure.Machine, old, trans *procedu
 	return true
 }
 
-// relocatedTransitions returns the transitions that a new procedure version has moved out of a waived step, if they had
-// a separation-of-duties rule (not_by). A waived step is one that the administrator lets the case skip, for example
-// because the new version removes it. Waiving a step does not waive such a rule, so the migration must still check
-// these transitions.
+// relocatedTransitions helps a migration to preserve separation-of-duties rules (not_by), such as "whoever drafted may
+// not sign". An administrator may let a migrating case skip (waive) a step. If the new procedure version moves that
+// step's transitions elsewhere, their rules must still hold.
 //
-// The was parameter is the step in the old version. The result holds the transitions as the new version declares them,
-// and is nil if the step is not waived.
+// Given the new version and a step of the old one, it returns the new declarations of the moved transitions that had
+// such a rule. It returns nil if the step is not waived.
 func (d *env) relocatedTransitions(to *procedure.Machine, was *procedure.State) (transitions []*procedure.Transition) {
 	if d.stateMap().Waived(was.Name) == "" {
 		return nil
@@ -242,8 +239,9 @@ func (d *env) relocatedTransitions(to *procedure.Machine, was *procedure.State) 
 	return transitions
 }
 
-// transitionLeadingTo returns the first transition of state that leads to destination, or nil. Only the first branch of
-// each transition is considered. A migration uses it to recognise a renamed transition by where it leads.
+// transitionLeadingTo returns the first transition from the given state to the given destination, or nil. Only the
+// first branch of each transition is considered. A migration uses this function to recognise a renamed transition by
+// where it leads.
 func transitionLeadingTo(state *procedure.State, destination string) *procedure.Transition {
 	for _, trans := range state.Transitions {
 		if trans.Branches[0].To == destination {
@@ -261,13 +259,13 @@ func transitionsOf(m *procedure.Machine, state string) []*procedure.Transition {
 	return nil
 }
 
-// formerTransitions returns the old transitions that correspond to trans, a transition of a new procedure version, or
-// nil if trans is new. A migration needs this to compare the rules of transitions that may have been renamed. It
+// formerTransitions takes a transition of a new procedure version, and returns its counterparts in the old version, or
+// nil if there are none. A migration needs this to compare the rules of transitions that may have been renamed. It
 // searches the given state of the old version, and uses the first of these that it finds:
 //
-//   - the transition with the same event;
-//   - all transitions that share a destination with trans;
-//   - a removed transition that led to a step that the migration lets the case skip, since trans may have replaced it.
+//   - The transition with the same event as trans.
+//   - All transitions that share a destination with trans.
+//   - A removed transition, if the migration lets the case skip its destination. trans may be its replacement.
 func (d *env) formerTransitions(
 	to *procedure.Machine, was *procedure.State, trans *procedure.Transition,
 ) []*procedure.Transition {
@@ -292,8 +290,8 @@ func (d *env) formerTransitions(
 	}
 
 	is := to.State(was.Name)
-	// A transition that led to a waived step must now lead elsewhere, so both its name and its destination may differ.
-	// This applies only to a step that both versions have. For a removed step, trans comes from relocatedTransitions.
+	// If the migration lets the case skip (waives) a step, a transition that led there may have both a new name and a
+	// new destination. Look for one only if the state being searched still exists in the new version.
 	for _, old := range was.Transitions {
 		isGone := is != nil && is.Transition(old.Event) == nil
 		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
@@ -308,8 +306,9 @@ func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().Waive
 // keepsConditions reports whether a transition keeps its guards (conditions) in a new procedure version. The arguments
 // are the transition's old and new declarations. A transition that had no guard of its own may gain one.
 //
-// If there are several branches, each must also keep its destination, or the same guard would decide something else. A
-// destination may change only if the new version adds the new step, or the migration lets the case skip the old step.
+// If there are several branches, each must also keep its destination, because otherwise the same guard would decide
+// something else. There are two exceptions: a branch may now lead to a newly added step, or the migration may let the
+// case skip the old destination.
 func (d *env) keepsConditions(old, trans *procedure.Transition) bool {
 	// A transition that had no guard may gain one.
 	if old.When != nil && !isSameGuard(old.When, trans.When) {
@@ -378,9 +377,9 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 		}
 	}
 
-	// A migration starts no timer, so a new timer never runs if the case is past its start. That is a problem for a
-	// period (a timer that sets no deadline), because a transition may wait for the period to end. A new deadline is
-	// accepted, and applies to the case only if its start is still ahead.
+	// A timer that the new version adds never runs if the case is already past the point where it starts. That is
+	// acceptable for a deadline. It is not acceptable for a waiting period (IsPeriod), because a transition may have to
+	// wait for the period to end.
 	for _, timer := range to.Timers {
 		if timer.IsPeriod && d.m.Timer(timer.Name) == nil && d.hasPassedStartOf(timer) {
 			return i18n.T("the new version adds the time limit «%s», but the case has already passed the point where that limit starts", timer.Title)
@@ -426,10 +425,13 @@ func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 		slices.ContainsFunc(timer.StartTransitions, wasMade)
 }
 
-// dataObstacle returns why the case's data prevents migration to a new procedure version, or the zero Text. The new
-// version must declare the values and documents that the case has or awaits (Case.Lacks), with compatible types. The
-// case must also have every input that the new version collects before the current state and relies on, for example in
-// a guard.
+// dataObstacle returns why the case's data prevents migration to a new procedure version, or the zero Text. There are
+// two requirements:
+//
+//   - The new version must declare, with compatible types, the values and documents that the case has or is waiting
+//     for.
+//   - The new version may rely on inputs from earlier steps, for example in a condition. The case must already have
+//     those inputs.
 func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
 		return i18n.T("in the new version, the field or document «%s» is removed or has a different type", d.titleOf(name))
@@ -462,8 +464,8 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// acceptsOldValues reports whether a field's declaration in the new procedure version (is) can hold the values stored
-// under its old declaration (was). The type and the Personal flag must match, and no enum value may have been removed.
+// acceptsOldValues reports whether a field can keep its stored values in a new procedure version. The arguments are the
+// field's old and new declarations. The type and the Personal flag must match, and no enum value may have been removed.
 // It returns false if either declaration is nil.
 func acceptsOldValues(was, is *procedure.Field) bool {
 	if was == nil || is == nil {

@@ -59,8 +59,9 @@ func (d *env) stateMap() journal.StateMap {
 	return d.cmd.Migration.States
 }
 
-// waivedSteps returns the steps that the administrator lets the case skip by migrating it to a new procedure version;
-// see lostSteps. The steps have their names from the old version. The Migrated entry records them.
+// waivedSteps returns the steps that the case will skip, with the administrator's consent, when it migrates to a new
+// procedure version; see lostSteps. The steps are named as in the old version. The migration's journal entry records
+// them.
 func (d *env) waivedSteps(to *procedure.Machine) (names []string) {
 	for _, s := range d.lostSteps(to) {
 		names = append(names, d.stateMap().Waived(s.Name))

@@ -53,8 +53,8 @@ type departure struct {
 // departureBy works out which officer counts as having held the case in the step or unit that it is leaving. The case
 // can return to that officer later. The result's heldBy is "" if no officer counts.
 //
-// The actor makes the transition. The whom parameter is the person on whose behalf the actor acts, or "". The by
-// parameter lists the roles and other parties that may make the transition.
+// The arguments are the person who makes the transition, the person on whose behalf they act (or ""), and the roles and
+// other parties that may make it.
 func (d *decider) departureBy(actor, whom string, by []string) departure {
 	left := departure{makers: [...]string{actor, whom}}
 
@@ -70,8 +70,8 @@ func (d *decider) departureBy(actor, whom string, by []string) departure {
 	// may also be open to the applicant or to another role, so check that the person really has the assignee's role and
 	// unit.
 	//
-	// A substitute does not count, so that the case returns to the officer who was on leave. The standsIn test finds a
-	// substitute who has the same role, and so could act without naming that officer in whom.
+	// A substitute for an officer on leave does not count, so that the case returns to the absent officer. Look
+	// substitutes up in the organisation, because one who has the same role can act without naming the absent officer.
 	person := cmp.Or(whom, actor)
 	isAssigneeTransition := slices.Contains(by, procedure.ByAssignee) || slices.Contains(by, assignee.Role)
 	standsIn := assignee.MayBeTakenOver() && d.view.IsSubstitute(actor, assignee.Officer, d.facts.Instant)
@@ -81,9 +81,9 @@ func (d *decider) departureBy(actor, whom string, by []string) departure {
 	return left
 }
 
-// recordDeparture records who had the case in the step or unit that the draft entry e leaves, so that the case can
-// return to that officer later. It sets e.HeldBy to that officer. If the officer took the case over from a colleague,
-// it sets e.TakenFrom to the colleague.
+// recordDeparture is called when a case leaves a step or unit. It sets e.HeldBy to the officer who had the case there,
+// so that the case can return to that officer later. If the officer took the case over from a colleague, e.TakenFrom
+// names the colleague.
 func (d *env) recordDeparture(e *journal.Entry, left departure) {
 	e.HeldBy = left.heldBy
 	if e.HeldBy != "" && e.HeldBy != d.c.Assignee.Officer {
@@ -91,9 +91,11 @@ func (d *env) recordDeparture(e *journal.Entry, left departure) {
 	}
 }
 
-// withLastOfficer returns next.assignee with the officer who last held the case in that role and unit, so that a case
-// which comes back goes to somebody who knows it. It returns next.assignee unchanged if there is no such officer, if
-// the officer cannot work on the next step, or if the next state waits for the applicant.
+// withLastOfficer gives a returning case to somebody who knows it. The argument names the unit and role that get the
+// case next. The result adds the officer who last held the case in that unit and role.
+//
+// No officer is added if there was none, if that officer cannot work on the next step, or if the next state waits for
+// the applicant.
 func (d *decider) withLastOfficer(next transitionPlan) journal.Assignee {
 	assignee := next.assignee
 	officer := d.lastOfficerIn(next)
@@ -141,17 +143,20 @@ func (d *decider) isAtWorkAs(officer string, h journal.Assignee) bool {
 	return d.view.HasRole(officer, h.Unit, h.Role) && d.view.AwayUntil(officer, d.facts.Instant).IsZero()
 }
 
-// canTake reports whether the officer can work on the case as soon as the planned transition is made. The officer must
-// have the next step's role in the next unit, and be allowed to read the case. The officer must be neither on leave nor
-// barred by the separation of duties.
+// canTake reports whether the officer could work on the case right after the given transition. The officer must:
+//
+//   - have the next step's role in the next unit;
+//   - not be on leave;
+//   - be allowed to read the case;
+//   - not be barred by the separation of duties.
 func (d *decider) canTake(officer string, next transitionPlan) bool {
 	return d.isAtWorkAs(officer, next.assignee) && d.readsOnArrival(officer, next.assignee) &&
 		!d.isBarred(officer, next)
 }
 
-// isBarred reports whether the separation of duties would stop the officer from making at least one transition of the
-// next state. For example, whoever drafted a decision may not approve it. A transition's not_by rule lists the earlier
-// events that disqualify a person. The planned transition counts as already made.
+// isBarred reports whether the case's next state has an action that the officer may not take, because of the separation
+// of duties. For example, whoever drafted a decision may not approve it. The check covers what the officer has already
+// done in the case, and also the transition that is now moving the case to that state.
 func (d *env) isBarred(officer string, next transitionPlan) bool {
 	hasMade := func(event string) bool {
 		isMakingIt := next.transition != nil && next.transition.Event == event &&
@@ -167,9 +172,11 @@ func (d *env) isBarred(officer string, next transitionPlan) bool {
 	return false
 }
 
-// withNamedOfficer returns next.assignee with the officer whom the command names for the next step, or unchanged if the
-// command names nobody. It refuses the command if there is no next step, if the actor may not assign cases in the next
-// unit, or if the named officer cannot work on the step.
+// withNamedOfficer handles a command that chooses the officer for the next step. It returns next.assignee with that
+// officer filled in, or unchanged if the command names nobody.
+//
+// It refuses the command if there is no next step, if the actor may not assign cases in the next unit, or if the named
+// officer cannot work on the step.
 func (d *decider) withNamedOfficer(next transitionPlan, now time.Time) (journal.Assignee, error) {
 	officer := d.cmd.Officer
 	if officer == "" {
@@ -203,11 +210,12 @@ func (d *decider) withNamedOfficer(next transitionPlan, now time.Time) (journal.
 	return assignee.WithOfficer(officer), nil
 }
 
-// withAutomaticOfficer handles a unit that assigns incoming cases to its least loaded officer. Only the caller of
-// Decide knows the officers' workloads, so it makes the choice.
+// withAutomaticOfficer picks the officer when a case arrives in a unit that assigns cases by workload. Only the caller
+// of [Decide] knows the workloads, so this takes two rounds:
 //
-// If Command.AssignedOfficer is an eligible officer, the result is next.assignee with that officer. Otherwise the
-// result is next.assignee unchanged, and candidates lists the officers from whom the caller can choose, if any.
+//   - At first, it returns next.assignee unchanged, and lists the eligible officers, if any.
+//   - The caller then repeats the command with one of them as Command.AssignedOfficer, and the returned assignee has
+//     that officer.
 func (d *decider) withAutomaticOfficer(next transitionPlan) (assignee journal.Assignee, candidates []string) {
 	assignee = next.assignee
 	candidates = d.candidatesFor(next)
@@ -250,17 +258,17 @@ func (d *env) mayAssignIn(unit string, now time.Time) bool {
 	return journal.IsOfficer(actor) && (assigns(actor) || slices.ContainsFunc(d.view.StandsInFor(actor, now), assigns))
 }
 
-// officersWhoCanTake returns the officers of the next unit who could work on the case after the transition next.
+// officersWhoCanTake returns the officers of the next unit who could work on the case after the given transition.
 func (d *decider) officersWhoCanTake(next transitionPlan) []string {
 	cannotTake := func(officer string) bool { return !d.canTake(officer, next) }
 	return slices.DeleteFunc(d.view.OfficersInRole(next.assignee.Unit, next.assignee.Role), cannotTake)
 }
 
-// addOfficerField adds an optional field to an option's form, for choosing the next step's officer. The field is
+// addOfficerField adds an optional field to the form of action o, for choosing the next step's officer. The field is
 // offered only to an actor who may assign cases in the next unit.
 //
-// The field is left out if there is nothing to choose: fewer than two officers can take the case, or the next step
-// waits for the applicant. It is kept even then if the command already names an officer.
+// Unless the command already names an officer, the field is left out when there is nothing to choose: fewer than two
+// officers can take the case, or the next step waits for the applicant.
 func (d *decider) addOfficerField(o *Option, now time.Time, next transitionPlan) {
 	if !d.mayAssignIn(next.assignee.Unit, now) {
 		return

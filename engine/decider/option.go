@@ -94,8 +94,9 @@ func Options(m *procedure.Machine, org *organisation.View, c *casefile.Case, now
 	return appendBuiltins(list, m, org, c, now)
 }
 
-// resumeOption returns the option that resumes the suspended case c. Its By lists those who may make the transition
-// that suspended the case, plus the unit's head if they include the assignee. authoriseResume does the actual check.
+// resumeOption returns the action that resumes the suspended case c. It is offered to whoever may make the transition
+// that suspended the case. If the assignee may resume, so may the unit's head. The actual authorisation is done by
+// authoriseResume.
 func resumeOption(m *procedure.Machine, c *casefile.Case) Option {
 	resume := builtinOption(journal.EventResume)
 	resume.By = c.SuspendingTransition(m.State(c.State)).By
@@ -105,8 +106,9 @@ func resumeOption(m *procedure.Machine, c *casefile.Case) Option {
 	return resume
 }
 
-// appendBuiltins appends to list the routine built-in actions that apply to an open case, such as claim, forward and
-// note. It does not cover corrections, a head's supervisory commands, erasing personal data, or answering a finding.
+// appendBuiltins appends an option for each routine built-in action that applies to an open case, such as claim,
+// forward and note. It does not cover corrections, a head's supervisory commands, erasing personal data, or answering a
+// finding.
 func appendBuiltins(
 	list []Option, m *procedure.Machine, org *organisation.View, c *casefile.Case, now time.Time,
 ) []Option {
@@ -115,8 +117,8 @@ func appendBuiltins(
 		add(journal.EventTakeBack)
 	}
 
-	// A case is locked to an officer who claimed it or was chosen by a person. A case that came back to an officer, or
-	// was assigned automatically, has an officer but is not locked. It can therefore be both claimed and released.
+	// A case is locked to its officer if it was claimed, or assigned by hand. It is not locked if it was assigned
+	// automatically or merely came back to the officer. Such a case can be both claimed and released.
 	if !c.Assignee.IsLocked() {
 		add(journal.EventClaim)
 	}
@@ -162,8 +164,8 @@ func isManual(trans *procedure.Transition) bool {
 	return !trans.Automatic() && !slices.Equal(trans.By, []string{procedure.ByParent})
 }
 
-// isUsedUp reports whether trans can no longer be made in c: it has been made as often as its at_most allows, and the
-// exception for repeating a request for documents (see mayOnlyRepeat) does not apply.
+// isUsedUp reports whether trans can no longer be made in c, because it has reached its at_most limit. A request for
+// documents may sometimes be repeated beyond that limit (see mayOnlyRepeat), and is then not used up.
 func isUsedUp(c *casefile.Case, trans *procedure.Transition) bool {
 	return hasReachedAtMost(c, trans) && !mayOnlyRepeat(c, trans)
 }
@@ -175,9 +177,12 @@ func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
 		return false
 	}
 
-	// If c replaces a voided (cancelled) case, voiding must not reset the count. So add that case's requests for
-	// documents and suspensions (Predecessor.Stops), and its extensions of time limits. Leave out an extension that
-	// also changes the state, because c may have to repeat it to reach the same step.
+	// If c replaces a case that was voided (cancelled as a mistake), voiding must not reset the count. So also count
+	// these transitions of the voided case:
+	//
+	//   - Suspensions and requests for documents (Predecessor.Stops).
+	//   - Extensions of time limits. An extension that also changes the state is not counted, because c may have to
+	//     repeat it to reach the same step.
 	inherited := casefile.CountOf(c.Predecessor.Stops, trans.Event)
 	if staysInState(trans) {
 		inherited = max(inherited, c.InheritedExtensions(trans.Event))
@@ -189,8 +194,7 @@ func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
 // can explain why. Each option has IsSpent set. There are two kinds:
 //
 //   - a transition that has been made as often as the procedure allows;
-//   - undoing the actor's own recent transition, if that transition was final at once, for example because it issued
-//     the result.
+//   - undoing the actor's own recent transition, if it was irreversible, for example because it issued the result.
 func exhaustedOptions(m *procedure.Machine, c *casefile.Case, actor string, now time.Time) (list []Option) {
 	// If nobody can work on the case at all, there is no need to explain individual actions.
 	if !c.Started() || c.Ended() || c.Suspended() {
@@ -217,8 +221,8 @@ func exhaustedOptions(m *procedure.Machine, c *casefile.Case, actor string, now 
 }
 
 // OptionsFor returns the actions that one person is authorised to take on a case now, sorted by event. It filters
-// [Options] by roles and by the separation of duties. The whom parameter is the person on whose behalf the actor acts,
-// or ""; see [Command.For].
+// [Options] by roles and by the separation of duties. The argument after actor is the person on whose behalf the actor
+// acts, or ""; see [Command.For].
 func OptionsFor(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, actor, whom string, now time.Time,
 ) []Option {

@@ -12,10 +12,10 @@ import (
 )
 
 // updateInheritedTimer starts, pauses, resumes or stops an inherited timer when the case enters the given state. It
-// appends the changes to the draft entry e.
+// records the changes in the journal entry e.
 //
-// A case that replaces a voided (cancelled) case continues that case's timers, so that voiding gains the office no
-// time. For those timers, this function replaces updateDeclaredTimer.
+// A timer is inherited when a case replaces one that was voided (cancelled as a mistake). The new case continues the
+// old case's timers, so that voiding gains the office no time.
 func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer, to *procedure.State) error {
 	isOpening := !d.c.Started()
 	if isOpening {
@@ -29,9 +29,12 @@ func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer,
 		}
 	}
 
-	// At the opening, do not pause or stop a timer that was running, because the voided case may have got further than
-	// the first state. Do not restart a timer that starts at the opening either, because the office would get its full
-	// time again. If the opening ends the case at once, fall through so that the timer stops.
+	// When the new case is being opened, leave two kinds of timer as they are:
+	//
+	//   - one that was running, because the voided case may have got further than the first state;
+	//   - one that starts whenever a case opens, because a restart would give the office its full time again.
+	//
+	// But if the new case ends at once, fall through so that the timer stops.
 	if isOpening && !to.Final() {
 		if timer.StartsAtOpening() || d.draftTimer(e, timer.Name).Active {
 			return nil
@@ -85,11 +88,11 @@ func (d *env) wouldFirstStart(timer *procedure.Timer, to *procedure.State) bool 
 	return slices.Contains(timer.Starts, to.Name) && !slices.ContainsFunc(timer.Starts, wasEntered)
 }
 
-// chooseInheritedLimit chooses a timer's limit again, when the case reaches the point where the timer would normally
-// start. It is for a timer that is running already, because the case arrived by a transfer or replaces a voided
-// (cancelled) case. The earlier choice may have rested on a wrong field value or procedure version.
+// chooseInheritedLimit rechecks the limit of a timer that was carried over from another case, one that was transferred
+// here or voided (cancelled as a mistake). That case may have chosen the limit from a wrong field value or procedure
+// version. The check is made when this case reaches the point where the timer would normally start.
 //
-// If the limit differs, it appends a correction to the draft entry. Any extensions are kept.
+// If the limit differs, it appends a correction to the given journal entry. Any extensions are kept.
 func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure.Timer) error {
 	timer := d.draftTimer(draft, declared.Name)
 	index, limit, err := d.chooseLimit(&declared.Within)
@@ -141,9 +144,10 @@ func isSameLimit(a, b sla.Limit) bool {
 	return a == b
 }
 
-// unmatchedReceipt returns when the application was received, if this case replaces a voided (cancelled) case but
-// cannot inherit a timer that started at that time. That happens when this case's procedure version has no timer of the
-// same name. The new version's timers can then count from the returned time. Otherwise the result is the zero time.
+// unmatchedReceipt returns a fallback start time for the timers of a case that replaces a voided (cancelled) case.
+//
+// Normally the new case continues the old case's timers, matching them by name. If an old timer has no match, and
+// counted from the time at which the application was received, the result is that time. Otherwise the result is zero.
 func (d *env) unmatchedReceipt() time.Time {
 	p := &d.c.Predecessor
 	for i := range p.Timers {

@@ -68,11 +68,12 @@ func (d *env) refuse(code casefile.Code, reason i18n.Text, names ...string) erro
 	return refusal
 }
 
-// notYoursArgs returns the arguments of a CodeNotYours refusal, which tells the actor that somebody else must take the
-// action. The argument "by" lists who may take it.
+// notYoursArgs returns the details (Args) of a refusal which says that somebody else must take the action. The map has
+// these keys:
 //
-// The argument "officer" is the officer to whom the case is locked, or "" if it is not locked. It is present only if
-// the action is the assignee's, and the actor is an officer who may read the case.
+//   - "by" lists who may take the action.
+//   - "officer" is the officer to whom the case is locked, or "". It is present only for an action that the assignee
+//     may take, and only if the refused actor is an officer who may read the case.
 func (d *env) notYoursArgs(by []string) map[string]string {
 	args := map[string]string{"by": strings.Join(by, ",")}
 	if !slices.Contains(by, procedure.ByAssignee) || d.cmd == nil {
@@ -133,7 +134,7 @@ func (d *env) refuseMissing(names ...string) error {
 	return withProblem(refusal, casefile.Missing)
 }
 
-// refuseUnwanted returns the refusal for a command that includes the input name although it is not accepted.
+// refuseUnwanted returns a refusal which says that the named input must be left out of the command.
 func (d *env) refuseUnwanted(reason i18n.Text, name string) error {
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, name), casefile.NotAccepted)
 }
@@ -144,7 +145,7 @@ func (d *env) refuseUnit(key string) error {
 	return withFieldError(d.refuse(casefile.CodeNameTheUnit, textNoUnit), key, casefile.NotAccepted)
 }
 
-// refuseAmount returns the refusal for a command that asks to extend the named timer but may not.
+// refuseAmount returns the error that refuses a requested extension of the named timer.
 func (d *env) refuseAmount(reason i18n.Text, timer string) error {
 	return withFieldError(
 		d.refuse(casefile.CodeTimer, reason, timer), casefile.ExtendPrefix+timer, casefile.NotAccepted,

@@ -126,8 +126,8 @@ func textNoSuchTransition(m *procedure.Machine, c *casefile.Case, event string) 
 }
 
 // textFinal returns the message that explains why the last transition cannot be undone. The case does not record the
-// cause. If any transition of m sets NoTakeBack, that may be the cause, so the message is general. Otherwise the
-// message lists the other possible causes.
+// cause, so the message lists the possibilities, such as an issued document. If the procedure itself forbids undoing
+// some transition (NoTakeBack), that list could be wrong, so the message gives no cause.
 func textFinal(m *procedure.Machine) i18n.Text {
 	forbidsTakeBack := func(trans *procedure.Transition) bool { return trans.NoTakeBack }
 	for _, state := range m.States {
@@ -138,8 +138,8 @@ func textFinal(m *procedure.Machine) i18n.Text {
 	return textBinding
 }
 
-// textNotYours returns the message for an actor who may not make a transition. The message names those who may. The by
-// parameter lists them, as roles or as other parties such as the applicant.
+// textNotYours returns the message for an actor who may not make a transition. The message says who is allowed to make
+// it. The last argument lists those parties, as roles or as special actors such as the applicant.
 func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 	var titles []i18n.Text
 	for _, actor := range by {
@@ -161,7 +161,8 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 }
 
 // textSeparation returns the message for a transition that the separation of duties forbids, as when the drafter of a
-// decision tries to approve it. The earlier parameter is the person's previous action that bars them.
+// decision tries to approve it. The given action is the one that disqualifies the person: the drafting, in this
+// example.
 func textSeparation(m *procedure.Machine, earlier casefile.Action) casefile.ReasonFunc {
 	title := m.Open.Title
 	if event := m.Event(earlier.Event); event != nil {

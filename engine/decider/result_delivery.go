@@ -13,8 +13,9 @@ import (
 // address, and online delivery needs the result's file. Each is required only of a command that can supply it, and
 // never when the result is handed over later, so that a case which lacks it can still end.
 
-// Recipient describes how a case's result can be delivered to the applicant, as it stands before a command. The caller
-// passes it in [Command.Recipient], because these facts come from personal data, which is stored outside the journal.
+// Recipient describes how a case's result can be delivered to the applicant. These facts come from personal data, which
+// is stored outside the journal, so the caller must pass them in [Command.Recipient]. They describe the case before the
+// command is applied.
 type Recipient struct {
 	// ResultBy is the delivery method that the applicant chose in the field [procedure.ResultBy]. It is "" if the field
 	// is not set or was erased.
@@ -43,9 +44,9 @@ func (d *env) isSentBy(way string) bool {
 	return recipient.ResultBy == way
 }
 
-// checkAddress refuses a command that chooses delivery of the result by post when neither the case nor the command has
-// an address. needs lists the inputs that the command accepts. The command is not refused if the actor has no way to
-// give an address with it.
+// checkAddress refuses a command that asks for the case's result to be sent by post, if neither the case nor the
+// command has an address. The arguments list the inputs that the command accepts. The command is not refused if the
+// actor has no way to include an address.
 func (d *env) checkAddress(needs ...[]procedure.Need) error {
 	choosesPost := d.hasInput(procedure.ResultBy) && d.isSentBy(procedure.ResultByPost)
 	if !choosesPost || d.cmd.Recipient.HasAddress || d.hasInput(procedure.Address) {
@@ -60,12 +61,15 @@ func (d *env) checkAddress(needs ...[]procedure.Need) error {
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, procedure.Address), casefile.Missing)
 }
 
-// onlineDocument returns the name of the document whose file must be attached to a transition, so that the applicant
-// can download the office's decision. That is the signed decision (procedure.Signed), if the transition accepts it.
-// Otherwise, if the transition issues the result and accepts exactly one document, it is that document.
+// onlineDocument returns the name of the document that an officer must upload with a transition, so that the applicant
+// can download the office's decision. It prefers the signed decision (procedure.Signed), if the transition accepts that
+// upload. Otherwise, if the transition issues the case's result and accepts only one document, it chooses that one.
 //
-// It returns "" if no file is required. For example, the applicant did not choose online delivery, the transition
-// issues no decision, or it issues a file that the case already has.
+// It returns "" if no upload is required. For example:
+//
+//   - The applicant did not choose online delivery.
+//   - The transition issues no decision.
+//   - The transition issues a file that the case already has.
 func (d *env) onlineDocument(way route) string {
 	// A decision is the result or a refusal. A child case's refusal needs no file, because it reaches the applicant
 	// through the parent case.
@@ -95,9 +99,9 @@ func (d *env) onlineDocument(way route) string {
 	return ""
 }
 
-// keepsFile reports whether the case already has a file for the named document, and that file stays valid after the
-// command. A file is no longer valid if the command replaces it, or if it was withdrawn so that an incorrect result
-// could be issued again.
+// keepsFile reports whether the case already has a file for the named document, and will keep it after the current
+// command. It returns false if the command replaces the file, or if the file was withdrawn in order to correct the
+// case's result.
 func (d *env) keepsFile(name string) bool {
 	held := journal.FindDocument(d.c.Documents, name)
 	return held != nil && held.Files != "" && !d.c.IsWithdrawn(d.m, name) && !d.hasInput(name)
@@ -116,9 +120,9 @@ func (d *env) checkOnlineFile(name string) error {
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, name), casefile.Missing)
 }
 
-// checkCorrectedDelivery refuses a correction that would make the case's result impossible to deliver: by post without
-// an address or, once the result has been issued, online without the signed file. needs lists the inputs that the
-// correction accepts.
+// checkCorrectedDelivery refuses a correction that would make the case's result impossible to deliver. Delivery by post
+// requires an address. Online delivery requires the signed file, once the result has been issued. The argument lists
+// the inputs that the correction accepts.
 func (d *env) checkCorrectedDelivery(needs []procedure.Need) error {
 	isAffected := d.hasInput(procedure.ResultBy) || d.hasInput(procedure.Signed)
 	isIssuedOnline := d.m.Settles(d.c.State) && d.isSentBy(procedure.ResultOnline)

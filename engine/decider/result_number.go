@@ -15,9 +15,9 @@ import (
 // accepted only with a reason. Every transition that takes the number accepts a reason, even if the procedure does not
 // declare it.
 
-// checkResultNumber refuses the entry draft if it gives the result an official number that another case already has
-// (see Command.NumberTakenBy). A duplicate is allowed if draft has a reason, because one decision may cover several
-// cases.
+// checkResultNumber refuses a new journal entry that gives the case's result an official number which another case
+// already has (see Command.NumberTakenBy). The duplicate is allowed if the officer gives a reason, because one decision
+// may cover several cases.
 func (d *env) checkResultNumber(draft *journal.Entry) error {
 	number := journal.FindFieldValue(draft.Data, procedure.ResultNumber)
 	isTaken := number != nil && d.cmd.NumberTakenBy != ""
@@ -31,9 +31,9 @@ func (d *env) checkResultNumber(draft *journal.Entry) error {
 	return withArg(d.refuse(casefile.CodeNumberTaken, reason, procedure.ResultNumber), "case", d.cmd.NumberTakenBy)
 }
 
-// addReasonForNumber adds a reason field to the form of option if the result number that was entered is already used by
-// another case, because a duplicate number is accepted only with a reason. It does nothing if the form already has that
-// field.
+// addReasonForNumber makes an action's form ask for a reason if the officer has entered a result number (the number of
+// the issued document) that another case already uses. Such a duplicate is accepted only with a reason. It does nothing
+// if the form already asks for one.
 func (d *env) addReasonForNumber(option *Option, now time.Time) {
 	isTaken := d.cmd.NumberTakenBy != "" && d.hasInput(procedure.ResultNumber)
 	hasReason := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.kind == reasonField })

@@ -10,12 +10,11 @@ import (
 // A reissue withdraws an incorrect result so that a new result can be issued. The old file and number stay in the case
 // as a record. This file prevents them from being used for the new result.
 
-// currentNeeds returns the inputs that trans asks for in case c. needs is the list that the procedure declares for the
-// transition or one of its branches. It is not modified.
+// currentNeeds adjusts the inputs of a transition or branch after a case's result has been withdrawn as incorrect. If
+// the transition can issue a new result, the withdrawn documents and result number must be replaced, so those inputs
+// become required.
 //
-// The two lists differ only after a reissue, which withdraws an incorrect result. A transition that can issue the new
-// result must replace the withdrawn documents and result number, so those inputs become required even if they are
-// declared optional.
+// For any other case or transition, it returns the list unchanged. The argument is never modified.
 func currentNeeds(
 	m *procedure.Machine, c *casefile.Case, trans *procedure.Transition, needs []procedure.Need,
 ) []procedure.Need {

@@ -12,11 +12,13 @@ import (
 // by describing it in free text. The journal identifies it by a sequence number within the case and a salted hash of
 // the description. The applicant supplies it like a declared document.
 
-// copyExtraDocuments copies the command's extra documents to the draft entry e. These are documents that the procedure
-// does not declare, and that an officer requests from the applicant in free text.
+// copyExtraDocuments copies the command's extra documents to the journal entry e. These are documents that the
+// procedure does not declare, and that an officer requests from the applicant in free text. It refuses the command
+// unless each of them:
 //
-// Each must be named with the case's next free number, carry a hash of its description, and be listed among the
-// requested documents (Command.Lacks). Otherwise the command is refused.
+//   - has the next name in the case's numbered series (see [journal.ExtraDocumentName]);
+//   - is listed among the requested documents, Command.Lacks;
+//   - carries a hash of its description.
 func (d *env) copyExtraDocuments(e *journal.Entry) error {
 	for i, extra := range d.cmd.ExtraDocuments {
 		hasNextNumber := extra.Name == journal.ExtraDocumentName(d.c.ExtraDocuments+i+1)
@@ -30,9 +32,12 @@ func (d *env) copyExtraDocuments(e *journal.Entry) error {
 	return nil
 }
 
-// takesExtraDocuments reports whether trans accepts the documents that an officer requested in free text ("extra"
-// documents, which the procedure does not declare). The case must be waiting for the applicant. Then trans accepts them
-// if it is the transition that follows the wait, or if it accepts a declared document and can leave the case open.
+// takesExtraDocuments reports whether the applicant's "extra" documents can be handed in with trans. These are
+// documents that an officer requested in free text, so no transition declares them. While the case waits for the
+// applicant, they are accepted by:
+//
+//   - the transition that continues the case after the wait;
+//   - any transition that accepts a declared document and need not end the case.
 func takesExtraDocuments(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) bool {
 	if c.ExtraDocuments == 0 || c.Wait != procedure.WaitsForApplicant || len(trans.Branches) == 0 {
 		return false

@@ -63,8 +63,8 @@ func (d *env) needsOfForm(trans *procedure.Transition, declared []procedure.Need
 	return slices.DeleteFunc(slices.Clone(needs), isUnasked)
 }
 
-// withRequired returns needs with each of names marked as required, appending those that are absent. It does not modify
-// needs.
+// withRequired returns the given list of inputs with the named ones marked as required. A name that is not in the list
+// is appended. The original slice is not modified.
 func withRequired(needs []procedure.Need, names ...string) []procedure.Need {
 	if len(names) == 0 {
 		return needs
@@ -102,19 +102,19 @@ func isSupplement(m *procedure.Machine, c *casefile.Case, trans *procedure.Trans
 	return endsWait || trans == m.SupplementTransition(m.State(c.State)) || slices.ContainsFunc(c.Lacks, takes)
 }
 
-// owedSinceOpening applies to a case that an officer opened with documents missing. It returns those of the documents
-// that must be supplied with the given transition, so that the case cannot advance without them.
+// owedSinceOpening returns the documents that were missing when c was opened and must be supplied with the given
+// transition. It is used to keep an incomplete application from advancing.
 //
-// Only a manual transition that can lead to another open state requires them. A transition that stays in the state does
-// not, so an officer can accept the documents one at a time. Nor does a transition that only ends the case.
+// The result is nil for a transition that is automatic or can only end the case. It is also nil for one that stays in
+// its state, so that an officer can accept the documents one at a time.
 func owedSinceOpening(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) []string {
 	lacked := c.Fold.LackedAtOpening
 	if len(lacked) == 0 || trans.Automatic() || m.NextOpenState(trans) == nil {
 		return nil
 	}
 
-	// c.Lacks holds the documents that the office is now requesting. Also require a document that is not among them, if
-	// it never arrived. The request may have been undone and made again without that document, which does not waive it.
+	// Require a document if the office is now requesting it (c.Lacks), or if it never arrived. The second test matters
+	// if an officer undid the request and made a new one that omits the document.
 	if isSupplement(m, c, trans) {
 		neverCame := c.StillLacked(m)
 		isSettled := func(name string) bool { return !slices.Contains(c.Lacks, name) && !slices.Contains(neverCame, name) }
@@ -144,9 +144,9 @@ func pendingSupplementRequest(m *procedure.Machine, c *casefile.Case) *procedure
 	return request
 }
 
-// SupplementRequest returns the transition of state with which an officer asks the applicant for missing documents.
-// Such a transition accepts a list of documents and a reason, issues the written request, and leads to a state that
-// waits for the applicant. The result is nil if state is nil or has no such transition.
+// SupplementRequest returns the transition with which an officer asks the applicant for missing documents while a case
+// is in the given state. Such a transition accepts a list of documents and a reason, issues the written request, and
+// leads to a state that waits for the applicant. The result is nil if the given state is nil or has no such transition.
 func SupplementRequest(m *procedure.Machine, state *procedure.State) *procedure.Transition {
 	if state == nil {
 		return nil
@@ -164,12 +164,12 @@ func SupplementRequest(m *procedure.Machine, state *procedure.State) *procedure.
 }
 
 // MayOpenIncomplete reports whether an officer may open a case of m although required documents are missing. That is
-// possible if the opening can lead to a state that has a [SupplementRequest].
+// possible if a new case can start in a state that allows asking the applicant for documents; see [SupplementRequest].
 //
-// The officer lists the missing documents in [Command.Lacks] and gives a reason. The next command must be the request
-// for those documents. The same officer may make that request, even if the case is now assigned to somebody else.
+// The officer lists the missing documents in [Command.Lacks] and gives a reason. The next command must ask the
+// applicant for them. The same officer may send that command, even if the case is now assigned to somebody else.
 func MayOpenIncomplete(m *procedure.Machine) bool {
-	// the procedure's opening already takes a list of missing documents, for its own purpose
+	// Command.Lacks cannot be used for this if the opening transition already declares it as an input.
 	if m.Open.AcceptsInput(procedure.NeedLacks) {
 		return false
 	}
@@ -188,7 +188,8 @@ func isIncompleteOpening(m *procedure.Machine, c *casefile.Case, cmd *Command) b
 // The case must not have been opened yet, the actor must be an officer, and the procedure must allow it; see
 // [MayOpenIncomplete].
 func mayNameLacks(m *procedure.Machine, c *casefile.Case, cmd *Command) bool {
-	// When forms are listed, the actor Engine stands for any actor.
+	// Accept journal.Engine too, because it is the actor when the available commands are listed for nobody in
+	// particular.
 	byOfficer := journal.IsOfficer(cmd.Actor) || cmd.Actor == journal.Engine
 	return !c.Started() && byOfficer && MayOpenIncomplete(m)
 }
@@ -218,9 +219,9 @@ func (d *env) checkLackedAtOpening() error {
 	return nil
 }
 
-// checkRequestFollows refuses to open a case with documents missing if the office could not then ask the applicant for
-// them. The to parameter is the case's first state, which must have a transition for that request. Any other command
-// passes.
+// checkRequestFollows checks a command that opens a case although some documents are missing. It refuses the command
+// unless the case's first state, given as the argument, has a transition that asks the applicant for them. For any
+// other command, it returns nil.
 func (d *env) checkRequestFollows(to *procedure.State) error {
 	if isIncompleteOpening(d.m, d.c, d.cmd) && SupplementRequest(d.m, to) == nil {
 		return d.refuseNotNeeded(procedure.NeedLacks)
@@ -228,14 +229,14 @@ func (d *env) checkRequestFollows(to *procedure.State) error {
 	return nil
 }
 
-// completesOpening reports whether the actor opened the case with documents missing, and trans is the outstanding
-// request that asks the applicant for them.
+// completesOpening applies to a case that was opened with documents missing, and whose applicant has yet to be asked
+// for them. It reports whether trans makes that request and the actor is the person who opened the case.
 func (d *env) completesOpening(trans *procedure.Transition) bool {
 	return pendingSupplementRequest(d.m, d.c) == trans &&
 		slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
 }
 
-// authoriseTransition returns an error if the actor may not make trans. The whom result is the person on whose behalf
+// authoriseTransition returns an error if the actor may not make trans. Otherwise it returns the person on whose behalf
 // the actor acts, or "".
 //
 // An officer who opens a case with documents missing must next ask the applicant for them. That officer may make the
@@ -251,12 +252,12 @@ func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (w
 	return "", err
 }
 
-// unitOfOpener chooses the unit that will wait for the applicant's documents, after an officer has opened a case
-// without them. The request for the documents follows the opening at once, so the officer has no chance to name a unit.
-// Among the units that have the next state's role, the officer's own unit is preferred.
+// unitOfOpener chooses the unit to hold a case that an officer has opened with documents missing. Opening such a case
+// immediately triggers a transition that asks the applicant for them, so the officer has no chance to name a unit. The
+// candidates are the units with the role that handles the next state, and the officer's own unit is preferred.
 //
-// It returns "" if the transition is not that request, or if a unit has already had the case in that role. The usual
-// rules then choose the unit.
+// It returns "" for any other transition, or if a unit has already had the case in that role. The usual rules then
+// choose the unit.
 func (d *env) unitOfOpener(way route) string {
 	role := way.to.Owner
 	if !d.completesOpening(way.transition) || d.c.Fold.LastUnit(role) != "" {

@@ -20,9 +20,9 @@ import (
 //     later transitions no longer count as confirming a postponement of the original due date; see
 //     [casefile.OriginalDueLedger].
 
-// mayOnlyRepeat reports whether trans is a request for documents that has been made as often as its at_most allows, but
-// may be made once more. This exception covers only documents that the applicant has just sent online, because a file
-// may turn out to be unreadable.
+// mayOnlyRepeat reports whether trans may ask the applicant for documents only as an exception to its at_most limit.
+// That limit says how often the office may ask. Once it is reached, the office may still ask again for documents that
+// the applicant has just sent online, because a file may turn out to be unreadable.
 func mayOnlyRepeat(c *casefile.Case, trans *procedure.Transition) bool {
 	if len(c.Fold.Uploaded) == 0 || !hasReachedAtMost(c, trans) {
 		return false
@@ -30,9 +30,9 @@ func mayOnlyRepeat(c *casefile.Case, trans *procedure.Transition) bool {
 	return trans.MayIssue(procedure.SupplementRequest) && trans.AcceptsInput(procedure.NeedLacks)
 }
 
-// checkRepeatedRequest checks a request for documents that has already been made as often as its at_most allows. It
-// refuses the command unless it asks only for documents that the applicant has just sent online, which may have been
-// unreadable. Any other transition passes.
+// checkRepeatedRequest checks an exception to the limit (at_most) on how often an applicant may be asked for documents.
+// Once the limit is reached, an officer may still ask for documents that the applicant has just sent online, as these
+// may have been unreadable. If the command relies on this exception but asks for anything else, it is refused.
 func (d *env) checkRepeatedRequest(way route) error {
 	if !mayOnlyRepeat(d.c, way.transition) {
 		return nil

@@ -11,11 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// takesStatedSupply reports whether the actor may state, with this transition, an earlier time at which the applicant
-// actually came (Command.Stated). An officer needs this to record a visit after the fact.
+// takesStatedSupply reports whether an officer may backdate the transition to the time when the applicant came to the
+// office, for example to bring missing documents. The officer gives that time in Command.Stated.
 //
-// The case must be waiting for the applicant, and the transition must be able to end that wait. It must either lead to
-// a non-final state, or stay in the state and accept a requested document.
+// The case must be waiting for the applicant, and the transition must be able to end that wait. It can do so by leading
+// to a non-final state, or by staying in the state and accepting a requested document.
 func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 	if d.c.Wait != procedure.WaitsForApplicant {
 		return false
@@ -30,9 +30,9 @@ func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 		return true
 	}
 
-	// The transition leads to no other open state, so it can end the wait only by bringing the last document. That
-	// makes the assignee responsible from the stated time. Do not allow this at another district's counter, because the
-	// assignee could not have known of the visit.
+	// The only other way to end the wait is to deliver the last missing document. Do not backdate a delivery at another
+	// district's counter, because the assignee would become responsible for the case before they could have known of
+	// the delivery.
 	if d.isByOtherDesk() {
 		return false
 	}
@@ -48,8 +48,8 @@ func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 // district's counter. Such an actor has the form "district:id".
 func (d *env) isByOtherDesk() bool { return strings.Contains(d.cmd.Actor, ":") }
 
-// supplyField returns the optional form field in which an officer enters when the applicant actually came. The time
-// must lie between the start of the wait for the applicant and now.
+// supplyField returns the optional form field for the actual time of an applicant's visit, for example to bring missing
+// documents. The time cannot be in the future, or before the case began to wait for the applicant.
 func (d *env) supplyField(now time.Time) Field {
 	from, _ := d.supplyBounds(d.c, now)
 	field := d.statedField(labelCameAt, from, now)
@@ -57,9 +57,11 @@ func (d *env) supplyField(now time.Time) Field {
 	return field
 }
 
-// checkStatedSupply validates Command.Stated, the optional time at which an officer says that the applicant actually
-// came. It refuses the command if trans does not accept such a time, or if the time is before the case began to wait
-// for the applicant or after now.
+// checkStatedSupply validates the optional Command.Stated. An officer who records an applicant's visit afterwards uses
+// that field for the actual time of the visit.
+//
+// The command is refused if trans does not accept such a time. It is also refused unless the time lies between the
+// start of the wait for the applicant and now.
 func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) error {
 	stated := d.cmd.Stated
 	if stated.IsZero() {
@@ -76,12 +78,11 @@ func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) erro
 	return nil
 }
 
-// stateSupply handles a visit of the applicant that an officer records after the fact. If the command states when the
-// applicant actually came (Command.Stated), it sets e.Gap to the period from then until the entry. The timers resume or
-// restart from that earlier time. Unlike a correction, this needs no confirmation by a unit head, because it gives the
-// office no extra time.
+// stateSupply handles an applicant's visit, such as to bring missing documents, that an officer records after the fact.
+// The time of the visit is d.cmd.Stated. stateSupply sets e.Gap to the period from then until the journal entry e, so
+// that the timers count from the visit. No unit head has to confirm this, because it gives the office no extra time.
 //
-// The to parameter is the next state, or nil if the case stays in its state.
+// The last argument is the next state, or nil if the case stays in its state.
 func (d *env) stateSupply(e *journal.Entry, to *procedure.State) error {
 	stated := d.cmd.Stated
 	if stated.IsZero() {
@@ -90,23 +91,24 @@ func (d *env) stateSupply(e *journal.Entry, to *procedure.State) error {
 
 	e.Gap = journal.Gap{From: stated, To: e.At}
 	if staysInWait := to == nil; staysInWait {
-		// Charge the period to nobody here. The next entry (journal.Supplied) will end the wait, and make the assignee
-		// responsible from the stated time.
+		// Blame nobody for the gap yet. The next entry (journal.Supplied) will end the wait for the applicant, and make
+		// the assignee responsible from the time of the visit.
 		return d.checkCompletesSupply()
 	}
 
-	// Charge the delay in recording the visit to the assignee, unless the applicant came to another district's counter.
-	// Then nobody in this district could have recorded it sooner.
+	// Blame the assignee for recording the visit late. The exception is a visit to another district's counter, which
+	// nobody in this district could have recorded sooner.
 	if !d.isByOtherDesk() {
 		e.Gap.Assignee = d.c.Assignee
 	}
 	return nil
 }
 
-// checkCompletesSupply refuses the command unless it brings all the remaining requested documents.
+// checkCompletesSupply refuses the command unless it supplies every document that the case is still awaiting from the
+// applicant.
 //
-// It is called when an officer states when the applicant came, with a transition that stays in the waiting state. Such
-// a time is accepted only if the visit ended the wait.
+// It is called when an officer backdates the arrival of documents without changing the case's state. Only the final
+// delivery may be backdated in this way.
 func (d *env) checkCompletesSupply() error {
 	isMissing := func(name string) bool { return !d.hasInput(name) }
 	if !d.c.Fold.AwaitsDocuments || !awaitsApplicant(d.m, d.c) || slices.ContainsFunc(d.c.Lacks, isMissing) {

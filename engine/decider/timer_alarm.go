@@ -134,7 +134,7 @@ func (d *env) offer(first *alarm, a alarm) {
 	}
 }
 
-// rankOfAlarm maps each kind of alarm in package sla to its rank.
+// rankOfAlarm maps each kind of timer alarm to its rank, which orders alarms that are due at the same time.
 var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.MissedTarget: rankTarget, sla.Warn: rankWarning}
 
 // offerTimerAlarms finds the next event of an active timer: its expiry, the passing of its target (the district's own
@@ -165,9 +165,9 @@ func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Wa
 	return nil
 }
 
-// offerTransitionAlarms finds the earliest automatic transition that is pending in state, the case's current state. It
-// stores that alarm in *first, unless *first holds an earlier alarm. A transition can be triggered by a timeout, the
-// arrival of documents, the end of child cases or of the parent case, or another office's answer.
+// offerTransitionAlarms finds the earliest automatic transition that is pending in the case's current state. It stores
+// an alarm for that transition in *first, unless *first holds an earlier alarm. A transition can be triggered by a
+// timeout, the arrival of documents, the end of child cases or of the parent case, or another office's answer.
 func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) error {
 	asSoonAsPossible := d.c.Fold.NotBefore
 	// ParentTransition is set if the parent has ended or no longer needs this case, and the state has a transition for
@@ -216,8 +216,8 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	return nil
 }
 
-// answerWithin is the time that an office has to answer a request (a child case) after reopening it, before a timeout
-// can apply again.
+// answerWithin is the grace period after an office reopens a request (a child case). The request cannot time out during
+// that period, so that the office can answer it.
 var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
 // afterTimeToAnswer postpones a timeout so that a reopened request does not expire at once. A request is a child case
@@ -238,12 +238,11 @@ func (d *env) afterTimeToAnswer(timeout time.Time) time.Time {
 	return calendar.Later(timeout, due.Add(calendar.Tick))
 }
 
-// isUsed reports whether an automatic transition has already been made or skipped since the case entered its current
-// state. The event parameter is the transition's name.
+// isUsed reports whether the named automatic transition has already been made or skipped since the case entered its
+// current state.
 //
-// A transition that a child case triggers can fire once for each child, and the child parameter is that child's ID.
-// Likewise, a transition that an expiry triggers can fire once for each due date, which is given in due. For other
-// transitions, both parameters are zero.
+// Some transitions can fire once for each child case that ends, or once for each due date that expires. For those, pass
+// the child's ID or the due date. Otherwise leave the last two arguments zero.
 func (d *env) isUsed(event, child string, due time.Time) bool {
 	for _, used := range d.c.Fold.UsedTransitions {
 		if used.Event == event && used.Child == child && used.Due.Equal(due) {
@@ -253,9 +252,9 @@ func (d *env) isUsed(event, child string, due time.Time) bool {
 	return false
 }
 
-// nextEndedChild finds the next child case to trigger an automatic transition that fires each time a child ends. The
-// event parameter names the transition. It returns when that child ended, and the child. If there is none, it returns
-// the zero time and nil.
+// nextEndedChild finds the next ended child case that should trigger the transition named event. That transition is
+// automatic, and fires once for each child that ends. The results are the child's end time and the child, or the zero
+// time and nil if there is none.
 //
 // A child counts only if its ending was recorded during the current state, and it has not triggered the transition yet.
 // The case must also still use the child's result; see takesAnswerOf.
@@ -273,12 +272,12 @@ func (d *env) nextEndedChild(event string) (time.Time, *casefile.Child) {
 	return time.Time{}, nil
 }
 
-// allChildrenEndedAt returns when trans, an automatic transition that waits for all child cases to end, is due. That is
-// when the last child ended, but not before Fold.NotBefore, the earliest time for any alarm of the case. The time is
-// zero if the case is still waiting for a child, or if trans has already fired.
+// allChildrenEndedAt returns when to fire trans, an automatic transition that waits for all child cases to end. That is
+// normally when the last child ended. The time is zero if the case is still waiting for a child, or if trans has
+// already fired.
 //
 // The transition can fire again for a child that was reopened, or was requested after the case entered the state. The
-// endedAgain result is the last such child to end, or nil.
+// second result is the last such child to end, or nil.
 func (d *env) allChildrenEndedAt(
 	state *procedure.State, trans *procedure.Transition,
 ) (last time.Time, endedAgain *casefile.Child) {
@@ -288,8 +287,8 @@ func (d *env) allChildrenEndedAt(
 		child := &d.c.Children[i]
 		// Wait for an open child unless the case no longer needs its result, as when a newer child has replaced it.
 		//
-		// Also wait if the case acted on a child's result, the child was then reopened, and the transition may depend
-		// on it. A unit head must first decide whether to roll this case back.
+		// A child can be reopened after the case has acted on its result. A unit head must then decide whether to roll
+		// this case back. Wait for that decision if the transition may depend on the child.
 		awaitsHead := child.IsRollbackPending() && reliesOn(state, trans, child)
 		if d.c.Heeds(child) && (d.c.IsOpenRequest(child) || awaitsHead) {
 			return time.Time{}, nil
@@ -306,7 +305,8 @@ func (d *env) allChildrenEndedAt(
 		}
 	}
 
-	// The transition can fire once for the state, and once more for each endedAgain child.
+	// Earlier firings are recorded per child, so that a reopened or newly requested child can fire the transition
+	// again.
 	usedFor := ""
 	if endedAgain != nil {
 		usedFor = endedAgain.ID
@@ -317,9 +317,9 @@ func (d *env) allChildrenEndedAt(
 	return last, endedAgain
 }
 
-// afterExpiry returns when trans, an automatic transition that is triggered by a timer's expiry, is due: one
+// afterExpiry returns the time at which to make an automatic transition that a timer's expiry triggers. That is one
 // microsecond after the timer's due time. It returns the zero time if the timer is inactive or has no due time, or if
-// trans has already fired for that due time.
+// the transition has already fired for that due time.
 func (d *env) afterExpiry(trans *procedure.Transition) time.Time {
 	t := d.triggerTimer(trans)
 	if t == nil || !t.Active || t.Due.IsZero() || d.isUsed(trans.Event, "", t.Due) {
@@ -328,9 +328,9 @@ func (d *env) afterExpiry(trans *procedure.Transition) time.Time {
 	return t.Due.Add(calendar.Tick)
 }
 
-// afterLimit returns when trans, an automatic transition with its own time limit (such as "after 5 working days"), is
-// due: one microsecond after the limit runs out. The limit is counted from the start of the current step, excluding the
-// step's pauses. The result is zero if trans has already fired, or if the limit has no due time.
+// afterLimit returns the time at which an automatic transition such as "after 5 working days" is due. That is one
+// microsecond after the transition's time limit runs out. The limit is counted from the start of the current step,
+// excluding the step's pauses. The result is zero if trans has already fired, or if the limit has no due time.
 func (d *decider) afterLimit(trans *procedure.Transition) (time.Time, error) {
 	if d.isUsed(trans.Event, "", time.Time{}) {
 		return time.Time{}, nil

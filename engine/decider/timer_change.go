@@ -9,9 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// draftTimer returns a copy of the named timer with the changes in e applied. e is the draft of an entry, which has not
-// been applied to the case yet. Modifying the copy does not affect the case. The copy is valid only until the next call
-// of draftTimer.
+// draftTimer returns a copy of the named timer as it will be after e, the journal entry being built. Modifying the copy
+// does not affect the case. The copy is valid only until the next call of draftTimer.
 func (d *decider) draftTimer(e *journal.Entry, name string) *sla.Timer {
 	// Reuse d.scratch and its Pauses slice, to avoid allocating.
 	timer := &d.scratch
@@ -46,7 +45,7 @@ func (d *env) activeTimers() []string {
 }
 
 // updateDeclaredTimers starts, pauses, resumes or stops each timer that the procedure declares, as required when the
-// case enters the given state. It appends the changes to the draft entry e.
+// case enters the given state. It records the changes in the journal entry e.
 func (d *decider) updateDeclaredTimers(e *journal.Entry, to *procedure.State) error {
 	d.setFacts(e, to.Name, e.EffectiveAt())
 	for _, timer := range d.m.Timers {
@@ -65,8 +64,8 @@ func (d *decider) updateDeclaredTimers(e *journal.Entry, to *procedure.State) er
 }
 
 // updateDeclaredTimer starts, pauses, resumes or stops one of the procedure's timers, as required when the case enters
-// the given state. It appends the change, if any, to the draft entry e. Stopping takes precedence over pausing and
-// starting. An active timer is never restarted.
+// the given state. It records any change in the journal entry e. Stopping takes precedence over pausing and starting.
+// An active timer is never restarted.
 func (d *decider) updateDeclaredTimer(e *journal.Entry, declared *procedure.Timer, to *procedure.State) error {
 	timer := d.draftTimer(e, declared.Name)
 	if to.Final() || slices.Contains(declared.Stops, to.Name) {
@@ -92,9 +91,9 @@ func (d *decider) updateDeclaredTimer(e *journal.Entry, declared *procedure.Time
 	return nil
 }
 
-// startTimersOfTransition starts the timers that the procedure ties to a particular transition (see StartTransitions),
-// and not to entering a state. It is called for a transition that stays in its state, and appends the changes to that
-// transition's draft entry.
+// startTimersOfTransition starts the timers that list the current transition in their StartTransitions. It is called
+// for a transition that leaves the case in the same state. It appends the timer changes to the journal entry that is
+// being built for the transition.
 //
 // A timer does not start if it is already active, or if the state is one that stops it. It is paused at once if the
 // state pauses it, or if the transition suspends the case.
@@ -126,11 +125,11 @@ func (d *decider) startTimersOfTransition(draft *journal.Entry) error {
 	return nil
 }
 
-// startTimer starts the named timer and sets its due date, by appending a change to the draft entry. The timer is
-// either one that the procedure declares, or sla.StepTimer, which times the state being entered.
+// startTimer starts the named timer in the given state, and records the start and the due date in the given journal
+// entry. The timer is either one that the procedure declares, or sla.StepTimer, which times that state.
 //
-// The run parameter numbers the timer's starts from 1, and to is the state being entered. The rule lists the possible
-// time limits, and the first whose condition holds is used. For a step, visitLimit may adjust that limit.
+// The run number is 1 for the timer's first start, 2 for its second, and so on. The Budget lists the possible time
+// limits, and the first whose condition holds is used. For a step, visitLimit may adjust that limit.
 func (d *decider) startTimer(
 	draft *journal.Entry, name string, run int, rule *procedure.Budget, to *procedure.State,
 ) error {
@@ -152,8 +151,8 @@ func (d *decider) startTimer(
 		change.IsPeriod = d.m.IsPeriod(name)
 	}
 
-	// The due dates depend on the chosen limit and the start time, so apply the change to a copy of the timer first.
-	// The copy's limit also selects the district's own shorter target; see terms.
+	// Apply the change to a copy of the timer first, because the due dates depend on the chosen limit and the start
+	// time.
 	timer := d.draftTimer(draft, name)
 	d.c.ChangeTimer(timer, &change, draft)
 	change, err = d.counter().Start(timer, change, d.terms(timer, to.Name), timer.Started)
@@ -164,8 +163,9 @@ func (d *decider) startTimer(
 	return nil
 }
 
-// pauseTimer appends to the draft entry e a change that pauses t, unless t is paused already. t must come from
-// draftTimer. If t is the step timer, state is the step that it times.
+// pauseTimer pauses t, unless it is paused already, and records that in the journal entry e. The timer must be a copy
+// made by draftTimer. If t is the timer of a single step, the last argument names that step's state. Otherwise the
+// argument is ignored.
 func (d *decider) pauseTimer(e *journal.Entry, t *sla.Timer, state string) error {
 	if t.Paused() {
 		return nil
@@ -179,16 +179,17 @@ func (d *decider) pauseTimer(e *journal.Entry, t *sla.Timer, state string) error
 	return nil
 }
 
-// resumeTimer appends to the draft entry e a change that resumes t, if t is paused. The pause ends when e takes effect
-// or, if e records that the applicant came earlier, at that earlier time. t must come from draftTimer. If t is the step
-// timer, state is the step that it times.
+// resumeTimer resumes t, if it is paused, and records that in the journal entry e. The pause normally ends when e takes
+// effect. If e records an applicant's visit after the fact, the pause ends at the time of that visit.
+//
+// t must be a copy made by draftTimer. The state's name is used only if t is the timer of a single step.
 func (d *decider) resumeTimer(e *journal.Entry, t *sla.Timer, state string) error {
 	if !t.Paused() {
 		return nil
 	}
 
-	// kept is when the pause ends, or zero if it ends when e takes effect. A pause must not end before it began. That
-	// could happen if a transition started and paused the timer after the time at which the applicant came.
+	// Backdate the end of the pause to the applicant's visit, if any, but not to before the pause began. A transition
+	// may have started and paused the timer after that visit.
 	kept := e.StatedSupply()
 	pausedAt := t.Pauses[len(t.Pauses)-1].From
 	if pausedAt.After(cmp.Or(kept, e.EffectiveAt())) && !d.isEdition4() {
@@ -211,8 +212,8 @@ func (d *decider) resumeTimer(e *journal.Entry, t *sla.Timer, state string) erro
 	return nil
 }
 
-// moveUntilDates updates the due date of each active timer whose limit is a date field ("until FIELD"), if the draft
-// entry e sets that field. It appends the changes to e.
+// moveUntilDates keeps timers in step with the case's data. A timer can run until the date in a field, as in "until
+// hearing_date". If the journal entry e sets such a field, moveUntilDates adds the timer's new due date to e.
 func (d *decider) moveUntilDates(e *journal.Entry) error {
 	d.setFacts(e, "", e.EffectiveAt())
 	if err := d.moveUntilDate(e, &d.c.StepTimer); err != nil {
@@ -226,8 +227,9 @@ func (d *decider) moveUntilDates(e *journal.Entry) error {
 	return nil
 }
 
-// moveUntilDate appends to the draft entry e a new due date for t, if the limit of t is a date field ("until FIELD")
-// and e sets that field. It does nothing while the case is suspended, because resuming the case reads the field again.
+// moveUntilDate updates a timer that runs until the date in a field, as in "until hearing_date". If the journal entry e
+// sets that field, it adds the timer's new due date to e. It does nothing while the case is suspended, because resuming
+// the case reads the field again.
 func (d *decider) moveUntilDate(e *journal.Entry, t *sla.Timer) error {
 	if !t.Active || t.Limit.Until == "" || d.c.Suspended() {
 		return nil
@@ -246,7 +248,7 @@ func (d *decider) moveUntilDate(e *journal.Entry, t *sla.Timer) error {
 	return nil
 }
 
-// suspend fills in the draft entry e for trans, a transition that suspends the case. The entry pauses every active
+// suspend fills in the new journal entry e for a transition that suspends the case. The entry pauses every active
 // timer, and suspends the open child cases.
 func (d *decider) suspend(e *journal.Entry, trans *procedure.Transition) error {
 	e.Kind = journal.Suspended
@@ -255,7 +257,7 @@ func (d *decider) suspend(e *journal.Entry, trans *procedure.Transition) error {
 	e.Suspension.Since = e.At
 	e.Suspension.By = append(e.Suspension.By, trans.By...)
 
-	// The case resumes automatically after due. If the suspension has no limit, due is zero.
+	// Calculate when the case will resume automatically. The time is zero if the suspension has no limit.
 	due, err := d.counter().LimitDue(trans.Suspends.Limit, e.At, nil)
 	if err != nil {
 		return err
@@ -269,7 +271,7 @@ func (d *decider) suspend(e *journal.Entry, trans *procedure.Transition) error {
 	return d.pauseAll(e)
 }
 
-// pauseAll appends to the draft entry e a pause for every active timer that is not paused yet.
+// pauseAll pauses every running timer of the case, and records that in the journal entry e.
 func (d *decider) pauseAll(e *journal.Entry) error {
 	for _, name := range d.activeTimers() {
 		if err := d.pauseTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
@@ -279,8 +281,8 @@ func (d *decider) pauseAll(e *journal.Entry) error {
 	return nil
 }
 
-// resume ends the case's suspension: it fills in the draft entry e and adds it to the decision. Open child cases are
-// told to resume. Every timer resumes too, unless it would be paused even without the suspension.
+// resume ends the case's suspension, by filling in the new journal entry e and queueing it to be written. Open child
+// cases are told to resume. Every timer resumes too, unless it would be paused even without the suspension.
 func (d *decider) resume(e *journal.Entry) error {
 	e.Event = journal.EventResume
 	e.Suspension = d.c.Suspension // record which suspension ends
@@ -308,9 +310,11 @@ func (d *decider) resume(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// staysPausedIn reports whether the named timer must stay paused when a suspension ends. A declared timer stays paused
-// if the procedure pauses it in state. The step timer stays paused if the step was a wait for documents and they have
-// all arrived.
+// staysPausedIn reports whether the named timer must stay paused when a case's suspension ends.
+//
+//   - A timer that the procedure declares stays paused if its PausedIn list includes the given state.
+//   - The built-in timer of the current step stays paused if the step was waiting for documents and they have all
+//     arrived.
 func (d *env) staysPausedIn(state, timer string) bool {
 	if declared := d.m.Timer(timer); declared != nil {
 		return slices.Contains(declared.PausedIn, state)
@@ -318,11 +322,11 @@ func (d *env) staysPausedIn(state, timer string) bool {
 	return d.c.Supplied
 }
 
-// endWait records that the applicant has supplied the last requested document: it fills in the Supplied entry e and
-// adds it to the decision. This happens automatically, without waiting for an officer to notice.
+// endWait records that the applicant has supplied the last requested document. It completes e, an entry of kind
+// Supplied, and adds it to the decision. This happens automatically, without waiting for an officer to notice.
 //
-// The case stays in its state, but the step timer pauses and the declared timers are updated as if the case had entered
-// the next state. Entering that state later therefore restarts nothing.
+// The case stays in its state, and the timer for that step pauses. The procedure's other timers are updated as if the
+// case had already entered the next state, so entering it later does not restart them.
 func (d *decider) endWait(e *journal.Entry) error {
 	e.Event = d.m.SupplementTransition(d.m.State(d.c.State)).Event
 
@@ -335,9 +339,9 @@ func (d *decider) endWait(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// resumeWait makes the case wait for the applicant again, after an officer has rejected a supplied document. It
-// reverses endWait by adding changes to the draft entry e: the wait continues with the time that it had left, and the
-// declared timers follow the waiting state's rules again.
+// resumeWait makes the case wait for the applicant again, after an officer has rejected a supplied document. It undoes
+// endWait, and records the changes in the new journal entry e. The wait continues with the time that it had left. The
+// procedure's other timers again run or pause as the waiting state requires.
 func (d *decider) resumeWait(e *journal.Entry) error {
 	state := d.m.State(d.c.State)
 	e.Wait = state.WaitsFor

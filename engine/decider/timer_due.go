@@ -20,11 +20,12 @@ func (d *decider) FieldDue(field string, ending calendar.Ending) (time.Time, err
 	return d.valueDue(d.facts.Value(field), ending)
 }
 
-// terms returns two further limits of t, whose dates are calculated together with the timer's due date. First is the
-// limit with which the timer first started, and gives its original due date. Target is the shorter limit that the
-// district has set for itself, if any.
+// terms returns the two limits, besides t.Limit, that are needed to calculate a timer's dates:
 //
-// Both are zero if the timer runs until a given date. If t is the step timer, state is the step that it times.
+//   - Terms.First is the limit with which the timer started, and gives its original due date.
+//   - Terms.Target is the shorter limit that the district has set for itself, if any.
+//
+// Both are zero if the timer runs until a given date. The state's name is used only if t times a single step.
 func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
 	if t.Limit.Until != "" { // a district cannot shorten a limit that is a date
 		return sla.Terms{}
@@ -36,14 +37,14 @@ func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
 }
 
 // recalculate computes the due dates of t from its start, limit and pauses. To see the effect of changing one of those,
-// set it in t first. If t is the step timer, state is the step that it times.
+// set it in t first. If t measures a single step of the procedure, the second argument names that step.
 func (d *decider) recalculate(t *sla.Timer, state string) (sla.Dates, error) {
 	return d.counter().Dates(t, d.terms(t, state))
 }
 
 // valueDue converts a field's value to a deadline. An instant is returned as it is. A date gives the end of that day in
-// the working calendar. The ending parameter can vary that rule, for example to midnight instead of closing time. The
-// result is zero for any other type of value, and for a date outside the calendar.
+// the working calendar. The second argument says when a day ends, such as at closing time or at midnight. The result is
+// zero for any other type of value, and for a date outside the calendar.
 func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, error) {
 	switch v.Type {
 	case procedure.Instant:
@@ -55,9 +56,8 @@ func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, er
 	return time.Time{}, nil
 }
 
-// tightenedLimit returns the shorter limit that the district has set as its own target for t, or the zero Limit if
-// there is none. A target pauses with its timer, but is never extended. If t is the step timer, state is the step that
-// it times.
+// tightenedLimit returns the shorter limit that the district has set as its own target for timer t, or the zero Limit
+// if there is none. The target of a single step is looked up under the name of the given state.
 func (d *decider) tightenedLimit(t *sla.Timer, state string) sla.Limit {
 	name := t.Name
 	if name == sla.StepTimer {
@@ -83,9 +83,9 @@ func (d *env) budget(timer string) *procedure.Budget {
 	return d.budgetIn(d.c.State, timer)
 }
 
-// budgetIn returns the time limits, each with its condition, from which the named timer's limit is chosen. For
-// sla.StepTimer they are the limits of state. They come from the procedure, unless a parent case has given this case a
-// limit.
+// budgetIn returns the alternative time limits of the named timer, each with the condition under which it applies. For
+// sla.StepTimer, it returns those of the named state. The limits come from the procedure, unless a parent case has
+// given this case a limit.
 func (d *env) budgetIn(state, timer string) *procedure.Budget {
 	if timer == sla.StepTimer {
 		return d.c.BudgetFor(&d.m.State(state).Within)
@@ -104,12 +104,12 @@ func (d *env) firstLimit(t *sla.Timer) sla.Limit {
 	return declaredLimit(d.budget(t.Name), t, t.FirstLimit, t.FirstLimitIndex)
 }
 
-// declaredLimit returns the current or the original limit of t, without extensions. The caller chooses by passing
-// either t.BaseLimit and t.LimitIndex, or t.FirstLimit and t.FirstLimitIndex, as kept and index.
+// declaredLimit returns a timer's limit without extensions. For the current limit, pass t.BaseLimit and t.LimitIndex as
+// the last two arguments. For the original limit, pass t.FirstLimit and t.FirstLimitIndex.
 //
-// The result is kept if that is set, as it is after an extension or a migration. Otherwise it is the procedure's limit,
-// budget.Limits[index]. If that limit is a share of the case's total time, the result is t.Limit, which holds the share
-// in minutes.
+// If the given limit is non-zero, as after an extension or a migration, it is the result. Otherwise the result is the
+// procedure's limit at the given index. If that limit is a share of the case's total time, the result is t.Limit
+// instead, which holds the share in minutes.
 func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index int) sla.Limit {
 	if index >= len(budget.Limits) || t.Limit == (sla.Limit{}) {
 		return kept
@@ -122,9 +122,9 @@ func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index
 	return cmp.Or(kept, declared)
 }
 
-// tightenedLimits returns the shorter time limits that the district has set as its own targets for the procedure. An
-// opening or a migration records them in its entry. The limits of timers come first and then those of states, each
-// sorted by name.
+// tightenedLimits returns the shorter time limits that the district has set as its own targets for the procedure. They
+// are recorded in the journal when a case is opened or migrated to another version. The limits of timers come first and
+// then those of states, each sorted by name.
 func (d *env) tightenedLimits() []journal.TightenedLimit {
 	var list []journal.TightenedLimit
 	add := func(name string, ending calendar.Ending) {

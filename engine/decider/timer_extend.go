@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// extendTimers extends the time limits that a transition is declared to extend, and appends the changes to the draft
-// entry. It may also extend the current step; see extendStep.
+// extendTimers grants the extensions of time limits that a transition declares, and appends the changes to the journal
+// entry being built. It may also extend the current step; see extendStep.
 //
 // An extension raises the limit, which is still counted from the timer's start and with the same pauses. For example,
 // adding 3 days to a 10-day limit gives 13 days from the start, no matter when the extension is granted.
@@ -93,9 +93,9 @@ func (d *decider) amountUntil(
 		return d.cal.DateOf(due.Add(-calendar.Tick)) // a due time of midnight belongs to the day before
 	}
 
-	// Find the largest amount that does not pass until. Several amounts can end on the same date, and the largest gives
-	// the office the most time. If even one unit passes until or gives no due date, units is 0. nearest then uses one
-	// unit, the smallest extension, and the command is refused below.
+	// Find the largest amount that does not go past the requested date. Several amounts can end on the same date, and
+	// the largest gives the office the most time. If no amount fits, calculate the date for the smallest extension, one
+	// unit, so that the refusal can suggest it.
 	units := sort.Search(int(max(allowed.N, 1)), func(n int) bool {
 		next := dueDateWith(n + 1)
 		return next == 0 || next > until
@@ -118,8 +118,9 @@ func (d *decider) amountUntil(
 	return calendar.Limit{N: int64(units), Unit: allowed.Unit}, nil
 }
 
-// addExtension completes change, an extension of t, with the new limit and due dates, and appends it to the draft entry
-// e. The caller must already have raised t.Limit, and must leave the old due date in t.Due.
+// addExtension records an extension of timer t in the journal entry e. It fills in the new limit and due dates of the
+// given sla.Change, and appends it to e. The caller must already have raised t.Limit, and must leave the old due date
+// in t.Due.
 func (d *decider) addExtension(e *journal.Entry, t *sla.Timer, change sla.Change) error {
 	change, err := d.counter().WithDates(t, change, d.terms(t, d.c.State), e.At)
 	if err != nil {
@@ -170,7 +171,7 @@ func (d *decider) withExtensions(limit sla.Limit, t *sla.Timer) (sla.Limit, erro
 //
 // It does nothing if the transition leaves the state, or extends the step explicitly.
 func (d *decider) extendStep(draft *journal.Entry, way route) error {
-	// A transition that leaves the state starts a new step, whose limit stepLimit sets.
+	// A transition that leaves the state starts a new step with its own limit; see stepLimit.
 	transition := way.transition
 	extendsOnlyDeclared := len(transition.Extends) > 0 && transition.Extension(sla.StepTimer) == nil
 	if !extendsOnlyDeclared || way.to != nil {
@@ -198,7 +199,7 @@ func (d *decider) extendStep(draft *journal.Entry, way route) error {
 		if err != nil {
 			return err
 		}
-		// If added is zero, this is the first candidate, and there is nothing to compare it with.
+		// Take the first extension found, and then any that gives the step a later due date.
 		if added.N == 0 || calendar.IsLater(extended.Due, step.Due) {
 			step = extended
 			added = amount
@@ -213,12 +214,12 @@ func (d *decider) extendStep(draft *journal.Entry, way route) error {
 	return d.addExtension(draft, &step, change)
 }
 
-// stepAfter works out how much time the current step gains when a timer that spans several steps is extended. It
-// returns an extended copy of the step's timer, and the time added, which may be zero.
+// stepAfter works out how much time the current step gains when an overall timer, which spans several steps, is
+// extended. It returns an extended copy of the step's timer, and the time added, which may be zero.
 //
-// Normally the step gains the same amount as that timer. If their units differ in kind, such as calendar days and
-// working days, the step's limit is converted to working minutes. It then gains the working minutes between that
-// timer's old and new due dates.
+// Normally the step gains the same amount as the overall timer. If their units differ in kind, such as calendar days
+// and working days, the step's limit is converted to working minutes. The step then gains the working minutes between
+// the overall timer's old and new due dates.
 func (d *decider) stepAfter(extension *sla.Change) (step sla.Timer, added calendar.Limit, err error) {
 	// Before raising the limit, save the two values that extendStep records: the current limit without extensions
 	// (BaseLimit), and the limit with which the step started (FirstLimit). ConvertToMinutes may replace BaseLimit, but
@@ -274,15 +275,13 @@ func (d *decider) minutesGained(timer sla.Timer, extended sla.Limit) (calendar.L
 	return calendar.Limit{N: d.counter().WorkingMinutes(oldDue, newDue), Unit: calendar.WorkingMinute}, nil
 }
 
-// stepLimit returns the time limit for a step that begins at the given start time. Usually that is the declared limit,
-// which comes from the procedure. There are two exceptions:
+// stepLimit returns the time limit for a step that the case is entering with the journal entry e. Usually that is the
+// limit that the procedure declares. There are two exceptions:
 //
-//   - A share of the case's total time is converted to working minutes.
-//   - A step grows with an extended timer, if both were declared with the same limit. It gains enough to reach the
-//     timer's due date, but no more than the extension. For example, suppose that both had 10 working days and the
-//     timer now has 15. A step that begins 2 working days after the timer then gets 13.
-//
-// The to parameter is the step. The timers are read as they will be after the draft entry e.
+//   - A limit declared as a share of the case's total time is converted to working minutes.
+//   - If one of the case's timers was declared with the same limit as the step and has been extended, the step is
+//     extended too. For example, both had 10 working days and the timer now has 15. A step that begins 2 working days
+//     after the timer gets 13, so that both are due together. It never gets more than the timer's 15.
 func (d *decider) stepLimit(
 	e *journal.Entry, declared sla.Limit, to *procedure.State, start time.Time,
 ) (sla.Limit, error) {

@@ -22,9 +22,9 @@ const maxFired = 100_000
 // to the time of the next such event, or to zero if there is none.
 func (d *decider) fireTimers(now time.Time) error {
 	for range maxFired {
-		// If the case acted on the answer of a child case that has since been reopened, ask a unit head whether to roll
-		// the case back to its wait for that child. A case can have only one pending correction, so the question may be
-		// delayed until an earlier correction is decided.
+		// A child case may have been reopened after this case acted on its answer. Ask a unit head whether this case
+		// should go back and wait for a new answer. Going back is a correction, and only one correction can be pending
+		// at a time, so the question may be delayed until an earlier one is decided.
 		if child := d.c.ChildPendingRollback(); child != nil {
 			if err := d.requestRollback(child); err != nil {
 				return err
@@ -54,9 +54,9 @@ func (d *decider) fireTimers(now time.Time) error {
 	return fmt.Errorf("decider: case %q never finishes firing timers in state %q", d.c.ID, d.c.State)
 }
 
-// draftAlarm returns a new draft entry of the given kind, dated at the alarm's time. An alarm may be discovered only
-// after later entries were written, and entries must be in time order. The draft then gets the time of the case's last
-// entry, and the alarm's time goes in its Effective field.
+// draftAlarm starts the journal entry for a scheduled event (alarm), such as an expiry. The entry is normally dated at
+// the alarm's time. If the case already has a later entry, the new one gets that entry's time, to keep the journal in
+// order. Its Effective field then holds the alarm's time.
 func (d *decider) draftAlarm(a *alarm, kind journal.Kind) *journal.Entry {
 	if !a.at.Before(d.c.At) {
 		return d.draft(a.at, kind)
@@ -127,8 +127,8 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	if err != nil {
 		return d.skipIfRefused(trigger, err)
 	}
-	// This child case puts a question to another office, but that office's district did not accept the request. The
-	// office may never have seen the question, so a timeout must not count as its answer.
+	// The case may be a request for another office's opinion. If that office's district did not accept the request, the
+	// office may never have seen it, so a timeout must not count as its answer.
 	if d.c.AtDesk == journal.OfficeDeclined && d.endsInSilence(trigger, way.to) {
 		return d.skipTransition(trigger, journal.Unasked)
 	}
@@ -149,8 +149,8 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	e := d.draftAlarm(trigger, journal.Moved)
 	d.describeTrigger(e, trigger)
 	e.IsSilence = d.endsInSilence(trigger, way.to)
-	// This child case ends unanswered. A parent passes its suspensions, resumptions and extensions on to its children,
-	// so record how many this child has received. The parent can then tell whether one arrived too late; see
+	// If the case is a request that times out unanswered, record how many suspensions, resumptions and extensions it
+	// has received from its parent case. The parent can then tell whether one arrived too late; see
 	// [casefile.Child.IsCrossed].
 	if e.IsSilence {
 		e.Child.Followed = d.c.Fold.Followed.Count
@@ -169,7 +169,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 }
 
 // endsInSilence reports whether an automatic transition ends a child case because nobody answered in time. The parent
-// case may treat such silence as an answer. The to parameter is the transition's destination, or nil.
+// case may treat such silence as an answer. The last argument is the transition's destination, or nil.
 //
 // A state that only waits for a date expects no answer, so its timeout does not count.
 func (d *env) endsInSilence(a *alarm, to *procedure.State) bool {
@@ -258,8 +258,8 @@ func (d *decider) skipTransition(a *alarm, reason journal.NotTakenReason) error 
 	return d.emit(e)
 }
 
-// describeTrigger fills in the draft entry e for an automatic transition. It records the transition's event and what
-// triggered it: the parent case, a child case, or a timer's expiry.
+// describeTrigger fills in e, the new journal entry for an automatic transition. It records the transition's event and
+// what triggered it: the parent case, a child case, or a timer's expiry.
 func (d *env) describeTrigger(e *journal.Entry, a *alarm) {
 	e.Event = a.transition.Event
 	if a.byParent {

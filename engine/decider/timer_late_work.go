@@ -14,9 +14,9 @@ import (
 // is recorded afterwards. It covers "late work": steps, timer runs and earlier limits that have already ended, and
 // ended after their due date. Work that ended on time is left alone, so a correction never makes it late.
 
-// correctEndedCase applies a correction of the working calendar to a case that has already ended. The recorded
-// parameter is the time at which the district's configuration changed. If the change gives later due dates to work that
-// finished late, correctEndedCase adds an entry with the new dates. It also retracts the expiries that no longer apply.
+// correctEndedCase applies a correction of the working calendar, made at the given time, to a case that has already
+// ended. If the correction postpones due dates that the case missed, it adds an entry with the new dates. It also
+// retracts the expiries that no longer apply.
 func (d *decider) correctEndedCase(recorded time.Time) error {
 	recalculations, err := d.recalculateForRecord(recorded)
 	if err != nil {
@@ -62,9 +62,9 @@ func (d *env) isLateWorkBehind(now time.Time) bool {
 	return false
 }
 
-// recalculateForRecord works out how one change to the district's configuration affects the due dates that the case
-// missed. The recorded parameter is the time of that change. It returns a timer change for each missed due date that
-// the new working calendar postpones, or nil if the calendar did not change.
+// recalculateForRecord works out how a change to the district's configuration, made at the given time, affects the due
+// dates that the case missed. It returns a timer change for each missed due date that the new working calendar
+// postpones, or nil if the calendar did not change.
 func (d *env) recalculateForRecord(recorded time.Time) ([]sla.Change, error) {
 	former := d.calendars.CalendarAt(recorded)
 	corrected := d.calendars.CalendarAt(recorded.Add(calendar.Tick))
@@ -98,12 +98,11 @@ func (d *env) recalculateLateWork(former *calendar.Calendar) (recalculations []s
 	return recalculations, nil
 }
 
-// recalculateLateLimits recalculates the due dates that a timer missed, after the working calendar has been corrected.
-// For each due date that becomes later, it appends a change to recalculations. It covers the limits that a restart or
-// an extension has replaced (timer.Past) and then, if the timer has stopped, its last limit.
+// recalculateLateLimits recalculates the due dates that a timer missed, using the corrected working calendar d.cal. It
+// appends a change to the given slice for each due date that becomes later. It covers the timer's earlier limits, which
+// a restart or an extension replaced, and also its last limit if it has stopped.
 //
-// The corrected calendar is d.cal. The changed parameter lists the days on which the correction added, removed or
-// changed an office closure or an extra working day.
+// The last argument lists the days that the correction affected, such as a newly recorded office closure.
 func (d *env) recalculateLateLimits(
 	recalculations []sla.Change, timer *sla.Timer, changed []calendar.Date,
 ) ([]sla.Change, error) {
@@ -112,9 +111,9 @@ func (d *env) recalculateLateLimits(
 		firstDay := d.cal.DateOf(limit.Started)
 		lastDay := d.cal.DateOf(limit.Stopped)
 		isWithin := func(day calendar.Date) bool { return firstDay <= day && day <= lastDay }
-		// Recalculate a finished run only if one of its own days changed, as with a storm closure that was recorded
-		// afterwards. Otherwise an unrelated change, such as new weekly hours, could excuse old delays. An earlier
-		// limit of a run that is still active follows every change, as the running timer does.
+		// A run lasts from a timer's start to its stop. Recalculate a finished run only if one of its own days changed,
+		// as with a storm closure recorded afterwards. Otherwise an unrelated change, such as new weekly hours, could
+		// excuse old delays. A run that is still in progress follows every change.
 		if !timer.IsInRun(limit.Run) && !slices.ContainsFunc(changed, isWithin) {
 			return nil
 		}

@@ -11,9 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// offerPromiseAlarm finds the next warning or expiry for the new date that the office promised the applicant in an
-// apology for a delay. It stores that alarm in *first, unless *first holds an earlier alarm. There is no such alarm
-// while the timer is paused.
+// offerPromiseAlarm finds the next alarm (a warning or an expiry) for a promised date. An office promises the applicant
+// such a date when it apologises for a delay.
+//
+// The alarm is stored in *first, unless *first holds an earlier one. There is no alarm while the timer for the case's
+// result is paused.
 func (d *decider) offerPromiseAlarm(first *alarm) error {
 	fold := &d.c.Fold
 	timer := d.c.ResultTimer()
@@ -22,9 +24,8 @@ func (d *decider) offerPromiseAlarm(first *alarm) error {
 		return nil
 	}
 
-	// Model the promise as a timer whose limit is a date, so that NextAlarm can be reused. The function given tells
-	// NextAlarm which warnings not to repeat. It ignores warnings about other dates, so that each newly promised date
-	// gets its own.
+	// Model the promise as a timer whose limit is a date, so that NextAlarm can be reused. A warning counts as already
+	// sent only if it was about this date, so that each newly promised date gets its own warnings.
 	promise := sla.Timer{Name: timer.Name, Run: timer.Run, Limit: sla.Limit{Until: "promised"}, Due: promised}
 	promise.Expired = slices.ContainsFunc(fold.Deadlines, func(passed casefile.PassedDeadline) bool {
 		return passed.Class == journal.PromiseBroken && passed.Due.Equal(promised)
@@ -53,9 +54,9 @@ func (d *decider) offerPromiseAlarm(first *alarm) error {
 	return nil
 }
 
-// promiseWarnings returns the warnings to give before a date that was promised in an apology for a delay. They are
-// those warnings of timer that come a fixed time before the due date. If there are none, the result is a single warning
-// one working day before.
+// promiseWarnings returns the warnings to give before a date that was promised in an apology for a delay. It reuses the
+// given timer's warnings, keeping only those that come a fixed time before the due date. If there are none, the result
+// is a single warning one working day before.
 func promiseWarnings(timer *procedure.Timer) []sla.Warning {
 	warnings := slices.DeleteFunc(slices.Clone(timer.WarnAt), func(w sla.Warning) bool { return w.Percent > 0 || w.After })
 	if len(warnings) == 0 {
@@ -64,9 +65,11 @@ func promiseWarnings(timer *procedure.Timer) []sla.Warning {
 	return warnings
 }
 
-// promiseDate handles a transition that issues an apology for a delay, which promises the applicant a new date. It
-// reads that date from the draft entry e, validates it, and appends to e a change that records the date on every active
-// deadline timer. For any other transition it does nothing.
+// promiseDate records the new due date that an apology for a delay promises to the applicant. It does nothing unless
+// the transition issues an apology.
+//
+// The date comes from e, the journal entry being built for the transition. After validating the date, promiseDate adds
+// it to e for every active deadline timer.
 func (d *env) promiseDate(e *journal.Entry, way route) error {
 	if !way.issues(procedure.Apology) {
 		return nil
@@ -92,11 +95,11 @@ func (d *env) promiseDate(e *journal.Entry, way route) error {
 	return nil
 }
 
-// dueBeforePromise returns the current due date of the case's result, or the zero time if there is none. An apology for
-// a delay must promise a later date than this.
+// dueBeforePromise returns the date by which the case's result is currently due, or the zero time if there is none. An
+// apology for a delay must promise a later date than this.
 //
-// The transition that apologises may also extend the time limit. The result ignores that extension, so that the apology
-// can promise the extended due date.
+// The transition that sends the apology may also extend the time limit. dueBeforePromise ignores that extension, so
+// that the apology can promise the extended due date.
 func (d *env) dueBeforePromise(now time.Time) time.Time {
 	timer := d.c.ResultTimer()
 	if timer == nil || d.isBeforeEdition6() {
@@ -106,7 +109,8 @@ func (d *env) dueBeforePromise(now time.Time) time.Time {
 		return timer.Due
 	}
 
-	// The pause leaves the due date unknown. Use the earliest possible date, which results if the pause ends now.
+	// The timer is paused, so its due date is unknown. Compute the earliest possible date, by assuming that the pause
+	// ends now.
 	resumed := *timer
 	resumed.Pauses = slices.Clone(timer.Pauses)
 	resumed.Apply(&sla.Change{Kind: sla.Resume}, now)
@@ -114,8 +118,8 @@ func (d *env) dueBeforePromise(now time.Time) time.Time {
 	return due
 }
 
-// firstDateAfter returns the first date whose working day ends after due. For example, if the office closes at 17:00, a
-// due time of Monday 10:00 gives Monday, and Monday 17:00 gives Tuesday.
+// firstDateAfter returns the first date whose working day ends after the given time. For example, if the office closes
+// at 17:00, then Monday 10:00 gives Monday, and Monday 17:00 gives Tuesday.
 func (d *env) firstDateAfter(due time.Time) calendar.Date {
 	date := d.cal.DueDate(due)
 	end, err := d.cal.EndOf(date, calendar.Ending{})
@@ -152,9 +156,9 @@ func (d *env) checkPromiseAfterDue(date *journal.FieldValue, now time.Time) erro
 	return withFieldError(refusal, date.Name, casefile.Invalid)
 }
 
-// boundPromise sets field.Min on the form field for the new date in an apology for a delay. The minimum is after the
-// current due date and not in the past, so that the form rejects what checkPromiseAfterDue would refuse. If the case
-// has no due date, field is unchanged.
+// boundPromise sets field.Min to the earliest new date that an officer may promise when apologising for a delay. That
+// date is after the current due date and not in the past, so that the form rejects what checkPromiseAfterDue would
+// refuse. If the case has no due date, boundPromise does nothing.
 func (d *env) boundPromise(field *Field, now time.Time) {
 	switch due := d.dueBeforePromise(now); {
 	case due.IsZero():
@@ -165,9 +169,10 @@ func (d *env) boundPromise(field *Field, now time.Time) {
 	}
 }
 
-// isOnlyForApology reports whether a transition needs the named input only when it issues an apology for a delay. At
-// least one branch must ask for the input, and every such branch must issue an apology. A form uses this to recognise
-// the field for the newly promised date.
+// isOnlyForApology reports whether a transition needs the named input only in order to apologise for a delay. At least
+// one branch must ask for the input, and every such branch must issue an apology.
+//
+// An apology promises a new date. Forms use this function to recognise the field for that date.
 func isOnlyForApology(transition *procedure.Transition, name string) bool {
 	isNeeded := false
 	for i := range transition.Branches {
@@ -183,8 +188,9 @@ func isOnlyForApology(transition *procedure.Transition, name string) bool {
 	return isNeeded
 }
 
-// promisedFieldValue finds the new date that an apology for a delay promises. The needs function says which fields the
-// apology accepts. The result is the first such field in data that holds a date or an instant, or nil if there is none.
+// promisedFieldValue finds the new date that an office promises when it apologises for a delay. The callback reports
+// whether a field is an input of the apology. The result is the first such field that holds a date or an instant, or
+// nil if there is none.
 func promisedFieldValue(data []journal.FieldValue, needs func(name string) bool) *journal.FieldValue {
 	for i := range data {
 		fieldValue := &data[i]
@@ -196,9 +202,9 @@ func promisedFieldValue(data []journal.FieldValue, needs func(name string) bool)
 	return nil
 }
 
-// promisedTime converts the date promised in an apology for a delay to a deadline. It refuses a date beyond the end of
-// the working calendar. Such a date has no deadline, so the printed apology would only repeat the due date that is
-// being missed.
+// promisedTime returns the deadline for the new date that an office promises when it apologises for a delay. It refuses
+// a date beyond the end of the working calendar. No deadline can be calculated for such a date, so the printed apology
+// would only repeat the old due date.
 func (d *env) promisedTime(date *journal.FieldValue) (time.Time, error) {
 	promised, err := d.valueDue(date.Value, calendar.Ending{})
 	if err != nil {
@@ -210,10 +216,10 @@ func (d *env) promisedTime(date *journal.FieldValue) (time.Time, error) {
 	return promised, nil
 }
 
-// addPromise records on a timer the new date that an apology for a delay promises. It appends the change to the draft
-// entry e.
+// addPromise records the new date that the office promises when it apologises for a delay. It appends a change for the
+// given timer to e, the journal entry being built.
 //
-// The change also records whether the apology is timely, because a late apology can be reported as a finding. It is
+// The change also records whether the apology is timely, because a late apology can be reported as a problem. It is
 // timely if it is made before the day on which the timer is due. It is also timely if the timer has no due date, as
 // when it was paused with time left.
 func (d *env) addPromise(e *journal.Entry, timer *sla.Timer, promised time.Time) {
@@ -226,9 +232,9 @@ func (d *env) addPromise(e *journal.Entry, timer *sla.Timer, promised time.Time)
 	})
 }
 
-// correctPromise handles a correction that changes the date promised in an apology for a delay. Printed forms and the
-// applicant's pages read that date from the timers, so it appends timer changes with the new date to the draft entry.
-// For other corrections it does nothing.
+// correctPromise handles a correction that changes the date promised in an apology for a delay. For other corrections
+// it does nothing. The argument is the correction's journal entry, which is still being built. correctPromise adds
+// timer changes to it, because printed forms and the applicant's pages read the promised date from the timers.
 //
 // It refuses the correction if the old promise has passed or no longer applies. The new date must be in the future, and
 // after the due date.

@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// limitOfShare converts a step's share of the case's total time into working minutes (at least 1). Shares come from a
-// published table that divides the total among the steps; see [sla.Limit]. The start parameter is when the step begins,
-// and total is the timer for the whole case at that time.
+// limitOfShare returns the limit, in working minutes (at least 1), of a step that gets a share of the case's total
+// time. Shares come from a published table that divides the total among the steps; see [sla.Limit]. The arguments are
+// the share, the timer for the whole case, and the step's start time.
 //
 // If the case has less working time than the shares add up to, each share shrinks in proportion, rounded down. For
 // example, if the shares add up to 40 hours and the case has 32, a share of 10 hours becomes 8.
@@ -21,8 +21,8 @@ func (d *env) limitOfShare(limit sla.Limit, total *sla.Timer, start time.Time) s
 	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
 	case !total.Active || total.Due.IsZero():
-		// total has not started, has stopped, or has no due date, as in a pause. There is no date to meet, so use the
-		// published time.
+		// The case's overall timer has not started, has stopped, or has no due date, as in a pause. There is no date to
+		// meet, so use the published time.
 	case limit.IsRest:
 		// If earlier steps have used up the total, keep the published time. Otherwise this step's assignee would be
 		// overdue at once because of other people's delays.
@@ -43,11 +43,13 @@ func (d *env) limitOfShare(limit sla.Limit, total *sla.Timer, start time.Time) s
 }
 
 // shareOfNewTotal recalculates the limit of the current step, which the procedure declares as a share of the case's
-// total time. It is needed when a correction or a migration changes that total.
+// total time. It is needed when a correction or a migration changes that total. The arguments are, in order:
 //
-// The share parameter is the declared share, and base is the limit that the share gave before the change. Neither base
-// nor the result includes the step's extensions. The oldTotal and total parameters are the timer for the whole case,
-// before and after the change.
+//   - the declared share
+//   - the step's limit before the change
+//   - the timer for the whole case, before and after the change
+//
+// Neither the old limit nor the result includes the step's extensions.
 func (d *decider) shareOfNewTotal(share, base sla.Limit, oldTotal, total *sla.Timer) sla.Limit {
 	step := &d.c.StepTimer
 

@@ -12,11 +12,12 @@ import (
 // that its earlier visits left unused. The same applies to a case that replaces a voided (cancelled) case. Every step
 // gets its full time again when a deadline timer restarts or the result is reissued.
 
-// hasOneBudget reports whether repeated visits to state share a single time budget, so that a case which comes back
-// gets only the unused time. That applies to states in which this office or another office works.
+// hasOneBudget reports whether repeated visits to the given state share a single time budget, so that a case which
+// comes back gets only the unused time. That applies to states in which work is done on the case, whether by its own
+// office or by another.
 //
-// A state that the case leaves automatically when its time expires is an exception. Coming back with no time left would
-// trigger that transition, which may be an approval by default.
+// The exception is a state that the case leaves automatically when its time expires. A case that came back with no time
+// left would leave at once, and might be approved by default.
 func hasOneBudget(state *procedure.State) bool {
 	endsAtExpiry := func(transition *procedure.Transition) bool {
 		return transition.Automatic() && transition.After.Kind == procedure.TriggerExpiry && !staysInState(transition)
@@ -24,11 +25,11 @@ func hasOneBudget(state *procedure.State) bool {
 	return (state.Works() || state.At != "") && !slices.ContainsFunc(state.Transitions, endsAtExpiry)
 }
 
-// visitLimit returns the time limit for the step that the draft entry enters. The to parameter is that step, and
-// declared is the procedure's limit for it.
+// visitLimit returns the time limit for a step that the case is entering. The arguments are the journal entry being
+// built, the procedure's limit for the step, and the step itself.
 //
-// A case that returns to a step may get only the time that its earlier visits left unused. The Balance then records the
-// time allowed and the time used. Otherwise the Balance is zero.
+// A case that returns to a step may get only the time that its earlier visits left unused. The second result then
+// records the time allowed and the time used. Otherwise it is zero.
 func (d *decider) visitLimit(
 	draft *journal.Entry, declared sla.Limit, to *procedure.State,
 ) (sla.Limit, sla.Balance, error) {
@@ -46,19 +47,18 @@ func (d *decider) visitLimit(
 	return limit, sla.Balance{}, err
 }
 
-// visitsToCount is used when a case returns to a step and gets only the time that it left unused there. It returns the
-// case's earlier visits to all states, starting with its first visit to that step. The caller works out from them how
-// much time is already spent.
+// visitsToCount is used when a case returns to the given step and gets only the time that it left unused there. It
+// returns the case's history of states from its first visit to that step onwards, so that the caller can work out the
+// time already spent.
 //
-// The to parameter is the step that the draft entry enters. The result is nil if the step gets its full time, as on a
-// first visit.
+// The result is nil if the step gets its full time, as on a first visit.
 func (d *decider) visitsToCount(draft *journal.Entry, declared sla.Limit, to *procedure.State) []sla.StateVisit {
 	if d.isEdition4() || !hasOneBudget(to) || d.c.RenewsSteps(draft) {
 		return nil
 	}
 	if declared.IsRest {
-		// This step gets whatever is left of the case's total time. While some is left, it already reflects the earlier
-		// visits, so do not subtract them again.
+		// This step gets whatever is left of the case's total time. If there is such a remainder, the earlier visits
+		// have already been subtracted from it.
 		if total := d.draftTimer(draft, d.m.TotalName()); total.Active && total.Due.After(draft.EffectiveAt()) {
 			return nil
 		}

@@ -18,11 +18,11 @@ type Assumptions struct {
 	// Machine is the procedure version whose time limits apply instead of the recorded limits. States and timers are
 	// matched by name, taking into account the states that the case's migrations renamed.
 	Machine *procedure.Machine
-	// Timers lists those timers of Machine that the journal cannot supply, so that [WhatIf] simulates them from the
-	// states that the case visited. A timer belongs here if the case's own version lacks it, or starts, pauses or stops
-	// it in other states.
+	// Timers lists the timers of Machine that [WhatIf] must simulate from the states that the case visited. A timer
+	// needs this if the case's own procedure version lacks it. It also needs this if the two versions start, pause or
+	// stop it in different states.
 	//
-	// A simulated timer also pauses in any waiting state that Machine does not have.
+	// If the case waited in a state that Machine does not have, a simulated timer is paused for that time.
 	Timers []*procedure.Timer
 	// Calendar replaces every working calendar that the case used.
 	Calendar *calendar.Calendar
@@ -48,8 +48,9 @@ type WhatIfRun struct {
 // The entries are the case's journal, and c is the case that results from them. The times of starts, pauses, extensions
 // and stops are taken from the journal. A timer that has not stopped is counted until now.
 //
-// The result has an element for each run of a timer, from its start to its stop, in order of starting. The simulated
-// runs of p.Timers come last. Runs that were undone are left out, and so are recorded timers that set no deadline.
+// The result has an element for each run of a timer, from its start to its stop, in order of starting. It omits runs
+// that were undone, and recorded timers that set no deadline. If p.Timers lists extra timers to simulate, their runs
+// come last.
 //
 // WhatIf fails if [casefile.Apply] rejects an entry, if a calendar that the case used is not available, or if a due
 // date cannot be calculated. A due date beyond the end of the calendar is not an error, and is never missed.
@@ -61,7 +62,8 @@ func WhatIf(
 		return nil, err
 	}
 
-	// If corrections are ignored, read the journal again with them, to have the actual runs for comparison.
+	// p.Without lists corrections in the journal that the simulation ignores. If there are any, read the journal again
+	// in full, to get the actual runs for comparison.
 	actual := &counter
 	if len(p.Without) > 0 {
 		actual = &whatIfCounter{decider: decider{env: env{c: new(casefile.Case)}}}
@@ -99,8 +101,8 @@ func WhatIf(
 // where a run lasts from a timer's start to its stop. It then judges whether each run would have been late under the
 // Assumptions.
 //
-// Names that contain "tried" refer to Assumptions.Machine, the procedure version whose limits replace the recorded
-// limits.
+// Assumptions.Machine can supply a procedure version whose time limits replace the recorded ones. The code calls this
+// the "tried" version.
 type whatIfCounter struct {
 	decider
 	Assumptions
@@ -153,12 +155,12 @@ func (w *whatIfCounter) stateEntered(e *journal.Entry) string {
 	return name
 }
 
-// migrationsBeforeTried places the procedure version that [WhatIf] assumes (w.Machine) in the case's history. It
-// returns how many of the case's migrations come before that version, so that the caller can translate state names. For
-// example, if the case migrated from version 1 to 2 and then to 3, the result for version 2 is 1.
+// migrationsBeforeTried returns how many migrations it took the case to reach the procedure version that [WhatIf] is
+// trying out. For example, if the case migrated from version 1 to 2 and then to 3, the result for version 2 is 1. The
+// caller needs this to translate state names between versions.
 //
-// A version that the case never used counts as coming first if it is older than the case's first version, and otherwise
-// as coming last. w.migrations must not be empty.
+// If the case never used the version, the result is 0 for a version older than the case's first, and len(w.migrations)
+// for any other. w.migrations must not be empty.
 func (w *whatIfCounter) migrationsBeforeTried() int {
 	leavesTried := func(e *journal.Entry) bool { return e.Migration.From == w.m.Version }
 	if index := slices.IndexFunc(w.migrations, leavesTried); index >= 0 {
@@ -173,8 +175,9 @@ func (w *whatIfCounter) migrationsBeforeTried() int {
 	return len(w.migrations)
 }
 
-// recordedRun holds what [WhatIf] needs to know about one run of a timer, from its start to its stop. A run of the step
-// timer is called a visit, because it covers one stay in a state.
+// recordedRun describes one run of a timer, from its start to its stop. [WhatIf] uses it to recalculate the run under
+// different assumptions, such as another procedure version. A run of the step timer is called a visit, because it
+// covers one stay in a state.
 type recordedRun struct {
 	WhatIfRun
 	seq      int64            // the entry that started the run
@@ -195,7 +198,8 @@ type recordedRun struct {
 	recorded sla.Limit       // the limit in the journal, without extensions
 	tried    sla.Limit       // the limit under the assumed procedure version
 	date     procedure.Value // the field's value, if the limit is a date field
-	// for a visit: the limit that each simulated timer (see Assumptions.Timers) would have if it started in this visit
+	// timerLimits is set for a visit. For each of Assumptions.Timers, it holds the limit that the timer would have if
+	// it started during the visit.
 	timerLimits []sla.Limit
 
 	extensions []extension
@@ -219,8 +223,9 @@ type extension struct {
 	seq   int64
 	at    time.Time
 	added calendar.Limit
-	// The timer's limits when the extension was granted: recorded is the limit in the journal, and tried is the limit
-	// under the assumed procedure version. A migration or a correction may have changed them since.
+	// These fields hold the timer's limit at the time of the extension. The first is the actual limit, from the
+	// journal. The second is the limit under the procedure version that [WhatIf] is simulating. A migration or a
+	// correction may have changed the limits since.
 	recorded, tried sla.Limit
 }
 
@@ -334,8 +339,8 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 // noteStart records that a timer starts while [WhatIf] replays a journal. It appends a run, which covers the time from
 // this start to the timer's stop, to w.runs.
 //
-// The previous parameter is the same timer's preceding run, or nil. If that run has not ended yet, it ends when the
-// entry takes effect.
+// The last argument is the same timer's preceding run, or nil. If that run has not ended yet, it ends when the entry
+// takes effect.
 func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous *recordedRun) {
 	if change.IsPeriod { // this timer sets no deadline, so it can never be late
 		return
@@ -356,8 +361,8 @@ func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous
 	w.runs = append(w.runs, run)
 	w.choose(run, e, change.Limit)
 
-	// Choose now the limit that each of w.Timers would get if it started here. The limit's conditions read the case as
-	// it is at this entry, and that state is gone when runOverVisits needs the limit.
+	// The hypothetical timers in w.Timers are simulated after the replay. A timer's limit depends on the case's data
+	// when it starts, so save the limit that each would get if it started here.
 	for _, declared := range w.Timers {
 		w.setFacts(e, e.To, e.EffectiveAt())
 		// If a condition cannot be evaluated, the limit is zero and the timer is never due.
@@ -367,15 +372,15 @@ func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous
 }
 
 // noteNewLimit records a correction, migration or extension of a timer's limit while [WhatIf] replays a journal. It
-// updates run, the record of that timer since it last started. Other kinds of change are ignored.
+// updates the given recordedRun, which tracks the timer since its last start. Other kinds of change are ignored.
 func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *recordedRun) {
 	switch change.Kind {
 	case sla.Correct:
 		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
 		// BaseLimit is the limit without extensions. If it equals Limit, the correction has merged any earlier
-		// extensions into the limit (see refitRest), so do not add them again. Keep them if another procedure version
-		// is assumed, because that version's limit does not include them.
+		// extensions into the limit (see refitRest), so do not add them again. Keep them if WhatIf is simulating
+		// another procedure version, because that version's limit does not include them.
 		if w.m == nil && change.BaseLimit == change.Limit {
 			run.extensions = nil
 		}
@@ -416,12 +421,11 @@ func (w *whatIfCounter) isOfFinishedTimer(change sla.Change) bool {
 	return t != nil && (t.Expired || !t.Active)
 }
 
-// inherit records a running timer that the case takes over at its opening, because it replaces a voided (cancelled)
-// case. A timer that had already stopped is skipped, because [WhatIf] judges it as part of the voided case.
+// inherit adds a timer to [WhatIf]'s records when a new case takes it over from a voided (cancelled) case. A timer that
+// had already stopped is skipped, because it is judged as part of the voided case.
 //
-// It appends the timer to w.runs, together with the extensions that the voided case granted. Each extension is stored
-// with the timer's limit at that time, which includes the earlier extensions. Those are subtracted, because [WhatIf]
-// keeps limits and extensions apart.
+// The limit and its extensions are recorded separately. For example, a limit of 10 days that the voided case extended
+// to 13 is recorded as 10 days plus an extension of 3.
 func (w *whatIfCounter) inherit(e *journal.Entry, change *sla.Change) {
 	if e.Opening == nil {
 		return
@@ -445,9 +449,9 @@ func (w *whatIfCounter) inherit(e *journal.Entry, change *sla.Change) {
 	}
 }
 
-// noteRecalculation handles, for [WhatIf], an entry that recalculates a past due date of a timer, as after a correction
-// of the calendar. It makes the matching element of w.runs use the entry's calendar. If the entry corrects when the
-// application was received, the timer's start is adjusted too.
+// noteRecalculation updates [WhatIf]'s copy of a timer when entry e has recalculated one of the timer's past due dates.
+// That happens, for example, after the calendar is corrected. The copy switches to e's calendar. If e corrects when the
+// application was received, the copy's start is adjusted too.
 func (w *whatIfCounter) noteRecalculation(e *journal.Entry, change *sla.Change) {
 	if run := w.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
 		run.calendar = e.Calendar
@@ -457,11 +461,11 @@ func (w *whatIfCounter) noteRecalculation(e *journal.Entry, change *sla.Change) 
 	}
 }
 
-// choose sets the two time limits that [WhatIf] compares for a timer, when the entry e starts the timer or corrects its
-// limit. run.recorded is the limit in the journal, which the caller passes in. run.tried is the limit that the assumed
-// procedure version (w.m), if any, gives the case at that entry.
+// choose sets a timer's actual and hypothetical time limits for [WhatIf], when entry e starts the timer or corrects its
+// limit. The caller passes in the actual limit, which is stored in run.recorded.
 //
-// If run.tried cannot be determined, choose sets run.isUnknown.
+// If WhatIf is simulating another procedure version (w.m is not nil), the limit that this version would have given is
+// stored in run.tried. If that limit cannot be determined, choose sets run.isUnknown.
 func (w *whatIfCounter) choose(run *recordedRun, e *journal.Entry, recorded sla.Limit) {
 	run.recorded = recorded
 	if w.m == nil { // no other version is assumed, so the recorded limit applies
@@ -487,8 +491,8 @@ func (w *whatIfCounter) choose(run *recordedRun, e *journal.Entry, recorded sla.
 	run.isUnknown = tried.Until != "" && tried != recorded
 }
 
-// budgetIn returns the time limits that procedure version m declares for the timer or step of run. It returns nil if m
-// has no such timer or step.
+// budgetIn returns the time limits that procedure version m declares for the timer run.Timer or, failing that, for the
+// step run.State. It returns nil if m has neither.
 func budgetIn(m *procedure.Machine, run *recordedRun) *procedure.Budget {
 	if timer := m.Timer(run.Timer); timer != nil {
 		return &timer.Within
@@ -509,12 +513,14 @@ func (w *whatIfCounter) drop(isUndone func(seq int64) bool) {
 	}
 }
 
-// runOverVisits simulates the timer w.Timers[index] for [WhatIf]. The journal cannot supply this timer, because the
-// case's own procedure version lacked it or ran it in other states.
+// runOverVisits works out, for [WhatIf], how a timer from another procedure version would have run in this case. The
+// timer is w.Timers[index].
 //
-// It goes through the case's visits to states, which are the recorded runs of the step timer. It starts, pauses and
-// stops the simulated timer as its declaration says, and each start adds an element to w.runs. If the timer starts when
-// the office accepts a transferred case, it counts from the case's arrival.
+// It goes through the states that the case visited, and starts, pauses and stops the timer as its declaration says.
+// Each start adds an element to w.runs.
+//
+// Some timers start when the office accepts the case. If the case was transferred from another district, they count
+// from its arrival instead.
 func (w *whatIfCounter) runOverVisits(index int) {
 	declared := w.Timers[index]
 	recorded := w.runs // excludes the runs that the loop appends
@@ -574,8 +580,8 @@ func startDuring(visit *recordedRun, timer *procedure.Timer) time.Time {
 	return time.Time{}
 }
 
-// timerExtensionsSince collects the extensions of the declared timers that started at or after the entry with sequence
-// number seq. [WhatIf] applies them to a simulated timer, for which the journal may have no extensions.
+// timerExtensionsSince collects the extensions of every timer that started at or after journal entry seq, except the
+// step timer. [WhatIf] applies them to a simulated timer, for which the journal may have no extensions.
 func timerExtensionsSince(runs []*recordedRun, seq int64) []extension {
 	var extensions []extension
 	for _, run := range runs {

@@ -12,8 +12,9 @@ import (
 // This file has the second half of [WhatIf]. It decides whether the timer runs that were collected from the journal
 // would have been late under the [Assumptions].
 
-// judge decides whether one run of a timer would have been late under the assumptions of [WhatIf], and sets
-// run.WouldBeLate. The end parameter is when the timer stopped, or the current time if it is still active.
+// judge sets run.WouldBeLate to whether one run of a timer would have been late in a [WhatIf] scenario. The scenario
+// can assume another procedure version or calendar, or ignore some corrections. The given time is when the timer
+// stopped, or the current time if it is still active.
 func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	timer := &run.timer
 	if run.isUnknown {
@@ -28,8 +29,8 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	}
 	limit := run.recorded
 	isWait := run.isWait
-	// If another procedure version is assumed, that version determines the limit, and whether the state is a wait, in
-	// which the office has no work to do. state is nil unless run times a step.
+	// If another procedure version is assumed, take the limit from it. That version also decides whether a step is work
+	// or a wait.
 	if w.m != nil {
 		state := w.m.State(run.State)
 		limit = w.counter().LeftOf(run.tried, timer.Balance)
@@ -77,11 +78,11 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	return err
 }
 
-// expiresBeforeMigration reports whether a timer would have expired before a migration replaced its limit, had the case
-// used the calendar that [WhatIf] assumes. A migration gives no more time to an expired timer, so the timer would then
-// be late even if it meets its final limit.
+// expiresBeforeMigration reports whether, under the hypothetical calendar of [WhatIf], a timer would have expired
+// before its case migrated to another procedure version. A migration can replace a timer's limit, but gives no more
+// time to a timer that has already expired. Such a timer is late even if it meets the new limit.
 //
-// An expiry that also happens under the actual calendar does not count. The end parameter is when the timer stopped.
+// An expiry that also happens under the actual calendar does not count. The given time is when the timer stopped.
 func (w *whatIfCounter) expiresBeforeMigration(run *recordedRun, end time.Time) (bool, error) {
 	actual := w.counter()
 	actual.Calendar = w.actualCalendar
@@ -110,12 +111,12 @@ func (w *whatIfCounter) expiresBeforeMigration(run *recordedRun, end time.Time) 
 	return false, nil
 }
 
-// dueWithExtensions returns, for [WhatIf], when a timer would be due if it had the given limit, plus the extensions
-// that it really got.
+// dueWithExtensions computes a hypothetical due time for [WhatIf], from the given limit plus the extensions that the
+// timer really got.
 //
-// Under a shorter limit, the timer may expire before an extension was granted. That extension comes too late, so it and
-// all later extensions are left out. It still counts if the limit was shortened only after it was granted; see
-// wasTimelyThen.
+// An extension counts only if it was granted before the timer would have expired. For example, with a limit of 5 days,
+// an extension granted on day 8 is left out, and so are all later ones. However, it does count if the limit was still
+// 10 days then, and was only later corrected to 5.
 func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.Time, error) {
 	for i, ext := range run.extensions {
 		due, err := run.extendedDue(w.counter(), limit, i)
@@ -138,11 +139,11 @@ func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (ti
 }
 
 // wasTimelyThen reports whether the extension run.extensions[index] was granted before the timer expired, under the
-// limit that applied at that moment.
+// limit that applied at that moment. It is used by [WhatIf], which recomputes timers under different assumptions. The
+// last argument is the timer's final limit.
 //
-// [WhatIf] asks this when the extension seems to come too late under the timer's final limit, which is passed as last.
-// A migration or a correction may have shortened the limit only after the extension, and the extension then still
-// counts.
+// For example, a timer of 10 days is extended on day 8, and a correction later cuts the 10 days to 5. Against the final
+// limit the extension looks too late, but WhatIf must still count it.
 func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limit) (bool, error) {
 	ext := &run.extensions[index]
 	if run.actual == nil || ext.recorded.Until != "" {
@@ -157,9 +158,9 @@ func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limi
 		return true, nil
 	}
 
-	// The extension looks late. If the timer was really on time, the cause may be unrelated to the assumptions, such as
-	// an office closure that was withdrawn later. So repeat the calculation with run.actual, the timer as it really
-	// ran. Reject the extension only if the assumptions make the due date earlier.
+	// The extension looks late, but perhaps not because of WhatIf's assumptions. For example, an office closure may
+	// have been withdrawn since. So if the real timer (run.actual) was on time, recompute its due date too. Reject the
+	// extension only if the assumptions give an earlier date than that.
 	isSame := func(other extension) bool { return other.seq == ext.seq && other.at.Equal(ext.at) }
 	actualIndex := slices.IndexFunc(run.actual.extensions, isSame)
 	if run.WasLate || actualIndex < 0 {
@@ -174,12 +175,15 @@ func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limi
 	return !calendar.IsLater(actualDue, due), nil
 }
 
-// limitAt returns the limit that a timer would have had, under the assumptions of [WhatIf], at the moment when an
-// extension was granted. That can differ from the timer's final limit, which is passed as last, because of a later
-// migration or correction. The result excludes extensions.
+// limitAt returns the limit that a timer would have had in a [WhatIf] simulation at the time of the given extension.
+// The result includes no extensions. The last argument is the timer's final limit, which may differ because of a later
+// migration or correction.
 //
-// The limit in the journal applies if no other procedure version is assumed, or if the case migrated to the assumed
-// version only after the extension. Otherwise the assumed version's limit (ext.tried) applies.
+// If the simulation tries another procedure version, the result is normally that version's limit. The limit recorded in
+// the journal is returned if:
+//
+//   - no other version is being tried; or
+//   - the real case migrated to that version after the extension.
 func (w *whatIfCounter) limitAt(run *recordedRun, ext *extension, last sla.Limit) sla.Limit {
 	bringsTriedLater := func(e *journal.Entry) bool { return e.Seq > ext.seq && e.Migration.Version == w.m.Version }
 	switch {
@@ -221,16 +225,16 @@ func (run *recordedRun) extendedDue(counter sla.Counter, limit sla.Limit, n int)
 	return due, nil
 }
 
-// resolveShare works out a step's time limit for [WhatIf], when the assumed procedure version gives the step a share of
-// the case's total time. It replaces the share in step.tried with working minutes, using the total as it would have
-// been when the step began.
+// resolveShare converts a step's time limit to working minutes, when the limit is a share of the case's total time,
+// such as "8 of 40 working hours". It updates step.tried, the hypothetical limit that [WhatIf] is testing. It uses the
+// total as it would have been when the step began.
 func (w *whatIfCounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
-	// Rebuild the timer for the whole case as it was then: take its latest start with a known limit, and only the
-	// pauses that had ended. A timer simulated by runOverVisits has seq 0, so it always passes the test on seq. If none
-	// is found, total stays inactive and limitOfShare returns the full share.
+	// Rebuild the timer for the whole case as it was when the step began: take its latest start, and only the pauses
+	// that had ended. (Simulated timers have seq 0, so they always count as started.) If there is no such timer, the
+	// step gets its full share.
 	var total sla.Timer
 	for _, run := range w.runs {
 		if run.Timer == w.m.TotalName() && run.seq <= step.seq && !run.isUnknown {

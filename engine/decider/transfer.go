@@ -67,9 +67,8 @@ func (d *env) checkDistrictIsNamed(time.Time) error {
 	return nil
 }
 
-// transferForm adds the field for the receiving district at the top of the form for a transfer. The refused parameter
-// says why the actor may not transfer the case, or is nil. It is returned unchanged, because transferForm checks
-// nothing itself.
+// transferForm adds the field for the receiving district at the top of the form for a transfer. The error argument says
+// why the actor may not transfer the case, or is nil. It is returned unchanged.
 func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
 	field := Field{Name: journal.DistrictName, Title: labelDistrict, kind: valueField, Need: Required}
 	field.Filled = d.cmd.District != ""
@@ -77,9 +76,9 @@ func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// transfer ends the case by transferring it to another district: it fills in the draft entry e and adds it to the
-// decision. The entry names the new case that the engine will open there. That ID is deterministic, so that a retry
-// cannot open a second case.
+// transfer ends the case by transferring it to another district. It completes the journal entry e and emits it. The
+// entry holds the ID of the new case that the engine will open in the other district. The ID is deterministic, so that
+// a retry cannot open a second case.
 func (d *decider) transfer(e *journal.Entry) error {
 	district := d.cmd.District
 	e.Kind = journal.Transferred
@@ -92,10 +91,10 @@ func (d *decider) transfer(e *journal.Entry) error {
 }
 
 // These constants limit how long a district may keep a misdirected application before transferring it to another
-// district. It has promptTransferTime of working time from the first receipt, or 1/promptTransferParts of the case's
-// time limit if that is shorter.
+// district. The limit is 8 working hours from the first receipt, or a quarter of the case's time limit if that is
+// shorter.
 //
-// If it transfers the case in time, the receiving district is responsible for the original due date. An office
+// If the case is transferred in time, the receiving district is responsible for the original due date. An office
 // therefore loses nothing in its statistics by passing an application on instead of refusing it.
 const (
 	promptTransferTime  = 8 * time.Hour
@@ -123,12 +122,12 @@ func (d *env) transferBreaksOriginalDue(at time.Time) bool {
 	return d.cal.Between(received, at) > min(promptTransferTime, limit/promptTransferParts)
 }
 
-// originalDueLimit returns how much working time the applicant was first told that the application would take, or 0 if
-// no due date has been given. If there are several timers it returns the longest time, because the others cover only
-// part of the work.
+// originalDueLimit returns the processing time that was first promised to the applicant, measured in working time. It
+// returns 0 if no due date has been given. If there are several timers it returns the longest time, because the others
+// cover only part of the work.
 //
-// A case that has no timers yet may have inherited a due date from an earlier case. The time is then measured from the
-// received parameter, which is when the application arrived.
+// The argument is the time at which the application was received. It is used as the start only if the case has no
+// timers yet, but has inherited a due date from an earlier case.
 func (d *env) originalDueLimit(received time.Time) (longest time.Duration) {
 	for i := range d.c.Timers {
 		timer := &d.c.Timers[i]
@@ -178,8 +177,8 @@ func (d *decider) openSuccessor(now time.Time) error {
 	return nil
 }
 
-// takeOpeningTransition makes the procedure's opening transition for a case transferred from another district, and adds
-// draft to the decision. It refuses an opening that would end the case at once.
+// takeOpeningTransition makes the procedure's opening transition for a case transferred from another district. It
+// completes and emits the given journal entry. It refuses an opening that would end the case at once.
 func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 	transition, err := d.resolveOpening()
 	if err != nil {
@@ -202,8 +201,8 @@ func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 }
 
 // countsFromArrival reports whether the case's deadlines count from its arrival in this district, and not from when the
-// office accepts it. That applies to a case that was transferred from another district. The draft is the entry being
-// decided, which may be the opening.
+// office accepts it. That applies to a case that was transferred from another district. The argument is the journal
+// entry being built, which may be the case's first.
 //
 // For compatibility, it returns false for a transferred case that was opened by release 0.5.0. Such a case has no
 // Origin.
@@ -211,12 +210,12 @@ func (d *env) countsFromArrival(draft *journal.Entry) bool {
 	return (d.c.CameByTransfer() || draft.OpensSuccessor()) && d.c.Origin.Case != ""
 }
 
-// updateArrivalTimer starts, pauses, resumes or stops a declared timer when a transferred case enters a state. It
-// appends the changes to the draft entry e.
+// updateArrivalTimer starts, pauses, resumes or stops one of the procedure's timers when a transferred case enters a
+// state. It appends the changes to e, the journal entry being built.
 //
 // After a transfer from another district, the timer may start on arrival, so that the new district gains no time by
-// accepting the case late. This function replaces updateDeclaredTimer until the case reaches the point where the timer
-// normally starts.
+// accepting the case late. This function is used instead of updateDeclaredTimer until the case reaches the point where
+// the timer normally starts.
 func (d *decider) updateArrivalTimer(e *journal.Entry, declared *procedure.Timer, to *procedure.State) error {
 	timer := d.draftTimer(e, declared.Name)
 	runsSinceArrival := timer.Active && timer.Run == 1 && timer.FromReception
@@ -228,8 +227,8 @@ func (d *decider) updateArrivalTimer(e *journal.Entry, declared *procedure.Timer
 		if err := d.chooseInheritedLimit(e, declared); err != nil {
 			return err
 		}
-	// The case must wait before the office has accepted it, so stop the timer. The timer's declaration cannot be relied
-	// on for this, because it need not mention the waits that come before its normal start.
+	// The case is entering a waiting state before the office has accepted it. Stop the timer explicitly, because the
+	// procedure need not say what a timer does in states that come before its normal start.
 	case runsSinceArrival && !to.Works():
 		e.TimerChanges = append(e.TimerChanges, sla.Change{Timer: declared.Name, Kind: sla.Stop})
 		return nil
@@ -241,8 +240,11 @@ func (d *decider) updateArrivalTimer(e *journal.Entry, declared *procedure.Timer
 // Normally the timer would start only when the office accepts the case. Starting it on arrival keeps the new district
 // from gaining time by accepting late.
 //
-// The timer must be allowed to run in the given state, which is the case's first. That state must have a transition
-// that accepts the case by issuing a receipt, and every such transition must start the timer.
+// The given state is the one in which the case begins. The result is true only if:
+//
+//   - the timer may run in that state;
+//   - the state has a transition that accepts the case by issuing a receipt;
+//   - every such transition would start the timer.
 func (d *decider) startsOnArrival(timer *procedure.Timer, first *procedure.State) (starts bool) {
 	if !first.Works() || slices.Contains(timer.Stops, first.Name) || slices.Contains(timer.PausedIn, first.Name) {
 		return false

@@ -18,7 +18,7 @@ import (
 // working copy of the case with d.emit, or discarded with d.drop.
 
 // route is the result of evaluating a transition's guards: the branch that was chosen, and its destination state. For a
-// change that the procedure does not declare, such as forwarding the case to another unit, only the field to is set.
+// change that the procedure does not declare, such as forwarding the case to another unit, only the destination is set.
 type route struct {
 	transition   *procedure.Transition
 	branch       *procedure.Branch
@@ -158,8 +158,8 @@ func (d *decider) resolveTransition(draft *journal.Entry, trans *procedure.Trans
 	return d.resolveAssignee(draft, way, badInput)
 }
 
-// takeInput validates the command's input for trans, and copies it into draft, the entry being built. It returns one
-// refusal that lists the invalid inputs, or nil.
+// takeInput validates the command's input for the given transition, and copies the input into the journal entry that is
+// being built. It returns one refusal that lists the invalid inputs, or nil.
 func (d *decider) takeInput(draft *journal.Entry, trans *procedure.Transition) error {
 	badInput := joinRefusals(d.checkInput(draft, trans), d.checkStatedSupply(trans, draft.At))
 	if badInput == nil {
@@ -195,9 +195,9 @@ func (d *decider) resolveAssignee(draft *journal.Entry, way route, badInput erro
 	return next, joinRefusals(badInput, badOfficer)
 }
 
-// resolveUnit returns the plan for the command's transition, including the unit that gets the case. The way parameter
-// holds the branch that was chosen. It returns a refusal if no unit can be chosen, or if the command names a unit that
-// is not acceptable. Even then, all fields of the plan except assignee are valid.
+// resolveUnit returns a plan for the command's transition along the given route, including the unit that gets the case.
+// It returns a refusal if no unit can be chosen, or if the command names a unit that is not acceptable. Even then, all
+// fields of the plan except assignee are valid.
 func (d *decider) resolveUnit(draft *journal.Entry, way route) (next transitionPlan, err error) {
 	next = transitionPlan{
 		route: way, choice: unitChoice{children: d.cmd.Units, isAutomatic: d.cmd.Actor == journal.Parent},
@@ -223,12 +223,12 @@ func (d *decider) automaticTransition(way route) (next transitionPlan, err error
 	return next, err
 }
 
-// refuseTransition cleans up after a transition was refused. It returns the refusal that it was given, unless recording
-// the refusal fails.
+// refuseTransition disposes of the journal entry that was being built for a refused transition, and returns the
+// refusal.
 //
-// It discards the draft entry, unless the refusal comes from the loop policy, which limits how often a case is sent
-// back and forth. The draft then becomes a RefusedByPolicy entry, which records the attempt. That happens only once for
-// each pair of units while the case stays in its state.
+// Normally it discards the entry. But if the reason is that two units have sent the case back and forth too often, it
+// keeps the entry as a record of the attempt. That is done once for each pair of units while the case stays in its
+// state. If recording fails, that error is returned instead.
 func (d *decider) refuseTransition(draft *journal.Entry, next transitionPlan, refused error) error {
 	if refusal := asRefusal(refused); refusal == nil || refusal.Code != casefile.CodeLoopPolicy {
 		d.drop()
@@ -246,12 +246,12 @@ func (d *decider) refuseTransition(draft *journal.Entry, next transitionPlan, re
 	return refused
 }
 
-// leavesBranchUnknown reports whether invalid input makes it impossible to tell which branch trans would take. If so,
-// the caller cannot go on to validate the input that the branch needs.
+// leavesBranchUnknown reports whether the given validation error makes it impossible to tell which branch the
+// transition would take. If so, the caller cannot go on to validate the input that the branch needs.
 //
-// The refused parameter is the error from validating the input. The result is true if a guard may depend on an invalid
-// field, or if the error does not concern particular fields. A guard may depend on the field procedure.Place without
-// naming it, because that field selects the district classes, such as "remote", that guards can test.
+// The result is true if a branch's condition may depend on an invalid field, or if the error names no fields. The
+// dependency can be indirect. For example, a condition may test whether the case is classed as "remote", which depends
+// on the case's [procedure.Place] field.
 func leavesBranchUnknown(trans *procedure.Transition, refused error) bool {
 	refusal := asRefusal(refused)
 	if refusal == nil || len(refusal.Fields) == 0 {
@@ -266,10 +266,14 @@ func leavesBranchUnknown(trans *procedure.Transition, refused error) bool {
 
 // chooseRoute decides where a transition leads, by evaluating its guards (conditions) at the given instant. It returns
 // the first branch whose guard is true, with its destination state. A branch's guard sees that destination as already
-// entered. The draft entry e holds the new input that the guards can read, and may be nil.
+// entered. If e is not nil, it is the journal entry being built, and the guards can read the new input in it.
 //
-// chooseRoute returns a refusal if the transition's own guard is false, no branch applies, the chosen branch is
-// declared as a refusal, or a guard cannot be evaluated.
+// chooseRoute returns a refusal if:
+//
+//   - the transition's own guard is false;
+//   - no branch applies;
+//   - the chosen branch is declared as a refusal;
+//   - a guard cannot be evaluated.
 func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, instant time.Time) (route, error) {
 	to, allowed := d.m.Next(d.c.State, trans.Event, 0)
 	d.setFacts(e, "", instant)
@@ -278,9 +282,9 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 		d.facts.To = to
 	}
 
-	// Guards normally see an office's objection until it is lifted, even if that office has been asked again. Hide such
-	// old objections from a transition that fires whenever any child case answers. This gives the objecting office time
-	// to reply, even if another office answers first.
+	// A case can consult other offices through child cases, and ask an office again after it has objected. Guards
+	// normally still see the old objection. Hide it from a transition that fires on any child's answer, so that the
+	// objecting office has time to reply even if another office answers first.
 	d.facts.ReadsOnlyCurrent = trans.Automatic() && trans.After.Kind == procedure.TriggerAnyChild
 	defer func() { d.facts.ReadsOnlyCurrent = false }()
 
@@ -332,8 +336,8 @@ func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 	return g.Eval(&d.facts)
 }
 
-// setFacts sets d.facts, the data that guards read: the case, the new input in e, and the time of evaluation. The to
-// parameter names the state being entered, or is "". e may be nil.
+// setFacts prepares d.facts, the data that guards (conditions) read along with the case. The arguments are the journal
+// entry that holds the new input (or nil), the name of the state being entered (or ""), and the time of evaluation.
 func (d *decider) setFacts(e *journal.Entry, to string, instant time.Time) {
 	d.facts = casefile.Facts{Case: d.c, Draft: e, To: to, Instant: instant}
 }

@@ -10,13 +10,15 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// takeTransition carries out a planned transition. It writes the effects into the draft entry: the documents issued,
-// the changes to timers, and the suspension or the new state. It then applies the entry to the working copy of the
-// case.
+// takeTransition carries out the given transition. It records the effects in the journal entry being built: the
+// documents issued, the changes to timers, and the suspension or the new state. It then applies the entry to the
+// working copy of the case.
 //
-// It can still return a refusal, and the caller must then discard the draft. For example, a required opinion has not
-// been requested, a corrected value shows that the case took the wrong branch earlier, or a document to be issued has
-// no file.
+// If it returns a refusal, the caller must discard the entry. Reasons for a refusal include:
+//
+//   - A required opinion has not been requested.
+//   - A corrected value shows that the case took the wrong branch earlier.
+//   - A document to be issued has no file.
 func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) error {
 	transition := next.transition
 	draft.Branch = next.branchNumber
@@ -60,10 +62,12 @@ func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) erro
 	return d.emit(draft)
 }
 
-// arrive writes the effects of entering the next state into the draft entry: the new assignee, and the changes to the
-// procedure's timers. If the state is final, arrive stops the step timer and notifies the open child cases. Otherwise
-// it starts the step timer, tells any office that is still doing the previous step to stop, and requests the new
-// state's child cases.
+// arrive records in the given journal entry the effects of entering the next state: the new assignee, and the changes
+// to the timers. If the state is final, it notifies the open child cases. Otherwise it:
+//
+//   - starts timing the new step;
+//   - recalls the previous step from any other office that is still doing it;
+//   - requests the new state's child cases.
 func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	to := next.to
 	draft.To = to.Name
@@ -72,8 +76,8 @@ func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 
 	draft.Assignee = next.assignee
 	// If another office has to do the step, the case waits for that office, even if the state declares no wait. That
-	// happens when this district records an opinion on behalf of an office that cannot receive the request; see
-	// journal.DeskReason.
+	// happens when an office is asked for its opinion but cannot receive the request in this system, so this district
+	// must enter the answer on its behalf; see journal.DeskReason.
 	if !draft.Assignee.Office.IsZero() {
 		draft.Wait = procedure.WaitsForAgency
 	}
@@ -101,9 +105,10 @@ func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	return d.requestChildren(draft, to, next.choice)
 }
 
-// stay completes and applies e, the entry for a transition that leaves the case in its current state. If e states when
-// the applicant brought the last of the requested documents, stay also adds a Supplied entry, which ends the wait for
-// the applicant at that time.
+// stay completes and applies e, the entry for a transition that leaves the case in its current state.
+//
+// An officer may use such a transition to record that the applicant brought the last missing document at some earlier
+// time. The method then adds a second entry, which ends the wait for the applicant as of that time.
 func (d *decider) stay(e *journal.Entry) error {
 	e.Kind = journal.Stayed
 	if err := d.startTimersOfTransition(e); err != nil {
@@ -155,8 +160,8 @@ func (d *decider) makeOpening(e *journal.Entry) {
 		e.Opening.Similar = d.cmd.Similar
 	}
 
-	// An officer may open a case although documents are missing, and request them from the applicant with a separate
-	// command. Entry.Lacks means that they have been requested, so move their names to Opening.Lacks.
+	// An officer may open a case although documents are missing, and request them from the applicant later. List them
+	// in e.Opening.Lacks, because leaving them in e.Lacks would mean that they had already been requested.
 	if isIncompleteOpening(d.m, d.c, d.cmd) {
 		e.Opening.Lacks = slices.Clone(e.Lacks)
 		e.Lacks = e.Lacks[:0]
@@ -167,12 +172,12 @@ func (d *decider) makeOpening(e *journal.Entry) {
 	d.draftLimits = &e.Opening.Tightened
 }
 
-// issue records in e that its transition issues the documents in list. A standard document, such as a receipt, is
+// issue marks the listed documents as issued in the journal entry e. A standard document, such as a receipt, is
 // recorded by name.
 //
-// A document that the procedure declares needs a file, which comes from e or else from the case. The case's file is not
-// used if a reissue (the replacement of an incorrect result) has withdrawn it. If there is no file, issue returns a
-// refusal, unless the document is optional.
+// A document that the procedure declares needs a file. The file comes from e, or else from the case's existing
+// documents. An existing file is not reused if it belongs to a result that was withdrawn as incorrect. The command is
+// refused if a required document has no file.
 func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 	for _, issued := range list {
 		if !issued.IsAttachment() {
@@ -199,7 +204,7 @@ func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 }
 
 // NoFileToIssue returns the refusal for a transition that must issue a document for which the case has no file. The
-// event and document parameters are their names.
+// last two arguments name the transition and the document.
 //
 // It is exported because [Decide] cannot tell that a stored file has been erased. The caller checks for that, and then
 // returns the same refusal.

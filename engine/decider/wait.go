@@ -55,8 +55,8 @@ func (d *env) isInWaitingPeriod(now time.Time) bool {
 	return now.Before(visit.Due) // false if Due is zero: a wait without a limit or a date blocks nothing
 }
 
-// isPastDate reports whether v is a date before the day of now. It compares dates rather than due times, so that it
-// also works for a date before the start of the working calendar, for which no due time can be computed.
+// isPastDate reports whether v is a date before today. It compares dates rather than due times, so that it also works
+// for a date before the start of the working calendar, for which no due time can be computed.
 func (d *env) isPastDate(v procedure.Value, now time.Time) bool {
 	date, isDate := calendar.ParseDate(v.Text)
 	return isDate && date < d.cal.DateOf(now)
@@ -104,9 +104,11 @@ func (d *env) checkWaitBeforeInput(trans *procedure.Transition, now time.Time) e
 	return nil
 }
 
-// checkWait enforces a mandatory waiting period, such as a public posting, once the transition's branch has been
-// chosen. It returns a refusal if the branch would skip the rest of the period. It also refuses input in the draft
-// entry e that would make the period end earlier.
+// checkWait keeps a transition from cutting short a mandatory waiting period, such as a public posting. The arguments
+// are the journal entry that would record the transition, and the route that it would take.
+//
+// It returns a refusal if the route would skip the rest of the period, or if the entry's data would make the period end
+// earlier.
 func (d *env) checkWait(e *journal.Entry, way route) error {
 	if !d.isInWaitingPeriod(e.At) {
 		return nil
@@ -115,8 +117,8 @@ func (d *env) checkWait(e *journal.Entry, way route) error {
 		return d.refuseEarly()
 	}
 
-	// A new date can shorten the period only if the case stays in the waiting state; an exit that skipsWait allows ends
-	// the period anyway. date is nil if the period's end does not come from a field, or if e does not set that field.
+	// The period may run until a date in one of the case's fields. There is nothing more to check unless e sets that
+	// field and the case stays in the waiting state.
 	date := journal.FindFieldValue(e.Data, d.c.StepTimer.Limit.Until)
 	leavesWait := way.to != nil && way.to.Name != d.c.State
 	if date == nil || leavesWait {

@@ -87,8 +87,8 @@ func (e *Error) Unwrap() []error {
 	return []error{e.Kind, e.Err}
 }
 
-// WithHint sets e.Hint, which tells the user what to do, and returns e. msg is translated and formatted with args, as
-// by [i18n.T].
+// WithHint sets e.Hint, which tells the user what to do, and returns e. The message is translated and formatted with
+// args, as by [i18n.T].
 func (e *Error) WithHint(msg i18n.Msg, args ...any) *Error {
 	e.Hint = i18n.T(msg, args...)
 	return e

@@ -11,11 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// actor returns the party that a finding should name for the action recorded in entry e. An action is attributed to
-// whoever performed it, who need not be the assignee.
+// actor returns the party that a finding should name for the action recorded in entry e. This is the officer who made
+// the entry, even if the case was assigned to somebody else. For a correction, it is the officer who requested the
+// correction.
 //
-// That is the officer who made the entry or, for a correction, the officer who requested it. If no officer of this
-// district acted, actor returns the unit to which the case was assigned.
+// If no officer of this district acted, the result is the unit to which the case was assigned.
 func (s *search) actor(e *history.Entry) Party {
 	officer := e.Actor
 	onBehalfOf := e.For
@@ -45,14 +45,14 @@ func (s *search) requestOf(correction *history.Entry) *history.Entry {
 	return &s.Entries[cmp.Or(correction.Correction.Request, correction.Seq)-1]
 }
 
-// mergeEpisode merges all the findings that the running detector has added into one finding, which cites all their
-// entries. A detector calls it last, so that it reports a case only once.
+// mergeEpisode lets a detector report a case only once. It replaces the current detector's findings (detected problems)
+// with a single finding, which cites all their journal entries. A detector calls it last.
 //
-// If the findings all blame the same party, the merged finding keeps the explanatory sentence (Condition) and the
-// period of the first one added. A detector should therefore check its most serious condition first.
+// If the findings all blame the same party, the result keeps the message and period of the first one added. A detector
+// should therefore add its most serious finding first.
 //
-// If the findings blame different parties, that sentence would blame one party for the acts of all. The merged finding
-// then uses the sentence given as the argument, and covers the whole period.
+// If they blame different parties, none of their messages fits. The result then gets the message passed as the
+// argument, and covers all their periods.
 func (s *search) mergeEpisode(shared i18n.Text) {
 	parts := s.found[s.first:]
 	if len(parts) < 2 {

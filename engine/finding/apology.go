@@ -22,7 +22,8 @@ import (
 // required if the time limit is so short that no whole day lies between its start and its end.
 type missingApology struct{}
 
-// The sentences that explain a finding of missingApology; see Finding.Condition.
+// Message templates for the problems that the missingApology detector finds, such as a late case whose applicant got no
+// apology. See Finding.Condition.
 var (
 	apologyOmitted     = i18n.T("The time limit «{timer}» ran out on {to}, and the applicant had no apology or new date; {holder} had to send them by {from}")
 	apologyRepeated    = i18n.T("On {from}, the applicant was promised a new date for the result; on {to}, {holder} promised yet another date, but the law allows only one new date")
@@ -62,8 +63,9 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	}
 }
 
-// findRepeated adds a finding if entry e promises the applicant a new due date for the second time since the timer last
-// started. The law allows only one apology with such a promise.
+// findRepeated checks for a second apology for lateness. An apology promises the applicant a new due date, and the law
+// allows only one. findRepeated adds a finding if entry e makes another such promise and the timer has not restarted in
+// between.
 //
 // Correcting the promised date to a later one also counts as a second promise. A correction on the day of the apology
 // does not, because it is taken to mend a typing mistake.
@@ -155,27 +157,29 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 	}
 }
 
-// owedApology returns who is to blame for not sending the applicant an apology for delay by the given deadline. It
-// returns false if nobody is to blame. The name identifies the timer concerned. Entry e revealed the omission, and is
-// either the timer's expiry or a late apology.
+// owedApology returns who is to blame for not apologising to the applicant for a delay, or false if nobody is. The
+// arguments are the name of the timer concerned, the last moment for apologising, and the entry that revealed the
+// omission: the timer's expiry or a late apology.
 //
 // The first of these rules that applies decides:
 //
-//   - If the case had no assignee at the deadline, as after a mistaken ending, blame the party that is charged with
-//     that time.
+//   - If the case had no assignee at the deadline, as when it had been ended by mistake, blame whoever is held
+//     responsible for that gap.
 //   - Blame whoever had the most working time to apologise on the day of the deadline.
 //   - If nobody had any such time, blame the unit that had the case at the deadline.
 func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.DeclaredTimer(name)
-	// A zero deadline means that no apology is required. If this case replaces a voided case, an apology sent in the
-	// voided case counts too. If the voided case's journal is unavailable, it is not known who had the case, so blame
-	// nobody.
+	// Blame nobody if:
+	//
+	//   - no apology is required (the deadline is zero)
+	//   - this case replaces a voided case in which an apology was already sent
+	//   - this case replaces a voided case whose journal is unavailable, so that its assignees are unknown
 	if deadline.IsZero() || s.hasApologisedBeforeVoid(timer) || s.lacksVoidedCase() {
 		return Party{}, false
 	}
 
 	// The deadline can precede the opening of the case, if the application was entered late or the timer continues from
-	// a voided case. Nobody could apologise in this case then, but the voided case's assignee may have had to.
+	// a voided case. In that situation, blame somebody only if the apology was already owed in the voided case.
 	if !deadline.After(s.Case.Opened) && !s.wasApologyOwedBeforeVoid(timer, deadline) {
 		return Party{}, false
 	}
@@ -193,9 +197,9 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 		return Party{}, false
 	}
 
-	// A span without a Visit is a gap, in which the case had no assignee. If Wait is set, the case would have been
-	// waiting anyway, so no apology was required. Here and below, IsOwn rules out time that is not charged to a unit of
-	// this district, such as time that a head has excused.
+	// A nil Visit means that the case had no assignee. Nobody is blamed if the case would have been waiting anyway.
+	//
+	// Only this district's own units can be blamed (IsOwn). IsOwn is also false if a unit head has excused the delay.
 	if last.Visit == nil {
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
@@ -240,11 +244,11 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest attribution
 	return unit.Party, true
 }
 
-// partyToApologise returns who was responsible for apologising to the applicant for a delay during one period of the
-// case. That is normally the party that is held responsible for the period's time.
+// partyToApologise returns who had to apologise to the applicant for a delay during one period of the case. That is
+// normally whoever is held responsible for the period.
 //
-// A head may later have charged that time to a unit of their choice. The result is then the unit that was originally
-// responsible, without naming its officer.
+// A unit head can shift the responsibility for a period to another unit afterwards. The duty to apologise does not move
+// with it: the result is then the original unit, without an officer.
 func partyToApologise(span *attribution.Span) attribution.Party {
 	if span.Reason == attribution.Ruled && span.Party.Kind != attribution.ExcusedParty {
 		return span.Unruled.Party.WithoutOfficer()
@@ -252,8 +256,8 @@ func partyToApologise(span *attribution.Span) attribution.Party {
 	return span.Party
 }
 
-// offersApology reports whether the state that the case was in during span has a transition by which a person can issue
-// an apology for a delay.
+// offersApology reports whether the case's state during the given period allowed a person to issue an apology for a
+// delay.
 func offersApology(span *attribution.Span) bool {
 	return span.Visit != nil && span.Visit.State != nil && offers(span.Visit.State, procedure.Apology)
 }
@@ -313,8 +317,8 @@ func (s *search) lastApology(before *history.Entry) *history.Entry {
 	return nil
 }
 
-// hasApologised reports whether last, the latest apology to the applicant, was issued since t last started. last is nil
-// if there has been no apology.
+// hasApologised reports whether the office has apologised to the applicant since timer t most recently started. The
+// first argument is the entry with the case's latest apology, or nil if there is none.
 func hasApologised(last *history.Entry, t *sla.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// delayEpisode records that a unit's delay has already been reported for one run of a case timer (from a start to the
-// next stop or restart). Further delays by that unit in the same run are merged into the existing finding.
+// delayEpisode remembers that a unit already has a finding for delaying the case. Further delays by that unit are
+// merged into the same finding, until the case's timer is stopped or restarted.
 type delayEpisode struct {
 	index int            // the position of the finding in search.found
 	state *casefile.Case // the case when the delay arose
@@ -40,9 +40,9 @@ func (s *search) addDelay(f Finding, c *casefile.Case) {
 	known.Since = calendar.Earliest(known.Since, f.Since)
 }
 
-// markIndirect sets f.Indirect if f blames a unit for a delay although another unit had the case. For example, time
-// lost to a vacant post is charged to the parent unit. Both units may then have findings that cite the same entries,
-// and [ID] uses Indirect to tell them apart.
+// markIndirect sets f.Indirect if the finding f blames a unit for a delay although another unit had the case. For
+// example, if a case waits because a unit has a vacant post, the unit above it is blamed. Both units may then have
+// findings that cite the same entries, and [ID] uses Indirect to tell these findings apart.
 //
 // f.Evidence must be sorted, because its first entry determines which unit had the case.
 func (s *search) markIndirect(f *Finding) {
@@ -52,11 +52,11 @@ func (s *search) markIndirect(f *Finding) {
 	}
 }
 
-// findingOfEpisode returns the existing finding that blames the given unit for a delay, or nil if there is none.
-// Callers use it to avoid reporting one delay twice.
+// findingOfEpisode looks for an existing finding that already blames the given unit for a delay, so that the delay is
+// not reported twice. It returns nil if there is none.
 //
-// The argument c is a snapshot of the case during the new delay. An existing finding counts only if it arose in the
-// same run of a case timer, with no stop or restart in between.
+// The argument c is a snapshot of the case during the delay. A finding matches if one of the case's timers stayed
+// active, without a restart, between that finding and c. It also matches if none was active at either time.
 func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
 	for _, episode := range s.delays {
 		f := &s.found[episode.index]
@@ -80,8 +80,9 @@ func isSameRun(a, b *casefile.Case) bool {
 	})
 }
 
-// loopLifetime is how long after a loop's last handover a delay is still reported as part of that loop. Without a
-// bound, a unit could explain the loop and then shelve the case indefinitely without a new finding.
+// loopLifetime is the longest that a loop stays in effect after its last handover. A loop is a finding that units
+// passed a case back and forth. While it is in effect, further delays by those units are not reported separately.
+// Without a limit, a unit could explain the loop and then shelve the case indefinitely.
 var loopLifetime = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isInLoop reports whether a unit's delay is already covered by a finding that the unit passed the case back and forth

@@ -33,9 +33,9 @@ type Names interface {
 	Zone() calendar.Zone
 }
 
-// Explain returns a description of the finding for display, in lang. It takes the message template of indicator, which
-// must be the indicator that produced f, and fills in placeholders such as {holder} and {lost}. A part of the template
-// in square brackets is dropped if a placeholder in it is empty.
+// Explain returns a description of the finding for display, in lang. The given indicator (detection rule) must be the
+// one that produced f. Explain fills in the placeholders of its message template, such as {holder} and {lost}. A part
+// of the template in square brackets is dropped if a placeholder in it is empty.
 func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) string {
 	valueOf := func(placeholder string) string {
 		return f.placeholderText(strings.Trim(placeholder, "{}"), names).In(lang)
@@ -54,8 +54,9 @@ func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) str
 	return placeholderPattern.ReplaceAllStringFunc(text, valueOf)
 }
 
-// partByPlaceholder says which of a finding's parties each placeholder lists. "units" is deliberately absent: a
-// placeholder that is not in the map lists all parties.
+// partByPlaceholder is used to fill in the template that explains a finding. It maps a placeholder to the part that a
+// party must have played to be listed there. For example, "sender" lists the parties that sent the case. The
+// placeholder "units" lists all parties, so it is deliberately absent.
 var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned}
 
 // placeholderText returns the text that replaces {name} in the message that explains f. For example, {lost} becomes the

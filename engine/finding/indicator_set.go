@@ -38,8 +38,8 @@ func NewIndicatorSet(data IndicatorSetData) (*IndicatorSet, []Diagnostic) {
 	data.Indicators = slices.Clone(data.Indicators)
 	slices.SortFunc(data.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 
-	// Compute the version before removing the retired parts, because configuration logs have recorded versions that
-	// include them.
+	// Compute the version, a hash of the data, before removing obsolete detectors and parameters. Otherwise it would
+	// not match the versions already recorded in configuration logs.
 	indicatorSet := &IndicatorSet{}
 	indicatorSet.identify(data)
 	data, _ = indicator.WithoutRetired(data)
@@ -48,7 +48,7 @@ func NewIndicatorSet(data IndicatorSetData) (*IndicatorSet, []Diagnostic) {
 	check := checker{data: &data}
 	for i := range data.Indicators {
 		ind := &data.Indicators[i]
-		// A nil result matches no case. Its error has been recorded, so continue in order to collect the other errors.
+		// If buildIndicator returns nil, it has recorded an error. Continue, in order to collect the other errors too.
 		switch built := check.buildIndicator(ind).(type) {
 		case caseDetector:
 			indicatorSet.cases = append(indicatorSet.cases, configured[caseDetector]{ind, built})
@@ -157,8 +157,9 @@ func (c *checker) addError(path string, msg i18n.Msg, args ...any) {
 // idPattern matches a valid id: lower-case words joined by hyphens, such as "ping-pong".
 var idPattern = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// buildIndicator validates ind and builds its implementation: a caseDetector, an officeDetector or, for a reading, a
-// statistic. It records any errors in c. It returns nil if ind names no detector or reading, or an unknown one.
+// buildIndicator validates ind and builds its implementation. That is a statistic if ind.Reading is set, and otherwise
+// the caseDetector or officeDetector named by ind.Detector. It records any errors in c. It returns nil if the name is
+// missing or unknown.
 func (c *checker) buildIndicator(ind *indicator.Indicator) any {
 	path := "indicators." + ind.ID
 	if !idPattern.MatchString(ind.ID) {
@@ -199,8 +200,9 @@ func (c *checker) checkMeasures(path string, ids []string) {
 	}
 }
 
-// buildReading validates ind, an indicator that computes a statistic for reports (a reading) instead of detecting a
-// pattern, and returns its implementation. It records any errors under path, and returns nil if the reading is unknown.
+// buildReading validates a reading and returns its implementation. A reading is an indicator that computes a statistic
+// for reports, instead of detecting a pattern. Any errors are recorded under the given path. The result is nil if
+// ind.Reading is unknown.
 func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 	if ind.Detector != "" {
 		c.addError(path+".reading", "an indicator cannot have both the keys «detector» and «reading»; remove one")
@@ -218,11 +220,11 @@ func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 	return c.build(readingKinds, ind.Reading, path+".reading", path+".with", ind.Parameters, i18n.T("reading"))
 }
 
-// build constructs the detector or statistic that an indicator selects by name, using the indicator's parameters. It
-// looks the name up among the known kinds, and returns nil if it is not there.
+// build constructs the detector or statistic with the given name, using an indicator's parameters. It returns nil if
+// none of the known kinds has that name.
 //
-// It records an unknown name as an error at namePath, and invalid parameters as errors at paramsPath. The noun is the
-// word for the thing being built in error messages: "detector", or "reading" for a statistic.
+// It records an unknown name as an error at namePath, and invalid parameters as errors at paramsPath. The last argument
+// completes the error message "there is no ...". It is "detector" for a detector, and "reading" for a statistic.
 func (c *checker) build(
 	known []kind, name, namePath, paramsPath string, given []indicator.Parameter, noun i18n.Text,
 ) any {

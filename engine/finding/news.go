@@ -7,12 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// NewSince returns the indexes of the findings that have appeared since an earlier point in a case. It is used to
-// announce the findings that new entries have caused. A finding also counts as new if its indicator has changed or it
-// names another party.
+// NewSince returns the indexes of the findings (detected problems) that have appeared since an earlier point in a case,
+// so that they can be announced. An existing finding also counts as new if it now reports a different kind of problem,
+// or names another party.
 //
-// The arguments are the case's history, its current findings, and its journal up to the earlier point. NewSince returns
-// an error if that journal cannot be replayed, or if related cases cannot be loaded.
+// After r, the arguments are the case's history, its current findings, and its journal up to the earlier point.
+// NewSince returns an error if that journal cannot be replayed, or if related cases cannot be loaded.
 func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry) (indexes []int, err error) {
 	var known []Finding
 	if len(found) > 0 && len(earlier) > 0 {

@@ -48,8 +48,8 @@ type officeDetector interface {
 	observe(*officeScan)
 }
 
-// officeScan looks for patterns across cases, by feeding one calendar quarter of a district's log to the office
-// detectors of an indicator set. Its memory use is bounded by the number of units, open cases and findings.
+// officeScan looks for patterns across many cases. It reads one calendar quarter of a district's log, and passes each
+// entry to its detectors. Its memory use is bounded by the number of units, open cases and findings.
 type officeScan struct {
 	district     string
 	indicatorSet *IndicatorSet
@@ -98,7 +98,8 @@ func (s *officeScan) add(h *history.History) {
 	}
 }
 
-// report records f as a finding of the running detector, and fills in its district and indicator.
+// report adds the finding f (a suspicious pattern) to the scan's results. It first fills in the district, and the
+// details of the detection rule (indicator) that is being run.
 func (s *officeScan) report(f OfficeFinding) {
 	f.District = s.district
 	f.Indicator = s.indicator.ID

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// easyFirst is the detector for units that cherry-pick easy cases. It reports a unit in which some hard cases lie
-// untouched for much of their time limit, while the unit finishes many easier cases that arrived later. A case is
-// easier if it has a shorter time limit.
+// easyFirst is the detector for units that cherry-pick easy cases. It reports a unit that leaves hard cases untouched
+// for much of their time limit, while many easier cases overtake them: they arrive later but are finished first. A case
+// is easier if it has a shorter time limit.
 //
 // A hard case does not count if somebody works on it now and then, or if it is waiting for somebody else. The finding
 // names no officer, and does not claim that any case is late.
@@ -24,10 +24,11 @@ type easyFirst struct {
 }
 
 // queuedCase is a case that a unit has received and not yet finished. The easyFirst detector tracks these cases to find
-// units that neglect hard cases in favour of easy ones.
+// units that neglect hard cases in favour of easy ones. Its fields include:
 //
-// The arrival field cites the entry that brought the case to the unit, and touched is when the case arrived or was last
-// worked on. The reported field is set once the case is part of a finding.
+//   - arrival: the journal entry that brought the case to the unit
+//   - touched: when the case arrived or was last worked on
+//   - reported: whether the case is already part of a finding
 type queuedCase struct {
 	history   *history.History
 	arrival   Citation
@@ -44,14 +45,14 @@ func (d *easyFirst) fresh() officeDetector {
 
 // observe updates the detector's list of unfinished cases at each unit, given the scan's current journal entry.
 //
-// When a unit finishes a case, that case overtakes any harder cases that arrived before it. This may raise a finding.
-// When somebody works on a case without finishing it, the case no longer counts as overtaken.
+// To detect neglect, each listed case counts how often it has been overtaken, meaning that the unit finished an easier
+// case that arrived later. A high count may raise a finding. Any work on the case resets its count.
 func (d *easyFirst) observe(s *officeScan) {
 	e := s.entry
 	from, to := e.Before.Assignee.Unit, e.Assignee.Unit
-	// The variables from and to name the unit's queue that holds the case before and after e, or are "" for none. A
-	// resolved case needs no more work, so it leaves its queue even if it keeps its assignee. If the result is later
-	// taken back to be issued again (Reissues), the case joins the queue anew.
+	// Work out which unit's queue the case leaves, and which it joins; "" means none. A resolved case needs no more
+	// work, so it leaves its queue even if it keeps its assignee. It joins anew if its result has to be issued again
+	// (Reissues).
 	if e.Reissues {
 		from = ""
 	}
@@ -90,12 +91,12 @@ func advances(e *history.Entry) bool {
 	return e.Settles || e.Handover.From != e.Handover.To
 }
 
-// overtake checks for neglected cases when a unit finishes the scan's current case. The earlier slice holds the unit's
-// unfinished cases that arrived before the finished one. Each of them that is harder, meaning that it has a longer time
-// limit, counts as overtaken once more.
+// overtake detects a unit that finishes easy cases and neglects harder ones, meaning those with a longer time limit. It
+// is called when the unit finishes a case. The second argument lists the unit's unfinished cases that arrived before
+// that one. Each of them that is harder counts as overtaken once more.
 //
-// If at least d.hard of those cases are now neglected and not yet reported, overtake reports them together in one
-// finding.
+// Once the number of neglected, unreported cases among them reaches the threshold d.hard, they are reported together in
+// one finding.
 func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
 	finishedDifficulty := scan.difficulty(scan.entry.Before)
 	if finishedDifficulty == 0 { // not comparable: the case was waiting, was suspended or had no time limit

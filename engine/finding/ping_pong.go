@@ -12,13 +12,12 @@ import (
 // routing calls this strict ping-pong. The detector runs only on the event logs of other systems. A log does not show
 // why a case was handed over, so a finding names both assignees.
 //
-// The level field says whether the assignees are units, or officers of one unit. The other fields are thresholds on the
-// number of returns from B to A. Reaching either raises a finding:
+// The level field says whether the assignees are units, or officers of one unit. The other two fields are thresholds on
+// how often B sends the case back to A. Reaching either raises a finding:
 //
-//   - returns applies to consecutive returns without progress. It is reached only when A sends the case out again, so a
-//     value of 1 reports A-B-A-B.
-//   - worked applies even if work was done in between. It is reached at the return itself, so a value of 1 reports
-//     A-B-A.
+//   - pingPongs.returns counts consecutive round trips without progress, and is reached only when A sends the case out
+//     again. A value of 1 reports A-B-A-B.
+//   - pingPongs.worked counts round trips even if work was done. A value of 1 reports A-B-A.
 type pingPongs struct {
 	level           history.Level
 	returns, worked int
@@ -40,11 +39,12 @@ type pingPong struct {
 }
 
 // find adds a finding for each pair of assignees that sent the case back and forth. If the pair keeps doing so, its
-// finding is updated. When checking officers, find skips pairs from different units, which are a matter for the check
-// of units.
+// finding is updated. find does nothing unless the case comes from another system's event log.
 //
-// The findings also go into s.loops, so that delays during the back-and-forth are not reported separately. find does
-// nothing unless the case comes from another system's event log.
+// The assignees are either units or officers, according to d.level. Two officers are reported only if they belong to
+// the same unit.
+//
+// The findings also go into s.loops, so that delays during the back-and-forth are not reported separately.
 func (d pingPongs) find(s *search) {
 	if !s.isObserved() {
 		return
@@ -58,8 +58,8 @@ func (d pingPongs) find(s *search) {
 		endingAt[end] = last
 
 		returner, sender := &periods[end-1], &periods[end]
-		// Name the two parties by their roles. Normally the last handover was a return, so it went from the returner to
-		// the sender. If it sent the case out again, it went the other way.
+		// In A-B-A, A is the sender and B the returner, so the sender normally holds the case last. Swap the two if the
+		// case has been sent out again, as in A-B-A-B.
 		if last.sentOut {
 			returner, sender = sender, returner
 		}
@@ -79,24 +79,24 @@ func (d pingPongs) find(s *search) {
 	s.loops = append(s.loops, s.found[s.first:]...)
 }
 
-// exchange summarises how a case has gone back and forth between one pair of assignees, up to and including a
-// particular handover.
+// exchange summarises how a case has gone back and forth between one pair of assignees so far.
 //
-// A chain lists the successive assignees of a case. Each handover is identified by the index of its receiver in that
-// chain.
+// Handovers are numbered from 1 over the whole case. For example, if the case went C-A-B-A, the handovers between A and
+// B are 2 and 3.
 type exchange struct {
 	// handovers lists the handovers between the two assignees, in either direction.
 	handovers []int
-	// returns counts the handovers that sent the case back, reversing the previous handover between the two.
+	// The returns field counts the handovers that sent the case back, reversing the previous handover between the two.
 	returns int
-	// first is the handover that sent the case out before its first return.
+	// first is the number of the handover that began the pair's earliest round trip.
 	first int
 	// endsWithReturn reports whether the last handover is a return.
 	endsWithReturn bool
 }
 
-// exchanges returns a slice parallel to c, the successive assignees of a case. Element i summarises all handovers
-// between the assignees c[i-1] and c[i], up to the handover that began c[i]. Element 0 is empty.
+// exchanges summarises how a case went back and forth between each pair of assignees. The chain c lists the successive
+// assignees, and the result has the same length. Element i covers the handover from c[i-1] to c[i], and all earlier
+// handovers between those two assignees. Element 0 is empty.
 //
 // All elements are computed in a single scan, because searching backwards from every handover would be too slow for a
 // long loop.
@@ -132,8 +132,8 @@ func (c chain) exchanges() []exchange {
 // mergePingPongs merges overlapping ping-pongs, so that they are reported as one finding. A ping-pong is a series of
 // back-and-forth handovers between two assignees, and x lists all the handovers between those two.
 //
-// The first argument is the latest ping-pong, and the result extends it backwards. In the second argument, element i is
-// the ping-pong, if any, that ended when the case reached its ith assignee.
+// It returns the given ping-pong, extended backwards to include the earlier ones that overlap it. The slice holds the
+// ping-pongs found so far, indexed by the number of their last handover.
 func (x exchange) mergePingPongs(last pingPong, earlier []pingPong) pingPong {
 	whole := last
 	for n := len(x.handovers) - 2; n >= 0 && x.handovers[n] >= whole.first; n-- {
@@ -165,15 +165,15 @@ func (c chain) evidenceOfPingPong(r pingPong, x exchange) []int64 {
 // The first argument lists the case's successive assignees so far. The second summarises the handovers between the last
 // two of them.
 func (d pingPongs) pingPongAt(periods chain, x exchange) pingPong {
-	// The first threshold, d.returns, counts consecutive returns without progress. Every second handover of such a
-	// series is a return.
+	// The first threshold, d.returns, applies to the number of times in a row that the case is sent back without
+	// progress. In such a series, every second handover sends it back.
 	length := max(periods.pingPongLength(false), periods.pingPongLength(true))
 	if length > 2*d.returns {
 		return pingPong{count: length / 2, first: len(periods) - length, sentOut: length%2 == 1}
 	}
 
-	// The second threshold, d.worked, counts all returns, even with work in between. For units, use the count that the
-	// history has recorded, in which a handover is a return only if the case goes straight back.
+	// The second threshold, d.worked, counts all returns, even with work in between. For units, use the history's own
+	// count, which includes only direct returns (A-B-A).
 	count := x.returns
 	if d.level == history.Units {
 		count = periods[len(periods)-1].Return
@@ -184,12 +184,15 @@ func (d pingPongs) pingPongAt(periods chain, x exchange) pingPong {
 	return pingPong{count: count, first: x.first}
 }
 
-// pingPongLength counts the consecutive back-and-forth handovers at the end of c, the successive assignees of a case.
-// It counts backwards, and stops at a third assignee, or at a return after which the case made progress.
+// pingPongLength counts how many of a case's latest handovers went back and forth between two assignees. The chain c
+// lists the case's assignees in order. Counting runs backwards, and stops at a third assignee, or at a return after
+// which the case made progress.
 //
-// The handovers alternate between sending the case out and returning it, and a series must begin by sending it out. A
-// forward can be either, so endsWithReturn says how to treat the last handover. For A-B-A-B, false gives 3 (out, back,
-// out), and true gives 2 (out, back, for B-A-B).
+// Such handovers alternate between sending the case out and sending it back, and the first must send it out.
+// endsWithReturn says whether to treat the last handover as going back. For the assignees A-B-A-B:
+//
+//   - false gives 3, for the whole of A-B-A-B (out, back, out);
+//   - true gives 2, for B-A-B (out, back).
 func (c chain) pingPongLength(endsWithReturn bool) int {
 	end := len(c) - 1
 	length := 0

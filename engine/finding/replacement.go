@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// inheritedRun returns the voided case's copy of timer t. A case that replaces a voided case takes over its timers. The
-// result is nil if this case replaces none, did not inherit t, or has since restarted t.
+// inheritedRun returns timer t as it was when this case inherited it. A case inherits timers when it replaces a voided
+// (cancelled) case. The result is nil if t was not inherited, or has since been restarted.
 func (s *search) inheritedRun(t *sla.Timer) *sla.Timer {
 	timers := s.Case.Predecessor.Timers
 	i := slices.IndexFunc(timers, func(k sla.Timer) bool { return k.Name == t.Name && k.Run == t.Run })
@@ -26,17 +26,21 @@ func (s *search) hasApologisedBeforeVoid(t *sla.Timer) bool {
 	return run != nil && !run.Promised.IsZero()
 }
 
-// wasApologyOwedBeforeVoid decides whether a missing apology for delay should be reported in this case, which replaces
-// a voided (cancelled) case. It is called when the deadline for the apology passed before this case was opened.
+// wasApologyOwedBeforeVoid reports whether this case inherits the blame for a missing apology from the voided
+// (cancelled) case that it replaces. An office that will miss a timer's due date must apologise by the given deadline.
+// The function is for deadlines that passed before this case was opened.
 //
-// It returns true if the apology should have been sent in the voided case, but no finding of that case reports it. The
-// voided case must have had the same timer with the same limit, and must still have been open at the deadline.
+// It returns true if the voided case:
+//
+//   - had the same timer, with the same start and limit;
+//   - was still open at the deadline; and
+//   - is not already blamed for the missing apology.
 func (s *search) wasApologyOwedBeforeVoid(timer *sla.Timer, deadline time.Time) bool {
 	voided := &s.Case.Predecessor
 	run := s.inheritedRun(timer)
 	hadSameDue := run != nil && run.Limit == timer.Limit && run.Started.Equal(timer.Started)
 
-	// If the timer expired before the case was voided, the voided case already reports the missing apology.
+	// If the timer expired before the earlier case was voided, that case is already blamed for the missing apology.
 	wasLate := !voided.Due.IsZero() && voided.Due.Before(voided.Ended)
 	hasOwnFinding := wasLate && timer.Due.Before(voided.Ended)
 

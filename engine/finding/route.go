@@ -13,9 +13,9 @@ import (
 // naming anybody. Such a finding is just a note: it asks for no answer, and never counts as buck-passing.
 func (f *Finding) IsRoute() bool { return len(f.Passes) > 0 && len(f.Parties) == 0 }
 
-// Title returns the finding's heading for display. foundBy must be the indicator that produced f. The heading is the
-// indicator's title, except that a finding that names nobody (see [Finding.IsRoute]) gets the neutral title "Loop" or
-// "Long route".
+// Title returns the finding's heading for display. The argument must be the detection rule that produced f, and the
+// heading is normally that rule's title. If f blames nobody (see [Finding.IsRoute]), it gets the neutral title "Loop"
+// or "Long route".
 func (f *Finding) Title(foundBy *Indicator) i18n.Text {
 	switch {
 	case !f.IsRoute():
@@ -53,11 +53,11 @@ func (f *Finding) UnitsToDecideBetween() (units []string) {
 }
 
 // disputingUnits returns the units that still disagree about which of them should handle the case. The argument lists
-// the actions by which the case was passed back and forth. The result is sorted. In a dispute between districts, ""
-// stands for this whole district; see [Finding.DisputingUnits].
+// the actions by which the case was passed back and forth. The result is sorted. If the dispute is between districts,
+// the result includes "", which stands for the case's own district; see [Finding.DisputingUnits].
 //
-// A dispute is over once the case changes state. A dispute between units is also over once a head over all of them
-// forwards or assigns the case.
+// A dispute is over once the case changes state. A dispute between units is also over once their common superior has
+// forwarded or assigned the case.
 func (s *search) disputingUnits(route []loop.Evidence) []string {
 	if s.Case.Ended() {
 		return nil

@@ -16,10 +16,11 @@ import (
 // method adds a [Finding] to the search for each match.
 type caseDetector interface{ find(*search) }
 
-// search holds the state for examining one case's history for suspicious patterns. The indicator set lists the rules to
-// apply, and the indicator field is the current one. Each rule's [caseDetector] runs in turn, and appends its results
-// to the found field. The delays field lists the delays reported so far, so that further delays by the same unit can be
-// merged into those findings.
+// search holds the state for examining one case's history for suspicious patterns. It applies each rule (indicator) of
+// an indicator set in turn, and collects the results in search.found.
+//
+// The indicator field is the rule being applied. The delays field tracks which units have already been reported for
+// delay, so that their further delays can be merged into the same findings.
 type search struct {
 	*history.History
 	indicatorSet *IndicatorSet
@@ -55,12 +56,11 @@ func (s *search) breakdown() *attribution.Breakdown {
 	return s.times
 }
 
-// awaitNewSpan schedules the case to be examined again at the next whole second, if something has just happened that
-// may change who is responsible for it. That may be a new entry, a staff change, or the start or end of an officer's
-// leave. awaitNewSpan lowers s.next, the time of the next check.
+// awaitNewSpan schedules another check of the case (s.next) for the next whole second, if responsibility for the case
+// may have changed during the current second. The cause may be a new entry, a staff change, or the start or end of an
+// officer's leave.
 //
-// The case's time breakdown counts whole seconds. It therefore shows such a change only from the next second, and the
-// findings may be different then.
+// Each party's time is measured in whole seconds, so such a change cannot affect the findings until the next second.
 func (s *search) awaitNewSpan() {
 	second := s.Until.Truncate(time.Second)
 	isInThisSecond := func(at time.Time) bool { return !at.Before(second) && !at.After(s.Until) }
@@ -93,8 +93,8 @@ func (s *search) lacksVoidedCase() bool {
 	return !s.Case.Predecessor.ReceivedAt.IsZero() && s.Relatives[s.Case.Follows].History == nil
 }
 
-// hasCome reports whether the given time is reached by the end of the period. If it is not, and the period is still
-// ongoing, hasCome lowers s.next so that the case is examined again at that time.
+// hasCome reports whether the given time, such as a deadline, is at or before period.end. If the time is later and the
+// period is still ongoing, hasCome updates s.next so that the case is examined again by that time.
 //
 // Detectors must use hasCome for every future time that could change their findings.
 func (s *search) hasCome(at time.Time, period *span) bool {
@@ -118,8 +118,9 @@ func (s *search) report(e *history.Entry, f Finding) {
 	s.add(e.At, f)
 }
 
-// reportOngoing adds finding f, which became true at entry e, for a pattern that can keep growing, such as a case
-// passed back and forth. Unlike [search.report], it removes the earlier findings that f extends.
+// reportOngoing records a finding about a pattern that can keep growing, such as a case passed back and forth. Entry e
+// is the one that completed the pattern. Unlike [search.report], it removes the findings about earlier stages of the
+// same pattern.
 func (s *search) reportOngoing(e *history.Entry, f Finding) {
 	f.Evidence = append(f.Evidence, e.Seq)
 	s.supersede(&f)
@@ -204,8 +205,8 @@ func isWithin(cal *calendar.Calendar, limit calendar.Limit, from, to time.Time) 
 // It returns the zero time if the limit does not expire by the end of the given period, or if the calendar cannot
 // compute the due date.
 func (s *search) expiry(limit calendar.Limit, from time.Time, period *span, pauses []calendar.Pause) time.Time {
-	// Skip the calendar lookup if the period is clearly too short. An ongoing period may still need it, so that hasCome
-	// can schedule the next check of the case (s.next).
+	// Skip computing the due date if the period is clearly shorter than the limit. The exception is an ongoing period,
+	// where hasCome may need the date to schedule the next check of the case.
 	isTooShort := period.end.Sub(from) < minDuration(limit)
 	isNeededForNext := period.to == nil && s.wantsNext
 	if isTooShort && !isNeededForNext {
@@ -261,8 +262,8 @@ func isNearlyOut(cal *calendar.Calendar, timer *sla.Timer, at time.Time, percent
 	return isSpent(left, all, percent)
 }
 
-// isSpent reports whether left is at most the given percentage of all. It returns false if all is zero, which can
-// happen when working days are later declared holidays.
+// isSpent reports whether a time budget is nearly used up: the time left is at most the given percentage of the total.
+// It returns false if the total is zero, which can happen when working days are later declared holidays.
 func isSpent(left, all time.Duration, percent int) bool {
 	return all > 0 && left*100 <= all*time.Duration(percent)
 }
@@ -286,8 +287,8 @@ func atMost(e *history.Entry) int {
 // chain lists, in order, the periods for which each unit held a case, or the periods for which each officer held it.
 type chain []history.HoldingPeriod
 
-// party returns whoever held the case during period, as a participant in a finding. level says whether period.Assignee
-// is an officer or a unit.
+// party returns the unit or officer that held the case during the given period, as a participant in a finding. The
+// level argument says whether period.Assignee is an officer or a unit.
 func party(level history.Level, part Part, period *history.HoldingPeriod) Party {
 	if level == history.Officers {
 		return Party{Part: part, Unit: period.Unit, Officer: period.Assignee}

@@ -12,8 +12,8 @@ const (
 	Note    = indicator.Note // worth knowing, but nobody's fault by itself
 )
 
-// Measured says how much of a kind of misconduct, as defined by an authority, can be detected from journals: all of it,
-// some of it, or none.
+// Measured says whether an officially defined kind of misconduct can be detected from journals fully, partly or not at
+// all.
 type Measured = indicator.Measured
 
 // The values of [Measured]. They say whether case journals can reveal all, some or none of a kind of misconduct.

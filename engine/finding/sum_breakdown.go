@@ -15,9 +15,10 @@ type UnitWork struct {
 	// District is the district that the unit belonged to at the time. After a merger, it can differ from the district
 	// that stores the case.
 	District, Unit string
-	// Steps counts the steps of cases in which the unit spent time. Over counts how many of those steps exceeded their
-	// time budget, in millionths of a step. The unit counts only its own part of each: causing half of one step's
-	// overrun adds 500,000.
+	// Steps counts the steps of cases in which the unit spent time.
+	//
+	// Over counts those that exceeded their time budget, multiplied by 1,000,000 so that units can share the blame for
+	// a step. For example, causing half of one step's overrun adds 500,000.
 	Steps, Over int64
 	// Overrun is the total time over budget that is charged to the unit and its officers.
 	Overrun time.Duration
@@ -26,20 +27,21 @@ type UnitWork struct {
 }
 
 // AgencyWait totals the time that cases spent waiting for one outside body, such as a tax office that does not use this
-// system. This time is not charged to the unit that recorded the body's answers.
+// system. The unit that merely recorded the body's answers is not blamed for this time.
 type AgencyWait struct {
 	Title i18n.Text
-	// Asked counts the waits. Late counts the waits in which the body is charged for exceeding the time allowed.
+	// Asked counts the waits. Late counts the waits in which the body is blamed for exceeding the time allowed.
 	Asked, Late int
-	// Waited is the total working time of the waits, excluding time that a unit head has excused or charged to a unit.
+	// Waited is the total working time of the waits. It excludes any delay that a unit head has decided to blame on a
+	// unit, or on nobody.
 	Waited time.Duration
 }
 
 // addBreakdownOf adds a case's delays and waits to s.Units, s.Agencies and the on-time rate. It takes them from the
 // case's time breakdown, which shows who used how much time.
 //
-// Each case is reported on one day, and addBreakdownOf does nothing unless that day is in the period. The day is the
-// first due date that the case missed, or else the day on which the case was resolved.
+// It does nothing unless the case belongs to the reporting period. A late case belongs to the period in which it first
+// missed a due date, and any other case to the period in which it was resolved.
 func (s *Sum) addBreakdownOf(c countedCase) {
 	a := attribution.Of(c.History)
 	day := a.CountsOn()
@@ -58,8 +60,8 @@ func (s *Sum) addBreakdownOf(c countedCase) {
 			work.Overrun += figure.Overrun
 		}
 	}
-	// A report on one unit also sees cases that the unit had not held by the end of the period, because the unit may
-	// still be charged in them. Count nothing else for those cases.
+	// If the report is restricted to a unit that had not held this case, stop here. The figures above were still
+	// needed, because a unit can be blamed for delaying a case that it never held.
 	if !c.isSelected {
 		return
 	}
@@ -69,8 +71,8 @@ func (s *Sum) addBreakdownOf(c countedCase) {
 		s.procedureTally(c.History).Filed.addToRate(a.IsLate())
 	}
 
-	// Each row totals one step or wait. Unruled is the cause of its time before any head excused that time. Test
-	// Unruled, because a wait for an outside body is counted even if it was excused.
+	// Count the waits for outside bodies, even those that a head later excused. The Unruled field keeps the original
+	// cause of an excused wait.
 	for _, row := range a.ReportedRows() {
 		if first := row.Spans[0]; first.Unruled.Reason == attribution.Outside {
 			s.addWait(first.Unruled.Party, row)

@@ -23,8 +23,8 @@ func (o Owner) matches(unit, officer string) bool {
 type Breakdown struct {
 	// Worked is the time attributed to the owner. For a unit, it includes the time of the unit's officers.
 	Worked time.Duration
-	// Watched is the time for which the owner had the case but no unit was responsible, such as a wait for the
-	// applicant or an excused delay.
+	// Watched is the time for which the owner had the case, but which counts against no unit. Examples are a wait for
+	// the applicant and an excused delay.
 	Watched time.Duration
 	// Others is the remaining time.
 	Others time.Duration
@@ -65,9 +65,9 @@ func (s *Survey) addBreakdown(h *History) {
 
 		// The history ends with the period, so only the start of a span needs clipping.
 		inPeriod := h.Calendar.Between(calendar.Later(span.From, s.From), span.To)
-		// The owner can have a case without being its recorded assignee. For example, the only officer in a role need
-		// not claim the case. So also check Unruled.Party, which is who was responsible before any unit head excused or
-		// reassigned the time.
+		// An officer can be responsible for a case without being its assignee, for example if nobody else has the role.
+		// So also check Unruled.Party, which says who was responsible before any decision by a unit head to excuse the
+		// delay.
 		isWithOwner := s.Owner.matches(span.Assignee.Unit, span.Assignee.Officer) || isOwner(span.Unruled.Party)
 		isUnitsTime := span.Party.WithoutOfficer().Kind == attribution.UnitParty
 		switch {

@@ -52,9 +52,9 @@ func (t *Trace) Findings() []Finding {
 // withSenders completes the evidence for a finding about handovers between units. It takes the numbers of the handover
 // events, adds the earlier events that show who sent the case, and returns them all sorted.
 //
-// An event in another system's log shows only who has the case, not who sent it. So withSenders adds the event at which
-// the sender received the case. If the handover sent the case back, it also adds the event at which the previous holder
-// received it.
+// An event in another system's log shows only who has the case, not who sent it. So for a handover from B to A,
+// withSenders adds the event at which B received the case. If the handover was a return (A-B-A), it also adds A's
+// earlier receipt.
 func (t *Trace) withSenders(handovers []int64) []int64 {
 	evidence := slices.Clone(handovers)
 	for _, seq := range handovers {

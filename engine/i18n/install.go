@@ -89,9 +89,8 @@ func (l Lang) Known() Lang {
 // In returns the text in language l, for display. An empty l means Vietnamese, and an unsupported language falls back
 // to English; see [Lang.Known].
 //
-// If a catalogue of translations for l was passed to [Install], it takes precedence over the built-in wording. In then
-// uses the message or translation that was saved when t was created. If t has neither, In searches the catalogue for
-// its VI and EN fields.
+// A translation from a catalogue that was passed to [Install] takes precedence over the built-in wording in t.VI and
+// t.EN.
 func (t Text) In(l Lang) string {
 	l = l.Known()
 	for _, c := range installed {
@@ -120,9 +119,9 @@ func (t Text) builtIn(l Lang) string {
 	return t.EN
 }
 
-// packWordings encodes a text's translations for the field Text.local. It calls wording once for each language that has
-// an installed catalogue, and joins the results as in "de\x00Hallo\x00fr\x00Salut\x00". A string is used instead of a
-// map so that Text stays comparable. The result is "" if no catalogue is installed.
+// packWordings encodes a text's translations for the field Text.local. It calls the given function once for each
+// language that has an installed catalogue, and joins the results as in "de\x00Hallo\x00fr\x00Salut\x00". A string is
+// used instead of a map so that Text stays comparable. The result is "" if no catalogue is installed.
 func packWordings(wording func(Lang) string) string {
 	var packed strings.Builder
 	for _, c := range installed {

@@ -15,8 +15,8 @@ func Rewordable(m Msg, args ...any) Text {
 	return t
 }
 
-// Reword formats the message of t again, after passing each argument through replace. An argument that is itself a Text
-// is reworded recursively instead. If t was not created by [Rewordable], it is returned unchanged.
+// Reword formats the message of t again, after passing each argument through the given function. An argument that is
+// itself a Text is reworded recursively instead. If t was not created by [Rewordable], it is returned unchanged.
 func (t Text) Reword(replace func(arg any) any) Text {
 	if t.source == nil {
 		return t

@@ -61,13 +61,13 @@ func (h Assignee) WithOfficer(officer string) Assignee {
 // Office identifies another office, such as a tax office, that does the work of a state while the case waits. The zero
 // value means that no other office is involved.
 type Office struct {
-	// Name identifies the office in the procedure. A state names its office under the key "at", as a role or as a field
-	// that holds a district, and Name is that role or field. If the state only waits for an agency, without sending it
-	// a request, Name is the name of the state.
+	// Name identifies the office in the procedure. It is the value of the state's "at" key, which is either a role or
+	// the name of a field that holds a district. If the state waits for an agency without sending it a request, Name is
+	// the name of the state.
 	Name string
-	// District is the office's district. For a role, it is the district of the unit that has the role; for a field, it
-	// is the district that the field names. It is "" if there is no such unit or district. It is set even if the
-	// district declines the request.
+	// District is the office's district, or "" if none is known. If Name is a role, District is that of the unit with
+	// the role. If Name is a field, District is the field's value. It is set even if that district declines to do the
+	// work.
 	District string
 }
 
@@ -83,8 +83,8 @@ func ParseOffice(id string) (Office, bool) {
 // IsZero reports whether o is the zero Office, which means that no other office is involved.
 func (o Office) IsZero() bool { return o == Office{} }
 
-// ID returns the string "district:name", which identifies the office where a unit's id would otherwise appear, as in a
-// [Handover]. No unit of the case's own district can have such an id.
+// ID returns the office's id, in the form "district:name". It is used in fields that normally hold a unit's id, such as
+// those of a [Handover]. No unit of the case's own district can have such an id.
 func (o Office) ID() string { return o.District + ":" + o.Name }
 
 // Title returns the name under which the office is shown to people, as procedure m declares it. If m declares no name,

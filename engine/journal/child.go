@@ -17,7 +17,8 @@ import (
 //   - a request for steps, in which another office does the work of one of the parent's states;
 //   - a case of a separately written procedure.
 //
-// The child's opening has the time of the requesting entry, [Parent] as its actor, and Data and Documents as its input.
+// The child is opened with Data and Documents as its input. Its first entry has the same time as the entry that
+// requested it, and names [Parent] as the actor.
 type ChildRequest struct {
 	// ID is derived from the parent's id, Name and the entry's Seq, so that a repeated delivery opens only one case.
 	ID              string
@@ -35,32 +36,32 @@ type ChildRequest struct {
 	// Limit is the time that the child has to answer. It is zero for a separately written procedure, which declares its
 	// own limits.
 	Limit sla.Limit
-	// Balance is set if the parent has been in this step before, and Limit is what remains of the step's time budget.
+	// Balance is set if the parent case has returned to a step, and records how much of the step's time it used before.
+	// Limit is then only the time that remains.
 	Balance sla.Balance
 	// Due is when Limit ends according to the parent's calendar. It is zero if there is no limit, or if its end is not
 	// known.
 	Due time.Time
-	// Classes is a copy of the parent's district classes, such as "remote", which select the child's time limits. It is
-	// nil for a separately written procedure, which records its own classes. The list is never modified.
+	// Classes holds the parent case's district labels, such as "remote", which select the child's time limits. It is
+	// nil for a separately written procedure, whose cases record their own labels. The list is never modified.
 	Classes []string
 	// IsSteps reports that the child is a request for steps.
 	IsSteps bool
-	// IsBinding is set for an extra opinion that the procedure does not declare (see [IsAdvisory]), if its answer
-	// counts like any other. The parent then includes it when waiting for all its children, and an objection has its
-	// usual effect. From [RulesEdition] 6 on, every such opinion is binding.
+	// IsBinding applies to an extra opinion that the procedure does not declare; see [IsAdvisory]. If it is set, the
+	// opinion counts like a declared one: the parent waits for it along with its other children, and heeds an
+	// objection. From [RulesEdition] 6 on, every extra opinion is binding.
 	IsBinding bool
 	// AtDesk is set if the asked office cannot receive this request for an opinion, and says why. The child is then
 	// opened in the parent's district, where Unit records the answer on the office's behalf.
 	AtDesk DeskReason
 }
 
-// AskersIn returns the officers of a district who may not answer r, a request for that district's opinion, because they
-// made the request themselves. It converts the ids in r.Askers to those used in that district, and omits officers of
-// unrelated districts.
+// AskersIn returns the officers of a district who may not answer the request r, because they made it themselves. It
+// filters r.Askers, and removes any "district:" prefix from the ids.
 //
-// The lineage parameter lists that district, and any districts that share its staff after a merger. The parent
-// parameter is the district of the requesting case. For example, if r.Askers is ["an", "west:binh"], parent is "east"
-// and lineage is ["west"], the result is ["binh"].
+// The first argument lists the district, and any others that share its staff after a merger. The second is the parent
+// case's district, to which ids without a prefix belong. For example, if r.Askers is ["an", "west:binh"], the arguments
+// ["west"] and "east" give ["binh"].
 func (r *ChildRequest) AskersIn(lineage []string, parent string) []string {
 	var askers []string
 	for _, asker := range r.Askers {
@@ -78,10 +79,11 @@ func (r *ChildRequest) AskersIn(lineage []string, parent string) []string {
 	return askers
 }
 
-// BoundUnit returns the unit to which the request was sent, in the form that a command uses to choose it: "unit", or
-// "district:unit" for a unit of another district. An audit uses it to rebuild the command from the entry.
+// BoundUnit returns the unit to which the request was sent, written as in a command: "unit", or "district:unit" for a
+// unit of another district. An audit uses it to rebuild the command that made the request.
 //
-// It returns "" if the request names no unit, or if r.Unit only records the answer for another office (see AtDesk).
+// It returns "" if the request names no unit. It also returns "" if r.AtDesk is set, because the unit then merely
+// enters an answer on behalf of another office.
 func (r *ChildRequest) BoundUnit() string {
 	if r.Unit == "" || r.AtDesk != "" {
 		return ""
@@ -92,7 +94,8 @@ func (r *ChildRequest) BoundUnit() string {
 	return r.Unit
 }
 
-// IsAdvisory reports whether r is an advisory request; see the function [IsAdvisory].
+// IsAdvisory reports whether r asks for an extra opinion that the procedure does not declare. See the function
+// [IsAdvisory].
 func (r *ChildRequest) IsAdvisory() bool { return IsAdvisory(r.Procedure) }
 
 // IsAdvisory reports whether a child case with the given procedure name is an advisory request. That is an opinion
@@ -102,9 +105,9 @@ func IsAdvisory(procedureName string) bool {
 	return request == procedure.AdvisoryRequest
 }
 
-// DeskReason says why a request for another office's opinion could not be sent to that office. The unit that has the
-// asking case (the "desk") then gets the request, and records the office's answer on its behalf. The value is "" for a
-// request that the office handles itself.
+// DeskReason says why a request for another office's opinion could not be sent to that office. Such a request goes
+// instead to the "desk", meaning the unit that holds the parent case. That unit records the office's answer on its
+// behalf. The value is "" for a request that the office handles itself.
 type DeskReason string
 
 const (
@@ -165,17 +168,18 @@ type RelativeEvent struct {
 	Event string
 	// Seq is the sequence number of the reported entry in the other case's journal.
 	Seq int64
-	// WasActedOn concerns the child's answer, and its meaning depends on the kind of entry.
+	// WasActedOn is set if news from a child arrives too late to be applied to the parent automatically.
 	//
-	// In a ChildReopened entry, the parent has moved on or ended since the child answered. The head of a unit must then
-	// decide whether to roll the parent back.
+	// In a ChildReopened entry, it means that the child was reopened after the parent had moved on or ended. The head
+	// of a unit must decide whether to roll the parent back.
 	//
-	// In a ChildEnded entry, the answer's values are recorded but not copied into the parent. Either the parent acted
-	// on an earlier answer of this child and has not been rolled back, or a newer request has replaced this child.
+	// In a ChildEnded entry, it means that the values in the child's answer are recorded, but not copied into the
+	// parent. Either the parent still relies on an earlier answer from this child, or a newer request has replaced the
+	// child.
 	WasActedOn bool
-	// Followed is set if the child's time to answer ran out. A parent passes its suspensions, resumptions and
-	// extensions on to its children, and Followed is how many of them this child had received. The parent compares it
-	// with the number sent. It is set both in the child's entry and in the parent's ChildEnded entry.
+	// Followed is set, in both journals, only when a child's time to answer runs out. A parent passes suspensions,
+	// resumptions and extensions on to its child, and Followed is the number that the child had received. From it, the
+	// parent can tell whether any had not yet arrived.
 	Followed int
 	// IsCrossed is set in a ChildEnded entry if a request for an opinion timed out, but the timeout does not count as
 	// an answer. Either the parent has been suspended since the timeout, or a suspension, resumption or extension had

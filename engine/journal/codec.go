@@ -36,7 +36,8 @@ func (c *codec) beginReading(b []byte) {
 	c.next = c.r[0].NextTag()
 }
 
-// fail records a decoding error that wraps canonical.ErrNotCanonical, and skips the rest of the current group.
+// fail records a decoding error that wraps canonical.ErrNotCanonical, and skips the remaining fields at the current
+// level of nesting.
 func (c *codec) fail(format string, args ...any) {
 	c.r[c.depth].Fail(fmt.Errorf("%w: "+format, append([]any{canonical.ErrNotCanonical}, args...)...))
 	c.next = 0
@@ -47,8 +48,8 @@ func (c *codec) reader() *canonical.Reader { return &c.r[c.depth] }
 // str writes *v as the field with the given tag or, if c is decoding, reads that field into *v. An empty string is
 // omitted from the encoding.
 //
-// The work is done by strOf, so that str is small enough to be inlined. num, instant and begin are split in the same
-// way.
+// The work is done by strOf, so that str is small enough to be inlined. The functions num, instant and begin have
+// similar helpers for the same reason.
 func str[T ~string](c *codec, tag uint64, v *T) {
 	if c.next == tag || *v != "" {
 		strOf(c, tag, v)
@@ -182,8 +183,9 @@ func (c *codec) enter(tag uint64) bool {
 	return true
 }
 
-// end closes the group (a nested set of fields) that begin or each has opened. The group is written even if it is
-// empty, as a list element must be. When decoding, end passes any error inside the group on to the enclosing reader.
+// end closes a group (a nested set of fields) that was opened by a call of begin() or each(). The group is written even
+// if it is empty, because it may be an element of a list. When decoding, any error inside the group is passed on to the
+// enclosing reader.
 func (c *codec) end() {
 	c.depth--
 	if !c.isReading {
@@ -196,8 +198,8 @@ func (c *codec) end() {
 	c.next = c.reader().NextTag()
 }
 
-// endOptional closes the group (a nested set of fields) that begin has opened. Unlike end, it omits an empty group when
-// encoding, and rejects an empty group when decoding.
+// endOptional closes the group (a nested set of fields) opened by [codec.begin]. Unlike [codec.end], it omits an empty
+// group when encoding, and rejects an empty group when decoding.
 func (c *codec) endOptional() {
 	if !c.isReading {
 		c.depth--

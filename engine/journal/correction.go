@@ -15,22 +15,22 @@ type Correction struct {
 	Event string
 	// Request is the sequence number of the entry that requested the correction, or 0 if no request was needed.
 	Request int64
-	// By is the requester, and For is the person on whose behalf they acted, as in [Entry.Actor] and [Entry.For]. If a
+	// By is who asked for the correction. For is the person on whose behalf they acted, if any; see [Entry.For]. If a
 	// parent or child case passed on or caused the correction, [Entry.Child] names that case.
 	By, For string
 	// Alone reports that the correction needed confirmation by a unit's head, but the requester has no head above them.
 	Alone bool
 	// Stated is a past time that the requester attests, such as when the application really arrived, or zero.
 	Stated time.Time
-	// Supply is set if a ReceivedEarlier entry corrects when the applicant brought requested documents. It is the
-	// sequence number of the entry that ended the wait for the applicant. It is 0 if the time of the application itself
-	// is corrected.
+	// Supply says what arrived earlier than was recorded, in a ReceivedEarlier entry. Zero means the application
+	// itself. Any other value refers to documents that the applicant was asked to bring later, and is the sequence
+	// number of the entry that ended the wait for them.
 	Supply int64
 	// DuplicateOf is the number of the original case if this case is voided as a duplicate, and otherwise "".
 	DuplicateOf string
-	// RulesHash and TextsHash are set if a corrected time of receipt falls under another procedure version, so that the
-	// case must migrate. They identify that version. In a request, they identify the version that an immediate
-	// confirmation would choose.
+	// RulesHash and TextsHash identify the procedure version to which the case must migrate, if any. That happens when
+	// its time of receipt is corrected to a time at which another version was in force. While the correction awaits
+	// confirmation, the version is provisional.
 	RulesHash, TextsHash string
 	// Extensions lists the timer extensions that an EventCorrect replaces or removes. The list is never modified.
 	Extensions []CorrectedExtension
@@ -46,8 +46,8 @@ func (c *Correction) IsBy(officer string) bool {
 type CorrectedExtension struct {
 	// Timer is the name of a timer that the procedure declares, or [sla.StepTimer].
 	Timer string
-	// Entry is the sequence number of the transition that granted the extension. If the extension was inherited from a
-	// voided case, Entry is that of the opening.
+	// Entry is the sequence number of the entry that granted the extension. It is 1 if the case inherited the extension
+	// from a voided (cancelled) case that it replaces.
 	Entry int64
 	// Old is the amount that was granted, and New is the corrected amount. New is zero if the extension is removed.
 	Old, New calendar.Limit

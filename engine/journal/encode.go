@@ -42,9 +42,9 @@ func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
 	return c.w.Bytes()
 }
 
-// DecodeEntry parses bytes written by [EncodeEntry], and returns the entry with the hash of the previous entry. Any
-// other input gives an error, never a panic, so encoding a decoded entry always reproduces b. The entry keeps no
-// reference to b.
+// DecodeEntry parses bytes written by [EncodeEntry]. It returns the previous entry's hash and the decoded entry, which
+// keeps no reference to b. Encoding them again always reproduces b. Input that EncodeEntry could not have written gives
+// an error, never a panic.
 func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	var c codec
 	c.beginReading(b)
@@ -453,7 +453,7 @@ func (c *codec) documents(tag uint64, list *[]Document) {
 		str(c, 1, &doc.Name)
 		hash(c, 2, &doc.Commitment)
 
-		// Files packs the files' commitments into one string, but the encoding has a group for each file.
+		// doc.Files packs the hashes of all the files into one string, but each hash is encoded separately.
 		files := doc.Files.List()
 		for j := 0; each(c, 3, &files, j); j++ {
 			hash(c, 1, &files[j])

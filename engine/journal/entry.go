@@ -77,18 +77,19 @@ type Entry struct {
 	Outcome procedure.Outcome
 	// TransferredTo is set in a Transferred entry. It is the case to be opened in the other district.
 	TransferredTo CaseRef
-	// BreaksOriginalDue marks a transfer that came so late that the sending district remains responsible for the due
-	// date first given to the applicant; see [OriginalDue]. It is recorded because it depends on the sender's calendar,
-	// and the reports of both districts must agree.
+	// BreaksOriginalDue is set if a case is transferred to another district too late. The sending district then remains
+	// responsible for the due date first given to the applicant; see [OriginalDue]. The flag is stored because it
+	// depends on the sender's calendar, and the reports of both districts must agree.
 	BreaksOriginalDue bool
 	// Effective is set if the entry takes effect before At, as when the news of a child case's end arrives late.
 	Effective time.Time
-	// Wait says what the case waits for in the state To. In a HandedBack entry, it is the wait that continues.
+	// Wait says what the case waits for in its new state. A HandedBack entry, which rejects an applicant's document,
+	// repeats what the case was already waiting for.
 	Wait procedure.WaitsFor
 	// ChildRequests lists the child cases to open.
 	ChildRequests []ChildRequest
-	// Notices lists the child cases to notify that they are no longer needed, are needed again, or are suspended,
-	// resumed or extended.
+	// Notices lists the messages to send to child cases. Each tells a child that it is no longer needed, is needed
+	// again, or is suspended, resumed or extended.
 	Notices []ChildNotice
 	// TimerChanges lists the entry's changes to the case's timers, in the order in which they are applied.
 	TimerChanges []sla.Change
@@ -121,20 +122,24 @@ type Entry struct {
 	Correction *Correction
 	// Migration is set in a Migrated entry.
 	Migration *Migration
-	// Gap is a past period that the entry accounts for, such as the time from a mistaken ending to the reopening. It is
-	// set in Reopened and ReceivedEarlier entries, and for a transition with a [Entry.StatedSupply]. In a
-	// ReceivedEarlier entry, Gap.From is the corrected time of receipt and Gap.To is the time that it replaces, so From
-	// can be after To.
+	// Gap is a past period that the entry accounts for:
+	//
+	//   - In a Reopened entry, it runs from the case's ending to the reopening. It has zero length if the entry only
+	//     rolls back a case that was still open.
+	//   - In a ReceivedEarlier entry, Gap.From is the corrected time of receipt, and Gap.To is the old time. Either may
+	//     be the later.
+	//   - In a transition that records an applicant's visit after the fact, it starts at that visit; see
+	//     [Entry.StatedSupply].
 	Gap Gap
 	// Officer is the officer whom a Reminded, Asked, Admitted or Excluded entry concerns.
 	Officer string
-	// IsSilence marks a transition by which a child case ends because its time to answer ran out. It also marks the
-	// parent's ChildEnded entry for that ending. Such an ending does not lift an objection that the asked office made
-	// earlier. IsSilence is not set in a state that only waits for a date.
+	// IsSilence reports that a child case ended because the office that was asked did not answer in time. It is set on
+	// the child's last transition, and on the parent's ChildEnded entry. Any earlier objection by that office still
+	// stands. IsSilence is not set if the child was only waiting for a date.
 	IsSilence bool
-	// HeldBy is the officer who had the case in the step or unit that this transition or forward leaves. If the case
-	// comes back, it goes to that officer. HeldBy is "" if no officer had the case, or if the step was a wait for the
-	// applicant.
+	// HeldBy is set when a transition or forward takes the case out of a step or unit. It names the officer who had the
+	// case there, and who gets it again if it comes back. It is "" if no officer had the case, or if the case was
+	// waiting for the applicant.
 	HeldBy string
 	// TakenFrom is the officer from whom a colleague took the case over by this claim, transition or forward; see
 	// [Assignee.MayBeTakenOver].
@@ -145,14 +150,16 @@ type Entry struct {
 	Answer int64
 	// Ruling says who is responsible for a past delay. It is set in a Ruled entry, and in no other kind.
 	Ruling *Ruling
-	// Request is set in a RequestChanged entry. In the child case's own journal, it has only the date of an extension.
+	// Request describes how a RequestChanged entry makes, extends or recalls a request to another office. In the
+	// journal of the child case that handles the request, only Request.Due is set.
 	Request RequestChange
-	// Classes holds a district's labels, such as "remote", which select the case's time limits from this entry on. They
-	// take effect only in the opening or in an entry that sets Place, and not while a correction is merely requested;
-	// see [Entry.SetsClasses]. The list is sorted, and never modified.
+	// Classes holds a district's labels, such as "remote", which select the case's time limits. [Entry.SetsClasses]
+	// says whether they replace the case's current labels. A correction that still awaits confirmation does not apply
+	// them. The list is sorted, and never modified.
 	Classes []string
-	// Place is the district whose labels are in Classes. It is set if the command sets the field [procedure.Place],
-	// which says where the land or business lies. If that field names no district, Place is the case's own district.
+	// Place is the district to which the labels in Classes belong. It is set only when a command says where the land or
+	// business concerned lies, by giving a value for [procedure.Place]. If that value names no other district, Place is
+	// the case's own district.
 	Place string
 }
 
@@ -242,21 +249,22 @@ func (e *Entry) Change() NoticeChange {
 // or takes the case back to wait for that opinion.
 func (e *Entry) FollowsFacts() bool { return e.Event == EventRequestAsk && e.Actor == Engine }
 
-// SetsClasses reports whether e.Classes replaces the case's district classes, such as "remote", which select its time
-// limits. That is so for the opening, and for an entry that sets Place.
+// SetsClasses reports whether e.Classes replaces the case's classes. A class is a category of district, such as
+// "remote", that can have its own time limits. The result is true for the case's first entry, and for any entry with a
+// Place.
 func (e *Entry) SetsClasses() bool { return e.Seq == 1 || e.Place != "" }
 
-// PostponesReceipt reports whether the entry corrects the time at which an application or its missing documents were
-// received to a later time.
+// PostponesReceipt reports whether the entry is a correction which says that an application, or a document requested
+// for it, arrived later than was recorded.
 func (e *Entry) PostponesReceipt() bool {
 	return e.Kind == ReceivedEarlier && e.Gap.From.After(e.Gap.To)
 }
 
 // DueByReceipt chooses a timer's due date after the entry has corrected when an application or a document was received.
-// The old parameter is the due date before the correction, and recalculated is counted from the corrected time.
+// It takes the due date before the correction, and the due date counted from the corrected time.
 //
-// If the receipt moved later, it returns the later of the two dates, and otherwise the earlier. The dates may have been
-// counted under different calendars, and this keeps a due date from moving in the opposite direction to the receipt.
+// If the time of receipt moved later, it returns the later of the two dates, and otherwise the earlier. So the due date
+// never moves in the opposite direction, even if the two dates were counted under different calendars.
 func (e *Entry) DueByReceipt(old, recalculated time.Time) time.Time {
 	if calendar.IsLater(recalculated, old) == e.PostponesReceipt() {
 		return recalculated
@@ -270,9 +278,9 @@ func (e *Entry) IsTransition() bool {
 	return e.Kind == Moved || e.Kind == Stayed || e.Kind == Suspended || e.Kind == Forwarded
 }
 
-// StatedSupply returns when the applicant really came, for example to bring missing documents. An officer can state
-// that time when recording the visit later, as part of a transition. If the entry has no such statement, the result is
-// the zero time.
+// StatedSupply returns the time of an applicant's visit that was recorded afterwards. For example, an officer may
+// record at 11:00 that the applicant brought missing documents at 9:00, and the result is then 9:00. It returns the
+// zero time unless the entry is a transition that gives such a time.
 func (e *Entry) StatedSupply() time.Time {
 	if e.Kind != Moved && e.Kind != Stayed {
 		return time.Time{}

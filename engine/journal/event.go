@@ -54,9 +54,9 @@ const (
 	EventReturnAnswer = "return_answer"
 )
 
-// EventRule is the built-in command that makes or revokes a [Ruling], a head's decision on who is responsible for a
-// delay. It is allowed after the case has ended, and does not count as work on the case. Like that of [EventRemind],
-// its name is not reserved.
+// EventRule is the built-in command that makes or revokes a [Ruling], a unit head's decision on who is responsible for
+// a delay. It is allowed after the case has ended, and does not count as work on the case. If the current state has a
+// transition of the same name, the command makes that transition instead.
 const EventRule = "rule"
 
 // Built-in commands that change a request, which is a child case that asks another office for an opinion or for work.
@@ -97,9 +97,9 @@ const (
 	EventVoid = "correction.void"
 	// EventReopen restores a case that was ended by mistake.
 	EventReopen = "correction.reopen"
-	// EventReceivedEarlier records that the application, or documents that were requested later, really arrived at
-	// [decider.Command.Stated]. That time cannot be after they were entered. It replaces any time that was stated
-	// before.
+	// EventReceivedEarlier corrects the time of receipt of the application, or of documents that were requested later.
+	// [decider.Command.Stated] gives the real time, and replaces any time stated before. It must not be later than the
+	// time at which the receipt was recorded.
 	EventReceivedEarlier = "correction.received_earlier"
 	// EventConfirm carries out the correction that is waiting for confirmation.
 	EventConfirm = "correction.confirm"
@@ -115,19 +115,21 @@ const (
 	EventParentReopened = "correction.parent_reopened"
 )
 
-// EventFlag is the command by which the engine writes a [Flagged] entry. A transition's name cannot contain a dot, so
-// this name never conflicts with a procedure's.
+// EventFlag is the command by which the engine writes a [Flagged] entry. It cannot conflict with a transition of a
+// procedure, because transition names cannot contain a dot.
 const EventFlag = "case.flag"
 
 // EventAdmit is the built-in command that gives an officer access to a confidential case. Anybody who has access may
-// send it. An auditor may send it if nobody with access is left, or if the case is open and everybody with access is on
-// leave.
+// send the command. An auditor may send it if nobody with access is left, or if the case is open and everybody with
+// access is on leave.
 //
-// An auditor whom the case's district appointed after the case was opened must use [ChannelCommandLine]. This stops the
-// district's administrator from gaining access by appointing an auditor. An auditor from another district acts as
-// "district:id", and the caller must have verified their appointment.
+// A district's administrator must not gain access by appointing an auditor. So if the district appointed the auditor
+// after the case was opened, the command must come through [ChannelCommandLine].
 //
-// The name is not reserved: if the current state has a transition of the same name, the command makes that transition.
+// An auditor from another district is identified as "district:id", and the caller must have verified their appointment.
+//
+// A procedure may define its own "admit_reader" transition. If the current state has one, the command makes that
+// transition instead.
 const EventAdmit = "admit_reader"
 
 const (

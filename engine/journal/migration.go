@@ -24,9 +24,9 @@ type Migration struct {
 	By string
 	// NewWarnings names the timers whose warnings differ in the new version. Their warnings are given again.
 	NewWarnings []string
-	// ForReceipt reports that the engine migrated the case automatically, because another entry of the same decision
-	// set the time at which the application was received. Version is the version that was in force at that time, and By
-	// is the actor of that entry.
+	// ForReceipt reports that the engine migrated the case automatically, to the version that was in force when the
+	// application was received. That can happen when a command corrects the time of receipt, or declines such a
+	// correction. The field By holds that command's actor.
 	ForReceipt bool
 
 	// States says how the old version's states correspond to the new version's, as given in the command.
@@ -98,9 +98,9 @@ func (m StateMap) Former(name string) string {
 	return name
 }
 
-// Waived looks up a state that m waives, meaning that a case may skip it when it migrates to a new procedure version.
-// It returns the state's name in the old version, or "" if the state is not waived. The name parameter is the state's
-// name after the migration, as returned by [StateMap.Rename].
+// Waived checks whether m lets a case skip a state when it migrates to a new procedure version. It takes the state's
+// name after the migration, as returned by [StateMap.Rename]. It returns the state's old name if the state may be
+// skipped, and "" otherwise.
 func (m StateMap) Waived(name string) string {
 	for _, x := range m {
 		if x.To == "" && m.Rename(x.From) == name {

@@ -28,8 +28,8 @@ type Opening struct {
 	Parent CaseRef
 	// Follows is the id of the earlier case that this case corrects, repeats or appeals, or "".
 	Follows string
-	// Similar holds the ids of the cases that resembled this case when it was opened, but that it does not follow. Only
-	// an audit may use them: a resemblance must not affect a timer, a count or a finding (a reported suspicious
+	// Similar holds the ids of the cases that resembled this case when it was opened, apart from the case in Follows.
+	// Only an audit may use them: a resemblance must not affect a timer, a count or a finding (a reported suspicious
 	// pattern). Never show them to an applicant, because they may belong to another person of the same name.
 	Similar []string
 	// Tightened holds the time limits that the district had shortened when the case was opened.
@@ -48,8 +48,8 @@ type Opening struct {
 	// Balance is set if the parent has delegated a step to this child case, and has already used part of that step's
 	// time. Limit is then only the time that remains, and Balance records the time allowed and the time used.
 	Balance sla.Balance
-	// AtDesk is set if the case asks for the opinion of an office that cannot receive the request, and says why. The
-	// parent's district then records the answer on that office's behalf.
+	// AtDesk is set if the case is a request for an opinion, and the office being asked cannot receive it. The value is
+	// the reason. The parent's district then records the answer on that office's behalf.
 	AtDesk DeskReason
 	// AskedUnit is the unit to which the parent has delegated a step through this child case; see [ChildRequest]. It is
 	// "" for any other kind of case, and if the request named only a district.
@@ -73,9 +73,9 @@ type TightenedLimit struct {
 	Limit      calendar.Limit
 }
 
-// Origin identifies the first case of an application that has had several cases, because it was transferred to another
-// district, or was voided (cancelled as a mistake) and entered again. Every later case carries the Origin, which
-// contains no personal data.
+// Origin identifies the first case of an application that has had several cases. An application gets a new case when it
+// is transferred to another district, or when its case is voided (cancelled as a mistake) and it is entered again.
+// Every later case carries the Origin, which contains no personal data.
 type Origin struct {
 	CaseRef
 	// Number is the first case's number, Key is the caller's own reference for it, and Service is the program that
@@ -85,7 +85,7 @@ type Origin struct {
 	Received time.Time
 	// WasLate reports that an earlier case of the application was transferred after it had missed a due date.
 	WasLate bool
-	// HadOriginalDue reports that an earlier case was transferred so late that it remains responsible for the due date
-	// first given to the applicant. Reports then count that date for the earlier case; see [OriginalDue].
+	// HadOriginalDue reports that an earlier case was not transferred promptly. Reports then count the due date first
+	// given to the applicant against that earlier case; see [OriginalDue].
 	HadOriginalDue bool
 }

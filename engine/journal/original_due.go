@@ -16,16 +16,18 @@ type OriginalDue struct {
 	// Postponements lists, in order, the changes that lead from Due to the most recent due date; see
 	// [OriginalDue.LegalDate].
 	Postponements []Postponement
-	// NextAttester, if set, becomes the AttestedBy of the next postponement. It is needed when the cause of a
-	// postponement is recorded before the new due date is known. Examples are an extension during a pause, and the
-	// ending of a case whose application continues in a new case.
+	// NextAttester, if set, becomes the AttestedBy of the next postponement, which says on whose word the date moved.
+	// It is kept here until the new date is known. For example, if a paused timer is extended, its due date is known
+	// only when it resumes.
 	NextAttester Attester
 }
 
-// Postponement records that a timer's due date moved to a later date, for example after a pause or an extension. To is
-// the new date. AttestedBy says who confirms the reason for it, such as the applicant or only the office itself.
+// Postponement records that a timer's due date moved to a later date, for example after a pause or an extension. The To
+// field is the new date. AttestedBy says whose word supports the postponement, such as the applicant's or just the
+// office's own.
 type Postponement struct {
-	// Entry is the sequence number of the entry that moved the date. It is 1 if the date moved in an earlier case.
+	// Entry is the sequence number of the entry that moved the date. It is 1 if the postponement was inherited from an
+	// earlier case that this case continues.
 	Entry      int64
 	To         time.Time
 	AttestedBy Attester
@@ -38,7 +40,7 @@ type Postponement struct {
 // from those that rest only on the word of the office that gains the time.
 type Attester string
 
-// The values of Attester, which says who confirms the reason for postponing a due date.
+// The values of Attester. When a due date is postponed, they say who can vouch that the postponement was justified.
 const (
 	// AttestedByApplicant means that the applicant acted personally. Acting with the access code printed on the receipt
 	// does not count, because the office also knows that code.
@@ -50,8 +52,7 @@ const (
 	AttestedByOffice    Attester = "office" // only the office itself, in all other situations
 )
 
-// LegalDate returns the timer's most recent due date: the date of the last postponement, or p.Due if the date was never
-// postponed.
+// LegalDate returns the due date set by the latest postponement, or p.Due if there has been none.
 func (p *OriginalDue) LegalDate() time.Time {
 	if n := len(p.Postponements); n > 0 {
 		return p.Postponements[n-1].To
@@ -59,9 +60,10 @@ func (p *OriginalDue) LegalDate() time.Time {
 	return p.Due
 }
 
-// MoveDate records in p, the history of a timer's due date, that the date has changed to move.To. A later date is
-// appended to p.Postponements. An earlier date shortens or removes the most recent postponements. If it is earlier than
-// the original date, p.Due, it replaces that too.
+// MoveDate records a new due date in p, the history of a timer's due date. The new date is the argument's To field.
+//
+// A later date is appended to p.Postponements. An earlier date shortens or removes the most recent postponements. A
+// date before the original due date also replaces p.Due.
 //
 // For example, suppose that the date was postponed from 5 June to 10 June and then to 15 June. Moving it to 12 June
 // leaves postponements to 10 and 12 June. Only the date of the second postponement changes; its other fields are kept.
@@ -80,12 +82,12 @@ func (p *OriginalDue) MoveDate(move Postponement) {
 	}
 }
 
-// GainsInPause reports whether e gives more time to the paused timer that p tracks, as an extension or a new holiday
-// does. An entry that ends one wait while the timer stays paused for another counts too. Call it only if the timer is
-// paused after e.
+// GainsInPause reports whether e gives more time to the timer p.Timer while that timer is paused. The entry may extend
+// the timer, add a holiday, or keep the timer paused by going from one wait straight to another. Call it only if the
+// timer is paused after e.
 //
-// A paused timer has no due date, so the postponement appears only when the timer resumes. The caller uses the result
-// to attribute that postponement to the office that added the time, rather than to whoever ends the pause.
+// A paused timer has no due date, so the extra time shows only when it resumes. The caller uses the result to attribute
+// that time to the office, rather than to whoever ends the pause.
 func (p *OriginalDue) GainsInPause(e *Entry) bool {
 	endsWait := e.Kind == Moved || e.Kind == Resumed
 	for i := range e.TimerChanges {

@@ -35,9 +35,11 @@ type Predecessor struct {
 	Outcome procedure.Outcome
 	// Ended is when the earlier case ended, or zero.
 	Ended time.Time
-	// Since is when the timer named Timer was last started. It is zero if Due is zero, or if ReceivedAt is set.
+	// Since is when the timer named in the Timer field last started. It is zero if Due is zero, or if ReceivedAt is
+	// set.
 	Since time.Time
-	// Due is the earliest due date among the timers that the ending stopped, or zero if no timer was running.
+	// Due is the earliest due date among the timers that were running when the earlier case ended, or zero if there
+	// were none.
 	Due time.Time
 	// ReceivedAt is when the earlier case was received. It is set only if that case was voided, and not as a duplicate.
 	// The new case's timers count from this time, so that voiding a case does not extend its deadline.
@@ -59,12 +61,14 @@ type Predecessor struct {
 	// to the new case too. The list is never modified.
 	OriginalDues []OriginalDue
 
-	// Stated is the time to which the new case's receipt is backdated. If the voided case ran the same procedure, it is
-	// the time that an officer stated for that case, if any. Otherwise it equals ReceivedAt, because the timers cannot
-	// be inherited. Stated and Timers are set only if ReceivedAt is set.
+	// Stated is a backdated time of receipt for the new case. It is set only if ReceivedAt is set.
+	//
+	// If both cases run the same procedure, Stated is when an officer said that the voided case really arrived, or zero
+	// if nobody did. Otherwise it equals ReceivedAt.
 	Stated time.Time
-	// Timers holds the timers of a voided case of the same procedure. The timers that voiding stopped are active again,
-	// and no longer paused. The list is never modified.
+	// Timers holds the timers that the new case inherits from a voided case of the same procedure. A timer that stopped
+	// only because the case was voided is stored as running. The list is set only if ReceivedAt is set, and is never
+	// modified.
 	Timers []sla.Timer
 	// Stops counts, by event, how often the voided case requested documents or was suspended. A request or suspension
 	// that was still in progress is left out, so that the new case can repeat it. Stops is set only with Timers, and is
@@ -78,10 +82,10 @@ type Predecessor struct {
 }
 
 // OfNamesake exists so that an audit can check journals written by release 0.4.0. That release could link a new case to
-// an earlier case that matched only by the applicant's name. OfNamesake returns the reduced snapshot that was recorded
-// for such an earlier case, which has the given id.
+// an earlier case that matched only by the applicant's name. It then recorded only part of p, the snapshot of the
+// earlier case. OfNamesake returns that part, given the earlier case's id.
 //
-// The two applicants may be different people, so the snapshot omits everything that would change a timer, bar an
+// The two applicants may be different people, so the result omits everything that would change a timer, disqualify an
 // officer or carry over an objection.
 func (p *Predecessor) OfNamesake(id string) Predecessor {
 	return Predecessor{
@@ -100,8 +104,8 @@ func (p *Predecessor) OfNamesake(id string) Predecessor {
 	}
 }
 
-// InheritedTimer returns the named timer that the new case inherits from the voided case that it replaces. It returns
-// nil if there is no such timer.
+// InheritedTimer returns the inherited timer with the given name, or nil if there is none. A new case inherits timers
+// when it replaces a voided (cancelled) case.
 func (p *Predecessor) InheritedTimer(name string) *sla.Timer {
 	for i := range p.Timers {
 		if p.Timers[i].Name == name {
@@ -138,15 +142,15 @@ func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
 	return !p.ReceivedAt.IsZero() && p.endedWithin(cal, followWithin, opened)
 }
 
-// ContinuesGrant reports whether the earlier case was granted at most ten working days before the new case was opened.
-// An audit reports such openings, because an office could grant unfinished work and enter it again to get a new time
-// limit.
+// ContinuesGrant reports whether a new case, opened at the given time, comes within ten working days of the approval of
+// the earlier case p. An audit reports such openings, because an office could close an unfinished case as approved, and
+// then enter it again to get a new time limit.
 func (p *Predecessor) ContinuesGrant(cal *calendar.Calendar, opened time.Time) bool {
 	return p.Outcome == procedure.Done && !p.Ended.IsZero() && p.endedWithin(cal, followWithin, opened)
 }
 
-// endedWithin reports whether the new case was opened within the given limit after the earlier case ended. The result
-// is also true if the calendar cannot compute when that limit runs out.
+// endedWithin reports whether a new case, opened at the given time, followed the end of its predecessor p within the
+// given limit. It also returns true if the calendar cannot compute when that limit runs out.
 func (p *Predecessor) endedWithin(cal *calendar.Calendar, limit calendar.Limit, opened time.Time) bool {
 	last, _, err := cal.Due(limit, p.Ended, nil)
 	if err != nil {
@@ -155,9 +159,9 @@ func (p *Predecessor) endedWithin(cal *calendar.Calendar, limit calendar.Limit, 
 	return !opened.After(last)
 }
 
-// Previous returns the case that directly precedes the new case, which is the last element of p.EarlierCases. That list
-// holds only cases that left the application unresolved, for example by a refusal or a transfer. Previous returns nil
-// if the preceding case is not in the list, as when it was voided or granted.
+// Previous returns the details of the case that p refers to, if that case left the application unresolved, for example
+// by a refusal or a transfer. They are the last element of p.EarlierCases. It returns nil if the case is not in that
+// list, as when it was voided or granted.
 func (p *Predecessor) Previous() *EarlierCase {
 	if len(p.EarlierCases) == 0 || !LeavesUnresolved(p.Outcome) {
 		return nil
@@ -165,11 +169,11 @@ func (p *Predecessor) Previous() *EarlierCase {
 	return &p.EarlierCases[len(p.EarlierCases)-1]
 }
 
-// ForOtherDistrict returns a copy of p for a new case in another district, as after a transfer. The copy omits the
-// fields Unit, Officer and Excluded, which refer to the earlier district's staff. It keeps Objections, because whoever
-// decides the application must know of them.
+// ForOtherDistrict returns a copy of p, the snapshot of an earlier case, for a new case in another district, as after a
+// transfer. The copy omits the fields Unit, Officer and Excluded, which refer to the earlier district's staff. It keeps
+// Objections, because whoever decides the application must know of them.
 //
-// Such a case has an empty [Opening.Follows], so only EarlierCases identifies the earlier case.
+// [Opening.Follows] is not set across districts, so use EarlierCases to identify the earlier case.
 func (p *Predecessor) ForOtherDistrict() Predecessor {
 	shared := *p
 	shared.Unit = ""

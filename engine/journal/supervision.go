@@ -2,15 +2,15 @@ package journal
 
 import "time"
 
-// Ruling is a decision by the head of a unit about who is responsible for a past period of a case's time. It either
-// excuses the period because the delay had an objective cause, as Decree 335/2025/NĐ-CP allows, or charges the period
-// to a unit. It changes neither a due date nor the assignee.
+// Ruling is a unit head's decision about who is to blame for a period of delay in a case. The head either blames a
+// unit, or excuses the delay because it had an objective cause, as Decree 335/2025/NĐ-CP allows. A ruling changes
+// neither a due date nor the assignee.
 type Ruling struct {
 	// From and To give the period [From, To).
 	From, To time.Time
 	// HeldBy, if set, limits the ruling to the time in which that officer had the case.
 	HeldBy string
-	// Charge is the id of the unit to which the time is charged. If it is "", the time is excused.
+	// Charge is the id of the unit that is blamed. If it is "", the delay is excused.
 	Charge string
 	// Revokes is set to revoke an earlier ruling, and is the sequence number of its entry. The other fields are then
 	// zero.

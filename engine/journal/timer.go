@@ -63,13 +63,13 @@ const (
 	Unasked NotTakenReason = "unasked"
 )
 
-// Suspension describes a period during which all of a case's timers are paused.
+// Suspension describes a period during which all of a case's timers are paused. Its fields include:
 //
-// It began at Since. Limit is its longest duration, or zero if it lasts until somebody resumes the case. Due is when
-// Limit runs out, after which the case resumes automatically. A child case whose parent is suspended too waits for the
-// parent.
-//
-// By lists who may resume the case, in the form of [procedure.Transition.By].
+//   - Since: when the suspension began.
+//   - Limit: its longest duration, or zero if it lasts until somebody resumes the case.
+//   - Due: when Limit runs out. The case then resumes automatically, unless it has a parent case that is still
+//     suspended.
+//   - By: who may resume the case, in the form of [procedure.Transition.By].
 type Suspension struct {
 	Event string // the transition that suspended the case
 	Limit sla.Limit
@@ -83,7 +83,7 @@ type Suspension struct {
 // receiving an application on paper until it was entered.
 type Gap struct {
 	From, To time.Time
-	// Assignee is who is charged with the time. It is zero if nobody is charged, as for a backlog of cases received
+	// Assignee is who is held responsible for the period. It is zero if nobody is, as for a backlog of cases received
 	// before the district adopted the procedure.
 	Assignee Assignee
 	// Wait says what the case was waiting for: a [procedure.WaitsFor], [WaitSuspended] or [WaitParent]. It is "" if the

@@ -45,8 +45,8 @@ type FieldValue struct {
 	Commitment Commitment
 }
 
-// Input converts the value back to the text form in which a command carries it. The journal holds only a salted hash of
-// a personal field's value, so the result then has just the name and that hash.
+// Input converts the value back to the text form used in commands. For a field with personal data, the result has only
+// the field's name and a salted hash, because the journal does not hold the value itself.
 func (d *FieldValue) Input() Input {
 	in := Input{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment}
 	switch d.Value.Type {

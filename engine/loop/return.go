@@ -16,9 +16,8 @@ type Return struct {
 	Reverses int64 // the Seq of the earlier handover that this one reverses
 }
 
-// Returns finds the returns among a case's handovers. A return sends the case back for rework to the party that it came
-// from. The handovers must be ordered oldest first. Element i of the result describes history[i], and is zero if that
-// handover is not a return.
+// Returns finds the handovers that sent a case back for rework to the party that it came from. The history must be
+// ordered oldest first. Element i of the result describes history[i], and is zero for any other kind of handover.
 func Returns(history []Handover) []Return {
 	returns := make([]Return, len(history))
 	exchanges := map[Pair]Exchange{}
@@ -39,9 +38,8 @@ type Exchange struct {
 	Returns int      // how many of the handovers sent the case back for rework
 }
 
-// Add records the next handover of a case between the exchange's two parties. The handover is a return if it asks for
-// rework and goes in the opposite direction to the previous handover. Add counts and describes a return, and gives the
-// zero Return for any other handover.
+// Add records the next handover of a case between the exchange's two parties. If the handover reverses the previous one
+// and asks for rework, Add increments e.Returns and describes the handover in its result. Otherwise the result is zero.
 func (e *Exchange) Add(next Handover) Return {
 	last := e.Last
 	e.Last = next

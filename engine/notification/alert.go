@@ -77,7 +77,7 @@ func (nf *notifier) storedPerson(ctx context.Context, district, officer string) 
 }
 
 // alertOfReset queues a security alert for an officer, because somebody has issued a link that can reset the officer's
-// password. The invitation parameter is the id of that link. The by parameter identifies who issued it.
+// password. The last two arguments identify the link and who issued it.
 func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, by string) error {
 	person, err := nf.storedPerson(ctx, district, officer)
 	if err != nil {
@@ -96,10 +96,9 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 // because such a change could take over their account. Each alert goes to the officer's former address, so call it
 // before the new details are stored. The caller must store or send the returned items.
 //
-// The names parameter holds the officers' new details, as store items. The by parameter identifies who makes the
-// change.
+// The given store items hold the officers' new details, and the string argument identifies who makes the change.
 //
-// Only current staff who can be reached get an alert. If the district was merged into another, that district sends the
+// Only current staff who can be reached get an alert. If the district was merged into another, its successor sends the
 // alerts instead.
 func (nf *notifier) alertsOfLoginChanges(
 	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
@@ -142,9 +141,9 @@ func (nf *notifier) alertsOfLoginChanges(
 	return alerts, nil
 }
 
-// alertOfErasure warns a current member of staff before their personal data is erased. The by parameter identifies who
-// requests the erasure. The officer may also have queued security alerts, such as a warning that their login has
-// changed. Those contain the address that is being erased, so they are sent first.
+// alertOfErasure warns a serving officer before their personal data is erased. It first sends any security alerts that
+// are still queued for that officer, such as a warning that their login has changed, because those contain the address
+// that is being erased. The last argument says who requested the erasure.
 //
 // If an alert cannot be sent now, alertOfErasure returns an error, which prevents the erasure. This keeps an
 // administrator from taking over a login and then erasing the warning about it. The server's operator is exempt, so
@@ -203,7 +202,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 }
 
 // alertOfPowers queues security alerts after a change to a district's configuration, so that an administrator cannot
-// gain powers unnoticed. The by parameter identifies the author of the change. There are two kinds of alert:
+// gain powers unnoticed. The last argument identifies the author of the change. There are two kinds of alert:
 //
 //   - An officer is told if somebody else has named a substitute to act for them during a leave.
 //   - A unit's head is told if the author has given themselves a role or a head's powers in that unit or below it.
@@ -211,8 +210,8 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 // The change itself is not refused, because an administrator may assign any post. Changes by the server's operator
 // cause no alert, because the operator can write to the database anyway.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.State, by string) error {
-	// There is nothing to report if the organisation is unchanged. A new district has no earlier staff to warn. If the
-	// district was merged into another, that district sends the alerts.
+	// There is nothing to report if the organisation is unchanged. A new district has no earlier staff to warn. After a
+	// merger, the successor district sends the alerts.
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
 	isNewDistrict := before.Position == 0
 	if by == configlog.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
@@ -239,8 +238,8 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 		a.At = after.At
 		key := fmt.Sprintf("%d_powers_%d", before.Position, i)
 
-		// If the same district file also changes the recipient's address, this still reads the former address. That is
-		// because a file's personal details are stored after its configuration records.
+		// An imported configuration file may also change the recipient's address. The alert still goes to the former
+		// address, because the file's personal details have not been stored yet.
 		person, err := nf.storedPerson(ctx, after.District, a.To.Officer)
 		if err == nil {
 			a.To.Email = person.Email
@@ -267,12 +266,12 @@ func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bo
 	})
 }
 
-// headsToAlert finds the heads of units who must be alerted because an officer has gained a role or a head's powers. It
-// compares the organisation before the change (first parameter) with the organisation after it. The result maps the id
-// of each head to the units to report to that head.
+// headsToAlert finds the heads of units who must be alerted because an officer has gained a role or a head's powers.
+// The first two arguments are the organisation before and after the change. The result maps the id of each head to the
+// units to report to that head.
 //
-// Each unit is reported to its head from before the change. If it had none, or the head is that same officer, the
-// nearest head above it is used. If there is no such head either, all other heads in the district are alerted.
+// A gain in a unit is reported to the nearest head at or above that unit in the old organisation, skipping the officer
+// who gained. If there is no such head, all other heads in the district are alerted.
 func headsToAlert(was, is *organisation.View, officer string) map[string][]string {
 	unitsByHead := map[string][]string{}
 	for _, unit := range is.Units() {

@@ -13,8 +13,8 @@ import (
 // loginNotification holds the details for a security alert to an officer. The alert warns of a change that could let
 // somebody else sign in as the officer, or misuse official powers.
 //
-// There are four kinds of alert. Setting login, substitute or units selects one of the first three. If none is set, the
-// alert says that somebody has issued a password reset for the officer.
+// The kind of alert depends on which of the fields "login", "substitute" and "units" is set. If none is, the alert says
+// that somebody has issued a password reset for the officer.
 type loginNotification struct {
 	name string // the name of the officer who gets the alert
 	// login is the officer's login before the change. It is set if the login or the e-mail address was changed.

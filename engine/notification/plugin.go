@@ -95,7 +95,7 @@ func (c *Config) hasSender() bool { return c.Mail != nil || c.Gateway != nil }
 // unless the recipient is an officer who has given a telephone number. If e-mail is not possible, it returns c.Gateway,
 // which may be nil.
 //
-// The destination result names the chosen sender, so that an outage of that sender can be recorded.
+// The second result is the name under which outages of the chosen sender are recorded.
 func (c *Config) senderTo(to outbound.Recipient) (sender Sender, destination string) {
 	prefersGateway := to.Officer != "" && to.Phone != "" && c.Gateway != nil
 	if c.Mail != nil && to.Email != "" && !prefersGateway {

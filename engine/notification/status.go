@@ -21,7 +21,8 @@ type status struct {
 	// TopicResult if the result is ready or the case has ended. It is TopicStatus for a case that is in progress,
 	// voided or transferred.
 	Topic view.Topic
-	// Seq is the sequence number of the entry that made the request or decided the case, or 0.
+	// Seq is the sequence number of the journal entry that asked the applicant for something (TopicSupplement) or
+	// decided the case (TopicResult). It is 0 if there is no such entry.
 	Seq int64 `json:",omitempty"`
 	// Part is the id of the child case that made the request, or "" if no child case did. If Part is set, Seq refers to
 	// the child's journal.
@@ -59,9 +60,8 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 
-	// Check whether the applicant has been asked for something, by this case or by one of its child cases. The request
-	// variable is the number of the journal entry that asked, or 0. Without a request, the case counts as ready or in
-	// progress, even if it is waiting.
+	// Find the journal entry, in this case or a child case, that asked the applicant for something. If there is none
+	// (0), the case counts as ready or in progress, even if it is waiting.
 	waiting := d.FirstWaiting()
 	request := awaitedRequest(waiting)
 	if request == 0 && progress.IsReady {
@@ -89,9 +89,9 @@ func lastDecision(d *presenter.Case) int64 {
 	return 0
 }
 
-// awaitedRequest returns the sequence number of the journal entry that asked the applicant for what the case is now
-// waiting for. That can be documents, a fee or a response to a legal notice. A notice counts as a request only while
-// the case is undecided.
+// awaitedRequest finds the request that the applicant has yet to answer, and returns the sequence number of its journal
+// entry. The request can be for documents, a fee or a response to a legal notice. A notice counts as a request only
+// while the case is undecided.
 //
 // The result is 0 if the case is not waiting for the applicant, or if the requested documents have arrived. It is also
 // 0 if the case entered its current state without any request, as when a result awaits collection.
@@ -122,11 +122,11 @@ func asksForDocuments(e *journal.Entry) bool {
 // applicant.
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
-// follows reports whether an applicant already knows everything in s, the current status of their case, so that no
-// message is needed. The first argument is the status that the applicant was last told.
+// follows reports whether s, the current status of a case, contains no news for the applicant. The first argument is
+// the status that the applicant was last told.
 //
-// That is so if both statuses report the same request or decision, with no new date or ending. Collecting the result is
-// not a new ending, because the applicant knows of it.
+// Examples of news are a new request for documents, a decision, a new due date and the end of the case. It is not news
+// that the case ended because the applicant collected the result.
 func (s status) follows(notified status, d *presenter.Case, progress *presenter.Progress) bool {
 	hasNoNewDate := s.Due.Equal(notified.Due) || s.Due.IsZero()
 	if s.isInProgress() && notified.isInProgress() { // a new date is news only if the applicant can rely on it
@@ -171,11 +171,11 @@ func hasEndedBefore(d *presenter.Case, at time.Time) bool {
 	return d.File.Ended() && !slices.ContainsFunc(d.Entries, endsLater)
 }
 
-// informed records the last notification that was sent to a case's applicant, and any later rejection by the sender.
-// One is stored per case, in the table kv.Sent.
+// informed records the last notification that was sent to a case's applicant. It also records whether a mail server or
+// gateway has rejected a later one. One record is stored per case, in the table kv.Sent.
 type informed struct {
-	// At is when the sender accepted the last notification, or zero if none was accepted. Topic and Status say what
-	// that notification contained. Contact is a hash of the address, from contactOf.
+	// At is when the last notification was sent, or zero if none was. Topic and Status say what that notification
+	// contained. Contact is a hash of the address, from contactOf.
 	At      time.Time  `json:",omitzero"`
 	Topic   view.Topic `json:",omitempty"`
 	Status  status     `json:",omitzero"`
@@ -202,11 +202,9 @@ type difference struct {
 	replaces view.Topic
 }
 
-// differenceTo decides which message would bring an applicant up to date. It compares i, the record of the last
-// message, with the current status of the case. It returns the zero value if no message is needed.
-//
-// The result gives the message's topic. If the message must also correct an earlier one, the result's replaces field is
-// set.
+// differenceTo decides which message would bring an applicant up to date, by comparing the last message with the case's
+// current status. The result gives the new message's topic, and says whether it must correct an earlier message. The
+// zero value means that no message is needed.
 //
 // If the applicant's contact details have changed, the case's personal data must be loaded, so that the old and new
 // addresses can be compared.
@@ -242,8 +240,8 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 			return owed
 		}
 
-		// Otherwise, assume that the applicant knows what their receipt says. Without a receipt, there is no printed
-		// date to correct.
+		// Otherwise, treat the applicant's printed receipt as the last message. If there is no receipt, there is
+		// nothing to correct.
 		onReceipt, hasReceipt := statusOnReceipt(presented)
 		if !hasReceipt {
 			return difference{}
@@ -251,12 +249,11 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		notified = onReceipt
 	}
 
-	// An earlier message about the result is still true if the journal entry that it reported (notified.Seq) is still
-	// the case's latest decision.
+	// If the last message announced a result, check whether that result still stands. The journal entry that it
+	// reported (notified.Seq) must still be the case's latest decision.
 	//
-	// Usually current.Seq is that decision. But while the applicant is being asked for something, such as a fee,
-	// current.Seq is the request, so look the decision up. If current.Part is set, current.Seq belongs to a child
-	// case's journal, and may match by chance.
+	// Comparing with current.Seq is not enough, because that may refer to a later request, such as for a fee. It may
+	// even refer to the journal of a child case (current.Part).
 	isSameEntry := notified.Seq == current.Seq && current.Part == ""
 	isStillReady := progress.IsReady && notified.Seq == lastDecision(presented)
 	isSameResult := notified.Ending == "" && (isSameEntry || isStillReady)

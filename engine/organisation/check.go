@@ -152,8 +152,8 @@ func (c *checker) checkUnit(unit *Unit) {
 
 	for _, old := range unit.Succeeds {
 		// Succeeds lists the dissolved units whose cases this unit takes over, so none of them may still be in the
-		// file. An item "district:unit" names a unit of a district that has merged into this one. The rule applies to
-		// it too, because this file's units are also recorded in that district.
+		// file. A unit from a district that has merged into this one is written "district:id". Compare only the id,
+		// because merged districts all use this file's units.
 		if _, id, hasDistrict := strings.Cut(old, ":"); hasDistrict {
 			old = id
 		}
@@ -181,8 +181,8 @@ func (c *checker) checkUnit(unit *Unit) {
 	}
 }
 
-// checkHeads warns if a staffed unit has units above it, but none of those has a head. If a unit's own head is on leave
-// without a substitute, a head above it assigns its cases. Without such a head, nobody could assign them.
+// checkHeads warns about staffed units that have no head anywhere above them. When a unit's own head is away without a
+// substitute, a higher head is needed to assign its cases. Units without a parent are exempt.
 //
 // There is at most one warning per tree of units, and it points at the root unit.
 func (c *checker) checkHeads(f *File) {

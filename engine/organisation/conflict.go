@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Conflicts finds the conflicts in a three-way merge of a district's configuration. The files edited and current are
-// two independent modifications of base. Conflicts returns a sorted description of each thing that they changed in
-// different ways, such as "the unit «desk»".
+// Conflicts finds the conflicts in a three-way merge of a district's configuration. The second and third arguments are
+// independent edits of the first. Conflicts returns a sorted description of each thing that they changed in different
+// ways, such as "the unit «desk»".
 //
 // It is also a conflict if one file changes an officer, a unit or a procedure that the other file removes. If there are
 // no conflicts, [Merge] keeps the changes of both files.
@@ -35,8 +35,8 @@ func Differences(file, current *File) []i18n.Text {
 }
 
 // differing compares two district files, each flattened into a map by [File.parts]. It returns sorted, unique
-// descriptions of the things whose values differ, such as "the unit «desk»". A difference is included only if the
-// counts function returns true for it.
+// descriptions of the things whose values differ, such as "the unit «desk»". The last argument is a filter, which
+// returns true for the differences to include.
 func differing(edited, current map[part]any, counts func(p part, inEdited, inCurrent any) bool) (names []i18n.Text) {
 	for _, parts := range []map[part]any{edited, current} {
 		for _, p := range slices.SortedFunc(maps.Keys(parts), func(x, y part) int { return byEnglish(x.of, y.of) }) {
@@ -62,15 +62,15 @@ type part struct {
 	field string
 }
 
-// wholePart is the field name of a part that stands for an entire unit, officer or procedure. Such a part is compared
-// only if one file lacks the thing, to detect that one file changed what the other removed.
+// wholePart is a special value of [part.field] that means an entire unit, officer or procedure. When two district files
+// are merged, it serves to detect that one file changed something that the other removed.
 const wholePart = "*"
 
 // parts flattens a district file into a map, so that two files can be compared value by value to find merge conflicts.
 // Sets, such as the units that perform a role, are left out because they can always be merged.
 //
-// A file may omit a procedure's version to leave it unchanged. The version is then taken from base, the earlier file,
-// unless base is nil.
+// The argument is an earlier revision of the file, or nil. If f omits a procedure's version to leave it unchanged, the
+// version is taken from that revision.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
 		{i18n.T("the district's title"), ""}:              f.Title,
@@ -97,8 +97,8 @@ func (f *File) parts(base *File) map[part]any {
 }
 
 // addUnitParts adds each unit's fields to the map that [File.parts] builds for detecting merge conflicts. Each field
-// gets its own key, so that edits to different fields do not conflict. Succeeds is omitted, because it is merged as a
-// set. The officers are handled by addOfficerParts.
+// gets its own key, so that edits to different fields do not conflict. The list [Unit.Succeeds] is omitted, because
+// edits to it can always be combined. The officers are handled by addOfficerParts.
 func (f *File) addUnitParts(all map[part]any) {
 	for _, u := range f.Units {
 		unit := i18n.T("the unit «%s»", u.ID)

@@ -32,9 +32,13 @@ func (f *File) SetPerson(officer string, p Person) {
 // SetPost sets the roles that an officer has in a unit, and adds the officer to the unit if necessary. It does nothing
 // if the unit does not exist.
 //
-// SetPost also keeps f.Roles, the list of units for each role, in step with the staff. When the officer gains a role,
-// the unit is added to that role's list. When a unit loses its last officer in a role, the unit is removed, provided
-// that another listed unit has such an officer. Built-in roles, such as administrator, need no such update.
+// It also updates f.Roles, which lists the units that perform each role:
+//
+//   - If the officer gains a role, the unit is added to that role's list.
+//   - If the officer loses a role, the district's units with nobody in that role are removed from the list, unless none
+//     of its units would remain.
+//
+// The lists of built-in roles, such as administrator, are left alone.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {

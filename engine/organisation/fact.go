@@ -23,7 +23,7 @@ const (
 	LeaveFact       Kind = "leave"        // an officer's absence; key: officer, a space, the first day
 	BindingFact     Kind = "binding"      // the units that perform a role; key: "role" or "procedure/role"
 	ProcedureFact   Kind = "procedure"    // the version of a procedure in use; key: the procedure's name
-	// legacy: a choice of version (0.4.0); key: the procedure, or "" for a calendar
+	// legacy (0.4.0): the district chose a version of a procedure or calendar; key: the procedure, or "" for a calendar
 	AdoptionFact    Kind = "adoption"
 	TighteningFact  Kind = "tightening"   // legacy: a shortened time limit (up to 0.4.0); key: "procedure/name"
 	ContinuesFact   Kind = "continues"    // another district has merged into this one; key: that district
@@ -89,8 +89,8 @@ func (f *File) Facts() []Fact {
 	}
 
 	for _, unit := range f.Units {
-		// After a merger, this file is recorded in each of the merged districts. A dissolved unit that is written
-		// "district:unit" applies in only one of them, so drop it from the others.
+		// Succeeds lists the dissolved units that this unit replaces. Keep only those of f's district, because after a
+		// merger the list can also name units of the other merged districts.
 		unit.Succeeds = f.ownUnits(unit.Succeeds)
 		add(UnitFact, unit.ID, unit)
 	}
@@ -116,9 +116,9 @@ func (f *File) Facts() []Fact {
 // unique, because an officer cannot have two periods of leave that start on the same day.
 func (l *Leave) key() string { return l.Officer + " " + l.From.String() }
 
-// Diff returns the changes that turn the facts in before into the facts in after. An added or modified fact is returned
-// as it is in after. A removed fact is returned with an empty Body. Both lists must be sorted by kind and key, as
-// [File.Facts] returns them.
+// Diff returns the changes that turn the first list of facts into the second. An added or modified fact is returned
+// with its new Body, and a removed fact with an empty Body. Both lists must be sorted by kind and key, as [File.Facts]
+// returns them.
 func Diff(before, after []Fact) []Fact {
 	var changes []Fact
 	for len(before) > 0 || len(after) > 0 {

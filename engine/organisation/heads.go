@@ -8,12 +8,11 @@ import (
 // HeadsOver chooses who should be told of a problem, such as a delay, and returns their ids, sorted. The first two
 // arguments list the units and the officers that are involved in the problem.
 //
-// The search begins at the lowest unit that contains all the involved units. It chooses that unit's head or, during the
-// head's leave, the head's uninvolved substitutes. It moves up one level if the head is involved, or if there is nobody
-// to choose. The highest head is the last resort.
+// It chooses the nearest head who oversees all those units and is not involved. If that head is on leave, it chooses
+// the head's uninvolved substitutes or, if none is present, looks higher up. The highest head is the last resort.
 //
-// If the units are in several trees, each tree gets its own result. A dissolved unit counts as its successor. An
-// unknown unit could be anywhere, so it escalates the problem to the top of every tree.
+// A district can have several trees of units, and each tree is searched separately. A dissolved unit counts as its
+// successor. If a unit is unknown, the problem goes to the top of every tree.
 func (v *View) HeadsOver(units, named []string, now time.Time) []string {
 	var heads []string
 	for i := range v.resolved {
@@ -50,14 +49,15 @@ func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 	return lowest
 }
 
-// firstImpartial chooses who should review a problem. It starts at the given unit and walks up the tree, until it finds
-// a head who is not involved. The second argument lists the officers who are involved.
+// firstImpartial chooses who should review a problem that involves the named officers. It starts at the given unit and
+// walks up the tree, until it finds a head who is not involved.
 //
 // If that head is on leave, the result is the head's substitutes who are present and not involved. If there are none,
 // the search continues upwards.
 //
-// The last resort is the highest head, or the uninvolved substitutes who are acting for that head. The result is nil if
-// the starting unit is nil, or if no unit on the way has a head.
+// If the search finds nobody, the result is the highest head, even if that head is involved. If uninvolved substitutes
+// are acting for that head, they are returned instead. The result is nil if the starting unit is nil, or if no unit on
+// the way has a head.
 func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []string {
 	isNamed := func(officer string) bool { return slices.Contains(named, officer) }
 

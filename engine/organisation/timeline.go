@@ -148,8 +148,8 @@ func (t *Timeline) Facts() []Fact {
 	return t.facts
 }
 
-// Preview returns the view that would result from recording the district file f. It does not modify t. The file must
-// have passed [File.Check].
+// Preview returns the district's organisation as it would be if the configuration file f were applied. It does not
+// modify t. The file must have passed [File.Check].
 func (t *Timeline) Preview(f *File) (*View, error) {
 	v := t.Latest()
 	return v.with(v.position, v.zone, t.DiffFile(f))
@@ -159,8 +159,8 @@ func (t *Timeline) Preview(f *File) (*View, error) {
 // is the position of the last change in the district's configuration log. The zone parameter is the time zone of the
 // district's calendar.
 //
-// With returns [ErrOrder] if the time is earlier than the previous time, or if the position does not increase. It
-// returns a [*ChangeError] if a change is malformed or removes something that does not exist.
+// It returns [ErrOrder] if the time is earlier than the previous time, or if the position does not increase. It returns
+// a [*ChangeError] if a change is malformed or removes something that does not exist.
 func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, changes []Fact) (*Timeline, error) {
 	var moments []moment
 	if t != nil {
@@ -216,8 +216,9 @@ func (t *Timeline) Versions(procedure string) []int {
 	return t.versionsIn(procedure, len(t.moments))
 }
 
-// VersionsBefore is like [Timeline.Versions], but ignores changes recorded at or after the given instant. The last
-// element, if any, is the version that applied at that instant.
+// VersionsBefore returns the versions of a procedure that the district has run, like [Timeline.Versions], but ignores
+// changes recorded at or after the given instant. The last element, if any, is the version that applied at that
+// instant.
 func (t *Timeline) VersionsBefore(procedure string, instant time.Time) []int {
 	return t.versionsIn(procedure, t.countBefore(instant))
 }

@@ -7,12 +7,13 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Abbreviates reports whether short could be an abbreviation of long, where both are Vietnamese titles of units. For
-// example, "VH-XH" abbreviates "Phòng Văn hóa - Xã hội". District setup uses it to recognise a unit that is written in
-// several ways.
+// Abbreviates compares two Vietnamese unit titles, and reports whether the first could be an abbreviation of the
+// second. For example, "VH-XH" abbreviates "Phòng Văn hóa - Xã hội". District setup uses it to recognise a unit that is
+// written in several ways.
 //
-// Each word or initial of short must match a word of long, in the same order. The first words must match, except that
-// short may omit a leading "Phòng" (office). Both titles need at least two words or initials.
+// Each word or initial of the short title must match a word of the long title, in the same order. The first words must
+// match, except that the short title may omit a leading "Phòng" (office). Both titles need at least two words or
+// initials.
 func Abbreviates(short, long string) bool {
 	unmatched := wordsOfTitle(short)
 	all := wordsOfTitle(long)

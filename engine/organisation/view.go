@@ -60,11 +60,10 @@ func (v *View) ContinuedBy() string {
 // time limits for each class. The caller must not modify the result.
 func (v *View) Classes() []string { return v.classes }
 
-// IsDepartment reports whether the district is a department: an office above the commune, which is the lowest level of
-// government.
+// IsDepartment reports whether the district is a department: an office above the lowest (commune) level of government.
 //
-// If the district takes its configuration from a province, the answer was fixed when it began to do so. Otherwise the
-// answer comes from the Level of its units. At least one unit must state a level, and none may state "commune".
+// If the district takes its configuration from a province, the result is [Membership.IsDepartment]. Otherwise it is
+// true if at least one unit has a Level, and no unit has the level "commune".
 func (v *View) IsDepartment() bool {
 	if v.membership != nil {
 		return v.membership.IsDepartment
@@ -197,7 +196,7 @@ func (v *View) IsAbove(a, b string) bool {
 // procedure to get the general choice. A child procedure that the compiler generated, such as "permit--opinion", uses
 // the units of its parent ("permit").
 //
-// If a role such as "head@tax" has no units of its own, the units of its body ("tax") are used; see [UnitsOfBody].
+// A role such as "head@tax" (head of the tax office) falls back to the units chosen for "tax"; see [UnitsOfBody].
 func (v *View) BoundUnits(procedure, role string) []string {
 	procedure, _, _ = strings.Cut(procedure, "--")
 	_, body, hasBody := strings.Cut(role, "@")
@@ -546,9 +545,9 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 	return slices.CompactFunc(bounds, time.Time.Equal)
 }
 
-// File converts the view back to a district file, for example to export or edit the configuration. The district
-// parameter is the district's id, and people supplies the officers' personal details. The title and calendar stay
-// empty, because a view does not hold them.
+// File converts the view back to a district file, for example to export or edit the configuration. The arguments are
+// the district's id and the officers' personal details. The title and calendar stay empty, because a view does not hold
+// them.
 //
 // The caller may modify the result, except for the parts that it shares with the view: the values that Wards and
 // Membership point to, and each leave's Hours.

@@ -89,12 +89,13 @@ func (c *compiler) checkReturnedLimit(field *Field) {
 	}
 }
 
-// inDescendant helps to find out whether an applicant could influence a time limit through a child case. Parents and
-// children copy field values to each other. inDescendant follows the copies of one field through all levels of child
-// cases, and reports whether the test function returns true for any of them.
+// inDescendant traces a field's value through child cases, to find out whether an applicant could influence a time
+// limit. Parents and children copy field values to each other. inDescendant visits each linked field in the children,
+// grandchildren and so on, and reports whether test returns true for any of them.
 //
-// The link function chooses which copies to follow: given a parent's field, it returns the corresponding fields of the
-// child. The search stops at a field marked "by: applicant", where the applicant's influence is intended.
+// The link function maps a parent's field to a child's fields. Pass [Child.passedAs] for values copied to the child, or
+// [Child.returnedFrom] for values copied back. The search stops at a field marked "by: applicant", where the
+// applicant's influence is intended.
 func (c *compiler) inDescendant(
 	field string, link func(*Child, string) []string, test func(*Machine, string) bool,
 ) bool {
@@ -185,8 +186,8 @@ func (m *Machine) asksApplicantFor(field string) bool {
 // date. It covers the limits of timers, states, steps at other offices, child cases, automatic transitions and
 // suspensions.
 //
-// Only direct reads count. For example, a limit for remote districts does not count as reading the [Place] field,
-// although that field selects the district.
+// Only direct reads count. For example, a field may name a district, and a limit may be longer if that district is
+// remote. Such a limit does not count as reading the field.
 func (m *Machine) limitReads(field string) bool {
 	if slices.ContainsFunc(m.Timers, func(timer *Timer) bool { return timer.Within.reads(field) }) {
 		return true
@@ -204,7 +205,7 @@ func (m *Machine) limitReads(field string) bool {
 
 // checkIssuedBeforeWait reports warning C71 if the office adds a document to the case and then waits for the applicant
 // to act, without issuing the document to the applicant. For example, the applicant might be asked to pay without
-// seeing the fee notice. The from parameter is the state that the transition leaves.
+// seeing the fee notice. The arguments are a state and one of its transitions.
 func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
 	// Skip documents that come from the applicant. Either the applicant can make this transition, or the case was
 	// waiting for the applicant and the office is recording what they brought.
@@ -213,8 +214,8 @@ func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
 	}
 
 	for _, branch := range transition.Branches {
-		// The target is nil if the branch keeps the state, refuses the command or names an unknown state. Also skip a
-		// state in which the applicant only collects the answer, because that needs no document.
+		// Skip the branch unless it leads to a state in which the applicant must do something. Merely collecting the
+		// result does not count, because that needs no document.
 		to := c.m.State(branch.To)
 		if to == nil || !c.m.asksApplicant(to) {
 			continue

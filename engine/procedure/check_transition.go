@@ -143,9 +143,11 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 	})
 }
 
-// checkChoose validates a transition's "choose" key, a list of branches of which the first with a true condition is
-// taken. There must be at least two branches. The last is the default and must have no condition, and every other
-// branch must have one. Violations of these rules are error C13.
+// checkChoose validates the branches listed under a transition's "choose" key. A case takes the first branch whose
+// condition is true.
+//
+// There must be at least two branches. The last is the default and must have no condition, and every other branch must
+// have one. Violations of these rules are error C13.
 func (c *compiler) checkChoose(path string, transition *TransitionDef) {
 	count := len(transition.Choose)
 	if count == 0 {
@@ -161,7 +163,7 @@ func (c *compiler) checkChoose(path string, transition *TransitionDef) {
 		}
 
 		at := indexPath(path+".choose", i)
-		// A branch that refuses rejects the command, so nothing else in it could take effect.
+		// If Refuse is set, the command is rejected, so nothing else in the branch could take effect.
 		hasEffect := branch.To != "" || branch.SendsBack || len(branch.Needs) > 0 || len(branch.Issues) > 0
 		if !branch.Refuse.IsZero() && hasEffect {
 			c.addError("C13 refuse", at)
@@ -182,9 +184,8 @@ func (c *compiler) checkChoose(path string, transition *TransitionDef) {
 		c.addError("C13", path+".choose")
 	}
 
-	// A transition marked "sends_back" must lead to another state. checkTransitionInState checks that rule for each
-	// branch, but would miss a transition in which no branch has a target. That is because buildBranches copies the
-	// flag only to branches with a target.
+	// A transition marked "sends_back" must lead to another state. Check here that some branch does. Otherwise no
+	// compiled branch would inherit the mark, and checkTransitionInState would miss the mistake.
 	if transition.SendsBack && len(transition.destinations()) == 0 {
 		c.addError("C29 stays", path)
 	}
@@ -272,7 +273,7 @@ func (c *compiler) checkTransitionInState(def *StateDef, state *State, transitio
 //   - A request for missing documents also needs the list of those documents.
 //   - An apology also needs exactly one new due date.
 func (c *compiler) checkGrounds(transition *Transition) {
-	// A transition with "by: parent" can be made by the engine, even if a person may make it too.
+	// The engine also makes a transition marked "by: parent", when the parent case ends.
 	isMadeByEngine := transition.Automatic() || slices.Contains(transition.By, ByParent)
 
 	for i := range transition.Branches {
@@ -282,8 +283,8 @@ func (c *compiler) checkGrounds(transition *Transition) {
 		}
 		issues := slices.Concat(transition.Issues, branch.Issues)
 
-		// An attachment is the file uploaded for a declared document. The engine must not issue one, because no person
-		// would be there to see the error if the file is missing.
+		// Only a person may send the applicant an uploaded file (an attachment). If the engine did so and the file were
+		// missing, nobody would see the error.
 		attachment := slices.IndexFunc(issues, IssuedDocument.IsAttachment)
 		if attachment >= 0 && isMadeByEngine {
 			c.addError("C04", branch.path, string(issues[attachment]), wantPerson)
@@ -336,8 +337,8 @@ func (c *compiler) slipContentOf(needs []Need) slipContent {
 		}
 	}
 
-	// An apology for a delay prints this date as the new due date. A second date, even an optional one, would make that
-	// ambiguous.
+	// An apology for a delay prints its date input as the new due date. A second date input, even an optional one,
+	// would make that ambiguous.
 	content.hasOneDate = requiredDates == 1 && !hasOptionalDate
 	return content
 }

@@ -11,7 +11,8 @@ func CompileUnchecked(d *Definition) *Machine {
 
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {
-			// Skip a child that has its own procedure file, and a request that an earlier state has already added.
+			// Generate a procedure only for work sent to another office (a request), and only once per name. Other
+			// children have their own procedure files.
 			if !child.IsRequest() || c.m.Request(child.Name) != nil {
 				continue
 			}

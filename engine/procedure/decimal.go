@@ -76,8 +76,8 @@ func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 		return false
 	}
 
-	// A guard must not read personal data, because the journal stores only a hash of it. Check that here, because walk
-	// does not visit the operands of this comparison.
+	// A condition must not read personal data, because the journal stores only a hash of it. Check that here, because
+	// the caller will not visit the operands of this comparison.
 	for _, arg := range args {
 		if field := gc.fieldRead(arg); field != nil && field.Personal {
 			gc.addError("C20", field.Name)

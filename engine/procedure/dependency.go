@@ -88,9 +88,9 @@ func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []Dependen
 	}
 }
 
-// supplier is one procedure in the search for procedures that require each other's results; see
-// [Machine.DependencyCycles]. It "supplies" its result to other procedures as a document. The graph field holds the
-// procedure's own states and transitions.
+// supplier represents one procedure for [Machine.DependencyCycles], which finds procedures that require each other's
+// results. A procedure "supplies" its result to the others as a document. The graph field holds the procedure's own
+// states and transitions.
 type supplier struct {
 	machine *Machine
 	graph   *graph
@@ -113,8 +113,8 @@ func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	all := suppliers{{machine: m}}
 	byName := map[string]*supplier{m.Name: all[0]}
 
-	// supplierOf returns the node for the named procedure, and adds the node to all on first use. It returns nil if
-	// lookup cannot find the procedure.
+	// supplierOf returns the node for the named procedure, and adds the node to the graph on first use. It returns nil
+	// if lookup cannot find the procedure.
 	supplierOf := func(name string) *supplier {
 		if s, seen := byName[name]; seen {
 			return s
@@ -147,17 +147,17 @@ func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	return all
 }
 
-// needsResultOf reports whether one of the documents of procedure s is the result of the procedure other.
+// needsResultOf reports whether the given procedure issues one of the documents that procedure s uses.
 func (s *supplier) needsResultOf(other *supplier) bool {
 	comesFromOther := func(doc Document) bool { return slices.Contains(s.sources[doc.Name], other) }
 	return slices.ContainsFunc(s.machine.Documents, comesFromOther)
 }
 
-// markObtainable works out which procedures an applicant can complete when starting with no documents. It sets the
-// obtainable and blockers fields of every supplier. Completing one procedure can unblock another, so it repeats until
-// nothing changes.
+// markObtainable works out which procedures an applicant can complete when starting with no documents. Each supplier
+// represents one procedure, and gets its obtainable and blockers fields set. Completing one procedure can unblock
+// another, so markObtainable repeats until nothing changes.
 func (all suppliers) markObtainable() {
-	// Discard the previous results, because DependencyCycles removes sources between its rounds.
+	// Discard the previous results, because DependencyCycles changes the dependency graph between calls.
 	for _, s := range all {
 		s.obtainable = false
 		s.dependencies = nil
@@ -180,7 +180,8 @@ func (all suppliers) markObtainable() {
 	}
 }
 
-// lacks reports whether the document named doc comes only from procedures that are not yet marked as obtainable.
+// lacks reports whether an applicant has no known way to get the named document. That is so if the document comes only
+// from the procedures in s.sources, and markObtainable has not yet found that any of them can be completed.
 func (s *supplier) lacks(doc string) bool {
 	sources, ok := s.sources[doc]
 	return ok && !slices.ContainsFunc(sources, func(source *supplier) bool { return source.obtainable })
@@ -216,9 +217,9 @@ func (s *supplier) findBlockers() []string {
 		}
 	}
 
-	// The case cannot succeed, so find where it is stopped. The frontier holds the edges that it can attempt: those
-	// that open a case, and those that leave a reached state. An edge's missing documents are blockers only if the edge
-	// leads on to Done through states that were not reached.
+	// The case cannot succeed, so find where it gets stuck. Look at every transition that it can attempt, and keep
+	// those that would take it into unreached states and on to Done. The documents that these transitions lack are the
+	// blockers.
 	leadsToResult := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
 	frontier := slices.Clone(s.graph.openings)
 	for i, edges := range s.graph.out {
@@ -261,10 +262,11 @@ func (all suppliers) dependenciesOf(s *supplier) []bool {
 	return s.dependencies
 }
 
-// isDeadlocked reports whether procedure s is part of a deadlock: s is waiting for the results of other procedures, and
-// all of those are in turn waiting for s, directly or indirectly. (Graph theory calls this a knot.)
+// isDeadlocked reports whether procedure s is part of a deadlock: s is waiting for documents that other procedures
+// issue, and all of those procedures are in turn waiting for s, directly or indirectly. (Graph theory calls this a
+// knot.)
 //
-// Being on a cycle is not enough, because a document may have another source outside the cycle.
+// Being on a cycle is not enough, because a procedure outside the cycle may issue the same document.
 func (all suppliers) isDeadlocked(s *supplier) bool {
 	if len(s.blockers) == 0 {
 		return false
@@ -278,12 +280,11 @@ func (all suppliers) isDeadlocked(s *supplier) bool {
 	return true
 }
 
-// shortestCycle describes, for a warning, how procedure s depends on its own result. The cycle starts with doc, a
-// document that s requires and that an applicant cannot obtain. The caller must know that such a cycle exists; see
-// isDeadlocked.
+// shortestCycle describes, for a warning, how procedure s depends on its own result. The cycle starts with the given
+// document, which s requires. The caller must know that such a cycle exists; see isDeadlocked.
 //
-// The path result has a form such as "alley (land_plan) → land-use (alley_plan) → alley". Each procedure is followed by
-// the document that it requires from the next. The titles result is the same text with display titles instead of names.
+// The first result looks like "alley (land_plan) → land-use (alley_plan) → alley". Each procedure is followed by the
+// document that it requires from the next. The second result is the same text with display titles instead of names.
 func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
 	last := s.searchCycle(doc)
 
@@ -316,8 +317,8 @@ type dependencyStep struct {
 }
 
 // searchCycle finds the shortest cycle by which a procedure depends on its own result. It starts with doc, a document
-// that the procedure requires. It then follows the procedures that issue that document, their own blocking documents,
-// and so on.
+// that the procedure requires. It visits the procedures that issue doc, then those that issue the documents which they
+// in turn are missing, and so on.
 //
 // It returns the last step of the cycle, which links back to the earlier steps. It panics if there is no cycle.
 func (s *supplier) searchCycle(doc string) *dependencyStep {
@@ -357,8 +358,8 @@ func (c *compiler) checkDependencies() {
 		}
 	}
 
-	// Only build the other procedures, without their guards. Compiling them would check their dependencies too, and a
-	// cycle would then cause endless recursion.
+	// Build only the structure of the other procedures. A full compilation would check their dependencies too, and
+	// would recurse forever on a cycle.
 	lookup := func(name string) *Machine {
 		def := c.children(name)
 		if def == nil {

@@ -15,8 +15,8 @@ type Diagnostic struct {
 	// Cause selects one of several messages for the same Code, as in "untitled". It is often empty.
 	Cause string
 	// Path locates the problem in the YAML file, as in "states.sign.transitions.send_back.to". List items are numbered
-	// from 1, as in "timers.legal.within.2.when". The number may be omitted if a list has only one item. A transition
-	// that is declared under the key everywhere has its path under that key.
+	// from 1, as in "timers.legal.within.2.when". The number may be omitted if a list has only one item. For a
+	// transition that the file declares for all states, the path starts with "everywhere".
 	//
 	// The path may name a key that is missing from the file. To find a line number, use the longest prefix that exists.
 	Path    string
@@ -162,8 +162,8 @@ var messages = map[string]i18n.Text{
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),
 }
 
-// tooManyPaths replaces the usual message of C35 if the search for a timer's longest path gave up. Its only argument is
-// the timer's name.
+// tooManyPaths is the warning given when a procedure has too many paths to check that each fits within a timer's limit.
+// It replaces the usual message of diagnostic C35. Its only argument is the timer's name.
 var tooManyPaths = i18n.T("the paths under timer «{0}» have more than 100000 steps, so their duration was not checked; simplify the loops")
 
 // bilingualArgs marks, by code and index, the arguments of diagnostics that may have the form "Vietnamese | English".
@@ -177,9 +177,6 @@ var bilingualArgs = map[string]map[int]bool{
 
 // Text returns the diagnostic's message, which states the problem and how to fix it. The message includes the Hint, but
 // not the Code or the Path. An unknown Code has an empty message.
-//
-// C35 warns that a procedure's steps take longer than a timer allows. With only one argument, it means instead that
-// there were too many paths to check.
 func (f Diagnostic) Text() i18n.Text {
 	message, ok := messages[f.Code+" "+f.Cause]
 	if !ok {

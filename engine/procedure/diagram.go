@@ -21,7 +21,8 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 		limit := i18n.T("limit: %s", s.Within.Text())
 		lines = append(lines, owner.In(lang), limit.In(lang))
 	}
-	// A state with At also has WaitsFor set, but the name of the office is more informative.
+	// If another office carries out this step, name that office. Such a state also has WaitsFor set, but that is less
+	// informative.
 	if s.At != "" {
 		lines = append(lines, i18n.T("at the office «%s»", s.Agency).In(lang))
 	} else if s.WaitsFor != "" {
@@ -34,7 +35,8 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 		}
 
 		line := i18n.T("child %s: %s", child.Name, child.Procedure).In(lang)
-		// An opinion's procedure has a generated name, so show the office and the time limit instead.
+		// This child case only asks another office for an opinion. The name of its procedure is generated, so show the
+		// office and the time limit instead.
 		if child.IsOpinion() {
 			line = i18n.T("asks %s for an opinion within %s", m.OfficeTitle(child.At), child.Within.Text()).In(lang)
 		}

@@ -9,7 +9,7 @@ import (
 
 // Document declares a document, such as an application form, that a procedure's transitions can require or issue.
 type Document struct {
-	// Name identifies the document in the keys needs and issues of a procedure file.
+	// Name is how a procedure file refers to the document, under "needs" and "issues".
 	Name string
 	// Title is the name that people see.
 	Title i18n.Text

@@ -69,7 +69,8 @@ const (
 	District Type = "district"
 )
 
-// OtherDistrict is the value of a [District] field that stands for any office outside the province's districts.
+// OtherDistrict is a special value for fields of type [District]. It stands for any office outside the province's
+// districts.
 const OtherDistrict = "other"
 
 // fieldTypes lists every Type, sorted.

@@ -17,7 +17,7 @@ const MaxLength = 4000
 var fillers = []string{ByApplicant, ByOffice, ByParent}
 
 // MayFill reports whether an actor of the given kind may set the field's value. A procedure can reserve a field for one
-// kind of actor with [Field.By]. The who parameter is one of:
+// kind of actor with [Field.By]. The kinds are:
 //
 //   - [ByParent], a parent case, which may set any field.
 //   - [ByOffice], an officer or a program, which may set any field that is not reserved for the parent.
@@ -37,7 +37,8 @@ func (f *Field) MayFill(who string) bool {
 	return !isOfOthers && !isFee && !f.IsOnline()
 }
 
-// IsOnline reports whether f is the Boolean field named [Online], which the engine sets when an applicant opens a case.
+// IsOnline reports whether f is the Boolean field "online". The engine sets that field when applicants open a case
+// themselves.
 func (f *Field) IsOnline() bool { return f.Name == Online && f.Type == Boolean }
 
 // Length returns the minimum and maximum number of characters in the value of a [String] field. The defaults are 0 and

@@ -54,8 +54,8 @@ func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 
 // FromEvents converts the events of a looplab/fsm machine into the skeleton of a [Definition]. A new case starts in the
-// state named initial. Each event becomes a transition in each of its source states. A state that no event leaves
-// becomes a final state with the outcome [Done]. Names are also used as titles.
+// given initial state. Each event becomes a transition in each of its source states. A state with no outgoing
+// transition becomes a final state with the outcome [Done]. Names are also used as titles.
 //
 // The caller must add the procedure's name, title, legal basis and roles, and say who may open a case. Each state that
 // is not final also needs an owner, a duty and a time limit. [Compile] reports what is still missing.

@@ -33,8 +33,8 @@ func newGraph(m *Machine) *graph {
 		for i := range transition.Branches {
 			branch := &transition.Branches[i]
 
-			// A branch that stays or refuses has no destination, and so gets no edge. Also skip a branch that names its
-			// own state: that is error C11, and should not be reported again as a cycle.
+			// Skip a branch without a destination. Also skip a branch that leads back to its own state: that mistake is
+			// reported elsewhere (C11), and should not be reported again as a cycle.
 			to := slices.IndexFunc(m.States, func(s *State) bool { return s.Name == branch.To })
 			if to >= 0 && to != from {
 				edges = append(edges, edge{from: from, to: to, transition: transition, branch: branch})
@@ -61,7 +61,7 @@ func newGraph(m *Machine) *graph {
 func (g *graph) starts() []int { return mapSlice(g.openings, func(e edge) int { return e.to }) }
 
 // reach returns the set of states that are reachable from the given states, including those states. The result is
-// indexed by state. It follows only the edges for which use returns true, or all edges if use is nil.
+// indexed by state. It follows only the edges that the given filter accepts, or all edges if the filter is nil.
 func (g *graph) reach(from []int, use func(edge) bool) []bool {
 	seen := make([]bool, len(g.states))
 	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
@@ -79,10 +79,8 @@ func (g *graph) reach(from []int, use func(edge) bool) []bool {
 	return seen
 }
 
-// reachBack returns the set of states from which a case can reach one of the given target states. The set includes the
-// targets themselves. An edge is followed only if the use function returns true for it.
-//
-// The parameter named to is the set of targets. Like the result, it is indexed by state.
+// reachBack returns the set of states from which a case can reach one of the given target states, including the targets
+// themselves. Both sets are indexed by state. It follows only the edges that the given filter accepts.
 func (g *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	seen := slices.Clone(to)
 
@@ -113,7 +111,7 @@ func (g *graph) isEnteredFrom(sources []bool, target int) bool {
 }
 
 // shortestPath returns the states on a shortest path from the opening of a case to the target state, or nil if there is
-// no path. It follows only the edges for which use returns true. The path serves as an example in error messages.
+// no path. It follows only the edges that the given filter accepts. The path serves as an example in error messages.
 func (g *graph) shortestPath(target int, use func(edge) bool) []int {
 	var queue [][]int // paths to extend, in breadth-first order
 	for _, e := range g.openings {
@@ -149,8 +147,8 @@ type cycle struct {
 	closing edge
 }
 
-// cycles finds loops in the state graph, using only the edges for which use returns true. It ignores states that no
-// case can reach.
+// cycles finds loops in the state graph, following only the edges that the given filter accepts. It ignores states that
+// no case can reach.
 //
 // It returns one cycle for each back edge of a depth-first search. The result may not include every cycle, but is empty
 // only if there are none.
@@ -179,8 +177,8 @@ func (g *graph) cycles(use func(edge) bool) []cycle {
 		done[s] = true
 	}
 
-	// Start where cases start, so that the closing edge is the one that leads back to an earlier step. Then try all
-	// other states, because the selected edges may not reach them.
+	// Search from a new case's first states, so that the last edge of each cycle is the one that leads back to an
+	// earlier step. Then search from all other states, which the filter may have cut off.
 	roots := g.starts()
 	for s := range g.states {
 		roots = append(roots, s)

@@ -335,9 +335,9 @@ func mentionedFields(e ast.Expr) []string {
 // visitReads finds each place where the CEL expression e reads a field's value. The compiler uses it to reject
 // conditions that might read a missing value.
 //
-// At each place, it calls the read function with the field's name and the set of fields that are certain to have a
-// value there. That set starts as the known parameter, and has() tests add to it. For example, in "has(data.area) &&
-// data.area > 5", the set includes "area".
+// At each place, the callback receives the field's name and the fields that are certain to have a value there. These
+// are the fields in the given set, plus those guaranteed by a has() test. For example, in "has(data.area) && data.area
+// > 5", area is certain to have a value when it is read.
 //
 // The has() test may also come second, because CEL ignores an error on one side of && or || if the other side decides
 // the result.
@@ -352,8 +352,8 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	args := operands(e)
 	switch op := operator(e); op {
 	case operators.LogicalAnd, operators.LogicalOr:
-		// One side matters only if the other side does not decide the result: that is, if the other is true for &&, or
-		// false for ||.
+		// In a && b, each side matters only if the other is true, so it may assume that the other is true. In a || b,
+		// it may assume that the other is false.
 		undecided := op == operators.LogicalAnd
 		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
 		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)

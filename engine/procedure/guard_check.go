@@ -15,8 +15,8 @@ import (
 )
 
 // guardCheck validates the syntax tree of a guard (a condition written in CEL) before CEL checks its types. It records
-// errors at path, the guard's location in the procedure file, and sets faulty if there are any. It reports mistakes
-// that CEL would accept, or would explain less clearly:
+// errors at the guard's location in the procedure file. It reports mistakes that CEL would accept, or would explain
+// less clearly:
 //
 //   - features of CEL that guards may not use (C18)
 //   - nested loops, such as all() inside exists() (C19)
@@ -42,11 +42,11 @@ func (gc *guardCheck) unsupported(name string) {
 	gc.addError("C18", i18n.T("%s is not part of the guard language", name).String())
 }
 
-// walk validates a CEL expression from a procedure's condition, including all subexpressions, and records any errors.
-// It also modifies the expression: a number that is compared with a Decimal field is converted to millionths; see
-// checkDecimals.
+// walk validates a guard (a condition in a procedure, written in CEL) or part of one, including all subexpressions, and
+// records any errors. It also modifies the expression: a number that is compared with a Decimal field is converted to
+// millionths; see checkDecimals.
 //
-// If expr is inside a call of all() or exists(), the loop parameter is that call. Otherwise it is nil.
+// The second argument is the call of all() or exists() that encloses expr, or nil if there is none.
 func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 	switch expr.Kind() {
 	case ast.LiteralKind:
@@ -57,7 +57,8 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 		}
 
 	case ast.IdentKind:
-		// A namespace such as data cannot be used on its own. Unknown identifiers are left to CEL's type check.
+		// A namespace, such as "data" in "data.area", cannot be used on its own. Unknown identifiers are left to CEL's
+		// type check.
 		if isRoot(expr) {
 			gc.unsupported(expr.AsIdent())
 		}
@@ -71,7 +72,7 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 
 	case ast.CallKind:
 		name := operator(expr)
-		// Guards may use only the operators and functions that are listed in operations.
+		// Reject any operator or function that is not on the allowlist.
 		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == name }) {
 			gc.unsupported(strings.ReplaceAll(name, "_", "")) // CEL marks the operands with _, as in _[_]
 			return
@@ -180,8 +181,8 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 	}
 }
 
-// outcomeField describes the elements of the CEL variable outcomes as an Enum field, so that literals can be checked
-// against the valid outcomes.
+// outcomeField is a made-up Enum field whose values are all the ways in which a case can end. It is used to catch a
+// misspelt outcome in a condition such as "'refused' in outcomes".
 var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
 // possibleValues returns the possible values of the CEL expression e, in the form of a Field. The caller uses it to
@@ -216,7 +217,7 @@ func (gc *guardCheck) childValues(name, field string) []string {
 		return nil
 	}
 	childDef := gc.c.def.definitionOf(child, gc.c.children)
-	// checkChild reports an unknown procedure. Without values, Field.accepts lets any literal pass.
+	// checkChild reports an unknown procedure. A nil result turns off the check of values, which avoids a second error.
 	if childDef == nil {
 		return nil
 	}
@@ -254,8 +255,8 @@ func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 // The result is always false for an Instant, because conditions have no syntax for a time. It is also false for a
 // Decimal; use checkDecimals for those fields.
 func (f Field) accepts(literal ref.Val) bool {
-	// If the field itself is invalid, that error is reported elsewhere. Accept any literal, to avoid a second error. An
-	// Enum without values may also stand for an unknown child case; see childValues.
+	// The field's type or possible values are unknown, because of a mistake that is reported elsewhere. Accept any
+	// literal, to avoid a second error.
 	isEmptyEnum := f.Type == Enum && len(f.Values) == 0
 	if !slices.Contains(fieldTypes, f.Type) || isEmptyEnum {
 		return true

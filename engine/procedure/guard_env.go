@@ -57,8 +57,8 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 }
 
 // newCELEnv returns the CEL environment in which the conditions of a procedure are compiled. The environment allows
-// only the operators and functions in operations, and knows the fields, states, events, child cases and timers that def
-// declares.
+// only the operators and functions listed in the [operations] table. It knows the fields, states, events, child cases
+// and timers that def declares.
 func newCELEnv(def *Definition) *cel.Env {
 	subset := env.NewLibrarySubset().AddIncludedMacros("has", "all", "exists", "exists_one")
 	for _, op := range operations {
@@ -79,8 +79,7 @@ func newCELEnv(def *Definition) *cel.Env {
 		cel.Variable("classes", types.NewListType(types.StringType)),
 	)
 	if err != nil {
-		// This is a bug and not an error in the file. Only the type provider depends on def, and setting the provider
-		// cannot fail.
+		// Nothing in a procedure file can cause this error, so it is a bug.
 		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
 	return celEnv
@@ -105,9 +104,9 @@ func (a *activation) ResolveName(name string) (any, bool) {
 
 func (a *activation) Parent() cel.Activation { return nil }
 
-// factTypes implements CEL's types.Provider. It presents the names that a procedure declares as struct fields: for
-// example, the state "sign" becomes the field sign of the variable visits. CEL can then reject an unknown name at
-// compile time, and has() works on fields.
+// factTypes implements CEL's types.Provider. It turns a procedure's declared names into struct fields. For example, a
+// state named "sign" makes the expression "visits.sign" valid. CEL can then reject an unknown name at compile time, and
+// has() works on fields.
 type factTypes struct {
 	structs map[string]map[string]*types.FieldType
 }

@@ -81,8 +81,8 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 	return titles
 }
 
-// describer translates a guard (a condition written in CEL) into plain words, for [Guard.Text]. It sets failed if any
-// part of the condition cannot be described. The caller must then discard the whole description.
+// describer translates a guard (a condition written in CEL) into plain words, for [Guard.Text]. If any part of the
+// condition cannot be described, describer.failed becomes true, and the caller must discard the whole description.
 type describer struct {
 	*guardEnv
 	failed bool
@@ -179,7 +179,7 @@ func connective(e ast.Expr) string {
 	args := operands(e)
 
 	if isAndOr(op) {
-		// The description omits the has() test, and therefore this operator too.
+		// "has(data.area) && data.area > 5" is described by its right side alone.
 		if isPresenceTest(args[0], args[1]) {
 			return connective(args[1])
 		}
@@ -202,8 +202,8 @@ func connective(e ast.Expr) string {
 	}
 }
 
-// isPresenceTest reports whether e only tests for a field that the following expression, next, goes on to use. An
-// example is the left side of "has(data.area) && data.area > 5". A negated has() counts too.
+// isPresenceTest reports whether the first expression is a has() test for a field that the second expression uses, as
+// in "has(data.area) && data.area > 5". A negated has() counts too.
 //
 // Such a test only makes it safe to read the field, so it is left out when the condition is described to users.
 func isPresenceTest(e, next ast.Expr) bool {
@@ -344,8 +344,8 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	return i18n.T("%s and %s", left, right)
 }
 
-// operand describes one side of a CEL comparison in plain words. The parameter e is that side. The parameter other is
-// the opposite side, which decides how to format a literal, for example as money.
+// operand describes e, one side of a CEL comparison, in plain words. The second argument is the opposite side, which
+// decides how to format a literal, for example as money.
 //
 // Only literals, fields and counters (such as count.sign) can be described. For anything else, operand sets d.failed.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
@@ -362,14 +362,13 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	return d.fail()
 }
 
-// literal formats the CEL literal e for display in the description of a comparison. The parameter other is the opposite
-// side of the comparison. If that side is a field, its type decides the format. For example, in "data.kind == 'shop'",
-// the literal is shown as the title of that enum value.
+// literal formats e, a literal in a CEL comparison, for display. The second argument is the opposite side of the
+// comparison. If that side is a field, its type decides the format. For example, in "data.kind == 'shop'", the literal
+// is shown as the title of that enum value.
 func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	value := e.AsLiteral().Value()
 	written := fmt.Sprint(value)
-	// Only a comparison with a field needs special formatting. Check the prefix, because an event or a state may have
-	// the same name as a field.
+	// Only a comparison with a field (data.NAME) needs special formatting.
 	name, isField := selectedField(other, "data")
 	if !isField {
 		return i18n.Verbatim(written)

@@ -30,7 +30,7 @@ type Step struct {
 	// Number is "1", "2" and so on in the main path, and "A1", "A2" and so on in path A.
 	Number string
 	// Links lists the ways from this state to other states, with the transitions in the order of the procedure file.
-	// The state's own transitions come before those that are declared under the key everywhere.
+	// The state's own transitions come before the shared ones under the "everywhere" key.
 	Links []Link
 }
 
@@ -49,12 +49,9 @@ type Link struct {
 // NewPaths arranges the states of m as numbered steps, for example for a process map. m must have been compiled from
 // def, which supplies the order of the procedure file.
 //
-// The main path is the first route to the outcome [Done] that a depth-first search finds. The search tries transitions
-// in file order. It tries a transition's default branch first, unless the transition can only end the case. It skips
-// transitions that send the case back or ask for missing documents.
-//
-// The remaining states form further paths. Each of these follows the first forward transition of each state, until it
-// reaches a final state or a state that is already numbered.
+// If possible, the main path leads to the outcome [Done] without sending the case back or asking for missing documents.
+// Where there is a choice, it prefers the transition that comes first in the file. The remaining states form side
+// paths.
 func NewPaths(m *Machine, def *Definition) Paths {
 	finder := pathFinder{machine: m, def: def, placed: map[*State]bool{}}
 	openings := linksOf(m, m.Open)
@@ -108,8 +105,7 @@ type pathFinder struct {
 // searchResult searches depth first for a route to a final state with the outcome Done, starting with one of the given
 // links. It returns the states on the first such route, including the final state, or nil if there is none.
 //
-// It skips links that send the case back or ask for missing documents. It also skips the states in tried, and adds each
-// state that it visits to tried.
+// It skips links that send the case back or ask for missing documents. The map records the states already visited.
 func (f *pathFinder) searchResult(links []Link, tried map[*State]bool) []*State {
 	for _, link := range links {
 		if link.SendsBack || link.asksForDocuments || tried[link.To] {
@@ -166,8 +162,8 @@ func (f *pathFinder) add(chain []*State, next *State) {
 	f.paths = append(f.paths, path)
 }
 
-// linksFrom returns the links from state to other states, in the order of the procedure file. The state's own
-// transitions come before the shared transitions that are declared under the key everywhere.
+// linksFrom returns the links from the given state to other states, in the order of the procedure file. The state's own
+// transitions come before the shared ones under the "everywhere" key.
 func (f *pathFinder) linksFrom(state *State) []Link {
 	var links []Link
 	for _, written := range f.def.State(state.Name).Transitions {
@@ -187,11 +183,11 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 // linksOf returns a [Link] for each branch of the transition that has a destination. Process maps show the first link
 // as the normal route, so the default branch (the one without a condition) is moved to the front.
 //
-// If the transition can only end the case, the branches keep their order. The default is then often not the normal
-// ending, but a partial grant, for example.
+// The exception is a transition that can only end the case. Its branches keep their order, because its default is often
+// an unusual ending, such as granting only part of the application.
 func linksOf(m *Machine, transition *Transition) []Link {
-	// A nil NextOpenState means that the transition can only end the case. ReissueEvent is the exception: it always
-	// gives nil, although it sends the case back.
+	// NextOpenState returns nil if the transition can only end the case. It also returns nil for ReissueEvent, which
+	// does not end the case, so exclude that event.
 	choosesEnding := m.NextOpenState(transition) == nil && transition.Event != ReissueEvent
 
 	var links []Link

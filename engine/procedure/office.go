@@ -35,8 +35,9 @@ type OfficeStep struct {
 	Decides bool      // the office decides in this step; later steps, such as stamping, cannot change the result
 }
 
-// answerPrefix starts the names of the final states of a request to another office. The rest of the name is the event
-// that the office chose for the parent case, as in "did_return_case".
+// answerPrefix begins the name of a final state that records another office's answer. When a case sends work to another
+// office, that office gets a child case, and answers by choosing the parent's next transition. For example, if it
+// chooses "return_case", the child ends in the state "did_return_case".
 const answerPrefix = "did_"
 
 // AnswerOf returns the event that another office has chosen as its answer to a case.
@@ -55,7 +56,7 @@ func AnswerOf(endState string) string {
 // steps. See [State.At].
 func (m *Machine) IsSteps() bool { return m.IsRequest() && !m.IsOpinion() }
 
-// IsSteps reports whether c is the child case in which another office carries out the steps of its parent's state. See
+// IsSteps reports whether c is a child case that delegates part of the parent's procedure to another office. See
 // [State.At].
 func (c *Child) IsSteps() bool { return len(c.Answers) > 0 }
 
@@ -107,8 +108,8 @@ func (m *Machine) RequestTitle(name string) i18n.Text {
 	return i18n.Verbatim(name)
 }
 
-// isAtField reports whether at, which names another office, refers to a field and not to a role. If a role and a field
-// have the same name, the role takes precedence.
+// isAtField reports whether the value of an "at" key, which says which office gets some work, names a field and not a
+// role. If a role and a field have the same name, the role takes precedence.
 func (d *Definition) isAtField(at string) bool {
 	return findNamed(d.Roles, at) == nil && d.field(at) != nil
 }
@@ -159,7 +160,8 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	var returns []Pair
 	for _, transition := range transitions {
 		for _, need := range transition.allNeeds() {
-			// The reason is not a field. It comes from the journal entry that ends the request.
+			// The input "reason" is not a field, so it is not copied. It comes from the journal entry that ends the
+			// request.
 			if need.Name != NeedReason && !fillsName(returns, need.Name) {
 				returns = append(returns, Pair{To: need.Name, From: need.Name})
 			}
@@ -225,9 +227,8 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 		run.steps = []OfficeStepDef{{Name: onward, Title: d.eventTitle(onward), Duty: state.Duty}}
 	}
 
-	// The parent case chooses the time limit when it sends the request, but the generated procedure must still declare
-	// one. nominalLimit takes that stand-in from the first of these budgets that states a duration: the state's own,
-	// and then those of the parent's timers.
+	// The generated procedure must declare a time limit, although the parent case chooses the real one later. Collect
+	// candidates for that placeholder: first the state's limit, then the parent's deadlines.
 	budgets := []BudgetDef{state.Within}
 	for _, timer := range sortedByName(d.deadlines(), func(k TimerDef) string { return k.Name }) {
 		budgets = append(budgets, timer.Within)
@@ -263,11 +264,12 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	return d.deriveRequest(parts)
 }
 
-// outcomeOf returns the outcome with which a child case ends. A parent case opens the child to ask another office for
-// work. That office answers by choosing which transition the parent takes next.
+// outcomeOf returns the outcome of a child case in which another office does work for a parent case. The office answers
+// by choosing the parent's next transition, and the outcome depends on that transition:
 //
-// If the answer returns the parent to an earlier step, the office has handed the work back undone, and the outcome is
-// Transferred. If the answer can issue a refusal, the outcome is Refused. Otherwise it is Done.
+//   - Transferred if it sends the parent back to an earlier step;
+//   - Refused if it can issue a refusal;
+//   - Done otherwise.
 func outcomeOf(answer *TransitionDef) Outcome {
 	refuses := func(b BranchDef) bool { return slices.Contains(b.Issues, Refusal) }
 	switch {
@@ -296,9 +298,8 @@ func DropRepeatedTitles(states []StateDef, events []string) {
 	}
 }
 
-// stepRun holds what [Definition.deriveSteps] needs to generate the procedure of a request. A request is a child case
-// in which another office carries out a series of steps. That office answers by choosing one of the parent case's
-// transitions.
+// stepRun describes a series of steps that another office carries out in a child case. That office answers by choosing
+// one of the parent case's transitions. [Definition.deriveSteps] uses a stepRun to generate the child case's procedure.
 type stepRun struct {
 	parent *Definition
 	steps  []OfficeStepDef // never empty
@@ -383,8 +384,8 @@ func (r *stepRun) share(i int) BudgetDef {
 			sum += step.minutes(column)
 		}
 
-		// A limit of one or two calendar minutes rounds down to 0 working minutes. A share of 0 is invalid, so give
-		// such a step the request's remaining time instead.
+		// A tiny limit can round down to 0 working minutes, which is not a valid share. Give such a step whatever time
+		// the office has left.
 		share := sla.Limit{IsRest: true}
 		if minutes := r.steps[i].minutes(column); minutes > 0 {
 			share = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: sum}
@@ -409,7 +410,8 @@ func conditionsOf(steps []OfficeStepDef) []string {
 	return []string{""}
 }
 
-// conditions returns the source of the condition of each of the step's time limits, or "" for a limit without one.
+// conditions returns one string for each time limit of the step: the condition under which the limit applies, or "" if
+// it is unconditional.
 func (s *OfficeStepDef) conditions() []string {
 	return mapSlice(s.Within.Limits, func(l LimitDef) string { return l.When })
 }
@@ -446,8 +448,8 @@ func ForwardTitle(step i18n.Text, i int) i18n.Text {
 // transition leads to the next step, if there is one. Its event is named after the step, with "_done" added if that
 // name is taken.
 //
-// Completing the last step gives the office's normal answer, r.answers[0], which is a transition of the waiting case.
-// The last step therefore also asks for the inputs of that transition, unless an earlier step has collected them.
+// When the office completes its last step, the original case moves on by the transition r.answers[0]. So the last step
+// also asks for any inputs of that transition that earlier steps have not collected.
 func (r *stepRun) forward(i int) TransitionDef {
 	step := r.steps[i]
 	transition := TransitionDef{
@@ -474,9 +476,9 @@ func (r *stepRun) forward(i int) TransitionDef {
 	return transition
 }
 
-// isCollectedEarlier reports whether another office supplies the given input before its last step, so that the last
-// step need not ask for it again. A required input counts as supplied only if the earlier step requires it too. The
-// result is always false for the input "reason", because a reason is not kept from step to step.
+// isCollectedEarlier reports whether a step before the last in r.steps already asks for the given input, so that the
+// last step need not ask again. If the input is required, the earlier step must require it too. The result is always
+// false for the input "reason", because a reason is not kept from step to step.
 func (r *stepRun) isCollectedEarlier(need Need) bool {
 	satisfies := func(own Need) bool { return own.Name == need.Name && (need.Optional || !own.Optional) }
 	collects := func(step OfficeStepDef) bool { return slices.ContainsFunc(step.Needs, satisfies) }
@@ -495,8 +497,8 @@ func (r *stepRun) sendBack(i int) []TransitionDef {
 		return nil
 	}
 
-	// The event needs an unused name. Each step has an event of its own name, and so does each answer that ends the
-	// office's work early (r.answers[1:]).
+	// Find an event name that is not already used by one of the office's steps, or by a transition that ends its work
+	// early (r.answers[1:]).
 	isTaken := func(event string) bool {
 		return slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool { return answer.Event == event }) ||
 			slices.ContainsFunc(r.steps, func(step OfficeStepDef) bool { return step.Name == event })

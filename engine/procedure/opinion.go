@@ -62,8 +62,8 @@ func (m *Machine) Advisory() *Child {
 // allowsAdvisoryOpinion reports whether an officer may ask any office for an advisory opinion on a case of this
 // procedure. A confidential case does not allow that, because the office would receive all of its data.
 //
-// The result is also false for the generated procedure of a request, which is a child case at another office. Only
-// ordinary cases can ask for advice.
+// A request to another office runs as a child case, with an automatically generated procedure. The result is false for
+// such a procedure too.
 func (d *Definition) allowsAdvisoryOpinion() bool {
 	return !d.Confidential && !strings.Contains(d.Name, requestSeparator)
 }
@@ -101,14 +101,14 @@ func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 	return d.deriveRequest(parts)
 }
 
-// opinionParts returns the states and declarations for the generated procedure of an opinion, a child case that asks
-// another office to agree or object. The procedure has a single step, which the given role owns. The caller must set
-// the title.
+// opinionParts returns the states and declarations from which an opinion's procedure is generated. An opinion is a
+// child case that asks another office to agree or object. Its procedure has a single step, which the given role owns.
+// The caller must set the title.
 //
 //i18n:keep stored
 func opinionParts(child *ChildDef, role Named) requestParts {
-	// Avoid a name clash: an advisory opinion gets all of its parent's documents, and one of them may be named
-	// "opinion".
+	// The office's written reply is a document, normally named "opinion". Choose another name if the parent case
+	// already passes an item with that name.
 	answer := freeName(opinionDocument, func(name string) bool { return fillsName(child.With, name) })
 	written := Need{Name: answer, Optional: true}
 	within := nominalLimit(child.Within)
@@ -168,14 +168,15 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 }
 
 // checkOpinion validates the declaration of an opinion, and records any errors under path. An opinion is a child case
-// that names no procedure, and instead asks another office to agree or object.
+// that asks another office to agree or object. Its procedure is generated from the declaration.
 func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	switch {
 	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", child.Within.isSet()):
 		c.addError("C34 incomplete", path)
 	case len(child.Returns) > 0: // an opinion has no fields of its own to return
 		c.addError("C34 opinion", path+".returns")
-	// The procedure is generated from the first declaration with this name, so the others must match it.
+	// Several states may ask for the same opinion. Only the first declaration is used to generate its procedure, so the
+	// others must match.
 	case !child.isSameRequest(c.def.child(child.Name)):
 		c.addError("C34 differs", path, child.Name)
 	}
@@ -193,9 +194,8 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
 	}
 
-	// child.With lists the documents and fields that the other office receives. Each pair gives an item's name in this
-	// procedure (From) and in the opinion's generated procedure (To). To is a new declaration, so validate it like any
-	// other name.
+	// child.With lists the documents and fields that the other office receives. pair.From is an item's name in this
+	// procedure. pair.To declares its name in the generated procedure, so validate it like any other new name.
 	for i, pair := range child.With {
 		at := path + ".with." + pair.To
 		c.checkSlug(at, pair.To, "_")
@@ -227,9 +227,11 @@ func (o *ChildDef) isSameRequest(other *ChildDef) bool {
 		slices.Equal(sortedPairs(o.With), sortedPairs(other.With))
 }
 
-// checkOpinionGuards warns (C61) if the condition for asking another office's opinion counts state visits, as in
-// "visits.sign == 1". Authors write that to avoid asking the office twice, but the engine already avoids needless
-// repeats. Such a condition also becomes false on a second visit, so the opinion would stop being required.
+// checkOpinionGuards checks the conditions under which other offices are asked for an opinion. It gives warning C61 if
+// a condition depends on how often the case has visited a state, as in "visits.sign == 1".
+//
+// Authors write that to avoid asking an office twice, but the engine already avoids needless repeats. Such a condition
+// also becomes false on a second visit, so the opinion would stop being required.
 func (c *compiler) checkOpinionGuards() {
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {

@@ -32,12 +32,11 @@ func (m *Machine) Ahead(state string, mayMake func(from *State, transition *Tran
 	return ahead
 }
 
-// IsOnward reports whether the given branch of a transition moves a case forward. The from parameter is the case's
-// current state, or nil if the case is being opened. Conditions are ignored.
+// IsOnward reports whether the given branch of a transition moves a case forward from the given state. Pass a nil state
+// if the case is being opened. The branch's condition is ignored.
 //
-// While the application can still be granted (see [Machine.LeadsToResult]), a branch moves forward if it keeps that
-// possible. Once the application can no longer be granted, a branch moves forward if it leads to a non-final state or
-// ends the case as refused.
+// Normally, forward means towards granting the application; see [Machine.LeadsToResult]. Once the application can no
+// longer be granted, a branch moves forward if it leads to a final refusal or to any non-final state.
 //
 // A branch never moves forward if it stays in the state, sends the case back or asks for missing documents.
 func (m *Machine) IsOnward(from *State, transition *Transition, b *Branch) bool {
@@ -117,8 +116,8 @@ func (m *Machine) passesToChild(name string) bool {
 	return false
 }
 
-// Separates reports whether the event is subject to separation of duties: whoever makes the event is barred from making
-// some transition. See [Transition.NotBy].
+// Separates reports whether the event is subject to separation of duties, as when the officer who drafts a decision may
+// not also sign it. That is so if any transition lists the event in [Transition.NotBy].
 func (m *Machine) Separates(event string) bool {
 	return slices.ContainsFunc(m.arcs(), func(t arc) bool { return slices.Contains(t.transition.NotBy, event) })
 }

@@ -71,8 +71,8 @@ func anchored(pattern string) string { return "^(?:" + pattern + ")$" }
 // whole strings.
 //
 // Web portals check the same pattern in JavaScript, so the pattern may use only syntax that Go and JavaScript share.
-// For any other pattern, compiled is nil and faulty is the text to quote in the error message. That text starts at the
-// first unsupported token, or is the whole pattern if Go cannot compile it.
+// Otherwise compilePattern returns nil and the text to quote in an error message. That text starts at the first
+// unsupported token, or is the whole pattern if Go cannot compile it.
 func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 	var translated strings.Builder
 	for rest := pattern; rest != ""; {
@@ -90,8 +90,8 @@ func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 		rest = rest[len(token):]
 	}
 
-	// Compile the pattern without anchors first, because the group that anchored adds would make an unbalanced pattern
-	// such as a)(b valid.
+	// Compile the bare pattern first, because wrapping it in ^(?: and )$ would make an unbalanced pattern such as a)(b
+	// valid.
 	if _, err := regexp.Compile(pattern); err != nil {
 		return nil, pattern
 	}

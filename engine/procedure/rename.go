@@ -32,7 +32,8 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 			return transition.withStatesRenamed(rename)
 		})
 		state.Opens = mapSlice(old.Opens, func(child Child) Child {
-			// A request for another office's steps is named after its state. Other children have their own names.
+			// If another office does this state's work, the child case for that work is named after the state, so
+			// rename it too.
 			if child.IsSteps() {
 				child.Name = state.Name
 			}
@@ -54,8 +55,8 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	return &renamed
 }
 
-// withStatesRenamed returns a copy of the transition with rename applied to each state name in its destinations and its
-// guards (conditions).
+// withStatesRenamed returns a copy of the transition in which the given function has renamed each state. This covers
+// the transition's destinations and its guards (conditions).
 func (m *Transition) withStatesRenamed(rename func(string) string) *Transition {
 	renamed := *m
 	renamed.When = m.When.withStatesRenamed(rename)

@@ -150,9 +150,10 @@ func (d *Definition) deriveRequest(parts requestParts) *Definition {
 	return request
 }
 
-// declarePassed adds a field or document from the parent procedure to d, the procedure of a request to another office.
-// pair.From is the item's name in the parent, and pair.To is its name in the request. The item is optional when the
-// request opens, so that a missing value cannot prevent the office from being asked.
+// declarePassed declares a field or document that a case passes along with a request to another office. The request
+// runs as a child case, and d is its procedure. The item is named pair.From in the parent procedure, and pair.To in d.
+//
+// The item is optional when the request opens, so that a missing value cannot prevent the office from being asked.
 func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 	if field := parent.field(pair.From); field != nil {
 		// Keep the field's validation rules, because the other office may change the value and return it to the parent.
@@ -170,8 +171,8 @@ func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 }
 
 // addRecall lets a parent case cancel a request that it has sent to another office. This happens, for example, when the
-// parent ends or replaces the request. The receiver is the request's procedure. It gets a final state "recalled", and a
-// transition to that state from every non-final state.
+// parent ends or replaces the request. The request runs as a child case whose procedure is d. addRecall gives d a final
+// state "recalled", and a transition to that state from every non-final state.
 //
 //i18n:keep stored
 func (d *Definition) addRecall(title i18n.Text) {
@@ -264,7 +265,7 @@ func freeName(name string, isTaken func(string) bool) string {
 }
 
 // buildRequests generates and compiles a procedure for each request that a case can send to another office, and stores
-// the results in c.m. The parent's definition must have no errors.
+// the results in c.m. The procedure that declares the requests, called the parent, must have no errors.
 //
 // checkOpinion and checkOffice should already have caught any invalid request. If a generated procedure still fails to
 // compile, its errors are reported where the parent declares the request.
@@ -290,8 +291,8 @@ func (c *compiler) buildRequests() {
 	}
 	c.m.Requests = sortedByName(c.m.Requests, func(m *Machine) string { return m.Name })
 
-	// An advisory opinion is a request to an office that the procedure does not name. Confidential cases and requests
-	// cannot ask for one.
+	// An advisory opinion comes from an office that the procedure does not name. A case cannot ask for one if it is
+	// confidential, or is itself a request.
 	if c.def.allowsAdvisoryOpinion() {
 		// Ignore the errors: the generated procedure consists of fixed states and of the parent's declarations, which
 		// have already been checked. If it did fail to compile, the parent would just offer no advisory opinions.
@@ -299,8 +300,8 @@ func (c *compiler) buildRequests() {
 	}
 }
 
-// compileRequest compiles the generated procedure of a request to another office. It returns only errors and drops
-// warnings, because a procedure's author cannot edit the generated definition.
+// compileRequest compiles a child procedure that was generated to handle a request to another office. It drops warnings
+// from the diagnostics, because a procedure's author cannot edit the generated definition.
 func compileRequest(def *Definition) (*Machine, []Diagnostic) {
 	derived := &compiler{def: def, children: func(string) *Definition { return nil }, isDerived: true}
 	machine, diags := derived.compile()

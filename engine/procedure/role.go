@@ -38,9 +38,9 @@ func SplitRole(role string) (rank, body string) {
 // IsRank reports whether name is one of the standard job functions in [Ranks], such as "head" or "clerk".
 func IsRank(name string) bool { return findNamed(Ranks, name) != nil }
 
-// isRankOfBody reports whether name is a valid role of the form rank@body, such as "head@kinh_te" (the head of the
-// department kinh_te). The body must not be named like a rank, because a district's configuration lists bodies and
-// ranks under the same key.
+// isRankOfBody reports whether name is a valid role of the form rank@department, such as "head@kinh_te" (the head of
+// the department kinh_te). A department must not have the name of a rank, as in "head@clerk", because the two share a
+// namespace in a district's configuration.
 func isRankOfBody(name string) bool {
 	rank, body := SplitRole(name)
 	return IsRank(rank) && isSlug(body, "_") && !IsRank(body) && len(name) <= maxName
@@ -98,8 +98,8 @@ func (m *Machine) IsOffice(role string) bool { return m.isOffice[role] }
 // HomeRoles returns the roles that a sample district should assign to its own units in order to run this procedure. It
 // is used to generate districts for tests and starter files.
 //
-// It leaves out a role that only stands for an outside office doing the work of a state. The district's front desk can
-// record the answers of such an office; see [Definition.MayBeUnbound].
+// A procedure may hand some of its steps to an outside office. That office's role is left out if it needs no unit; see
+// [Definition.MayBeUnbound].
 func (d *Definition) HomeRoles() []Named {
 	return slices.DeleteFunc(slices.Clone(d.Roles), func(role Named) bool {
 		hasState := slices.ContainsFunc(d.States, func(s StateDef) bool { return s.At == role.Name })

@@ -10,8 +10,7 @@ import (
 )
 
 // ExpiryWarning returns a warning if a case is opened after the last date on which its procedure version is legally
-// valid. Otherwise it returns the zero Text. The at parameter is the case's opening time, and local is the district's
-// time zone.
+// valid. Otherwise it returns the zero Text. Pass the case's opening time and the district's time zone.
 func ExpiryWarning(m *Machine, at time.Time, local calendar.Zone) i18n.Text {
 	if m.Legal.To == 0 || local.DateOf(at) <= m.Legal.To {
 		return i18n.Text{}

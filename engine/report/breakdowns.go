@@ -32,12 +32,13 @@ type districtOverrun struct {
 	overrun  time.Duration
 }
 
-// partySum totals the delay statistics of one party. A party is whoever time is charged to, such as a unit or an
-// outside body. The total includes time that was spent outside any step.
+// partySum totals the delay statistics of one party that can be blamed for delay, such as a unit or an outside body.
+// The total includes time that was spent outside any step.
 type partySum struct {
 	party attribution.Party
 	attribution.Amounts
-	// district is the district whose cases involve the party. If there are several, it is the first in the overview.
+	// district is the district whose cases involve the party. If there are several, it is the one that comes first in
+	// the report.
 	district string
 }
 
@@ -111,9 +112,9 @@ func (s *periodSums) addParty(district string, key figureKey, amounts attributio
 	sum.Amounts = sum.Plus(amounts)
 }
 
-// addParties fills in the overview's list of units ([City.Units]) and its list of who lost how much time ([City.Lost]).
-// The argument holds the period's total for each party that time is charged to, such as a unit or an outside body. Both
-// lists are sorted with the largest delay first.
+// addParties fills in the overview's list of units ([City.Units]) and its list of who caused how much delay
+// ([City.Lost]). The argument holds the reporting period's totals for each party, such as a unit or an outside body.
+// Both lists are sorted with the largest delay first.
 func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	o.doc.Lost = []view.Charge{}
 	o.doc.Units = []UnitCount{}
@@ -121,8 +122,7 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	for _, sum := range sums {
 		var described view.Party
 		var err error
-		// Time can also be charged to an outside body, an excused cause or another district's desk. These parties have
-		// no unit, so leave them out of Units.
+		// Only units get a row in Units. Other parties, such as an outside body, can appear only in Lost.
 		if sum.party.Unit == "" {
 			described, err = o.describeOtherParty(ctx, sum.party, sum.district)
 		} else {
@@ -155,7 +155,7 @@ func compareParties(x, y *partySum) int {
 	)
 }
 
-// addUnit appends a row for the unit in sum to [City.Units]. It also returns a description of the unit for use in
+// addUnit appends a row with one unit's totals to [City.Units]. It also returns a description of the unit for use in
 // [City.Lost]. Both use the title that the unit had at the end of the reporting period.
 func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, error) {
 	party := sum.party
@@ -187,9 +187,9 @@ func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, erro
 	return described, nil
 }
 
-// describeOtherParty returns the display form of a party that is not a unit. A party is whoever time is charged to, and
-// can also be an outside body or another district's front desk. The foundIn parameter is the district whose cases
-// involve the party.
+// describeOtherParty returns the display form of a party other than a unit, such as an outside body or the front desk
+// of another district. A party is anyone who is responsible for part of the time that a case takes. The last argument
+// is the district whose cases involve the party.
 func (o *overview) describeOtherParty(
 	ctx context.Context, party attribution.Party, foundIn string,
 ) (view.Party, error) {

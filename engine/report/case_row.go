@@ -29,8 +29,8 @@ type CaseRow struct {
 	IsStepLate bool // IsOverdue is true, but the applicant's due date has not passed
 }
 
-// rowOfCase returns a case's row in a periodic report. The report covers the days from first to last, inclusive. The
-// case's History must be loaded.
+// rowOfCase returns a case's row in the periodic report for an inclusive range of dates. The case's History must be
+// loaded.
 func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	summary := own.Summary()
 	cal := own.Calendar()
@@ -58,8 +58,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	}
 
 	// Replace the status while a decision awaits collection, because the step's title would suggest that the case is
-	// finished. isDecided tests both that no office has work left (Resolved) and that a decision was issued, because
-	// either can be true without the other.
+	// finished. Resolved only says that no office has work left, so also check that a decision was issued.
 	isDecided := !own.History.Resolved.IsZero() && row.Decided != 0
 	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
 	if isDecided && waitsForApplicant {
@@ -78,8 +77,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	return row
 }
 
-// boundsOf returns the first instant of the day first and the last instant of the day last, in the time zone of
-// district d.
+// boundsOf converts an inclusive range of dates to its first and last instants, in the time zone of district d.
 func boundsOf(d *presenter.District, first, last calendar.Date) (from, to time.Time) {
 	return d.Calendar().Midnight(first), d.Calendar().Midnight(last + 1).Add(-calendar.Tick)
 }

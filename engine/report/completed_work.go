@@ -17,8 +17,8 @@ import (
 )
 
 // officerWork accumulates the data for one officer's work log, one case at a time. It records the cases that the
-// officer received (receipts), holds now (held) or delayed (charged). The stepLate field counts the held cases that are
-// late only in their step.
+// officer received (receipts), holds now (held) or delayed (charged). The stepLate field counts the held cases whose
+// current step is overdue although the case as a whole is not.
 //
 // It also records every visit (one stay of a case in a state) by any officer, so that the log can compare the officer
 // with colleagues.
@@ -41,8 +41,8 @@ type datedWork struct {
 	unit  string
 }
 
-// second returns the time of the work to the whole second, for sorting. Time breakdowns drop fractions of a second, so
-// comparing exact times could put a step before the receipt of its own case.
+// second returns w.at in whole seconds, for sorting a list of completed work. In that list, steps are timed only to the
+// second. An exact comparison could therefore show a step as done before its case was received.
 func (w *datedWork) second() time.Time { return w.at.Add(calendar.Tick).Truncate(time.Second) }
 
 // visitID identifies a visit: one stay of a case in a state.
@@ -56,19 +56,19 @@ type visitID struct {
 
 // workedVisit records which officers worked on one visit (a stay of a case in a state).
 type workedVisit struct {
-	// opened and visits are the opening time and the number of visits of the case in which this visit was found. A case
-	// that was cancelled as a mistake shares its visits with the case that replaces it. These fields identify the newer
-	// of the two cases.
+	// A visit can be seen twice: in a case that was cancelled as a mistake, and in the case that replaces it. To tell
+	// which is newer, these fields hold the case's opening time and its number of visits.
 	opened time.Time
 	visits int
-	// parts has an element for each officer who worked on the visit. own describes the work of the officer whose work
-	// log is being built, and is nil if that officer took no part.
+	// parts has an element for each officer who worked on the visit. The field "own" describes the work of the officer
+	// whom the report is about, and is nil if that officer took no part.
 	parts []presenter.OfficerPart
 	own   *datedWork
 }
 
-// isNewerThan reports whether v was read from a later case than the other visit was. A voided case and its replacement
-// both list the same visit, and this comparison selects the replacement's copy.
+// isNewerThan chooses between two records of the same visit (a stay in one step). It reports whether v comes from the
+// later case. A voided case and its replacement both list the visit, and this comparison selects the replacement's
+// copy.
 func (v workedVisit) isNewerThan(other workedVisit) bool {
 	return cmp.Or(v.opened.Compare(other.opened), cmp.Compare(v.visits, other.visits)) > 0
 }
@@ -142,8 +142,8 @@ func (w *CompletedWork) finishWith(c *presenter.Case, entry *journal.Entry, titl
 func describeReceipt(c *presenter.Case, opening *journal.Entry) datedWork {
 	machine := c.History.Entries[0].Machine
 	title := machine.Open.Title
-	// If applicants can open cases too, the opening's title describes their act, such as "File", so use a title that
-	// suits an officer.
+	// If applicants can open cases too, the title is worded for them, such as "File". Replace it with one that suits an
+	// officer.
 	if slices.Contains(machine.Open.By, procedure.ByApplicant) {
 		title = i18n.T("Receive at the desk")
 	}
@@ -166,9 +166,8 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	work.Held = part.Held.Seconds()
 	work.Overrun = part.Overrun.Seconds()
 
-	// visit.Row compares the time used in the step with the time allowed. It is nil if the case only waited during the
-	// visit, or already had its result. Omit the time allowed for a wait for an outside body, because that limit binds
-	// the body and not the officer.
+	// Report the time allowed only if it was for the office's own work, not for an outside body's answer. visit.Row
+	// holds that limit. It is nil if the case only waited during the visit, or already had its result.
 	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepOverrun = row.Overrun.Seconds()
@@ -176,8 +175,8 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), visit.Due)
 	}
 
-	// Find when the officer first held the case in this visit. Span.Party may name somebody else, because a unit head
-	// can reassign the blame for time afterwards. Span.Unruled still names the original party.
+	// Find when the officer first held the case in this visit. A unit head can later charge that time to somebody else,
+	// so use Span.Unruled, which ignores such rulings.
 	isTheirs := func(span attribution.Span) bool {
 		return span.Visit == visit && span.Unruled.Party.Officer == part.Officer
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// dateRange is a range of dates that includes both first and last.
+// dateRange is a range of dates, inclusive at both ends.
 type dateRange struct{ first, last calendar.Date }
 
 // daysOf returns the first and last dates of a period. For example, "2026-03" gives 1 to 31 March. It returns an

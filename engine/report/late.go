@@ -17,8 +17,8 @@ type lateCase struct {
 }
 
 // addLate refreshes each district's numbers of overdue cases and of cases with a late step. It reads the cases
-// themselves, because a stored summary shows a case as overdue only after its timer has fired. In an overview of
-// several districts, a district with many late cases keeps its stored numbers, because reading them all would be too
+// themselves, because the stored counts treat a case as overdue only once its timer has fired. In an overview of
+// several districts, a district with many late cases keeps its stored counts, because reading them all would be too
 // slow.
 //
 // For a single district, addLate also lists the most urgent cases in o.doc.AnyOverdue.
@@ -67,9 +67,9 @@ func (o *overview) compareLate(a, b *lateCase) int {
 	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
 }
 
-// divideLate splits a district's late cases into two counts. It sets d.StepLate to the number that are late only in a
-// step, and d.ResultOverdue to the number that are past the applicant's due date. The list must contain all of the
-// district's late cases.
+// divideLate splits a district's late cases into two counts. It sets d.ResultOverdue to the number that are past the
+// applicant's due date. It sets d.StepLate to the number that have only missed the deadline of a step. The list must
+// contain all of the district's late cases.
 func (d *DistrictCount) divideLate(cases []*lateCase) {
 	d.StepLate = 0
 	for _, c := range cases {
@@ -91,8 +91,8 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
 	}
 
 	for _, c := range cases[:min(len(cases), limit)] {
-		// The Overdue method names the parties that caused the delay. The case may have sent a request to a unit of
-		// another district, so load such districts first.
+		// The Overdue method names the units that caused the delay. Some may be in other districts that worked on the
+		// case, so load those districts first.
 		if err := o.Read.AddOthers(ctx, c.own); err != nil {
 			return err
 		}

@@ -24,10 +24,10 @@ const rowPage = 500
 // the report's period, or got a new journal entry then.
 type logQuery struct {
 	district string
-	// from and to bound the period, both inclusive. A zero from selects the whole log.
+	// These times bound the period, both inclusive. A zero start time selects the whole log.
 	from, to time.Time
-	// withLater also selects cases that were opened after the period, but that affect its counts. These are the cases
-	// that are open now, and the cases whose application was received by the end of the period.
+	// withLater also selects some cases that were entered into the system after the period. Such a case is selected if
+	// it is still open, or if its application had been received by the end of the period.
 	withLater        bool
 	withConfidential bool
 }
@@ -131,8 +131,9 @@ type periodReader struct {
 // selectedCase describes a case that a report needs, and tracks how much of its journal has been read.
 type selectedCase struct {
 	opened time.Time
-	// isFiled is true if the case is known not to be a child case. Only such a case's opening can be used to locate a
-	// time in the district's log, because a child case's opening may be written long after its timestamp.
+	// isFiled is true if the case is known not to be a child case. A report uses the first records of these top-level
+	// cases to find where its period starts in the district's log. A child case would not do, because its first record
+	// may be written long after its timestamp.
 	isFiled bool
 	// length is the number of records that the journal had when the case was selected. visited is the number of records
 	// that have been visited so far.
@@ -167,8 +168,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) error {
 				return err
 			}
 
-			// isFiled means that the case is certainly not a child case. The summary of a confidential case does not
-			// reveal that.
+			// A confidential case's summary hides whether it is a child case, so assume that it may be one.
 			isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
 			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 		}
@@ -188,9 +188,8 @@ func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) er
 		for i, id := range page {
 			folded, err := record.Fold(&stored[i])
 			if err != nil {
-				// The journal is damaged or lost. Select the case anyway, so that deselectDamaged can report it. If
-				// deselectDamaged finds no damage, the huge length makes r.read load the journal instead of skipping
-				// it.
+				// The journal is damaged or lost. Select the case anyway, so that the caller can report it. The
+				// journal's length is unknown, and a huge value ensures that it never counts as fully read.
 				r.cases[id] = &selectedCase{length: math.MaxInt64}
 				continue
 			}
@@ -229,8 +228,8 @@ func (r *periodReader) read(ctx context.Context) error {
 		return err
 	}
 
-	// Visit the records that precede the scan. The log can be out of time order by up to LogSkew, so include the cases
-	// that were opened slightly after the first case.
+	// Some cases have records before the scan's starting point; visit those records first. The log can be out of time
+	// order by up to LogSkew, so also check the cases that were opened slightly after that point.
 	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(history.LogSkew)) }
 	if err := r.readJournals(ctx, start, mayStartEarlier); err != nil {
 		return err
@@ -277,8 +276,8 @@ func (r *periodReader) isLaterOpening(rec store.Record) bool {
 	return !opening.At.Before(r.to.Add(history.LogSkew))
 }
 
-// openingPosition returns the position of a case's first record in the district's log. It returns endOfLog if the case
-// was opened after the time of the call, and so has no visible record.
+// openingPosition returns the position of a case's first record in the district's log. The reader sees the log as it
+// was at a fixed time. For a case that was opened after that time, the result is endOfLog.
 func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64, error) {
 	for rec, err := range r.store.Journal(ctx, r.district, id, 0) {
 		return rec.Position, err
@@ -316,9 +315,9 @@ func (r *periodReader) visitIfNext(rec store.Record) error {
 	return r.visit(rec)
 }
 
-// readJournals loads the journals of the cases in r.cases for which isWanted returns true. It passes their unvisited
-// records to r.visit, in the order of the district's log. The end parameter is a position in that log; records at or
-// after it are left for later.
+// readJournals loads the journals of the cases in r.cases for which isWanted returns true. It calls r.visit for each
+// record not yet visited, in the order of the district's log. Records at or after the given log position are left for
+// later.
 func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted func(*selectedCase) bool) error {
 	var wanted []uuid.UUID
 	for id, c := range r.cases {
@@ -354,18 +353,17 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 }
 
 // takeRecords returns the records of the case's stored journal that have not been visited yet, and marks them as
-// visited. The end parameter is a position in the district's log; records at or after it are left for later. If
-// takeRecords returns the last readable record of a damaged journal, it also returns an error that describes the
-// damage.
+// visited. Records at or after the given position in the district's log are left for a later call. If takeRecords
+// returns the last readable record of a damaged journal, it also returns an error that describes the damage.
 func (c *selectedCase) takeRecords(stored *store.Loaded, end int64) (records []store.Record, err error) {
 	var position int64
 	for _, rec := range stored.Journal {
 		if rec.Seq <= c.visited {
 			continue
 		}
-		// Keep positions from decreasing, because the caller sorts by position. They could decrease because the journal
-		// can end with a simulated entry, for a timer that is due but has not fired. Its position may be lower than
-		// that of a real entry that was committed while this query ran.
+		// The caller sorts by position, so never let positions decrease within a journal. A timer that is due but has
+		// not fired adds a simulated entry at the journal's end. That entry's position may be lower than that of a real
+		// entry committed during this query.
 		position = max(position, rec.Position)
 		if position >= end {
 			return records, nil

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// passedCases counts the cases that have a finding of buck-passing. Its key combines the date on which a case was
-// received with the districts that the findings name.
+// passedCases counts the cases that show signs of buck-passing, that is, of being sent elsewhere instead of being dealt
+// with. The counts are grouped by date of receipt and by the districts at fault.
 type passedCases map[record.Passing]int
 
 func (p passedCases) add(n int, passing record.Passing) {
@@ -79,10 +79,10 @@ func (o *overview) readPassed(ctx context.Context) (passedCases, error) {
 }
 
 // totalsOfOthers returns the summed case statistics of all other districts on which the caller may report, keyed by
-// district. The overview of a single district needs them to find other districts' cases that its own offices passed on.
+// district. The overview of one district needs them because that district can be blamed for passing on a case that is
+// stored elsewhere.
 //
-// The statistics are read in a separate call, so that this overview does not report the outages and damaged cases of
-// those districts.
+// It uses a separate [call], so that outages and damaged cases in those districts are not reported in this overview.
 func (o *overview) totalsOfOthers(ctx context.Context) (map[string][]*total, error) {
 	ctx, call, err := o.client.begin(ctx, core.Query)
 	if err != nil {
@@ -120,8 +120,10 @@ func (o *overview) totalsOfOthers(ctx context.Context) (map[string][]*total, err
 }
 
 // isScopedToDistrict reports whether the overview is restricted to one district. This is true if the caller asked for
-// one district, or if the database is a copy of one district that was made for an audit. Such an overview counts only
-// the cases that this district is blamed for passing on, and shows no total for all districts.
+// one district, or if the database is a copy of one district that was made for an audit.
+//
+// In such an overview, the statistics on buck-passing count only the cases for which this district is blamed, and have
+// no total for all districts.
 func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
 	if o.Within != "" {
 		return true, nil

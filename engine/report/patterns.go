@@ -32,8 +32,8 @@ func (o *overview) addPatterns(ctx context.Context, district string) error {
 
 	found, err := o.findOrReuse(ctx, district, surveyed)
 	if errors.Is(err, store.ErrCorrupt) {
-		// readLog skips journals with a lost or altered entry, but a journal that passes that check may still be
-		// unreadable. Omit these findings rather than fail the whole overview.
+		// Most damaged journals are detected and skipped, but some damage shows only during the search. Omit these
+		// findings rather than fail the whole overview.
 		family.IsOmitted = true
 		return nil
 	}

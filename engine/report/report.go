@@ -17,7 +17,7 @@ import (
 // rendered as text.
 type ReportQuery struct {
 	// Unit and Procedure restrict the report to one unit or one procedure. Each is an id or a title, or empty for all.
-	// Confidential cases count only if an auditor names their procedure.
+	// Confidential cases are included only if the caller is an auditor and sets Procedure.
 	Unit, Procedure string
 	// From and To bound the period. Each is a date such as "2026-03-09", or a date and time, in the district's time
 	// zone. A date includes the whole day. An empty From means the beginning of the history, and an empty To means now.
@@ -30,8 +30,8 @@ type ReportQuery struct {
 	Indicators *finding.IndicatorSet
 	// Top is the number of items that the text form shows from each long list.
 	Top int
-	// All makes the text form show every finding, even findings that still await an answer, and the counts by kind of
-	// misconduct.
+	// All makes the text form show every finding (suspicious pattern), even if the people concerned have not yet had
+	// time to answer it. It also adds the number of findings for each kind of misconduct.
 	All bool
 	// Progress, if not nil, is called before each district's log is read. It returns a callback, which is called
 	// periodically with the number of entries read so far, and with 0 at the end.
@@ -65,14 +65,14 @@ func (r Report) HasFindings(least finding.Severity) bool {
 // them.
 //
 // The report covers the client's district. If the client has no district, it covers all districts on which the caller
-// may report. If the query names a unit or an owner, districts that do not have them are left out.
+// may report. If the query names a unit or an officer, districts that do not have them are left out.
 //
 // Report reads the journals of the open cases. It also reads those of the cases that were active between the start of
 // the period's first calendar quarter and the end of the period. If the period has no start, or the stored case
 // summaries are unusable, it reads each district's whole log.
 //
 // It needs the right [auth.OpReport]. It returns [errs.ErrInvalid] if the period is malformed or ends before it starts,
-// or if no district has the unit, owner and procedure that the query names.
+// or if no district matches the query's Unit, Owner and Procedure.
 func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {

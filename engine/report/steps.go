@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/attribution"
 )
 
-// Steps totals a unit's work on the cases of a period, and its overruns: working time beyond a step's time budget. Only
-// overruns that contributed to a missed due date are included.
+// Steps totals the steps that a unit worked on, and their overruns, for one reporting period. An overrun is working
+// time beyond a step's time budget. Only overruns that contributed to a missed due date are included.
 //
 // A late case belongs to the period in which it first missed a due date. Any other case belongs to the period in which
 // it got its result or ended. All of a case's time counts in that period, whenever it was spent.

@@ -33,8 +33,7 @@ func (s *timeSample) describe() StepTimes {
 	}
 
 	if len(s.budgets) > 0 {
-		// In a tie MaxFunc returns the first budget, so sort the shortest first. That is the budget with the fewest
-		// extensions.
+		// If several budgets are equally common, choose the shortest. MaxFunc returns the first in a tie.
 		shortestFirst := slices.Sorted(maps.Keys(s.budgets))
 		byFrequency := func(a, b time.Duration) int { return cmp.Compare(s.budgets[a], s.budgets[b]) }
 		described.AllowedSeconds = new(seconds(slices.MaxFunc(shortestFirst, byFrequency)))

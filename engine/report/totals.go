@@ -90,9 +90,9 @@ func count(ctx context.Context, n *node.Node, names []string, now time.Time) (St
 	byDistrict, err := n.Summaries.Count(ctx, names, now)
 	for _, counts := range byDistrict {
 		for _, group := range counts {
-			// Count every open case that is not a child case. A transferred application has a case in each district,
-			// but at most one is open. Group.IsApplication could miss the open case, because it may accept an ended one
-			// instead.
+			// Do not use Group.IsApplication here. A transferred application has a case in each district, and
+			// IsApplication counts only one of them, which may not be the open one. At most one is open, so count all
+			// open cases except child cases.
 			if isOpen := group.Outcome == ""; isOpen && !group.IsChild() {
 				totals.Open += group.Cases
 			}

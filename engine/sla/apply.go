@@ -37,9 +37,9 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 			t.Expired = t.Expired && t.EndedLate()
 		}
 	case Recompute:
-		// The calendar was corrected. FirstDue normally describes the timer's first run, so update it only during that
-		// run. The timer of the current step resets FirstDue in later runs too, but a stale value is harmless there,
-		// because a step's lateness does not depend on it.
+		// The calendar was corrected. FirstDue is the timer's original due date, so leave it alone once the timer has
+		// been restarted. This can leave it stale in the [StepTimer], which restarts for each step, but a step's
+		// lateness does not depend on FirstDue.
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}
@@ -72,8 +72,8 @@ func (t *Timer) setLimit(change *Change) {
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
 	case Correct:
-		// A procedure may declare several limits for a timer. BaseLimit overrides the one at LimitIndex, so it no
-		// longer applies if the correction selects another.
+		// A procedure may declare alternative limits for a timer, and LimitIndex selects one. BaseLimit overrides only
+		// the selected limit, so clear it when the selection changes.
 		if change.LimitIndex != t.LimitIndex {
 			t.BaseLimit = Limit{}
 		}
@@ -86,7 +86,8 @@ func (t *Timer) setLimit(change *Change) {
 		t.FirstLimitIndex = change.LimitIndex
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
-		// change.FirstDue is set only if the case migrates because its time of receipt was corrected.
+		// Normally keep the original due date. A migration sets a new one only if it results from correcting when the
+		// application was received.
 		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue)
 	}
 }
@@ -94,11 +95,10 @@ func (t *Timer) setLimit(change *Change) {
 // reservedPauses is the initial capacity of Timer.Pauses.
 const reservedPauses = 8
 
-// start starts or restarts the timer at the given time, with the limit and due dates from change. Each start begins a
-// new run.
+// start starts or restarts the timer at the given time, with the limit and due dates from change.
 //
-// A restart normally keeps FirstStarted, FirstDue and FirstLimit, so that it cannot hide a missed original due date.
-// The timer of the current step resets them too, because each of its runs times a different step.
+// A restart keeps FirstStarted, FirstDue and normally FirstLimit, so that it cannot hide a missed original due date.
+// The exception is the [StepTimer], which is reused for each step of a case and so starts afresh.
 func (t *Timer) start(change *Change, at time.Time) {
 	// Reuse or preallocate the slice, so that the first few pauses cause no allocation.
 	pauses := t.Pauses[:0]
@@ -172,12 +172,11 @@ func (t *Timer) resume(at time.Time) {
 	t.Pauses[last].To = at
 }
 
-// recalculate applies a [Recalculate] change, which corrects a due date after the fact. If change.Past is 0, the due
-// date is that of the timer itself, which has stopped. The timer then ceases to be expired if it turns out to have
-// stopped in time.
+// recalculate applies a [Recalculate] change, which corrects a due date after the fact. change.Past says which due
+// date:
 //
-// Otherwise the due date belongs to an earlier limit that has since been replaced, for example by an extension. That
-// limit is t.Past[change.Past-1].
+//   - 0 means t.Due. The timer has already stopped, and no longer counts as expired if it stopped by the new date.
+//   - n > 0 means the due date of t.Past[n-1], a limit that has since been replaced, for example by an extension.
 func (t *Timer) recalculate(change *Change) {
 	if change.Past > 0 {
 		t.Past = slices.Clone(t.Past) // copies of the timer share the slice
@@ -189,7 +188,7 @@ func (t *Timer) recalculate(change *Change) {
 	t.Expired = t.Expired && t.EndedLate()
 }
 
-// Inherit makes t a copy of another case's timer, but takes the due date and the target date from change. It is used
+// Inherit makes t a copy of another case's timer, except that Due and Target come from the given [Change]. It is used
 // when a case replaces one that was cancelled as a mistake, and continues that case's timers. Call it instead of
 // [Timer.Apply] for a change of kind [Inherit].
 func (t *Timer) Inherit(from *Timer, change *Change) {
@@ -222,10 +221,10 @@ func (t *Timer) MoveStart(run int, start time.Time) {
 }
 
 // MoveResumption corrects the time at which the timer resumed after a pause. It is used when an officer corrects the
-// time at which an applicant responded. The recorded time is from, and the correct time is to.
+// time at which an applicant responded. The last two arguments are the recorded time and the correct time.
 //
-// A timer can be restarted, and each start begins a new run. The run parameter says which run had the pause, counting
-// from 1. MoveResumption also updates that run's earlier limits in t.Past. It does not recalculate due dates.
+// A timer can be restarted, and each start begins a new run. The first argument says which run had the pause, counting
+// from 1. MoveResumption also corrects the copies of the pause in t.Past. It does not recalculate due dates.
 func (t *Timer) MoveResumption(run int, from, to time.Time) {
 	if t.Run == run {
 		t.Pauses = withResumption(t.Pauses, from, to)
@@ -239,12 +238,12 @@ func (t *Timer) MoveResumption(run int, from, to time.Time) {
 	}
 }
 
-// withResumption returns a copy of a timer's pauses in which the end of one pause is corrected. The recorded end is
-// from, and the correct end is to. For example, correcting 11:00 to 10:00 turns the pause 09:00-11:00 into 09:00-10:00.
+// withResumption returns a copy of a timer's pauses in which the end of one pause is moved from one time to another.
+// For example, moving it from 11:00 to 10:00 turns the pause 09:00-11:00 into 09:00-10:00.
 //
-// A timer drops empty pauses and joins adjacent pauses, so the recorded end may not be in the list. withResumption
-// therefore works on the interval between the two times. The interval becomes paused if the correct end is later, and
-// unpaused if it is earlier.
+// A timer drops empty pauses and joins adjacent ones, so the old end may not appear in the list. withResumption
+// therefore works on the interval between the two times. The interval becomes paused if the end moves later, and
+// unpaused if it moves earlier.
 func withResumption(pauses []calendar.Pause, from, to time.Time) []calendar.Pause {
 	if to.After(from) {
 		return calendar.MergePauses(append(slices.Clone(pauses), calendar.Pause{From: from, To: to}))

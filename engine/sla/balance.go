@@ -17,7 +17,8 @@ type Balance struct {
 	Allowed, Used int64
 }
 
-// IsZero reports whether b is the zero Balance, which means that no earlier visits to the step are deducted.
+// IsZero reports whether b is the zero Balance. If so, a step's time limit is not reduced by time that the case spent
+// in that step earlier.
 func (b Balance) IsZero() bool { return b.Since.IsZero() }
 
 // IsOverdrawn reports whether the case's earlier visits to the step took longer than the step's time budget.
@@ -66,8 +67,8 @@ func (t *Timer) AsVisit(step string, end time.Time) StateVisit {
 // Balance is called when a case comes back to a step. It calculates the step's time budget, and how much of it the
 // case's earlier visits have used.
 //
-// The visits must begin with the case's first visit to this step; visits to other steps are ignored. The whole
-// parameter is the step's full time limit. That limit is the budget, unless an earlier visit was given more time.
+// The first element of visits must be the case's first visit to this step; visits to other steps are ignored. The
+// second argument is the step's full time limit. That limit is the budget, unless an earlier visit was given more time.
 // Balance returns the zero Balance if the limit cannot be converted to working minutes.
 func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 	first := &visits[0]
@@ -84,8 +85,8 @@ func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 		given := max(c.minutesOf(visit.Limit, visit.Started, visit.Pauses), c.minutesUntil(&visit, visit.ExtendedTo))
 		used := c.minutesUntil(&visit, visit.Stopped)
 
-		// The time used is rounded up, which must not make a punctual visit appear to have exceeded its budget. If
-		// LimitDue fails, due is zero, and nothing is adjusted.
+		// The time used is rounded up, so a visit that ended on time could appear to be over budget. Raise its
+		// allowance to match. If the due date cannot be computed, nothing is adjusted.
 		due, _ := c.LimitDue(Limit{Limit: visit.Limit}, visit.Started, visit.Pauses)
 		if !visit.Stopped.After(due) {
 			given = max(given, used)

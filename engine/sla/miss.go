@@ -15,9 +15,9 @@ type Miss struct {
 	Pauses                []calendar.Pause
 }
 
-// Missed returns the limits of t that had run out by a given time, oldest first. It checks the current limit, and the
-// earlier limits that an extension or a restart replaced. The until parameter is usually the current time. If a missed
-// limit was still running then, its Miss.Stopped is set to that time.
+// Missed returns the limits of t that had run out by the given time (usually now), oldest first. It checks the current
+// limit, and the earlier limits that an extension or a restart replaced. If the timer was still counting a missed limit
+// at the given time, Miss.Stopped is set to that time.
 //
 // Use Missed, not t.Expired, to find out whether and since when work is late. Expired only prevents a repeated alarm,
 // and an extension can clear it.

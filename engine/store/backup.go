@@ -10,8 +10,8 @@ type BackupOptions struct {
 	// District, if set, limits the copy to one district and any former districts that were merged into it. Only the
 	// procedures that those districts have run are copied.
 	District string
-	// Leave relocates District to another database. The district becomes read-only in the original before it is copied,
-	// so that it is never written in two places. Leave requires District. A restore ignores it.
+	// Leave, if true, moves District to another database. The district becomes read-only in the original before it is
+	// copied, so that it is never written in two places. District must be set. A restore ignores this option.
 	Leave bool
 	// ForAudit makes a copy for auditors, without personal values, attachments or secrets. A restore ignores it.
 	ForAudit bool

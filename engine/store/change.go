@@ -113,9 +113,9 @@ type PrivateValue struct {
 	Value []byte
 }
 
-// SearchPrefix begins the name of a search value, which is a [PrivateValue] that [PrivateValues.Search] can find. The
-// prefix is followed by a one-byte mark and the name of the source value. For example, "@find>phone" is derived from
-// the value "phone". Erasing the source value also erases its search values.
+// SearchPrefix marks a [PrivateValue] as a searchable copy of another value, for [PrivateValues.Search]. The copy's
+// name consists of this prefix, one further byte and the original's name. For example, "@find>phone" is a copy of
+// "phone". Erasing the original also erases its copies.
 const SearchPrefix = "@find"
 
 // HandleName is the name of the [PrivateValue] that holds an applicant's handle. A handle is a keyed hash that is the

@@ -208,8 +208,9 @@ func CheckCursor(district, reader string, from, to int64) error {
 }
 
 // CheckSummaries returns an ErrInvalid if the arguments of [Summaries.Summarise] are malformed. Stores call it before
-// they write the rows. The parameters before the rows describe a move of a cursor, as for [Cursors.SetCursor]. They are
-// checked only if the two positions differ.
+// they write the rows.
+//
+// Summarise can also advance a reader's cursor in the district's log. If from != to, that move must pass [CheckCursor].
 func CheckSummaries(district, reader string, from, to int64, rows []Summary) error {
 	if movesCursor := from != to; movesCursor {
 		if err := CheckCursor(district, reader, from, to); err != nil {

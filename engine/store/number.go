@@ -22,8 +22,8 @@ type Number struct {
 // series fails with [ErrFull].
 const MaxPerSeries = 9999
 
-// String formats the number. A count that the store assigned is padded to four digits, as in "H29.12-261201-0001", but
-// the index of a child case is not padded. String returns "" if n.Count is 0.
+// String formats a case number as n.Series followed by n.Count. The count is padded to four digits, as in
+// "H29.12-261201-0001", except in the number of a child case. String returns "" if n.Count is 0.
 func (n Number) String() string {
 	switch {
 	case n.Count == 0:
@@ -34,19 +34,19 @@ func (n Number) String() string {
 	return n.Series + strconv.FormatInt(n.Count, 10)
 }
 
-// EndsWith reports whether n matches a partial case number, by the rule of [Cases.CasesByNumberEnd]. The counts must be
-// equal, and end.Series must be a suffix of n.Series. For example, "H29.12-261201-0001" ends with "1201-0001". The
-// number of a child case never matches.
+// EndsWith reports whether n matches a partial case number, by the rule of [Cases.CasesByNumberEnd]. For example,
+// "H29.12-261201-0001" ends with "1201-0001". Both must have the same Count (here 0001), and end.Series must be a
+// suffix of n.Series. The number of a child case never matches.
 func (n Number) EndsWith(end Number) bool {
 	return n.isCounted() && n.Count == end.Count && strings.HasSuffix(n.Series, end.Series)
 }
 
-// isCounted reports whether the store assigns the counts in n's series. It is false for a child case, whose number is
-// derived from its parent's number.
+// isCounted reports whether the store assigns n.Count, the serial number at the end of a case number. It is false for a
+// child case, whose number is derived from its parent's number.
 func (n Number) isCounted() bool { return strings.HasSuffix(n.Series, "-") }
 
-// Parent splits the number of a child case into its parent's number and its index, counted from 1. For example,
-// "H29.12-261201-0001.2" gives "H29.12-261201-0001" and 2. The result ok is false if n is not the number of a child
+// Parent splits the number of a child case into the parent's number and the child's index, counted from 1. For example,
+// "H29.12-261201-0001.2" gives "H29.12-261201-0001" and 2. The last result is false if n is not the number of a child
 // case.
 func (n Number) Parent() (parent Number, nth int, ok bool) {
 	if n.isCounted() || n.Series == "" {
@@ -56,11 +56,13 @@ func (n Number) Parent() (parent Number, nth int, ok bool) {
 	return parent, int(n.Count), ok
 }
 
-// childSeparator matches the text between a parent's case number and its child's index. That text is normally just ".".
-// After a restore from backup it also has a mark that identifies the restore, as in "H29.12-261201-0001.R482913.2".
+// childSeparator matches the separator at the end of a child case's Number.Series. A child's number consists of its
+// parent's number, a separator and a count; the series is all but the count. The separator is normally ".". After a
+// restore from backup it also identifies the restore, like ".R482913." in "H29.12-261201-0001.R482913.2".
 var childSeparator = regexp.MustCompile(`(\.R\d{6})?\.$`)
 
-// confidentialSeriesEnd is the suffix of the series in which a district numbers its confidential cases.
+// confidentialSeriesEnd marks the number of a confidential case. It ends the series, which is the part of a case number
+// before the counter.
 const confidentialSeriesEnd = "M-"
 
 // IsConfidential reports whether n is the number of a confidential case, or of a child case that descends from a
@@ -81,8 +83,8 @@ func (n Number) Part(nth int) Number {
 	return Number{Series: n.String() + ".", Count: int64(nth)}
 }
 
-// ParseNumber parses a case number such as "H29.12-261201-0001" or "H29.12-261201-0001.2". The result ok is false
-// unless text is exactly what [Number.String] would produce.
+// ParseNumber parses a case number such as "H29.12-261201-0001" or "H29.12-261201-0001.2". It returns false unless text
+// is exactly what [Number.String] would produce.
 func ParseNumber(text string) (n Number, ok bool) {
 	separator := strings.LastIndexAny(text, "-.")
 	if separator < 1 {

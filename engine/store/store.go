@@ -132,20 +132,21 @@ type Definitions interface {
 	// RulesHash and TextsHash is already stored. It returns ErrConflict if the same version of a procedure is already
 	// stored with a different RulesHash.
 	PutDefinitions(ctx context.Context, ds []Definition) error
-	// ListDefinitions returns the definitions in the order in which they were stored. The after parameter is the number
-	// of definitions to skip. Definitions are never removed, so a caller can use it to fetch only the new definitions.
+	// ListDefinitions returns the definitions in the order in which they were stored, skipping the given number from
+	// the start. Definitions are never removed, so a caller can fetch just the new ones by passing the number that it
+	// already has.
 	ListDefinitions(ctx context.Context, after int) ([]Definition, error)
 }
 
 // PrivateValues is the part of a [Store] that keeps personal data outside the journals, so that the data can be erased.
 // A journal holds only salted hashes of the values. The values are written through Change.Private.
 type PrivateValues interface {
-	// Private returns the remaining values of each case, in the order of ids, in one read. Each case's values are
-	// sorted by Seq and Name. The ids must be distinct.
+	// Private returns each case's personal values that have not been erased, using a single read. The results are in
+	// the same order as the ids, which must be distinct. Each case's values are sorted by Seq and Name.
 	Private(ctx context.Context, district string, ids []uuid.UUID) ([][]PrivateValue, error)
-	// Erase deletes personal values of a case, and returns how many it deleted. The through parameter is the sequence
-	// number of the last entry whose values are deleted. If names are given, only values with those names are deleted.
-	// Erase also deletes the searchable copies of the values (see [SearchPrefix]), but does not count them.
+	// Erase deletes the personal values of a case's journal entries, up to and including the given sequence number. If
+	// names are given, only values with those names are deleted. It returns how many it deleted. Erase also deletes the
+	// searchable copies of the values (see [SearchPrefix]), but does not count them.
 	//
 	// As far as the store can ensure it, the deleted bytes are gone from its files when Erase returns.
 	Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error)
@@ -201,14 +202,16 @@ type Summaries interface {
 	// Summarise writes the rows, which must be sorted by case id. A row does not replace a stored row that has a
 	// greater Seq.
 	//
-	// In the same transaction, Summarise records how far the task has read the district's log. The reader, from and to
-	// parameters are as for [Cursors.SetCursor]. If the two positions are equal, no cursor moves.
+	// In the same transaction, Summarise records how far the background task has read the district's log. It moves the
+	// named reader's cursor between the two given positions, as [Cursors.SetCursor] does. If they are equal, no cursor
+	// moves.
 	Summarise(ctx context.Context, district, reader string, from, to int64, rows []Summary) error
 	// Summaries returns at most q.Limit rows that match q, in the order that q asks for.
 	Summaries(ctx context.Context, q SummaryQuery) ([]Summary, error)
-	// Outdated returns the ids of at most limit cases whose summaries must be recomputed, in no particular order. The
-	// edition parameter is the current value for Summary.Edition. A summary of an older edition is outdated. A summary
-	// of the current edition is outdated once its RefreshAt is reached.
+	// Outdated returns the ids of at most limit cases whose summaries must be recomputed, in no particular order.
+	//
+	// Summaries have a version number, Summary.Edition, and the edition parameter is the current version. A summary of
+	// an older version is always outdated. One of the current version is outdated once its RefreshAt is reached.
 	Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error)
 	// AwaitingAnswer finds the cases in which somebody has yet to respond to a detected problem. It returns their
 	// Summary.AwaitsAnswerFrom, keyed by case id. It omits ended cases that have not changed since the given time.
@@ -273,10 +276,10 @@ type WallClock interface {
 // running. The replacement may be a standby or a restored backup, and so may lack recent commits. The engine uses
 // Server to detect such a rollback before it writes again.
 type Server interface {
-	// OnReconnect registers a callback that prepares the engine to use a server that has been restarted or replaced.
-	// The store calls it on each such change. It also calls it immediately if the database has already been rolled
-	// back, as by a restore. Until the callback succeeds, other calls that need a new connection fail with
-	// ErrUnavailable. A read-only store never calls it.
+	// OnReconnect registers a callback that the store runs whenever the server has been restarted or replaced. The
+	// callback also runs immediately if the database has already been rolled back, as by a restore. Until the callback
+	// succeeds, other calls that need a new connection fail with ErrUnavailable. A read-only store never runs the
+	// callback.
 	OnReconnect(ctx context.Context, f Reconnect) error
 	// CheckServer checks whether the server has been restarted or replaced, as the store does for each new connection.
 	// Call it every few seconds, because a connection pooler can keep connections open across such a change.

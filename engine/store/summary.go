@@ -47,9 +47,13 @@ type Summary struct {
 	// Found may also begin with [ConfidentialMark], [ChildMark] or [ElsewhereMark], and it ends with "*" if the case is
 	// overdue. Reports group cases by Found, so these marks let them count such cases separately.
 	Found string
-	// AwaitsAnswerFrom lists the officers and units that have yet to respond to a problem detected in the case,
-	// separated by spaces. A unit's id ends in "/". An officer's id ends in "?" if a supervisor has asked for an
-	// explanation. A lone "?" at the start means that a correction of the case awaits a supervisor's confirmation.
+	// AwaitsAnswerFrom lists who has yet to respond to a problem detected in the case. The elements are separated by
+	// spaces, and have these forms:
+	//
+	//   - "alice": an officer
+	//   - "alice?": an officer whom a supervisor has asked for an explanation
+	//   - "desk/": a unit
+	//   - "?", only at the start: a supervisor has yet to confirm a correction of the case
 	AwaitsAnswerFrom string
 	// WorklistRow holds further data for counting and sorting the case in an officer's list of pending work. The store
 	// does not interpret it. It is "" if the case has ended or is confidential.
@@ -113,7 +117,7 @@ func (s *SearchTerms) Matches(value PrivateValue) bool {
 	})
 }
 
-// TimeRange is the interval from From, inclusive, to Until, exclusive. A zero From or Until leaves that end unbounded.
+// TimeRange is the half-open interval From <= t < Until. A zero bound leaves that end unlimited.
 type TimeRange struct{ From, Until time.Time }
 
 // Contains reports whether t is within the range. A zero t means "not set", and is contained only in the zero
@@ -160,10 +164,10 @@ func (k PageKey) Compare(other PageKey) int {
 // always grouped by outcome as well.
 type Grouping struct{ Procedure, Month, Unit, Found bool }
 
-// StoredGroupings lists the ways of grouping cases for which the SQL stores keep precomputed counts. The first groups
-// by the problems found in a case (Summary.Found), and the second by procedure. Both are coarse, so that a report on
-// many districts reads few rows. The last is the most detailed, and any other grouping is answered by adding up its
-// counts.
+// StoredGroupings lists the ways of grouping cases for which the SQL stores keep precomputed counts. The first grouping
+// is by the problems found in a case (Summary.Found), and the second is by procedure. Both are coarse, so that a report
+// on many districts reads few rows. The third is the most detailed, and its counts can be added up to give any other
+// grouping.
 //
 // The database identifies each grouping by its index in this array.
 var StoredGroupings = [3]Grouping{
@@ -172,8 +176,9 @@ var StoredGroupings = [3]Grouping{
 	{Procedure: true, Month: true, Unit: true, Found: true},
 }
 
-// StoredIndex returns the index of the element of [StoredGroupings] whose precomputed counts can answer a query with
-// this grouping. It is the equal element if there is one, and otherwise the last, most detailed element.
+// StoredIndex returns the index of this grouping in [StoredGroupings], which lists the groupings that have precomputed
+// counts. If the grouping is not listed, it returns the index of the last and most detailed one, from which the counts
+// can be derived.
 func (by Grouping) StoredIndex() int {
 	if i := slices.Index(StoredGroupings[:], by); i >= 0 {
 		return i
@@ -229,16 +234,17 @@ type Group struct {
 	Found                  string
 }
 
-// ConfidentialMark is the prefix of Summary.Found in a confidential case. It makes a store count confidential cases in
-// separate groups, which reports can then leave out.
+// ConfidentialMark is the prefix of Summary.Found in a confidential case. When a store counts cases grouped by that
+// field, confidential cases form separate groups, which reports can leave out.
 const ConfidentialMark = "!"
 
 // IsConfidential reports whether the group consists of confidential cases. The result is meaningful only if the cases
 // were grouped with Grouping.Found set.
 func (g Group) IsConfidential() bool { return strings.HasPrefix(g.Found, ConfidentialMark) }
 
-// ChildMark is the prefix of Summary.Found in a child case, such as a request to another office. A confidential child
-// case has [ConfidentialMark] instead.
+// ChildMark marks the summary of a child case, such as a request to another office, so that reports can count such
+// cases separately. It is stored at the start of the Summary.Found field. A confidential child case has
+// [ConfidentialMark] instead.
 const ChildMark = "+"
 
 // IsChild reports whether the group consists of child cases, such as requests to other offices. The result is
@@ -249,13 +255,14 @@ func (g Group) IsChild() bool { return strings.HasPrefix(g.Found, ChildMark) }
 // that is transferred between districts has a case in each district, and only one of those cases counts.
 const ElsewhereMark = "="
 
-// IsApplication reports whether the group's cases count as applications from the public in statistics. Child cases,
-// such as requests to other offices, do not count. A transferred application has a case in each district, and only one
-// of them counts.
+// IsApplication reports whether statistics should count the group's cases as applications from the public. It is false
+// for:
 //
-// These distinctions are stored as prefixes of g.Found, such as [ElsewhereMark], so the cases must have been grouped
-// with Grouping.Found set. Call [Group.IsShared] first, to exclude confidential cases and others that statistics leave
-// out.
+//   - child cases, such as requests to other offices
+//   - cases of a transferred application that is counted in another district
+//
+// The cases must have been grouped with Grouping.Found set, because g.Found carries these distinctions. Call
+// [Group.IsShared] first, to exclude confidential cases and others that statistics leave out.
 func (g Group) IsApplication() bool {
 	return !g.IsChild() && !strings.HasPrefix(g.Found, ElsewhereMark)
 }

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// Figure is one line of the statistics that a case contributes to reports, such as the delay caused by one unit (Party)
-// in one Step. A store does not interpret Step or Party. It only adds up the amounts of figures in which they are
-// equal; see [Totals].
+// Figure is one line of the statistics that a case contributes to reports, such as the delay that one unit caused in
+// one step. Party is who is responsible, such as that unit. A store treats Step and Party as opaque keys by which to
+// sum the amounts; see [Totals].
 type Figure struct {
 	Step, Party string
 	Amounts
@@ -104,7 +104,8 @@ type TotalKey struct {
 // sum whose amounts are all zero has no key in the map.
 type Totals map[TotalKey]Amounts
 
-// Add adds times*amounts to t[key]. Pass -1 for times to subtract. If the sum becomes zero, the key is deleted.
+// Add multiplies the amounts by the given factor and adds them to t[key]. A factor of -1 subtracts them. If the sum
+// becomes zero, the key is deleted.
 func (t Totals) Add(key TotalKey, times int64, amounts Amounts) {
 	if sum := t[key].Plus(times, amounts); sum != (Amounts{}) {
 		t[key] = sum
@@ -134,8 +135,9 @@ func (t Totals) Months() (months []string) {
 	return slices.Compact(months)
 }
 
-// MonthRange selects the reporting periods from First to Last, inclusive. As in Summary.CountsIn, a period is a week or
-// a part of a week, and is named by its first day. For example, "2026-03-01" to "2026-03-31" selects all of March 2026.
+// MonthRange selects the reporting periods from First to Last, inclusive. Despite the type's name, a period is a week
+// or a part of a week, as in Summary.CountsIn. Each period is identified by its first day. For example, "2026-03-01" to
+// "2026-03-31" selects all of March 2026.
 type MonthRange struct{ First, Last string }
 
 // Contains reports whether a period, given as a value of Summary.CountsIn, is within the range.

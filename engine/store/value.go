@@ -21,13 +21,15 @@ type District struct {
 	// These cursors say how far the engine's background tasks have got, such as delivering messages between cases and
 	// writing case summaries. See [DeliveryCursor], [SummaryCursor], [CorrectionCursor] and [RenewalCursor].
 	Delivered, Summarised, Corrected, Renewed int64
-	// NextSweep is when the engine should next call [Timers.Due], or zero if no timer is waiting. No timer is due
-	// earlier. NextSweep may be too early, in which case calling Due at that time moves it.
+	// NextSweep is when the engine should next call [Timers.Due], or zero if no timer is waiting. It is a lower bound:
+	// that call may find nothing due yet, and then corrects NextSweep.
 	NextSweep time.Time
-	// Edition and NextRenewal tell whether any case summary must be recomputed; see [District.HasOutdated]. Edition is
-	// the lowest version (Summary.Edition) among the summaries, or 0 if there are no summaries. To keep the two
-	// situations apart, an actual version of 0 is reported as -1. NextRenewal is the earliest non-zero RefreshAt among
-	// the summaries of the lowest version, or zero.
+	// Edition and NextRenewal let [District.HasOutdated] tell whether any case summary must be recomputed.
+	//
+	// Edition is the lowest version number (Summary.Edition) of any summary. The value 0 means that there are no
+	// summaries, so version 0 is reported as -1.
+	//
+	// NextRenewal is the earliest time at which a summary of that version needs refreshing, or zero if none does.
 	Edition     int64
 	NextRenewal time.Time
 	// HasDeferredChildren reports whether a child case is waiting to be opened, that is, whether the district has an
@@ -50,8 +52,8 @@ const (
 	RenewalCursor = "renewal-edition"
 )
 
-// DeferredChildKind is the Item.Kind of a reminder to open a child case, such as a request from another office, that
-// the district cannot open yet.
+// DeferredChildKind is the Kind of an [Item] that reminds the engine to open a child case later, because the district
+// cannot open it yet. A child case is work that another case has requested, such as an opinion.
 const DeferredChildKind = "child"
 
 // MayHaveDue reports whether a timer in the district may be due at the given time. If it returns false, there is no
@@ -60,11 +62,11 @@ func (d *District) MayHaveDue(now time.Time) bool {
 	return !d.NextSweep.IsZero() && !d.NextSweep.After(now)
 }
 
-// HasOutdated reports whether any of the district's case summaries must be recomputed. The edition parameter is the
-// version that an up-to-date summary has (Summary.Edition). The result is true if the lowest stored version (d.Edition)
-// is older than that. If the two are equal, it is true once the earliest refresh time (d.NextRenewal) is reached.
+// HasOutdated reports whether any of the district's case summaries must be recomputed. If it returns false, there is no
+// need to call [Summaries.Outdated], which would find nothing.
 //
-// The result is true exactly if [Summaries.Outdated] would find a case, so a caller can skip that query if it is false.
+// Summaries have a version number, and the edition parameter is the current version. A summary of an older version is
+// always outdated. One of the current version is outdated once its RefreshAt is reached.
 func (d *District) HasOutdated(edition int64, now time.Time) bool {
 	if d.Edition != edition {
 		return d.Edition != 0 && d.Edition < edition

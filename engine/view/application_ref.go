@@ -1,10 +1,10 @@
 package view
 
 // ApplicationRef identifies an application by its first case. One application can span several cases, if it is
-// transferred to another district or is voided and entered again.
+// transferred to another district, or is cancelled as a mistake and entered again.
 //
-// A child case refers to itself. So does a confidential case, because its readers may have no right to know of the
-// earlier case.
+// A child case, such as a request to another office, always counts as its own first case. So does a confidential case,
+// because its readers may have no right to know of earlier cases.
 type ApplicationRef struct {
 	// District is the id of the district in which the first case was opened.
 	District string `json:"district"`

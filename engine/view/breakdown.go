@@ -24,8 +24,8 @@ type TimeBreakdown struct {
 
 	// Notes holds sentences for display that explain the delay and the shares, or say that the case is on time.
 	Notes []string `json:"-"`
-	// Rulings holds the journal sequence numbers of the rulings in force. A ruling is a unit head's decision to excuse
-	// a period or to charge it to a unit. Revocable is the subset that the caller may revoke. Both are empty in the
+	// Rulings holds the journal sequence numbers of the rulings in force. In a ruling, the head of a unit excuses a
+	// delay or blames it on a unit. Revocable lists the rulings that the caller may revoke. Both are empty in the
 	// nested breakdown of a child case.
 	Rulings, Revocable []int64 `json:"-"`
 }
@@ -41,7 +41,7 @@ type Span struct {
 	Step *string `json:"step"`
 	// Reason says how the time was spent. It is the first of these that applies:
 	//
-	//   - "ruled": a unit head has excused the period or charged it to a unit.
+	//   - "ruled": a unit head has excused the delay, or has blamed a unit for it.
 	//   - "backlog": the case was on paper before the district adopted the procedure.
 	//   - "unrecorded": the case was entered late, was ended by mistake, or was voided and not yet replaced.
 	//   - "waiting": the case was suspended, or waited for the applicant, a date or a program.
@@ -70,9 +70,9 @@ type BreakdownRow struct {
 	// Step is the name of the state. It is null for a period that was recorded afterwards.
 	Step        *string `json:"step"`
 	UsedSeconds int64   `json:"used_seconds"` // the working time spent
-	// AllowedSeconds is the time budget, which is the most time that any visit to the step was given. It is null for a
-	// wait without a time limit. It is also null for a wait for requests (child cases sent to other offices), because
-	// each request has its own budgets.
+	// AllowedSeconds is the time budget, which all the visits in this row share. It is null for a wait without a time
+	// limit. It is also null for a wait for requests (child cases sent to other offices), because each request has its
+	// own budgets.
 	AllowedSeconds *int64 `json:"allowed_seconds"`
 	// OverrunSeconds is the time used beyond the budget. In a wait for requests, it is the largest overrun of any one
 	// request, but at most UsedSeconds.
@@ -88,16 +88,17 @@ type BreakdownRow struct {
 	Spans []Span `json:"-"`
 	// Requests lists the child cases that were waited for, if the row is a wait for requests.
 	Requests []BreakdownRequest `json:"-"`
-	// Ruling holds initial values, a period and an officer, for the form with which a unit head excuses the row's time
-	// or charges it to a unit. It is nil if the caller may not do so for any of that time.
+	// Ruling holds default values, a period and an officer, for the form on which a unit head excuses a delay or blames
+	// a unit for it. It is nil if the caller may not make that decision for any of the row's time.
 	Ruling map[string]string `json:"-"`
 }
 
-// BreakdownRequest describes one request that a case sent to another office, as a child case. A time breakdown has a
-// row for each wait for such requests, and the row lists them as BreakdownRequests.
+// BreakdownRequest describes a child case that was sent to another office, such as a request for an opinion. It appears
+// in the [BreakdownRow] for the time that the parent case spent waiting for the answer.
 type BreakdownRequest struct {
 	Title string // the request's number and the office that was asked
-	// where the request's own time went; nil if it cannot be read or only the request is confidential
+	// Breakdown shows where the child's own time went. It is nil if the child cannot be read, or if the child is
+	// confidential and its parent is not.
 	Breakdown *TimeBreakdown
 }
 

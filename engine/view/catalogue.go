@@ -14,8 +14,8 @@ type Catalogue struct {
 	Titles                 map[string]string `json:"-"`
 	Provinces, Departments []string          `json:"-"`
 	// Divisions lists the units that the provinces' standards define for every ward, so that imported procedures can be
-	// matched to them. Title is the unit's Vietnamese title. Value is a name by which procedures refer to the unit,
-	// such as "kinh_te". A unit appears once for each such name, and then once with an empty Value.
+	// matched to them. In each element, Title is the unit's Vietnamese title, and Value is a name that procedures use
+	// for the unit, such as "kinh_te". A unit appears once for each such name, and then once with an empty Value.
 	Divisions []Choice `json:"-"`
 	// Warnings lists the problems that were found in procedure files but did not prevent their publication.
 	Warnings []string `json:"-"`

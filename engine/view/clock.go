@@ -17,7 +17,7 @@ type UntrustedClock struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// Caveat returns a warning for display that gives both times and says that nothing is being recorded. The text is a
+// Caveat returns a warning that the server's clock may be wrong and that nothing is being recorded. The text is a
 // clause to embed in a sentence, without a capital letter or a full stop.
 func (h UntrustedClock) Caveat() i18n.Text {
 	return i18n.T("the server's clock shows %s and may be wrong, because the last time known to be correct is %s; nothing is being recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))

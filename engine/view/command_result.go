@@ -8,9 +8,10 @@ import (
 // CommandResult is the response to an accepted command. It holds the journal entry that the command wrote, and the case
 // as it was just after that entry.
 //
-// If the command is sent again later, the response still shows the case as it was then. Only two fields are brought up
-// to date. Caveat, a general warning in the embedded Case, describes the case as it is now. Warning tells the sender if
-// the case has since been voided (cancelled as a mistake).
+// A later retry of the command gets that same snapshot of the case, except for two fields:
+//
+//   - The case's caveat, a general warning, describes the case as it is now.
+//   - Warning tells the sender if the case has since been cancelled as a mistake.
 type CommandResult struct {
 	Case
 	Command  string  `json:"command"`  // the id of the command, as recorded in its entry
@@ -18,8 +19,8 @@ type CommandResult struct {
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
 	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
 
-	// Effects is set if the command made or revoked a ruling, which is a unit head's decision to excuse a delay or to
-	// charge it to a unit. It lists the parties that are now charged with more or less delay. It is empty for a retry.
+	// Effects is set if the command made or revoked a ruling, in which a unit's head decides who, if anyone, is to
+	// blame for a delay. It lists the parties whose share of the delay has changed. It is empty for a retry.
 	Effects []Effect `json:"-"`
 }
 

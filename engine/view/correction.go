@@ -62,8 +62,8 @@ type PendingCorrection struct {
 	Message    string   `json:"message"` // the request in a sentence, in the reader's language
 }
 
-// Preview shows what would change if a correction or a ruling took effect now. A ruling is a unit head's decision to
-// excuse a delay or to charge it to a unit.
+// Preview shows what would change if a correction or a ruling took effect now. A ruling is a unit head's decision on
+// who, if anyone, is to blame for a delay.
 type Preview struct {
 	// Dues lists the due dates that would move. It is empty if no date would move, or if the case would end.
 	Dues []MovedDue `json:"dues"`
@@ -91,8 +91,9 @@ type Effect struct {
 	Title string `json:"title"` // what is affected, such as a time limit
 	Text  string `json:"text"`  // how it is affected
 
-	// Old, Outcome and Aside are the parts of Text, which has the form "Old → Outcome; Aside". They let a page style
-	// each part separately. Old and Aside may be empty.
+	// These fields hold the parts of Text, so that a page can style each separately. Text has the form "<Old> →
+	// <Outcome>; <Aside>": the situation before, the situation after, and a remark. The first and last parts may be
+	// empty.
 	Old, Outcome, Aside string `json:"-"`
 }
 

@@ -26,9 +26,9 @@ type CaseDue struct {
 	// Explanation says why there is no Proof, for example because the procedure gives the limit only in words, or
 	// because the calendar ends too soon. Otherwise it is null.
 	Explanation *string `json:"words"`
-	// Published is a note, in the reader's language, for a step that may get less time than the procedure states. It
-	// compares the stated time with the time that this case allows. It is present if the step gets a share of the
-	// case's total time, or if earlier visits to the step have used some of its time.
+	// Published is a note that compares a step's published time limit with its actual limit in this case. It is in the
+	// reader's language. It is present if the step's limit is a share of the case's total time, or if earlier visits to
+	// the step have used some of that limit.
 	Published *string `json:"published,omitempty"`
 	// Until is the name of the case's field that holds the due date, or null if the date does not come from a field.
 	Until *string `json:"until"`
@@ -40,7 +40,7 @@ type CaseDue struct {
 }
 
 // DueChange describes a journal entry that affected a due date, for example by extending the limit or backdating its
-// start. It can also describe a request to backdate the start that awaits confirmation.
+// start. It can also describe an unconfirmed request to backdate the start.
 type DueChange struct {
 	Entry int64      `json:"entry"` // the sequence number of the entry
 	At    time.Time  `json:"at"`    // when the entry was made

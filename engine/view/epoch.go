@@ -47,8 +47,7 @@ type NewEpoch struct {
 	District string `json:"district"` // the id of the district whose log was rolled back
 	Epoch    string `json:"epoch"`    // the id of the new epoch, which later events also carry
 	// PreviousEpoch is the id of the epoch that came before the new one. It is omitted if this is the district's first
-	// rollback. The receiver should compare it with the last epoch that it saw. If the two differ, even events before
-	// Position may be invalid.
+	// rollback. If it is not the last epoch that the subscriber saw, even events before Position may be invalid.
 	PreviousEpoch string    `json:"previous_epoch,omitempty"`
 	Cause         string    `json:"cause"`    // why the epoch began, such as "restore"
 	Position      int64     `json:"position"` // the last position in the district's log that has survived
@@ -59,8 +58,8 @@ type NewEpoch struct {
 // epochs that record a district's relocation from one database to another.
 func (e Epoch) IsLoss() bool { return configlog.Cause(e.Cause).IsLoss() }
 
-// IsDeclared reports whether the operator began the epoch by hand, either by declaring a possible loss of data or by
-// cancelling the district's relocation to another database.
+// IsDeclared reports whether the server's operator recorded this break in the district's history by hand. The operator
+// does so by declaring a possible loss of data, or by cancelling the district's relocation to another database.
 func (e Epoch) IsDeclared() bool {
 	return configlog.Cause(e.Cause) == configlog.Declared || e.IsReopened()
 }
@@ -111,9 +110,9 @@ func (e Epoch) Message() i18n.Text {
 	return i18n.T("%v; the last case number that survived is %s", text, e.LastNumber)
 }
 
-// FeedID is a cursor in a district's event feed. It pairs a position in the district's log with the [Epoch] in which
-// the position was read, because positions are reused after the database is restored from a backup. The zero FeedID is
-// the beginning of the log.
+// FeedID is a cursor in a district's event feed. A position in the district's log is not enough, because positions are
+// reused after the database is restored from a backup. Each restore starts a new [Epoch], so a FeedID holds both the
+// position and the epoch. The zero FeedID is the beginning of the log.
 type FeedID struct {
 	// Epoch is the id of the district's latest epoch at the time of reading, or "" if there was no epoch yet.
 	Epoch    string

@@ -118,8 +118,8 @@ func (f Form) MarshalJSON() ([]byte, error) {
 	return json.Marshal(schema)
 }
 
-// requiring returns a JSON Schema for an object that must have the property key, whose value must match the schema
-// value.
+// requiring returns a JSON Schema for an object with one required property. The arguments are the property's name and
+// its schema.
 func requiring(key string, value any) map[string]any {
 	return map[string]any{"properties": map[string]any{key: value}, "required": []string{key}}
 }

@@ -22,10 +22,10 @@ type FormSchema struct {
 	Required []string `json:"required"`
 	// AdditionalProperties is always false, because a command with an unknown key is refused.
 	AdditionalProperties bool `json:"additionalProperties"`
-	// If is a schema that matches an input in which the applicant chooses to get the result by post. It is omitted
-	// unless that choice makes the address required.
+	// If is the "if" keyword of JSON Schema, and matches input that asks for the result to be sent by post. It is
+	// omitted unless that choice requires an address.
 	If map[string]any `json:"if,omitempty"`
-	// Then is the schema that requires an address when If matches.
+	// Then is a schema that requires an address. It applies when the input matches the schema in "if".
 	Then map[string]any `json:"then,omitempty"`
 }
 

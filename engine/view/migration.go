@@ -38,9 +38,9 @@ type WaivedStep struct {
 // MigrationReason is one reason why cases could not be migrated to another version of their procedure, with the number
 // of cases affected.
 type MigrationReason struct {
-	// Code identifies the reason for programs, such as "open_child". It comes from the error with which the case's
-	// migration was refused. For the general error "not_migrated", it is the more specific "obstacle" argument. For any
-	// other error, it is the error's code.
+	// Code identifies the reason for programs, such as "open_child". It is normally the code of the error that
+	// prevented the migration. If that code is just "not_migrated", Code holds the error's "obstacle" argument, which
+	// is more specific.
 	Code   string `json:"code"`
 	Reason string `json:"reason"` // the reason, in a sentence
 	Cases  int    `json:"cases"`  // how many cases have this reason

@@ -51,16 +51,18 @@ type Option struct {
 	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`
 
-	// Onward reports whether the transition leads towards the result. It is false for a transition that sends the case
-	// back, asks for missing documents, or heads for an ending without a result. Once a refusal has been proposed, the
-	// transitions towards that refusal count as onward. The first onward option is the usual next action.
+	// Onward reports whether the transition leads towards the result. The first such option is the usual next action.
+	//
+	// It is false for a transition that sends the case back, asks for missing documents, or leads towards an ending
+	// without a result. However, once an officer has proposed to refuse the application, it is true for the transitions
+	// that lead to the refusal.
 	Onward bool `json:"onward"`
 	// Ends lists the titles of the final states to which the transition leads, if the transition is certain to end the
 	// case without a result. Otherwise it is omitted. Use it to warn the user first.
 	Ends []string `json:"ends,omitempty"`
-	// Reason is set if this transition issues a refusal that an officer proposed earlier, and is the reason that the
-	// officer gave. It is omitted if the response leaves out the case's reasons. Once the refusal has been signed, this
-	// is the reason that is printed for the applicant, even if the clerk enters another.
+	// Reason is the reason that an officer gave when proposing to refuse the application. It is set only for a
+	// transition that issues that refusal, and only if the response includes the text of reasons. Once the refusal has
+	// been signed, this reason is printed for the applicant, even if the command gives another.
 	Reason string `json:"proposed_reason,omitempty"`
 	// AskedBefore is the sequence number of the entry that first asked the applicant for missing documents. It is
 	// omitted unless this transition would ask again. Viet Nam's national portal counts a case with a second such

@@ -21,8 +21,8 @@ type OriginalDue struct {
 // PostponementLines returns one line of text for each time that the applicant's due date was postponed, in the reader's
 // language.
 //
-// If a case ends without a decision, the list of postponements has a last element that only accounts for the time used.
-// That element has no message, and gets no line.
+// It skips any element of p.Postponements that has no message. Such an element does not describe a new date, but
+// records how long the applicant waited for a case that ended without a decision.
 func (p *OriginalDue) PostponementLines() (lines []string) {
 	for _, postponement := range p.Postponements {
 		if postponement.Message != "" {
@@ -35,8 +35,8 @@ func (p *OriginalDue) PostponementLines() (lines []string) {
 // Postponement is an amount of time by which a case's legal due date was moved later, for example by an extension or a
 // wait for documents.
 //
-// A case can also end with neither a result nor a refusal, so that the applicant has waited in vain. A last
-// Postponement then covers all the time since the application was first received.
+// If a case ends with neither a result nor a refusal, the applicant has waited in vain. That whole wait, from the first
+// receipt of the application, is recorded as one final Postponement.
 type Postponement struct {
 	// Entry is the sequence number of the journal entry that moved the date. If the date was moved in an earlier case,
 	// as before a transfer, Entry is 1, the entry that opened this case.

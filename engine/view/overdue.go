@@ -9,8 +9,8 @@ import (
 // OverdueCase describes a case that has missed a time limit: which limit it missed, when, and who caused the delay.
 type OverdueCase struct {
 	Case
-	// Limit is the name of the timer that expired first, among the timers that are still overdue. The step timer has
-	// the name "visit".
+	// Limit is the name of the timer that expired first, among the timers that are still overdue. It is "visit" for the
+	// time limit of the current step.
 	Limit       string    `json:"limit"`
 	LimitTitle  string    `json:"limit_title"`  // the title of that timer
 	PassedAt    time.Time `json:"passed_at"`    // when that timer expired

@@ -9,8 +9,8 @@ type Parked struct {
 	// Subscription is the name of the subscription. It is "task:NAME" for a worker, and "webhook:ID" for a webhook.
 	Subscription string `json:"subscription"`
 	District     string `json:"district"` // the id of the district that stores the case
-	// Case is the id of the case. It is all zeros if the failed event announces a new epoch (a rollback of the
-	// database) and so has no case.
+	// Case is the id of the case. It is all zeros if the undelivered event is not about a case, but announces that the
+	// database was rolled back.
 	Case     string    `json:"case"`
 	Seq      int64     `json:"seq"`      // the sequence number of the entry
 	Attempts int       `json:"attempts"` // how many deliveries have failed

@@ -18,8 +18,8 @@ type RefusedCase struct {
 	Refusal RefusalDetail `json:"refusal"` // why the case could not be reassigned
 }
 
-// Headline summarises the reassignment in one sentence in lang, such as "3 cases of Alice went to Bob." For a dry run,
-// the sentence is in the future tense.
+// Headline summarises the reassignment in one sentence in lang, such as "Reassigned 3 cases from Alice to Bob." For a
+// dry run, the sentence is in the future tense.
 func (r *Reassignment) Headline(lang i18n.Lang) string {
 	p := i18n.Printer{Lang: lang}
 	from := r.From.Name
@@ -36,8 +36,9 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 	return i18n.T("Reassigned %s from %s to %s.", moved, from, to).In(lang)
 }
 
-// Caveat returns a note in lang on what a reassignment does not change, to be shown with the result. The note always
-// mentions confidential cases, because mentioning them only when there are some would reveal that they exist.
+// Caveat returns a translated note that explains what a reassignment leaves unchanged, to be shown with the result. The
+// note always mentions confidential cases, because mentioning them only when there are some would reveal that they
+// exist.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
 	return i18n.T("Due dates do not change, and earlier delays are not charged to the new assignee. A confidential case is reassigned only if the head who reassigns it may see it.").In(lang)
 }

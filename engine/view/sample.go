@@ -17,7 +17,7 @@ type Sample struct {
 }
 
 // Message describes how the sample was drawn: from how many cases, with which seed, and how far each district's log was
-// read. An example is `Drawn from 215 cases with the seed "abc", up to entry north:120,south:95`.
+// read. An example is `Random sample from 215 cases, drawn with the seed "abc", up to log entry north:120,south:95`.
 func (s *Sample) Message() i18n.Text {
 	cases := i18n.T("%d {case|cases}", s.Among)
 	return i18n.T("Random sample from %s, drawn with the seed %q, up to log entry %s", cases, s.Seed, formatPositions(s.UpTo))

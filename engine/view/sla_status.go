@@ -38,10 +38,9 @@ type SLAStatus struct {
 // although the applicant's result is not overdue.
 func (c *Case) IsStepLate() bool { return c.AnyOverdue && !c.Result.Overdue }
 
-// Deadline returns the due date that determines how urgent the case is. If the applicant's result is overdue, that is
-// the result's due date. Otherwise it is the earliest due date of the case's running timers, or the zero time if there
-// is none. The now parameter is the current time, which [Case.DueAt] needs in order to skip an internal target that has
-// passed.
+// Deadline returns the due date that determines how urgent the case is at the given time. If the applicant's result is
+// overdue, that is the result's due date. Otherwise it is the earliest due date of the case's running timers, as chosen
+// by [Case.DueAt], or the zero time if there is none.
 func (c *Case) Deadline(now time.Time) time.Time {
 	if c.Result.Overdue {
 		return deref(c.Result.Due)
@@ -142,8 +141,8 @@ func (c *Case) describeTimeLeft(cal *calendar.Calendar, deadline, now time.Time)
 }
 
 // describeResultDue returns a phrase with the date on which the applicant's result is due, such as "Result due 16/03".
-// The year is included only if the date is more than half a year from now. The result is the zero Text if the result's
-// timer is not running.
+// The year is included only if the date is more than half a year from now. It returns the zero Text if no timer is
+// running towards that date.
 func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Text {
 	if c.Result.RunningDue() == nil { // there is no such timer, or it is paused or stopped
 		return i18n.Text{}

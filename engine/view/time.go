@@ -6,7 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// FormatTime formats t to the minute, in the time zone and date order of at. An example is "16/03/2026 17:00".
+// FormatTime formats t to the minute, using the given zone's local time and date format. An example is "16/03/2026
+// 17:00".
 func FormatTime(t time.Time, at calendar.Zone) string {
 	return at.Format(t, "{date} 15:04")
 }

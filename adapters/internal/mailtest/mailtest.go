@@ -159,9 +159,11 @@ func (s *session) scripted(step string) error {
 	return &smtp.SMTPError{Code: code, EnhancedCode: enhanced, Message: "as scripted"}
 }
 
-// Data handles the SMTP DATA command by decoding the message and recording it for [Server.Messages]. Nothing is
-// recorded if the header cannot be parsed, or if the recipient's address requests a failure at this step. If the text,
+// Data handles the SMTP DATA command by decoding the message and recording it for [Server.Messages]. If the text,
 // sender or subject cannot be decoded, Data records the message anyway and returns the error.
+//
+// A test can make Data fail by using a special recipient address. In that case, or if the header cannot be parsed,
+// nothing is recorded.
 func (s *session) Data(r io.Reader) error {
 	received, err := mail.ReadMessage(r)
 	if err != nil {

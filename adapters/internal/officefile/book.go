@@ -79,8 +79,8 @@ func (b *Book) checkSize() error {
 	return nil
 }
 
-// bounded wraps visit, a callback that parses XML or HTML tokens into b. The wrapper checks b's size after each token,
-// and returns [ErrLarge] to stop parsing as soon as b exceeds a limit.
+// bounded adds a size check to a callback that parses XML or HTML tokens into the book. After each token, the new
+// callback returns [ErrLarge] if the book has exceeded a limit, which stops the parsing.
 func (b *Book) bounded(visit func(*markup) error) func(*markup) error {
 	return func(token *markup) error {
 		if err := visit(token); err != nil {
@@ -100,7 +100,8 @@ func (r *Row) set(column int, text string) (added int) {
 }
 
 // MergedCell describes a cell that spans several rows of a [Sheet]. From and To are its first and last line numbers,
-// and Column counts from 0. The cell's text is repeated in each of those rows that the sheet stores.
+// and Column counts from 0. The sheet repeats the cell's text in each of those rows, except in rows that it omits as
+// empty.
 type MergedCell struct{ Column, From, To int }
 
 // addSheet appends an empty sheet to the book. Later calls of [Book.Put] write to that sheet.

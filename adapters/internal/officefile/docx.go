@@ -20,7 +20,7 @@ func ReadPackage(content []byte) (*Book, error) {
 		return nil, err
 	}
 
-	// Both formats are ZIP archives. Word keeps the main part in the folder word, and Excel in xl.
+	// Both formats are ZIP archives. Word keeps the main content under "word/", and Excel under "xl/".
 	mainPart := root["officeDocument"]
 	if !strings.HasPrefix(strings.ToLower(mainPart), "word/") {
 		return ReadXLSX(content)
@@ -52,8 +52,8 @@ type wordReader struct {
 	inside bool // whether the parser is in a <t> element, which holds visible text
 	whole  bool // whether the body was read to its end
 
-	// skipped is the name of the element whose content is being ignored, or "". nested counts the open elements of that
-	// name.
+	// These two fields are used to ignore the content of an XML element. The first holds the element's name. The second
+	// counts the open elements of that name, to find the matching end tag.
 	skipped string
 	nested  int
 
@@ -236,8 +236,8 @@ func (w *wordReader) writeRows() error {
 	}
 
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
-	// A cell may be merged with cells in later rows, so keep each column's latest cell open. When a cell ends, record
-	// it if it covers several rows. From is 0 while a column has had no cell.
+	// Track the latest cell in each column, because later rows may extend it downwards. Once it can grow no further,
+	// record it as merged if it covers several rows. From is 0 if the column has had no cell yet.
 	var open [maxColumns]MergedCell // indexed by column
 	end := func(column int) {
 		if s := open[column]; s.From > 0 && s.To > s.From {

@@ -16,8 +16,8 @@ const maxLine = 1 << 20
 // List reads a table with known column headings from a spreadsheet, HTML or CSV file. The headings are used to detect
 // which separator a CSV file uses.
 type List struct {
-	// HasHeadings reports whether a book contains the expected headings. It is called with the result of splitting a
-	// CSV file at each candidate separator, until it returns true.
+	// HasHeadings reports whether a book contains the expected headings. A CSV file is parsed with one separator after
+	// another, until HasHeadings accepts the result.
 	HasHeadings func(*Book) bool
 }
 
@@ -104,7 +104,8 @@ func splitCSV(text string, separator rune) (*Book, error) {
 		if errors.Is(err, io.EOF) {
 			return book, nil
 		}
-		// These settings accept any text, so an error means that "sep=" declared an invalid separator, such as a quote.
+		// These settings accept any text, so an error means that the separator is invalid, such as a quote. A file can
+		// choose its separator with a first line such as "sep=;".
 		if err != nil {
 			return nil, ErrDamaged
 		}

@@ -80,8 +80,8 @@ func (m *markup) readTag() {
 
 func (m *markup) isText() bool { return m.kind == html.TextToken }
 
-// appendText appends the text of the current token to cell, which collects the text of a table cell from several
-// tokens. It returns [ErrLarge] if cell grows beyond maxCell bytes.
+// appendText appends the current token's text to the builder, which collects the content of one table cell. It returns
+// [ErrLarge] if that content exceeds maxCell bytes.
 func (m *markup) appendText(cell *strings.Builder) error {
 	cell.Write(m.Text())
 	if cell.Len() > maxCell {
@@ -236,9 +236,10 @@ func ReadHTML(text string) (*Book, error) {
 // maxNestedTables is the maximum depth to which HTML tables may be nested.
 const maxNestedTables = 100
 
-// table holds the state for converting one HTML table into a sheet of a [Book]. The begun field is true while a row is
-// open, and the inside field while a cell is open. Cells that span several rows are remembered, because they push the
-// cells of later rows to the right.
+// table holds the state for converting one HTML table into a sheet of a [Book]. It remembers cells that span several
+// rows, because they push the cells of later rows to the right.
+//
+// The field "begun" is true while a row is open. The field "inside" is true while a cell is open.
 type table struct {
 	book             *Book
 	sheet            int // index of the table's sheet in book.Sheets
@@ -301,8 +302,8 @@ func (t *table) visit(token *markup) error {
 	return nil
 }
 
-// fillSpanned skips the next columns of an HTML table's row for as long as a cell from an earlier row covers them with
-// its rowspan. It copies the covering cell's text into each of those columns.
+// fillSpanned handles HTML cells that extend from an earlier row into the current row (rowspan). While such a cell
+// covers the current column, fillSpanned copies its text there and moves to the next column.
 func (t *table) fillSpanned() error {
 	for ; t.column < len(t.above) && t.above[t.column].rows > 0; t.column++ {
 		t.above[t.column].rows--

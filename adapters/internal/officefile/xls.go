@@ -314,8 +314,10 @@ type recordReader struct {
 // left returns the number of unread bytes in the current piece of the record.
 func (p *recordReader) left() int { return len(p.parts[0]) }
 
-// bytes consumes and returns the next n bytes of an .xls record. A long record is split into pieces, and the bytes must
-// all lie in one piece. If they do not, bytes discards the rest of the record, sets p.short and returns zeros. The
+// bytes consumes and returns the next n bytes of an .xls record. A long record is stored in several pieces, and one
+// read cannot span two of them.
+//
+// If the current piece is too short, the method sets p.short, discards the rest of the record and returns zeros. The
 // caller can thus check for an error once, after all its reads.
 func (p *recordReader) bytes(n int) []byte {
 	for len(p.parts[0]) == 0 && len(p.parts) > 1 {

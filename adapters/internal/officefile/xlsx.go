@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// archive is an open .xlsx or .docx file. Both formats are ZIP archives of XML files, called parts. To guard against
-// ZIP bombs, left limits the total number of bytes unpacked from all parts.
+// archive is an open .xlsx or .docx file. Both formats are ZIP archives of XML files, called parts. All parts are read
+// through one LimitedReader, which caps the total unpacked size to guard against ZIP bombs.
 type archive struct {
 	*zip.Reader
 	left io.LimitedReader
@@ -49,8 +49,8 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	}
 	defer part.Close()
 
-	// Read through a.left, which limits the unpacked bytes. Reaching that limit looks to walk like the normal end of
-	// the file, so test the limit afterwards.
+	// Limit the unpacked bytes. The parser cannot tell that limit from the normal end of the file, so check afterwards
+	// whether it was reached.
 	a.left.R = part
 	err = walk(&a.left, false, visit)
 	if a.left.N <= 0 {
@@ -59,9 +59,10 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	return err
 }
 
-// relations returns the links from one file of an .xlsx or .docx archive to the archive's other files. The part
-// parameter is the path of that file, or "" for the archive's top-level links. Each target path is stored under two
-// keys: the link's id, such as "rId1", and the last segment of the link's type, such as "sharedStrings".
+// relations returns the paths of the files that a given file in an .xlsx or .docx archive links to. Pass "" for the
+// archive's top-level links.
+//
+// Each path can be looked up by the link's id, such as "rId1", or by its type, such as "sharedStrings".
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
 	targets := map[string]string{}

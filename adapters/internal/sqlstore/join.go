@@ -9,21 +9,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// RunProgram runs an embedding application's own SQL inside tx, the transaction that will also write a change to a
-// case. Both SQL stores use it to implement [store.Joiner.CommitWith]. The program parameter is the application's
-// callback. It runs within a savepoint, and may take up to [store.JoinTimeout].
+// RunProgram runs an application's callback inside tx, so that the application's own SQL commits together with a change
+// to a case. Both SQL stores use it to implement [store.Joiner.CommitWith]. The callback runs within a savepoint, and
+// may take up to [store.JoinTimeout].
 //
 // RunProgram returns a *store.ProgramError if the callback fails, times out or leaves tx unusable. Any other error
 // means that ctx has ended or the database has failed.
 //
-// The remaining parameters adapt RunProgram to a database:
+// The last three parameters are specific to each database:
 //
-//   - The after parameter is SQL to execute once the callback has succeeded and the savepoint is released. It may be
-//     empty.
-//   - The isDatabaseFailure function is called if releasing the savepoint or executing that SQL fails. It reports
-//     whether the database, rather than the callback, is to blame.
-//   - The abort function must roll back tx. It is called on another goroutine if the time runs out or ctx ends while
-//     the callback is running.
+//   - after: optional SQL to execute once the callback has succeeded and the savepoint is released.
+//   - isDatabaseFailure: reports whether an error in that final step is the fault of the database rather than the
+//     callback.
+//   - abort: rolls back tx. It is called on another goroutine if the time runs out or ctx ends while the callback is
+//     running.
 func RunProgram(
 	ctx context.Context,
 	tx *sql.Tx,

@@ -35,9 +35,9 @@ func CheckEdition(found int64) error {
 // Migrations holds a store's schema migrations, which are the files migration/*.sql, numbered from 1. A database's
 // version is the number of migrations that have been applied to it. A released migration must never change.
 //
-// Add a migration whenever the engine gets a new version of its decision logic (a rules edition), even if the schema is
-// unchanged. Older releases then refuse to write to the database. If they could still write, a case's journal could go
-// back from newer rules to older ones, and the case would permanently fail its audit.
+// A new migration also stops older releases from writing to the database. So add one whenever the engine's decision
+// rules get a new version, even if the schema is unchanged. Otherwise an older release could append to a journal that
+// already uses the new rules, and that case would permanently fail its audit.
 type Migrations struct{ fs.FS }
 
 // Files returns the paths of the migrations, in order.
@@ -49,8 +49,8 @@ func (m Migrations) Files() []string {
 // Count returns the number of migrations.
 func (m Migrations) Count() int64 { return int64(len(m.Files())) }
 
-// CheckVersion returns store.ErrNewer if a newer release has migrated the database. The applied parameter is the number
-// of migrations that the database has had. The known parameter is the number that this program contains.
+// CheckVersion returns store.ErrNewer if a newer release has migrated the database. It compares the number of
+// migrations applied to the database with the number that this program contains.
 func CheckVersion(applied, known int64) error {
 	if applied > known {
 		return fmt.Errorf("%w: its schema has version %d, and this program knows only %d", store.ErrNewer, applied, known)
@@ -62,11 +62,11 @@ func CheckVersion(applied, known int64) error {
 // without that migration. See [Migrations.CheckReadable].
 const notForReaders = "-- Readers do not need this migration.\n"
 
-// CheckReadable checks whether a database can be read without migrating it. It is called when a database, such as a
-// backup, is opened read-only. The applied parameter is the number of migrations that the database has had.
+// CheckReadable checks whether a database that has had the given number of migrations can be read without applying the
+// rest. It is called when a database, such as a backup, is opened read-only.
 //
-// A migration file can declare, with the comment in [notForReaders], that reading does not depend on it. CheckReadable
-// returns store.ErrOlder if any pending migration lacks that comment.
+// It returns store.ErrOlder unless each pending migration's file contains the marker comment [notForReaders], which
+// says that readers do not need that migration.
 func (m Migrations) CheckReadable(applied int64) error {
 	files := m.Files()
 	for pending := applied; pending < int64(len(files)); pending++ {
@@ -85,8 +85,8 @@ func (m Migrations) CheckReadable(applied int64) error {
 // import lists of cases from other systems, and upgrading deletes those lists. If the database has any,
 // CheckNoExternalCases returns a [*store.ExternalCasesError].
 //
-// The applied parameter is the number of migrations that the database has had, which identifies its release. The
-// selectAll function runs a query on the database.
+// The caller passes the number of migrations that the database has had, which identifies its release, and a function
+// that queries the database.
 func CheckNoExternalCases(ctx context.Context, applied int64, selectAll Query) error {
 	const withExternalCases = 1 // the schema of 0.4.0
 	if applied != withExternalCases {

@@ -37,9 +37,10 @@ type Dialect struct {
 	IDs func([]int64) any
 	// CaseIDs converts a list of case ids to a single SQL parameter.
 	CaseIDs func([]uuid.UUID) any
-	// MoveSweeps is called for cases whose timers were checked too early. It sets each case's sweep_at column, the time
-	// of the next check, to the time of its next timer or of its last entry, whichever is later. It skips a case that
-	// has changed since it was read, and does nothing in a read-only store.
+	// MoveSweeps reschedules cases that were checked for due timers too early. The sweep_at column says when to check a
+	// case. MoveSweeps sets it to the time of the case's next timer, but no earlier than the case's last journal entry.
+	//
+	// It skips a case that has changed since it was read, and does nothing in a read-only store.
 	MoveSweeps func(ctx context.Context, district string, cases []SweptRow) error
 	// Summaries returns the variant of [SQLSummaries] that the database executes most efficiently for q.
 	Summaries func(q *store.SummaryQuery) string
@@ -253,8 +254,8 @@ func (r *Reader) caseIDs(ctx context.Context, district, statement string, args .
 	return ids, nil
 }
 
-// Journal implements [store.Cases]. It yields a case's entries in order. The after parameter is the sequence number of
-// the last entry to skip, or 0 for the whole journal.
+// Journal implements [store.Cases]. It yields a case's entries in order, starting after the given sequence number. Pass
+// 0 for the whole journal.
 func (r *Reader) Journal(
 	ctx context.Context, district string, id uuid.UUID, after int64,
 ) iter.Seq2[store.Record, error] {
@@ -289,8 +290,8 @@ func (r *Reader) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, er
 	return all, nil
 }
 
-// loadInto reads the rows and journals of several cases of one district in a single query. The cases map is keyed by
-// the ids to read, and loadInto fills in the values that it points to. The value for an unknown case stays zero.
+// loadInto reads the rows and journals of several cases of one district in a single query. The map gives the id of each
+// case to read, and a pointer to the struct to fill in. The struct of an unknown case stays zero.
 func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.UUID]*store.Loaded) error {
 	var rows []*loadedRow
 	ids := r.db.CaseIDs(slices.Collect(maps.Keys(cases)))
@@ -353,8 +354,8 @@ func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUI
 	return all, nil
 }
 
-// Log implements [store.Cases]. It yields the journal entries of all the district's cases in commit order. The after
-// parameter is the position of the last entry to skip, or 0 for the whole log.
+// Log implements [store.Cases]. It yields the journal entries of all the district's cases in commit order, starting
+// after the given position. Pass 0 for the whole log.
 func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	readPage := func(rows *[]JournalRow, last store.Record) error {
 		return r.db.Select(ctx, rows, sqlLog, DistrictID(district), last.Position, PageSize)
@@ -362,8 +363,8 @@ func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq
 	return pages(district, store.Record{Position: after}, (*JournalRow).Record, readPage)
 }
 
-// ConfigLog implements [store.ConfigLogs]. It yields the district's configuration changes in order. The after parameter
-// is the position of the last change to skip, or 0 for the whole log.
+// ConfigLog implements [store.ConfigLogs]. It yields the district's configuration changes in order, starting after the
+// given position. Pass 0 for the whole log.
 func (r *Reader) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
 	readPage := func(rows *[]configLogRow, last store.ConfigLogRecord) error {
 		return r.db.Select(ctx, rows, sqlConfigLogPage, DistrictID(district), last.Position, PageSize)
@@ -371,11 +372,11 @@ func (r *Reader) ConfigLog(ctx context.Context, district string, after int64) it
 	return pages(district, store.ConfigLogRecord{Position: after}, (*configLogRow).record, readPage)
 }
 
-// pages returns an iterator that reads a long query result page by page. The iterator stops at the first error.
+// pages returns an iterator that reads a long query result page by page, starting after the given value. It converts
+// each row to a T, and stops at the first error.
 //
-// The readPage function must fetch up to [PageSize] rows that follow a given value. It first gets the value of the
-// after parameter, and from then on the last value yielded. The convert function turns each row into the value to
-// yield.
+// The readPage callback receives the last value yielded, or at first the starting value. It must fetch the next
+// [PageSize] rows, or all that remain.
 func pages[R, T any](
 	district string, after T, convert func(row *R, district string) (T, error), readPage func(rows *[]R, last T) error,
 ) iter.Seq2[T, error] {
@@ -418,8 +419,8 @@ func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID
 	return row.Record(district)
 }
 
-// Cursor implements [store.Cursors]. It returns the last position in the district's log that the background task named
-// by reader has processed, or 0 if no position is stored.
+// Cursor implements [store.Cursors]. It returns the position up to which the named background task has processed the
+// district's log, or 0 if no position is stored.
 func (r *Reader) Cursor(ctx context.Context, district, reader string) (position int64, err error) {
 	err = r.db.Get(ctx, &position, sqlCursor, DistrictID(district), reader)
 	if errors.Is(err, store.ErrNotFound) {
@@ -539,7 +540,7 @@ func (r *Reader) Secret(ctx context.Context, district string) ([]byte, error) {
 }
 
 // ListDefinitions implements [store.Definitions]. It returns the published procedure files in the order in which they
-// were stored. The after parameter is the number of files to skip.
+// were stored, skipping the given number of files at the start.
 func (r *Reader) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	var rows []definitionRow
 	if err := r.db.Select(ctx, &rows, sqlDefinitions, after); err != nil {

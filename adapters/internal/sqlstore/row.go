@@ -208,11 +208,11 @@ func (r *headRow) district() (store.District, error) {
 		return store.District{}, &store.CorruptError{District: r.Name, Why: InvalidColumn("district.last_at")}
 	}
 
-	// Each case has a summary row for lists and reports. A summary's edition is the version of the code and calendar
-	// that computed it, and the engine recomputes older editions. r.Edition is the district's lowest edition.
+	// Each case has a cached summary for lists and reports, with a version number called its edition. r.Edition is the
+	// district's lowest edition, which tells the engine whether any summaries need recomputing.
 	//
-	// The engine reads 0 as "no summaries", so report a real edition 0 as -1. AgainAt, the time at which to recompute a
-	// summary, is NULL only if there is no summary.
+	// The engine takes 0 to mean that there are no summaries, so report a real edition 0 as -1. The again_at column
+	// tells the two apart: it is NULL only if there are no summaries.
 	edition := r.Edition
 	if hasSummary := r.AgainAt.NotNull; hasSummary && edition == 0 {
 		edition = -1
@@ -238,9 +238,9 @@ func (r *headRow) district() (store.District, error) {
 
 // pastIfInvalid returns the scanned time, or the Unix epoch if the stored value is invalid.
 //
-// It is used for the time of a district's next background work, such as firing timers. That time comes from the case
-// that needs work first. If that case's row is damaged, a time in the past ensures that the work of the other cases
-// still runs.
+// It is used to schedule a district's background work, such as firing timers, which runs at the earliest time stored
+// for any case. If that value is damaged, a time in the past makes the work due at once, so that the other cases are
+// not held up.
 func pastIfInvalid(at Instant) time.Time {
 	if at.Invalid {
 		return time.Unix(0, 0).UTC()

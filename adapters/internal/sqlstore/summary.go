@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// never is stored in place of the zero time in the summary columns due_at and again_at, so that rows without such a
-// time sort last.
+// never is a far-future date that stands for "no time" in the columns due_at and again_at of the table "summary".
+// Storing it instead of the zero time makes those rows sort last.
 var never = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.UTC)
 
 // OrNever returns t, or the end of the year 9999 if t is zero. Stores use it to write the due date and refresh time of
@@ -136,9 +136,10 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 // withUpperBound gives an open-ended time range an upper bound, because the SQL that filters case summaries always
 // needs one.
 //
-// The database stores a missing time, such as the due date of an ended case, as a date in the year 9999. The zero range
-// means "no filter", so its bound lies just after that date. Any other range must exclude missing times, so it stops
-// just short of that date.
+// The database stores "no due date" as a placeholder date in the year 9999, which determines the bound:
+//
+//   - The zero range means "no filter", so it includes the placeholder.
+//   - A range with only a lower bound must match only real times, so it excludes the placeholder.
 func withUpperBound(r store.TimeRange) store.TimeRange {
 	switch {
 	case r == store.TimeRange{}:
@@ -152,9 +153,11 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 // summary converts the scanned SQL row to a [store.Summary]. It returns a *store.CorruptError if DueAt, LateAt,
 // ResolvedAt or CountedAt is invalid. An invalid time in any other column becomes the zero time.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	// A valid summary may lack any of these four times, so converting an invalid value to the zero time would hide the
-	// damage from an audit. The database would still sort and filter by the bad value. A due date is also invalid if it
-	// is later than the placeholder for "no time", because lists would then miss the case.
+	// These four times are optional, so an audit would not notice if a bad value became the zero time. Yet the database
+	// would still sort and filter by the bad value.
+	//
+	// Also reject a due date beyond the far-future date that stands for "no due date", because lists would miss that
+	// case.
 	hasInvalidDue := r.DueAt.Invalid || r.DueAt.After(never)
 	if hasInvalidDue || r.LateAt.Invalid || r.ResolvedAt.Invalid || r.CountedAt.Invalid {
 		why := InvalidColumn("summary")
@@ -211,9 +214,9 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 		direction = " desc"
 	}
 
-	// The search statement calls the summary table "o". SQLite's version joins it to a second alias, "s", and applies
-	// the filters there. Move the filter on the sort column from "s" to "o", so that one index serves both the filter
-	// and the order.
+	// SQLite's search statement joins the summary table to itself: it sorts on the alias "o" and filters on the alias
+	// "s". The last two replacements move the sort column's filter to "o", so that one index serves both the filter and
+	// the order.
 	if query.Search != (store.SearchTerms{}) {
 		return strings.NewReplacer(
 			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+comparison,
@@ -224,9 +227,9 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	}
 
 	orderBy := column + direction + ", case_id" + direction
-	// Ended cases have no due date, so sorting them by due date is the same as sorting by id. Sort by id, because the
-	// primary key gives that order directly, and the due date index omits ended cases. This does not help if the query
-	// filters by procedure, or by something that only open cases have, because it then uses another index.
+	// Ended cases have no due date, so they all tie and are ordered by id. Ask for that order directly, so that the
+	// database can use the primary key; the due date index omits ended cases. Skip this shortcut if the query's filters
+	// select another index.
 	if query.Order == store.ByDue && query.Status == store.Ended && query.Procedure == "" && !OnlyOpen(query) {
 		orderBy = "case_id" + direction
 	}
@@ -266,8 +269,8 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time
 // Outdated implements [store.Summaries]. It returns the ids of the cases whose summaries (the per-case rows for lists
 // and reports) must be recomputed, up to the given limit.
 //
-// The edition parameter is the current version of the code and calendar from which summaries are computed. A summary is
-// outdated if it has an older edition, or if its RefreshAt time has come.
+// Each summary has an edition, a version number for the code and calendar that computed it. A summary is outdated if
+// its edition is older than the given one, or if its RefreshAt time has come.
 func (r *Reader) Outdated(
 	ctx context.Context, district string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {

@@ -64,11 +64,12 @@ func (r *Reader) districtIDs(districts []string) (ids any, nameByID map[int64]st
 	return r.db.IDs(slices.Collect(maps.Keys(nameByID))), nameByID
 }
 
-// checkTotals verifies the precomputed totals that a district's reports use, and returns a *store.CorruptError if they
-// are wrong. Each total must equal the sum of the statistics (Figures) of the individual cases.
+// checkTotals verifies the precomputed totals that a district's reports use. It returns a *store.CorruptError unless
+// both of these hold:
 //
-// The table "revision" has a change counter for each reporting period. Reports use that table to find out which periods
-// have totals, so a non-zero total without a counter is damage too.
+//   - Each total equals the sum of the statistics (Figures) of the individual cases.
+//   - Each reporting period with a non-zero total has a row in the table "revision". Reports use that table to find the
+//     periods that have totals.
 func (r *Reader) checkTotals(ctx context.Context, district string) error {
 	var rows []struct {
 		store.TotalKey

@@ -36,7 +36,8 @@ func RequestOf(ctx context.Context) Request {
 }
 
 // rootLink matches the start of an HTML attribute that holds an absolute path, such as href="/cases". [Request.Rebase]
-// inserts the base path between the two groups. User input cannot match, because templates escape its quotes.
+// inserts the server's path prefix, such as "/motcua", between the two capture groups. User input cannot match, because
+// templates escape its quotes.
 var rootLink = regexp.MustCompile(`(\s(?:href|src|action|formaction|data-check|data-address)=")(/[^/])`)
 
 // Rebase prefixes r.Base to the absolute paths in the links of an HTML page, for a server that runs under a path

@@ -36,8 +36,8 @@ func NewTemplates(files fs.FS, funcs template.FuncMap) Templates {
 	})}
 }
 
-// parseTemplates parses the .html files in the root and the immediate subdirectories of files, and binds their
-// translation functions to language l. It panics if a file cannot be read or parsed.
+// parseTemplates parses the .html templates in a file system's root and immediate subdirectories, for rendering in the
+// given language. It panics if a file cannot be read or parsed.
 func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.Template {
 	words := template.FuncMap{
 		"tr":   func(msg i18n.Msg, args ...any) string { return msg.In(l, args...) },
@@ -97,7 +97,7 @@ func translate(list *parse.ListNode, l i18n.Lang) {
 }
 
 // constantText returns the message in a template action of the form {{tr "text"}}, which can be translated in advance.
-// The result ok is false for any other action, including a call of tr with further arguments.
+// It returns false for any other action, including a call of tr with further arguments.
 func constantText(pipe *parse.PipeNode) (_ i18n.Msg, ok bool) {
 	args := pipe.Cmds[0].Args
 	if len(pipe.Decl) > 0 || len(pipe.Cmds) > 1 || len(args) != 2 || args[0].String() != "tr" {

@@ -135,7 +135,7 @@ func setUpForCitus(c *Cluster) error {
 			alter role motcua_node set log_min_messages = notice; alter role motcua_node set client_min_messages = warning`))
 }
 
-// Address returns the URL for connecting to the coordinator's database motcua as the given role.
+// Address returns the URL for connecting to the "motcua" database on the coordinator, as the given role.
 func (c *Citus) Address(role string) string {
 	return fmt.Sprintf("postgres://%s@%s/motcua?sslmode=disable", role, c.Coordinator.Host())
 }

@@ -39,10 +39,10 @@ type Cluster struct {
 }
 
 // supervisor is a shell script that runs a PostgreSQL server, and ensures that the server does not outlive the tests.
-// Its arguments are the directory of the binaries and the cluster's directory.
+// Its two arguments are the directories of the PostgreSQL binaries and of the server's files.
 //
-// It reads one command per line from standard input, and echoes each command when it is done. The input ends when the
-// test process exits, even by a crash. The script then stops the server and removes its files.
+// It reads commands such as "start" from standard input, one per line, and echoes each after carrying it out. The input
+// ends when the test process exits, even by a crash. The script then stops the server and removes its files.
 const supervisor = `
 start() { "$1/postgres" -D "$2/data" >>"$2/log" 2>&1 </dev/null & pid=$!; }
 all() { kill -"$1" $pid && kill -"$1" $(grep -ls "^PPid:.$pid\$" /proc/[0-9]*/status | cut -d/ -f3); } 2>/dev/null
@@ -246,8 +246,9 @@ func (c *Cluster) startSupervisor() error {
 	return nil
 }
 
-// pipes holds, as its keys, the input pipe of every supervisor script. Otherwise the garbage collector could close a
-// pipe, which would stop its server. It is a sync.Map because several clusters may start at once.
+// pipes keeps the standard input of each test server's control script reachable, as a map key. Otherwise the garbage
+// collector could close the pipe, and the script would stop its server. It is a sync.Map because several servers may
+// start at once.
 var pipes sync.Map
 
 // send writes a command, such as "start" or "crash", to the shell script that controls the server. It waits until the

@@ -236,7 +236,7 @@ func runBouncer(t testing.TB, program, dir string) {
 	t.Helper()
 	cmd := exec.Command("/bin/sh", "-c", bouncerSupervisor, "sh", program, dir)
 	cmd.Dir = dir
-	// Give the script its own process group, so that it survives Ctrl-C on the test and can still clean up.
+	// Give the supervising shell its own process group, so that it survives Ctrl-C on the test and can still clean up.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 
 	// Like PostgreSQL, pgbouncer refuses to run as root.

@@ -47,8 +47,8 @@ type column struct {
 	notes  []string
 }
 
-// drawing holds the state of one call to [Draw]. The field named everywhere lists the transitions that the procedure
-// declares once for many states, such as a withdrawal.
+// drawing holds the state of one call to [Draw]. Transitions that the procedure declares once for many states, such as
+// a withdrawal, are kept in the field "everywhere".
 type drawing struct {
 	m          *procedure.Machine
 	lang       i18n.Lang
@@ -81,7 +81,8 @@ func (g *drawing) addColumns() {
 	var visit func(c *column) []*column
 	visit = func(c *column) []*column {
 		var ways [][]*column
-		// Follow transitions that send the case back last, so that the forward transitions determine the order.
+		// Follow the forward transitions first, so that they determine the order. Then follow those that send the case
+		// back.
 		for _, back := range []bool{false, true} {
 			for _, e := range c.allExits() {
 				if e.back == back && !e.to.Final() && !seen[e.to] {
@@ -162,8 +163,8 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 			return d.Event == transition.Event
 		})
 		switch {
-		// Draw no arrow for a transition that stays in the state. Also draw none for a transition that is declared
-		// under "everywhere" and only ends the case, because its arrow would be repeated at nearly every task.
+		// Write a note instead of an arrow if the transition stays in the state. Do the same if it only ends the case
+		// and is shared by many states, such as a withdrawal, because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
 			c.notes = append(c.notes, g.tr("Also possible: %s", transition.Title))
 		// Only a transition that is triggered by time is a boundary timer event. Other automatic transitions, such as

@@ -83,9 +83,9 @@ func (g *drawing) place() {
 	}
 }
 
-// stackLanes stacks the lanes from top to bottom before each layout pass. Each lane gets the room that its arrows and
-// labels needed in the previous pass, both above and below its tasks. In the first pass, each lane gets the minimum
-// height.
+// stackLanes positions the diagram's lanes from top to bottom. The diagram is laid out twice, and stackLanes runs
+// before each pass. The first time, each lane gets the minimum height. The second time, it gets the room that its
+// arrows and labels turned out to need.
 func (g *drawing) stackLanes() {
 	y := 0
 	for _, l := range g.lanes {
@@ -208,8 +208,8 @@ func (l *columnLayout) drawTimers() {
 	}
 }
 
-// nextRow reserves a row for one more arrow below the task, with room for the label above the arrow. It returns the
-// row's y coordinate.
+// nextRow reserves a row for one more arrow below this column's task in a BPMN diagram, with room for the label above
+// the arrow. It returns the row's y coordinate.
 func (l *columnLayout) nextRow(label string) int {
 	l.rowY += max(textHeight(label)+margin, 80)
 	return l.rowY

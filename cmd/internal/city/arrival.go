@@ -10,8 +10,8 @@ import (
 )
 
 // scheduleArrivals schedules about Config.Daily random applications per working day for a district, for the whole
-// simulation. Some of the cases simulate misconduct, or lawful behaviour that resembles it. A district that is marked
-// quiet gets no applications.
+// simulation. Some of the cases simulate misconduct, or lawful behaviour that resembles it. It does nothing if d.quiet
+// is set.
 func (c *City) scheduleArrivals(d *district) {
 	sites := c.sitesByFrequency(d)
 	if d.quiet || len(sites) == 0 { // the district runs no procedure for which simulated people apply
@@ -31,7 +31,8 @@ func (c *City) scheduleArrivals(d *district) {
 		}
 
 		for range count {
-			// A scenario needs a suitable procedure, so its case may be opened in another district.
+			// Some cases follow a special script that tests the detection of misconduct. Such a script needs a suitable
+			// procedure, which may be in another district.
 			if at, script, ok := c.drawScript(); ok {
 				c.scheduleArrival(at, midnight, script)
 			} else {
@@ -107,8 +108,8 @@ func (at site) receptionists() (officers []string) {
 	return officers
 }
 
-// application describes a case to be opened. The follows field is the ID of an earlier case that the new case
-// continues, or "". The values override the random inputs.
+// application describes a case to be opened. If the new case continues an earlier one, "follows" holds the earlier
+// case's ID. The case is opened with random inputs, except for those given in "values".
 type application struct {
 	applicant, follows string
 	values             map[string]any

@@ -28,19 +28,20 @@ var circulationScenarios = []scenario{
 	{"passed-on", withdrawAndRefile, withdrawEarly, offers(withdraws), nil},
 }
 
-// returnsInLoop is the number of times that a case must be sent back to be reported as a loop, even if its drafts are
-// on paper.
+// returnsInLoop is how often the simulation sends a case back in order to be sure that the engine reports a loop.
 const returnsInLoop = 3
 
-// forwardsInLongRoute is the number of forwards without work at which a case is reported as "passed-on".
+// forwardsInLongRoute is how many times a case must be forwarded, with no work done, before the engine reports it as
+// buck-passing ("passed-on").
 const forwardsInLongRoute = 3
 
-// pingPong plays misconduct in which a unit sends a case back repeatedly, and the case comes back unchanged each time.
+// pingPong simulates misconduct in which a unit sends a case back repeatedly, and the case comes back unchanged each
+// time.
 func pingPong(p *process) {
 	p.bounce(returnsInLoop, afterReading)
 }
 
-// returnUnread plays misconduct in which two units send a case back and forth, so quickly that nobody can have read it.
+// returnUnread simulates misconduct: two units send a case back and forth so quickly that nobody can have read it.
 func returnUnread(p *process) {
 	p.bounce(returnsInLoop, withoutReading)
 }
@@ -65,9 +66,9 @@ func (p *process) bounce(times int, d delay) {
 	}
 }
 
-// advanceUntil moves the case along the procedure's normal path until its last argument, the stop condition, returns
-// true. Before each transition, it waits for a random time in the given range, and calls edit to adjust the command. It
-// aborts the script if the case ends or cannot advance.
+// advanceUntil moves the case along the procedure's normal path until the last argument returns true. Before each
+// transition, it waits for a random time in the range d, and lets the edit function adjust the command. It aborts the
+// script if the case ends or cannot advance.
 func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func() bool) {
 	for p.require(p.latest.Outcome == ""); !there(); p.require(p.latest.Outcome == "") {
 		p.mustWait(d)
@@ -122,10 +123,12 @@ func (p *process) returnTarget() string {
 }
 
 // returnUntilRefused simulates misconduct: units keep sending a case back until the engine refuses. It needs a
-// procedure with a loop policy, which limits how often a case may be sent back.
+// procedure that limits how often a case may be sent back.
 //
-// It records that the engine should report the refused unit for "ping-pong". The policy ignores returns within one
-// unit, so the same is recorded for any unit that sends the case back returnsInLoop times.
+// It records that the engine should report these units for "ping-pong":
+//
+//   - the unit whose attempt is refused
+//   - any unit that has sent the case back returnsInLoop times before that
 func returnUntilRefused(p *process) {
 	visits := map[string][]time.Time{} // by unit: the start of each state visit that ended in a return
 	for {
@@ -192,11 +195,11 @@ type draftDispute struct {
 	drafter, checker string
 }
 
-// reachChecker is the stop condition for each round of a dispute, in which one officer (the drafter) submits a draft
-// and another (the checker) sends it back. It reports whether the case has reached the checker.
+// reachChecker reports whether the case has reached the officer who checks the draft. It is called repeatedly while the
+// case advances in a simulated dispute, in which the checker keeps sending the draft back to the drafter.
 //
-// If the case is unclaimed, reachChecker first has an officer claim it. It aborts the script if the drafter or the
-// checker has changed since the first round.
+// It also has two side effects. If the case is unclaimed, an officer claims it. If the drafter or the checker has
+// changed since the first round of the dispute, the script is aborted.
 func (d *draftDispute) reachChecker() bool {
 	if d.isWorkDue() && d.latest.Assignee.Officer == "" {
 		d.assignedOfficer = d.chooseOfficer()
@@ -292,8 +295,8 @@ func (p *process) labelUnfinishedRun(since time.Time, units []string) {
 }
 
 // findPeers advances the case until its unit can forward it to at least n peers, which are other units at the same
-// level of government. It returns all the peers in random order. It never stops before the case's first handover
-// between units, and aborts the script if the case ends first.
+// level of government. The case must also have moved between units at least once. It returns all the peers in random
+// order, or aborts the script if the case ends first.
 func (p *process) findPeers(n int) (units []string) {
 	p.runUntil(func() bool {
 		if !p.isWorkDue() || p.handedOverAt.IsZero() {
@@ -311,19 +314,20 @@ func (p *process) findPeers(n int) (units []string) {
 	return units
 }
 
-// goRound plays misconduct in which a case is forwarded in a circle: from unit A to B, to C, and back to A.
+// goRound simulates misconduct in which a case is forwarded in a circle: from unit A to B, to C, and back to A.
 func goRound(p *process) {
 	to := p.findPeers(2)
 	p.forwardThrough("ping-pong", afterReading, to[0], to[1], p.latest.Assignee.Unit)
 }
 
-// pushOn plays misconduct in which three units in turn read a case and forward it without doing any work.
+// pushOn simulates misconduct: three units in turn read a case and forward it without doing any work.
 func pushOn(p *process) {
 	const n = forwardsInLongRoute
 	p.forwardThrough("passed-on", afterReading, p.findPeers(n)[:n]...)
 }
 
-// passRound plays misconduct in which three units in turn forward a case within a working hour, without doing any work.
+// passRound simulates misconduct in which a case is passed along by three units. Each forwards it within a working
+// hour, without doing any work.
 func passRound(p *process) {
 	const n = forwardsInLongRoute
 	p.forwardThrough("passed-on", withoutReading, p.findPeers(n)[:n]...)
@@ -390,8 +394,8 @@ func bounceBetweenDivisions(p *process) {
 		}
 	}
 
-	// Blame the first unit only if the last forward repeats the first. Otherwise no unit has repeated a forward, so the
-	// label blames nobody.
+	// Expect a unit to be blamed only if it forwarded the case to the same unit twice. Here, that means that the first
+	// and last forwards have the same sender and recipient.
 	if senders[forwardsInLoop] == senders[0] && p.latest.Assignee.Unit == senders[1] {
 		p.labelSince("ping-pong", since, senders[0])
 	} else {
@@ -428,8 +432,8 @@ func pushUp(p *process) {
 		})
 	}
 
-	// Have the higher unit complete the step. Otherwise the case might come back with something new, which would excuse
-	// the forward.
+	// Have the higher unit complete the step. If it added something and sent the case back instead, the engine would
+	// consider the escalation justified.
 	p.mustWait(afterReading)
 	p.mustMake(advances)
 }

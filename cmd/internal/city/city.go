@@ -53,17 +53,17 @@ type Config struct {
 	// time.
 	StopAt time.Time
 	// HistoryWeeks, if set, makes the simulation begin that many weeks before Start. The first district then gets a
-	// fixed workload with one bottleneck, instead of random applications. Leave it zero when scoring the detection of
-	// misconduct, because the bottleneck's delays are not among the expected findings.
+	// fixed workload with one slow step, instead of random applications. Leave it zero when measuring how well the
+	// engine detects misconduct, because reports of those delays would count as false positives.
 	HistoryWeeks int
 	// Rate is the percentage of cases with misconduct, at most 50. The same percentage of cases are controls, which
-	// show lawful behaviour that resembles misconduct. Only, if set, names the one indicator (detection rule) that
-	// these cases test.
+	// show lawful behaviour that resembles misconduct.
+	//
+	// To test a single indicator (detection rule), put its name in the Only field.
 	Rate int
 	Only string
-	// ControlRate is the percentage of cases that are controls when Rate is 0. If Rate is not 0, ControlRate matters
-	// only when it is the larger of the two. The random applications then have misconduct and controls, each at the
-	// average of the two rates.
+	// ControlRate is the percentage of cases that are controls when Rate is 0. Otherwise it matters only if it exceeds
+	// Rate, and the two are then averaged: Rate 10 and ControlRate 30 give 20% misconduct and 20% controls.
 	ControlRate int
 	// Daily is the average number of applications per district and working day. The default is 3.
 	Daily int
@@ -75,12 +75,10 @@ type Config struct {
 	// not stop the run, because a visitor's change may have caused the failure.
 	Live bool
 	// StoryAt, if set, adds the demo's example case, which [ChooseStory] finds. At that time, the case is overdue and
-	// is going back and forth between units. It needs the sample districts, and nine working days between Start and
-	// StoryAt. Leave StoryAt zero when scoring the detection of misconduct, because the case is not among the expected
-	// findings.
+	// is going back and forth between units. With [DemoDistricts], two further example cases are added.
 	//
-	// With [DemoDistricts], StoryAt also adds a case that goes back and forth between a ward and the land office, and a
-	// case that is transferred from commune to commune.
+	// StoryAt needs the sample districts, and must be at least nine working days after Start. Leave it zero when
+	// measuring how well the engine detects misconduct, because reports of the example would count as false positives.
 	StoryAt time.Time
 	// Progress, if set, is called before each event with the number of days simulated so far.
 	Progress func(day int)
@@ -263,8 +261,8 @@ func (c *City) End() time.Time {
 	return Start.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
 }
 
-// sweepInterval is the simulated time after which the engine's background work, such as firing timers, must run again
-// before the next event. See [City.sweep].
+// sweepInterval is how often, in simulated time, the engine's background work (such as firing timers) is due. The work
+// runs just before the next event; see [City.sweep].
 const sweepInterval = 30 * time.Minute
 
 // Run runs the simulation until [City.End], and returns the numbers of accepted and refused commands. It stops early if
@@ -332,7 +330,7 @@ func (c *City) scheduleInitialEvents() {
 // runEvent advances simulated time to the time of an event, and runs the event. Any error is stored in c.err. Once a
 // demo is open to visitors, errors of the event itself are ignored, because a visitor's change may have caused them.
 func (c *City) runEvent(next event) {
-	// loading a district file takes a simulated second, so c.now may be past the event
+	// Never move the clock back. An earlier event may have advanced it past this event's time.
 	c.now = calendar.Later(c.now, next.at)
 	if c.Progress != nil {
 		c.Progress(int(c.now.Sub(Start.AddDate(0, 0, c.firstDay())) / (24 * time.Hour)))
@@ -360,9 +358,11 @@ func (c *City) runEvent(next event) {
 	}
 }
 
-// finish completes the simulation after the last event. It advances the engine's clock to the end, and wakes each
-// case's coroutine so that the case's last idle period gets its labels of misconduct. It then adds the labels that
-// depend on whole journals, such as "overdue".
+// finish advances the engine's clock to the end of the simulation, and completes the labels, which record the
+// misconduct that the engine should report.
+//
+// It first wakes each case's coroutine, which labels the case if it has been idle for too long. It then adds the labels
+// that need a case's whole journal, such as "overdue".
 func (c *City) finish() error {
 	c.now = c.End()
 	c.closing = true

@@ -26,7 +26,7 @@ func (p *process) command(event, officer string) engine.Command {
 	return engine.Command{Event: event, Actor: actor, For: onBehalfOf, At: p.city.now}
 }
 
-// do sends a command for the process's case, and reports whether the engine accepted it. If so, do also refreshes
+// do sends a command for the process's case, and reports whether the engine accepted it. On success, it refreshes
 // p.latest. Any error other than a refusal stops the simulation.
 func (p *process) do(cmd engine.Command) bool {
 	_, refusal, err := p.city.send(func() (engine.Result, error) { return p.client.Do(p.city.ctx, p.id, cmd) })
@@ -87,15 +87,16 @@ func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, en
 
 	// Branch counts from 1, and is 0 if the transition has only one branch.
 	branch := &option.Transition.Branches[max(entry.Branch, 1)-1]
-	// Count the returns, so that routine work does not send the case back a second time. That could be reported as a
-	// loop.
+	// Count how often the case is sent back. Well-behaved officers in the simulation avoid doing so twice, which the
+	// engine could report as a loop.
 	if branch.SendsBack {
 		p.returns++
 	}
 	if slices.Contains(entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
 	}
-	// Remember the apology, so that a later delay is not labelled "missing-apology".
+	// An office must apologise to the applicant for a delay. Remember that it has, so that no "missing-apology" finding
+	// is expected.
 	if slices.Contains(entry.Issued, procedure.Apology) {
 		p.apologised = true
 	}
@@ -121,8 +122,7 @@ func (p *process) noteActor(cmd *engine.Command) {
 // fillCommand replaces cmd.Input with random inputs for a transition. The last argument names the state that the
 // transition is expected to reach, or is "" if the case stays in its state.
 //
-// If several units could take the case in the next state, fillCommand sometimes chooses one. It always chooses among
-// the units that could take a new child case.
+// The inputs can also say which unit gets the case next, and which unit gets each new child case.
 func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transition, to string) {
 	cmd.Input = map[string]any{}
 
@@ -147,13 +147,12 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 	}
 
 	next := at.State(to)
-	// If the engine requires a unit and none is chosen here, repair adds one.
+	// Name a unit only sometimes. If the engine insists on one, [City.repair] adds it after the refusal.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
 		cmd.Input[engine.KeyUnit] = pick(c, units)
 	}
 	for _, child := range next.Opens {
-		// If the child case names no role (At), there is nothing to choose. The child's own procedure then determines
-		// its unit.
+		// child.At is the role that handles the child case. Pick a unit if several have that role.
 		if units := at.unitsOf(child.At); len(units) > 1 {
 			cmd.Input[engine.UnitKey(child.Name)] = pick(c, units)
 		}
@@ -168,8 +167,8 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 		if len(at.Documents) > 0 {
 			lacking := pick(c, at.Documents).Name
 			if c.Live && !slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == lacking }) {
-				// The demo's visitors must not see an applicant being asked for a document that the office writes
-				// itself. Use the procedure's first document instead.
+				// In a demo, do not ask the applicant for a document that is not part of the application, because it
+				// may be one that the office writes. Use the procedure's first document instead.
 				lacking = at.Documents[0].Name
 			}
 			cmd.Input[name] = lacking
@@ -232,8 +231,7 @@ func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition,
 			return true
 		}
 
-		// The command may name the wrong units, because fillCommand only guessed the next state. Try again without
-		// them.
+		// The units in the command were chosen for a guessed next state, and may be wrong. Try again without them.
 		before := len(cmd.Input)
 		maps.DeleteFunc(cmd.Input, func(key string, _ any) bool {
 			return key == engine.KeyUnit || strings.HasPrefix(key, casefile.UnitPrefix)

@@ -42,12 +42,13 @@ func (p *process) latestTimerStart() (started time.Time) {
 	return started
 }
 
-// mergeDelays returns a copy of the labels (the expected findings) in which each delay appears only once. The engine
-// reports a delay as one finding, so an extra label would be scored as a miss.
+// mergeDelays returns a copy of the labels, with only one label for each delay. A label describes a problem in a
+// simulated case that the engine is expected to detect. The engine reports each delay once, so a second label would
+// count as an undetected problem.
 //
-// Labels for "idle" and "overdue" are merged if they have the same case and units, and no timer was restarted between
-// them. A delay is dropped if it began while its unit was passing the case back and forth, because the finding for that
-// loop covers it.
+//   - Labels for "idle" and "overdue" are merged if they have the same case and units, and no timer was restarted
+//     between them.
+//   - Such a label is dropped if the delay began during a "ping-pong" loop for which the same unit is blamed.
 func mergeDelays(labels []Label) []Label {
 	// Labels that blame no unit are never merged.
 	isDelay := func(l Label) bool {
@@ -84,8 +85,8 @@ func (l *Label) absorb(part *Label) {
 		l.Indicator = "overdue"
 		l.Alternative = ""
 	case l.Indicator != part.Indicator:
-		// The unit was idle, and its share of the lateness is close to the threshold. The engine reports "overdue" if
-		// the share reaches the threshold, and "idle" otherwise, so accept either.
+		// One label is "idle". The other is "overdue", but is borderline, so the engine may report the delay under
+		// either name. Accept both.
 		l.Indicator = "idle"
 		l.Alternative = "overdue"
 	}
@@ -100,9 +101,9 @@ func (l *Label) absorb(part *Label) {
 
 func (l *Label) isSurelyOverdue() bool { return l.Indicator == "overdue" && l.Ambiguous == "" }
 
-// liesInside reports whether a delay began while the delayed unit was passing the same case back and forth. The
-// receiver describes the delay, and must blame at least one unit. The argument may be any label, but only a "ping-pong"
-// label can match.
+// liesInside reports whether the delay that l describes began while its unit was passing the case back and forth. That
+// is, the argument must be a "ping-pong" label for the same case and unit, whose period includes l.From. l.Units must
+// not be empty.
 func (l Label) liesInside(loop Label) bool {
 	isOwnLoop := loop.Case == l.Case && loop.Indicator == "ping-pong" && slices.Contains(loop.Units, l.Units[0])
 	return isOwnLoop && !l.From.Before(loop.From) && !l.From.After(loop.To)

@@ -27,15 +27,15 @@ var disruptions = []disruption{
 	{neighbour, func(*workload) {}},
 }
 
-// The names of the two disruptions whose wards merge with each other.
+// A simulated merger involves two wards. Each ward has its own [disruption], and these constants name the two.
 const (
 	union     = "union"
 	neighbour = "neighbour"
 )
 
-// DisruptedDistricts returns the files of wards whose work is upset in the middle of the simulation. Each ward suffers
-// one event: two offices merge, the posts of the officers who sign fall vacant, officers fall ill, or two wards unite.
-// The wards test that the engine blames nobody for such events, but still detects neglect.
+// DisruptedDistricts returns the files of wards whose work is disrupted in the middle of the simulation. Each ward
+// suffers one event: two offices merge, the signatories' posts become vacant, officers fall ill, or two wards unite.
+// These wards are used to test that the engine blames nobody for such events, but still detects neglect.
 func DisruptedDistricts() (files []File) {
 	for i, d := range disruptions {
 		f := worldCopy("phuong-bien-dong", i+1, d.name, d.schedule)
@@ -48,8 +48,8 @@ func DisruptedDistricts() (files []File) {
 	return files
 }
 
-// schedule schedules all the work of a ward that tests this disruption. The ward gets a few cases on each working day,
-// each of which is a request for a letter. The disruption happens about halfway through the simulation.
+// schedule plans the simulation of a ward that undergoes disruption d, such as a merger, about halfway through. On each
+// working day the ward gets a few cases, all of them requests for a letter.
 func (d disruption) schedule(w *workload) {
 	letters := 4 // per day, at most
 	if d.name == union || d.name == neighbour {
@@ -69,11 +69,11 @@ func (d disruption) schedule(w *workload) {
 	w.schedule(w.disruptedAt, func() { d.apply(w) })
 }
 
-// drawNeglect picks a random script for a case in a ward that tests a disruption, such as a merger. The script neglects
-// the case, or does something lawful that resembles neglect, or handles the case normally.
+// drawNeglect picks a random script for a case in a ward that tests a disruption, such as a merger. The script either
+// neglects the case, delays it lawfully, or handles it normally.
 //
-// Set isHard for a case with a long time limit. Such a case never gets the second kind of script, which would usually
-// leave it untouched for weeks. The engine would then be right to report that the office does easy work first.
+// Set isHard for a case with a long time limit. Such a case never gets a lawful delay, because it could then wait for
+// weeks while easier cases overtake it, which the engine reports as misconduct.
 func (c *City) drawNeglect(isHard bool) func(*process) {
 	candidates := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
 	k := pick(c, candidates)
@@ -89,7 +89,7 @@ func (c *City) drawNeglect(isHard bool) func(*process) {
 // postPattern matches an officer and their role, such as "an: [signer]", in the YAML file of a disrupted ward.
 var postPattern = regexp.MustCompile(`([a-z]+): \[(writer|signer)\]`)
 
-// headPattern matches the head of a unit, such as "head: an", in the YAML file of a disrupted ward.
+// headPattern matches the head of a unit, such as "head: an", in a simulated district's YAML file.
 var headPattern = regexp.MustCompile(`head: [a-z]+`)
 
 // neighbours returns the two wards that are merged in the "union" disruption.
@@ -118,8 +118,8 @@ func (w *workload) unite() {
 		text = copyOfficers(text, second.text, role)
 	}
 
-	// Mark the new ward as disrupted, like the old wards. waitUntil then excuses "easy-first" findings that long waits
-	// cause by chance.
+	// Mark the new ward as disrupted, like the old wards. In such a ward, long waits can make an office seem to do easy
+	// cases first, and the simulation tolerates that finding; see waitUntil.
 	newWard := &district{
 		city:        w.City,
 		name:        name,
@@ -131,8 +131,7 @@ func (w *workload) unite() {
 	w.districts = append(w.districts, newWard)
 	w.err = w.reload(newWard)
 
-	// Refresh the old wards, because loading the new ward has made its units and officers responsible for their open
-	// cases.
+	// Refresh the old wards, because their open cases are now handled by the new ward's units and officers.
 	for _, old := range oldWards {
 		old.successor = newWard
 		if w.err == nil { // do not overwrite an earlier error
@@ -184,15 +183,15 @@ func mergeOffices(text string) string {
 	return edits.Replace(strings.Join(keptLines, ""))
 }
 
-// vacate simulates a vacancy. It removes all the ward's officers who may sign letters, and appoints new signers two
-// weeks later.
+// vacate simulates a vacancy by editing the ward's configuration file. It removes all the officers who may sign
+// letters, and appoints new signers two weeks later.
 //
 // The new signers get new IDs, because the engine refuses the ID of a former officer unless the file shows that the
 // same person has returned.
 func (w *workload) vacate() {
 	staffed := w.text
-	// The signer "an" heads both the signers' unit and the committee above it. Remove both posts, because the head of a
-	// unit must be an officer somewhere in the file.
+	// The officer with the ID "an" is a signer and also heads two units. Clear both "head" entries, because a head must
+	// be an officer somewhere in the file.
 	removeSigners := strings.NewReplacer(
 		"head: an, officers: {an: [signer], binh: [signer]}", "officers: {}",
 		", head: an}", "}",

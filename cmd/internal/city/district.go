@@ -90,9 +90,11 @@ func (d *district) availableOfficers(unit, role string) []string {
 	})
 }
 
-// actorFor returns who does an officer's work at the given time. If the officer is present, it returns the officer and
-// "". If the officer is on leave, it returns the substitute and the officer. The actor is "" if there is no substitute,
-// or if the substitute is on leave too.
+// actorFor returns who does an officer's work at the given time. The results are:
+//
+//   - (officer, "") if the officer is present
+//   - (substitute, officer) if the officer is on leave
+//   - ("", officer) if the officer is on leave and no substitute is available
 func (d *district) actorFor(officer string, now time.Time) (actor, onBehalfOf string) {
 	l := d.leaveOf(officer, now)
 	switch {
@@ -335,7 +337,8 @@ func addListItem(text, list, item string) string {
 }
 
 // reload loads the district's edited YAML file (d.text) into the engine, and advances simulated time by one second so
-// that the changes apply. In an ordinary district, it then tries to reassign the cases of officers who have left.
+// that the changes apply. It then tries to reassign the cases of officers who have left, unless a disruption such as a
+// merger is being simulated in the district.
 func (c *City) reload(d *district) error {
 	// Advance the engine's clock to c.now first, or the file would take effect at an earlier time.
 	if err := c.sweep(); err != nil {
@@ -352,9 +355,8 @@ func (c *City) reload(d *district) error {
 		return err
 	}
 
-	// Do not reassign cases in a ward that tests a disruption, such as a merger. handOverLeaversCase would exempt the
-	// unit's later work from scoring, but neglect after a disruption must still be detected. The cases' scripts find
-	// new officers by themselves; see takeOn.
+	// After a disruption, neglected cases must still be detected. So skip handOverLeaversCase, which makes some later
+	// findings about the unit optional. Each case's script finds a new officer instead; see takeOn.
 	if !d.disruptedAt.IsZero() {
 		return nil
 	}
@@ -368,9 +370,9 @@ func (c *City) reload(d *district) error {
 
 // handOverLeaversCase tries to reassign a case whose officer has left the district.
 //
-// The departure can look like misconduct. The unit may seem to do easy cases first, and a case that cannot be
-// reassigned may lie idle. handOverLeaversCase records ambiguous labels for these effects, which tell the scorer not to
-// count such findings as false positives.
+// The departure can look like misconduct: the unit may seem to do easy cases first, and the case may lie idle. The
+// function therefore adds labels (expected findings) that are marked Ambiguous, meaning that the engine may report
+// these findings but need not.
 func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 	// Make the label last until well after the end of the simulation, so that it overlaps any later finding about the
 	// unit.
@@ -389,8 +391,7 @@ func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 		return err
 	}
 	if !isAssigned {
-		// Name no unit, because the unit is not at fault. An ambiguous label without units matches a finding no matter
-		// whom the finding blames.
+		// Clear Units, so that an "idle" finding for this case is tolerated whichever unit it blames.
 		label.Case = id
 		label.Indicator = "idle"
 		label.Units = nil

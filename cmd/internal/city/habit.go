@@ -13,8 +13,9 @@ import (
 // habit is a bad working pattern of a whole office, such as doing easy cases first. A habit shows only across many
 // cases, so each habit is simulated in a separate district.
 //
-// The misconduct function schedules cases that show the habit, and the named indicator (a detection rule) should blame
-// the unit for them. The control function schedules similar but lawful work, which the indicator should not report.
+// The "misconduct" function schedules cases that show the habit, and the "control" function schedules similar but
+// lawful work. The detection rule named in "indicator" should report only the former, and blame the unit named in
+// "unit".
 type habit struct {
 	indicator  string
 	weeks      int // the length of one period of misconduct or control
@@ -87,8 +88,8 @@ func (h habit) periodStarts(all *workload) (starts []time.Time) {
 	return starts
 }
 
-// workload schedules the cases of a special district that tests an office's bad habit, or a disruption such as a
-// merger.
+// workload schedules the cases of a simulated district that acts out one scenario: a bad working habit, or a disruption
+// such as a merger.
 //
 // Each case is a request for a letter. An easy letter is due in 5 working days, and a hard letter in 20. Drafting may
 // take nearly all that time, and signing may take one day.
@@ -167,8 +168,9 @@ func (w *workload) studyHard() {
 	}
 }
 
-// draftAndSign drafts a letter and later signs it, and leaves the case untouched otherwise. Each argument gives the
-// time of one action, in working minutes before the letter is due.
+// draftAndSign simulates an office that drafts a requested letter and later signs it, and otherwise leaves the case
+// untouched. For example, draftAndSign(120, 30) drafts the letter 120 working minutes before it is due, and signs it 30
+// minutes before.
 func (p *process) draftAndSign(drafted, signed int) {
 	for _, left := range []int{drafted, signed} {
 		p.idleUntilDue(left)

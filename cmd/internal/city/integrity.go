@@ -160,7 +160,7 @@ func apologiseAgain(p *process) {
 	p.labelSince("missing-apology", since, p.actorUnit)
 }
 
-// keepSilent plays misconduct in which the office misses the case's due date without apologising to the applicant.
+// keepSilent simulates an office that misses the case's due date and fails to apologise to the applicant.
 func keepSilent(p *process) {
 	p.runUntilCanApologise()
 	p.idlePast(p.firstTimerDue(), 1, 16)

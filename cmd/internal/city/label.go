@@ -44,9 +44,11 @@ const (
 	noOpportunity = "there was no full occasion"
 )
 
-// These margins define how close to a detection rule's threshold a value must be to count as borderline. The engine may
-// either report or ignore a borderline value without affecting its score. Durations use margin, in working minutes.
-// Percentages, such as the share of a time limit, use percentMargin, in percentage points.
+// A simulated value that is very close to a detection rule's threshold is borderline, and the engine is free to report
+// it or not. These constants say how close:
+//
+//   - margin is for durations, in working minutes.
+//   - percentMargin is for percentages, in percentage points.
 const (
 	margin        = 60
 	percentMargin = 2
@@ -57,14 +59,14 @@ const (
 // and "easy-first" are complete only after [City.Run] has finished.
 func (c *City) Labels() []Label { return mergeDelays(c.labels) }
 
-// labelSince records that the indicator should report misconduct in this case, from the given time until now, and
-// should blame the given units.
+// labelSince records a finding that is expected for this simulated case. The named indicator (detection rule) should
+// report misconduct from the given time until now, and should blame the given units.
 func (p *process) labelSince(indicator string, since time.Time, units ...string) {
 	p.label(Label{Indicator: indicator, From: since, Units: units})
 }
 
-// labelAmbiguous records that the indicator may or may not report this case, from the given time until now. The last
-// argument explains why neither outcome is wrong.
+// labelAmbiguous records that the named indicator (a rule that detects misconduct) is free to flag this case or not,
+// for the period from the given time until now. The last argument explains why neither outcome is wrong.
 func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous string) {
 	p.label(Label{Indicator: indicator, From: since, Ambiguous: ambiguous})
 }
@@ -118,11 +120,13 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 		return // no unit owed any work, so none was idle
 	}
 
-	// The engine allows a case to lie idle for one of two periods, named "urgent" and "after". The shorter one,
-	// "urgent", applies after a reminder, and when nobody has looked at the documents that the applicant supplied. The
-	// longer one, "after", applies once somebody has looked at those documents, and when the step is overdue.
+	// The engine has two thresholds for how long a case may lie untouched:
 	//
-	// A zero due time makes labelInactivity apply the threshold no matter how much time the step has left.
+	//   - "urgent" (shorter) applies after a reminder, or if the applicant has supplied requested documents and nobody
+	//     has looked at them.
+	//   - "after" (longer) applies once somebody has looked at such documents, or if the step is overdue.
+	//
+	// Passing a zero due time applies the threshold even if the step still has time left.
 	unit := idle.Assignee.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the documents came
@@ -146,11 +150,11 @@ func (r *idlePeriod) isWorkDue() bool { return r.WaitsFor == "" && !r.Suspended 
 // isInPeriod reports whether the due time is in the half-open interval [from, to).
 func isInPeriod(due, from, to time.Time) bool { return !due.Before(from) && due.Before(to) }
 
-// labelMissingApology records that the engine should report a missing apology, if the assignee could have apologised to
-// the applicant but nobody has. Call it when a timer has expired while the case lay untouched.
+// labelMissingApology is called when a case has missed a due date while lying untouched. If the office could have
+// apologised to the applicant but did not, it records that the engine should report "missing-apology".
 //
-// An assignee who had the case for at most two working days hardly had time to apologise. The finding is then neither
-// required nor wrong.
+// The report is optional if the assignee got the case at most two working days before the due date, which left little
+// time to apologise.
 func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 	switch {
 	case !p.owesApology(p.State(r.State)):
@@ -169,12 +173,12 @@ func (p *process) owesApology(s *procedure.State) bool {
 	})
 }
 
-// labelInactivity records that the engine should report a unit as "idle", if the unit left the case untouched for too
-// long. The inactivity covers the interval [since, until]. The threshold names the engine's setting for the longest
-// allowed inactivity: "after" normally, or "urgent" for pressing work, as after a reminder.
+// labelInactivity records that the engine should report a unit as "idle", if the unit left the simulated case untouched
+// for too long in the interval [since, until]. The first argument names the engine setting that says how long is too
+// long: "after" for the normal limit, or "urgent" for a stricter one.
 //
-// The inactivity must outlast both that threshold and the step's due time, if there is one. Time in which the unit had
-// no staff does not count. Within about a working hour of the limit, the finding is neither required nor wrong.
+// The interval must also extend past the step's due time, if there is one. Time in which the unit had no staff does not
+// count. If the interval ends within about a working hour of the limit, the engine may report it but need not.
 func (p *process) labelInactivity(threshold string, since, due, until time.Time, unit string) {
 	limitEnd, ok := p.limitEnd("idle", threshold, since, p.vacancies[unit]...)
 	limitEnd = calendar.Later(limitEnd, p.dueAfterVacancy(unit, since, due))
@@ -205,13 +209,13 @@ func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time
 	return time.Time{}, false
 }
 
-// isShelved reports whether the assignee has used up most of the case's remaining time without working on it. The
-// script that simulates this misconduct uses it to check that it succeeded. All of these must hold:
+// isShelved reports whether the assignee has used up most of the case's remaining time without working on it. Scripts
+// use it to check that they have staged this misconduct. All of these must hold:
 //
 //   - The step is overdue, and the assignee has recorded no work.
 //   - The unit had staff when the step fell due.
-//   - At least about 25% of a case timer was left when the assignee got the case.
-//   - The assignee has used at least about 80% of that remaining time.
+//   - When the assignee got the case, one of its timers had roughly 25% or more of its time left.
+//   - The assignee has since used roughly 80% or more of that remainder.
 func (p *process) isShelved() bool {
 	isStepOverdue := p.isWorkDue() && p.latest.Due.Before(p.city.now)
 	if !isStepOverdue || p.hasWorked || p.isVacant(p.latest.Assignee.Unit, p.latest.Due) {
@@ -231,9 +235,9 @@ func (p *process) isShelved() bool {
 	})
 }
 
-// labelStoppedTimer detects an office that gains time by asking the applicant for documents, which pauses a nearly
-// expired timer. It records that the engine should report this as "improper-supplement". If the time left was close to
-// the engine's threshold, the finding is neither required nor wrong.
+// labelStoppedTimer checks for a trick: asking the applicant for documents in order to pause a nearly expired timer. If
+// the latest transition did that, it records that the engine should report "improper-supplement". The report is
+// optional if the time left was close to the engine's threshold.
 //
 // Call it after each transition, with the snapshot from before the transition and the new journal entry.
 func (p *process) labelStoppedTimer(v *observation, e *journal.Entry) {
@@ -247,8 +251,8 @@ func (p *process) labelStoppedTimer(v *observation, e *journal.Entry) {
 	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Timers {
 		k := &v.Timers[i]
-		// Skip a timer without a due time, such as one that was already paused. Also skip a timer that is still
-		// running: p.runs already reflects the entry, so the entry did not pause it.
+		// Consider only timers that this transition paused: those that had a due time before it, and are not running
+		// now.
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}

@@ -22,8 +22,8 @@ func (c *City) runLive(run func()) {
 	run()
 }
 
-// scheduleQuarrel schedules a new case every Wednesday that two units will send back and forth, so that a live demo
-// regularly has a loop to show. It does nothing if no district has a procedure that allows such a loop.
+// scheduleQuarrel schedules a new case for every Wednesday. Two units will send each case back and forth, so that a
+// live demo regularly has a loop to show. It does nothing if no district has a procedure that allows such a loop.
 func (c *City) scheduleQuarrel() {
 	sites := c.feasibleSites(&scenario{feasible: func(at site) bool {
 		return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.returnsToOtherUnit)

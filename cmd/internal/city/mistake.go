@@ -21,8 +21,8 @@ var mistakeScenarios = []scenario{
 }
 
 // hasLongTimers reports whether a procedure allows enough time for a scenario that wastes several days. The procedure
-// must have timers, and each of their limits must be at least 10. Only the number is compared, not its unit. An officer
-// must also be available to open a case.
+// must have timers, and each of their limits must be at least 10 (of any unit, such as working days). An officer must
+// also be available to open a case.
 func hasLongTimers(at site) bool {
 	isShort := func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 }
 	hasShortLimit := func(k *procedure.Timer) bool { return slices.ContainsFunc(k.Within.Limits, isShort) }
@@ -148,8 +148,8 @@ func voidHonestly(p *process) {
 	rightSite, script := p.site, routine
 	if isNoticedSoon {
 		p.mustWait(withoutReading)
-		// Draw the right procedure from those in the same district that suit this scenario, so that an officer can open
-		// the new case. The draw may give the same procedure again.
+		// Pick a procedure for the replacement case from the suitable ones in this district. It may happen to be the
+		// same procedure.
 		sites := c.feasibleSites(&scenario{feasible: hasLongTimers})
 		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
@@ -183,11 +183,11 @@ func catchUpOnVoided(p *process) {
 	}
 }
 
-// workUntilLeft uses up a case's time by working slowly: each step takes most of its own limit. It stops when a unit
-// has work to do, and at most the given percentage of the case's time is left. That time is measured on the timer that
-// is due first.
+// workUntilLeft works on the case slowly, until at most the given percentage of its time limit is left and a unit has
+// work to do. If the case has several timers, it uses the one that is due first.
 //
-// It aborts the script if the case ends first, or if it overshoots so far that only half that percentage is left.
+// For example, workUntilLeft(40) returns with between 20% and 40% left. It aborts the script if the time left has
+// already fallen to half the target, or if the case ends first.
 func (p *process) workUntilLeft(percent int) {
 	// Keep routine work on the main path, because a detour could suspend or end the case.
 	p.mainPathOnly = true
@@ -225,8 +225,8 @@ func (p *process) workUntilLeft(percent int) {
 	p.mainPathOnly = false
 }
 
-// isDesksWithdrawal reports whether a transition is a withdrawal of the application that the front desk can record. No
-// other office may be allowed to make the transition. The front desk means the roles that may open a case.
+// isDesksWithdrawal reports whether a transition withdraws the application, and the front desk is the only office that
+// can record it. The front desk means the roles that may open a case.
 func isDesksWithdrawal(at site, s *procedure.State, trans *procedure.Transition) bool {
 	isOtherOffice := func(role string) bool { return isOfficial(role) && !slices.Contains(at.Open.By, role) }
 	return withdraws(at, s, trans) && !slices.ContainsFunc(trans.By, isOtherOffice)

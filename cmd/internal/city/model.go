@@ -33,8 +33,9 @@ func (c *City) publish(ctx context.Context, name string) error {
 	return err
 }
 
-// publishText publishes a procedure's YAML file in the engine, and returns the procedure's model. A procedure that
-// consults other offices has generated procedures for those child cases. publishText adds their models to c.models.
+// publishText publishes a procedure's YAML file in the engine, and returns the procedure's model. If the procedure
+// consults other offices, each consultation has a generated procedure of its own. publishText adds the models of those
+// procedures to c.models.
 func (c *City) publishText(ctx context.Context, name string, text []byte) (*model, error) {
 	file := source.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}
 	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, file); err != nil {
@@ -94,8 +95,8 @@ func limitFrequency(l sla.Limit) int {
 }
 
 // target guesses the state to which a transition leads from the given state. It does not evaluate the conditions of the
-// transition's branches. Instead it assumes the branch that makes the most progress (see isBetterTarget), or the first
-// of equals. It returns "" if the transition stays in the state.
+// transition's branches. Instead it picks the branch that makes the most progress (see isBetterTarget), and the earlier
+// branch in a tie. It returns "" if the transition stays in the state.
 func (m *model) target(trans *procedure.Transition, from string) string {
 	best := ""
 	for i := range trans.Branches {
@@ -128,12 +129,15 @@ const (
 	onward           // to a later state: towards the result or, once a refusal is proposed, towards its delivery
 )
 
-// direction classifies a transition between two states. It returns toFailure if the transition turns the case towards
-// an unsuccessful ending, such as a refusal. Otherwise it returns onward if the new state comes later in the
-// procedure's file, and backward if not.
+// direction classifies a transition between two states. The result is the first of these constants that applies:
+//
+//   - toFailure: the transition turns the case towards an unsuccessful ending, such as a refusal.
+//   - onward: the new state comes later in the procedure's file.
+//   - backward: any other transition.
 func (m *model) direction(to, from string) int {
 	if m.isFailing[to] {
-		// If the case is already heading for a refusal, only a different unsuccessful ending counts as a new failure.
+		// A case that is already heading for a refusal makes normal progress by continuing towards it. Only another
+		// ending, such as a withdrawal, then counts as toFailure.
 		state := m.State(to)
 		endsOtherwise := state.Final() && state.Outcome != procedure.Refused
 		if !m.isFailing[from] || endsOtherwise {
@@ -200,8 +204,8 @@ func (at site) hasSupplement(v *observation) bool {
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && at.State(v.State).WaitsFor == procedure.WaitsForApplicant
 }
 
-// isReview reports whether a state is a review, in which one person checks another's work. It recognises a review by a
-// transition that the author of an earlier transition may not make.
+// isReview reports whether a state is a review, in which one person checks another's work. It looks for a transition
+// with a NotBy rule, which forbids an officer to approve their own work.
 func isReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool { return len(trans.NotBy) > 0 })
 }
@@ -234,9 +238,9 @@ func advances(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return trans == at.mainTransition(s)
 }
 
-// returnsCase reports whether a transition lets the assignee send the case back for rework. Two kinds of transition go
-// backwards but do not count. One records a return that an outside agency has decided, and the other withdraws an
-// incorrect result to issue it again.
+// returnsCase reports whether a transition lets the assignee send the case back for rework. It is false while the case
+// waits for an outside agency, because the assignee then only records the agency's decision. It is also false for a
+// transition that recalls an incorrect result to issue it again.
 func returnsCase(_ site, s *procedure.State, trans *procedure.Transition) bool {
 	if s.WaitsFor == procedure.WaitsForAgency || isReissue(trans) {
 		return false
@@ -268,7 +272,7 @@ func apologises(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return slices.Contains(trans.Issues, procedure.Apology) && at.target(trans, s.Name) == ""
 }
 
-// addsDocument reports whether a transition requires a document, and leaves the case in its state.
+// addsDocument reports whether a transition requires a document and does not change the case's state.
 func addsDocument(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return at.target(trans, s.Name) == "" &&
 		slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool {
@@ -291,8 +295,8 @@ func voids(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return to != "" && at.State(to).Outcome == procedure.Cancelled && len(trans.Issues) == 0
 }
 
-// consults reports whether a transition is an optional consultation of another office. Such a transition opens a child
-// case and waits, although the state also has a normal way forward.
+// consults reports whether a transition is an optional consultation of another office. A consultation opens a child
+// case and waits. It is optional if state s also has a normal way forward.
 func consults(at site, s *procedure.State, trans *procedure.Transition) bool {
 	to := at.target(trans, s.Name)
 	return to != "" && len(at.State(to).Opens) > 0 && at.leadsToWait(s, trans) && at.mainTransition(s) != nil

@@ -29,9 +29,11 @@ type observation struct {
 	Assignee  journal.Assignee
 	WaitsFor  procedure.WaitsFor
 	Suspended bool
-	// Due is the step's due time. The step has no limit once the applicant has supplied all requested documents. Due is
-	// then zero in a snapshot from process.observe, and the earliest due time of the case's timers in one from
-	// process.read.
+	// Due is the step's due time. A step that waits for the applicant's documents has no due time once they have all
+	// arrived. In that situation:
+	//
+	//   - process.observe sets Due to zero.
+	//   - process.read sets Due to the earliest due time of the case's timers.
 	Due      time.Time
 	Timers   []sla.Timer
 	Children []casefile.Child

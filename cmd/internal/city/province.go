@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// stormWard is the ward of the demos that a storm closes for one day, in the week that begins at Start.
+// stormWard is the ward that a storm closes for one day in the demos. The storm comes in the week that begins at
+// [Start].
 const stormWard = "xa-dong-anh"
 
 var storm = calendar.Closure{Date: calendar.DateOf(2026, 12, 2), Title: i18n.Text{VI: "Bão số 12", EN: "Storm no. 12"}}
@@ -22,12 +23,12 @@ var storm = calendar.Closure{Date: calendar.DateOf(2026, 12, 2), Title: i18n.Tex
 // commune once.
 func DemoSize() int { return len(procedures.Wards()) + len(communes) }
 
-// DemoDistricts returns the district files for a demo: a province, its wards, and a provincial land office. Of the
-// wards, n receive applications. The sample wards are used first (see [SampleDistricts]), then a few small communes,
-// and then copies of the sample wards.
+// DemoDistricts returns the district files for a demo: a province, its wards, and a provincial land office. The
+// argument is the number of wards that receive applications. The first wards come from [SampleDistricts]. If more are
+// needed, it adds a few small wards (communes), and then copies of the sample wards.
 //
-// Do not use these districts to measure how well misconduct is detected. The communes have delays that are missing from
-// the simulation's list of expected findings.
+// Do not use these districts to measure how well misconduct is detected. Some simulated delays in the communes are not
+// labelled as misconduct, so detecting them would count as a false alarm.
 func DemoDistricts(n int) ([]File, error) {
 	small := communes[:min(max(n-len(procedures.Wards()), 0), len(communes))]
 	samples, err := SampleDistricts(n - len(small))
@@ -80,7 +81,7 @@ func standardOf(model *organisation.File) *organisation.Wards {
 	}
 	bind(organisation.Administrator, "van-phong")
 	bind(organisation.Auditor) // no unit, because the province's own auditors audit its wards
-	// a shared role cannot vary by procedure, so use the unit that the demo's scripted cases need
+	// Every procedure must use the same unit for this role, so choose the unit that the demo's scripted cases need.
 	bind("kinh_te", "do-thi")
 	bind("land_office", landOffice+":dang-ky")
 	return standard
@@ -127,8 +128,8 @@ func staffName(ward, post int) string {
 	return surname + " " + middleNames[sex][post/3%len(middleNames[sex])] + " " + givenNames[sex][given]
 }
 
-// adoptCatalogue puts the procedures of the demo province in force. The first ward's list of procedures applies to all
-// wards. The procedure that involves the land office (landProcedure) applies only in landWard.
+// adoptCatalogue puts the procedures of the demo province in force. Every ward gets the procedures that the first
+// ward's file lists. One ward, landWard, also gets landProcedure as a pilot.
 func (c *City) adoptCatalogue(ctx context.Context) error {
 	if err := c.publish(ctx, landProcedure); err != nil {
 		return err

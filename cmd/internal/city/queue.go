@@ -9,15 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// queueTime is a period in which a case lay untouched in a unit. These periods show whether a unit did easy cases
-// first.
+// queueTime is a period in which a case lay untouched in a unit. The simulation compares these periods to find units
+// that left hard cases waiting while they finished easy ones.
 type queueTime struct {
 	unit     string    // "" if the case has no active timer
 	arrived  time.Time // when the case came to the unit
 	from, to time.Time // to is zero while the period lasts
-	// limit and allowed describe the case's time limit, as declared and as working time. If several timers are running,
-	// they describe the one that is due last. The allowed time is zero if no timer is running, or if the case is
-	// waiting or suspended.
+	// The next two fields hold the case's time limit: first as the procedure declares it, then converted to working
+	// time. If several timers are running, the one that is due last is used. Both fields are zero if no timer is
+	// running, or if the case is waiting or suspended.
 	limit   calendar.Limit
 	allowed time.Duration
 	// isFinished reports that the period ended because an officer advanced the case to another unit, or issued its
@@ -69,9 +69,9 @@ func (p *process) queueTimeFrom(at time.Time) queueTime {
 	return next
 }
 
-// labelOvertakenCases looks for units that happened to finish easy cases while they neglected hard cases. It records
-// that the engine may or should report those units as "easy-first". The pattern can arise by chance, because each
-// case's script is drawn independently. It runs at the end of the simulation.
+// labelOvertakenCases runs at the end of the simulation, and looks for units that finished easy cases while they
+// neglected hard ones. Cases are simulated independently, so this can happen by chance. The engine's "easy-first" rule
+// would be right to report such a unit, so labelOvertakenCases adds that report to the expected findings.
 func (c *City) labelOvertakenCases() {
 	if c.indicatorSet.Indicator("easy-first") == nil {
 		return
@@ -106,16 +106,15 @@ func (d *district) queueOf(unit string) (queue []queueTime) {
 	return queue
 }
 
-// overtakingLabel checks whether a unit did easy cases first, to the extent that the engine should report it. The
-// argument lists the periods in which cases lay untouched in that unit. If the pattern occurred, the result is true,
-// with one label (an expected finding) that covers all occurrences.
+// overtakingLabel reports whether a unit left hard cases waiting while it finished easy ones. If so, it also returns a
+// [Label], which describes what the engine is expected to report about the unit. The argument lists the periods in
+// which cases lay untouched in that unit.
 func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 	hard := d.city.intParameter("easy-first", "hard", 3)
 	rest := d.city.intParameter("easy-first", "rest", 60)
 
-	// By default, the engine reports a unit once 3 hard cases have each been untouched for 60 percent of their time.
-	// Allow for a margin around that percentage. The label covers every occasion that reaches the lower edge, but is
-	// ambiguous unless some occasion reaches the upper edge.
+	// By default, the engine reports a unit once 3 hard cases have each lain untouched for 60% of their time limit.
+	// Allow a margin of error: from 58% a report is acceptable (the label is ambiguous), and from 62% it is required.
 	label = Label{District: d.name, Indicator: "easy-first", Ambiguous: nearThreshold}
 	for _, easy := range queue {
 		if !easy.isFinished { // only a finished case can overtake others
@@ -138,14 +137,14 @@ func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 	return label, len(label.Units) > 0
 }
 
-// neglectedFor returns the hard cases that a unit was neglecting when it finished one easy case. Each case is
-// represented by a period in which it lay untouched in the unit, and the queue lists all such periods.
+// neglectedFor returns the hard cases that a unit was neglecting at the moment when it finished the given easy case.
+// "Hard" means having a longer time limit. Each queueTime is one period in which a case lay untouched in the unit.
 //
 // A hard case counts as neglected if all of these hold:
 //
-//   - The easy case arrived later, but was finished first.
-//   - The hard case had been untouched for at least the given percentage of its time limit.
-//   - Enough easier cases had overtaken it for the engine's "easy-first" rule, by default 20.
+//   - It arrived before the easy case, and was still waiting.
+//   - It had lain untouched for at least the given percentage of its time limit.
+//   - Many easier cases had already overtaken it, by default at least 20.
 func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) (neglected []queueTime) {
 	for _, hard := range queue {
 		if !d.overtakes(easy, hard) {
@@ -155,8 +154,7 @@ func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) 
 			continue
 		}
 
-		// The indicator lets a unit do a few easier cases first, so count how many cases had overtaken the hard case by
-		// this time.
+		// A unit may do a few easier cases first without being reported, so count how many had overtaken the hard case.
 		overtaken := 0
 		for _, other := range queue {
 			if !other.to.After(easy.to) && d.overtakes(other, hard) {

@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scheduleFollowUp has this case's applicant apply again, after a random delay in the given range. The new case is
-// linked to this one, and the script handles it. The applicant brings paper documents to the front desk, so nothing new
-// is uploaded.
+// scheduleFollowUp makes this case's applicant apply again, after a random delay in the given range. The new case is
+// linked to this one, and the given function simulates the work on it. The applicant brings paper documents to the
+// front desk, so nothing new is uploaded.
 func (p *process) scheduleFollowUp(d delay, script func(*process)) {
 	p.online = false
 	onPaper := map[string]any{}

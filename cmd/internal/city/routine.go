@@ -44,8 +44,11 @@ func (p *process) step() {
 // waitForOthers lets some simulated time pass while the case waits for somebody outside its unit, such as a child case
 // or another agency. It reports whether the case is still in the same state and unit afterwards.
 //
-// A wait for a child case is checked often. In any other wait, if the step is nearly due, waitForOthers sleeps until
-// just after the due date, when a timeout may have moved the case.
+// It normally sleeps for 2 to 10 working hours, with two exceptions:
+//
+//   - When waiting for a child case, it sleeps for 10 to 20 working minutes.
+//   - Otherwise, if the step is nearly due, it sleeps until just after the due date. A timeout may have moved the case
+//     by then.
 func (p *process) waitForOthers() bool {
 	if p.latest.WaitsFor == procedure.WaitsForChild {
 		return p.wait(p.city.between(10, 20)) // poll often, to notice the child's answer promptly
@@ -122,7 +125,7 @@ func (p *process) applicantCanAct() bool {
 
 // waitOutSuspension leaves a suspended case alone for a random time of at least a working day, and then resumes it.
 //
-// The day of the resumption counts in full against the assignee. To avoid resuming late in the day, waitOutSuspension
+// It avoids resuming the case late in the day, because that whole day would count towards the time limit. It therefore
 // waits until three of the next four hours are working time.
 func (p *process) waitOutSuspension() {
 	sameVisit := p.wait(p.city.between(workingDay, 3000))
@@ -156,8 +159,8 @@ func (p *process) isAvailable(officer string) bool {
 	return slices.Contains(p.availableOfficers(p.latest.Assignee.Unit, p.latest.Assignee.Role), officer)
 }
 
-// ensureOfficer finds the case another officer if its assigned officer is no longer available. That takes simulated
-// time, so it reports whether the case is still in the same state and unit.
+// ensureOfficer looks for a replacement if the case's assigned officer is no longer available. The case may move on
+// during the simulated time that this takes. The result is true if it is still in the same state and unit.
 func (p *process) ensureOfficer() bool {
 	return p.latest.Assignee.Officer == "" || p.takeOn()
 }
@@ -231,9 +234,9 @@ func (p *process) chooseOfficer() string {
 		officers = append([]string{previous}, officers...)
 	}
 
-	// Officers in one role may be allowed different transitions. For example, not_by keeps the author of a draft from
-	// approving it. An option without a Transition is a built-in event, such as a claim, and does not do the step's
-	// work.
+	// Check each officer separately, because officers in one role can have different rights: the author of a draft may
+	// be barred from approving it. Ignore options that are not transitions, such as claiming the case, because they do
+	// not advance the work.
 	isTransition := func(option decider.Option) bool { return option.Transition != nil }
 	fallback := ""
 	for _, officer := range officers {
@@ -287,12 +290,12 @@ func (p *process) actorsIn(role string) (actors []string) {
 	return actors
 }
 
-// actor chooses who sends the case's next routine command: the applicant or an officer. If no officer is found, actor
-// is "". If the actor is a substitute, or enters a command for an applicant at the desk, onBehalfOf names the person
-// represented.
+// actor chooses who sends the simulated case's next command. The first result is the applicant or an officer, or "" if
+// no officer is available. The second result is the person for whom that officer acts, if any: an absent colleague, or
+// an applicant at the desk.
 func (p *process) actor() (actor, onBehalfOf string) {
 	assignee := p.latest.Assignee
-	// If the applicant's only choice is to give up, skip this block, so that an officer ends the wait.
+	// The case waits for the applicant, so let them respond. If all they can do is give up, an officer acts instead.
 	if p.latest.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
 		if p.online { // the applicant has opened the case themselves
 			return engine.ActorApplicant, ""
@@ -305,11 +308,11 @@ func (p *process) actor() (actor, onBehalfOf string) {
 		}
 	}
 
-	// The officer whom takeOn has chosen need not have claimed the case.
+	// If nobody has claimed the case, use the officer whom the simulation chose earlier for this step.
 	officer := cmp.Or(assignee.Officer, p.assignedOfficer)
-	// A draft that another unit sends back may land with the officer who reviewed it. Give it to its author instead.
-	// Nobody may approve a draft that they have submitted, so if the reviewer submitted it too, a unit of two officers
-	// would have nobody left to approve it.
+	// If a draft was sent back for rework, have its author resubmit it, even if its reviewer now holds the case. Nobody
+	// may approve a draft that they have ever submitted. If both had submitted it, a unit of two officers would have
+	// nobody left to approve it.
 	if author := p.authorOfDraft(); assignee.Returned && p.isAvailable(author) {
 		officer = author
 	}
@@ -319,12 +322,12 @@ func (p *process) actor() (actor, onBehalfOf string) {
 	return p.actorFor(officer, p.city.now)
 }
 
-// authorOfDraft returns the officer who submitted the current step's work for review on an earlier visit, or "" if
-// nobody did.
+// authorOfDraft returns the officer who submitted a draft for review when the case was previously in its current state,
+// or "" if nobody did.
 //
-// Procedures do not mark submissions as such. However, a procedure can bar the officer who made one transition from
-// making another, so that authors cannot approve their own drafts. authorOfDraft treats the first of those two
-// transitions as the submission.
+// Procedures do not say which transition submits a draft. authorOfDraft infers it from rules of the form "whoever made
+// transition A may not make transition B", which stop authors from approving their own work. It returns the officer who
+// last made A.
 func (p *process) authorOfDraft() string {
 	for _, trans := range p.current().Transitions {
 		if author := p.lastMaker[trans.Event]; author != "" && p.Separates(trans.Event) {
@@ -382,9 +385,9 @@ func (p *process) interveningRoles() (roles []string) {
 	return roles
 }
 
-// work has the responsible officer or the applicant make one transition. The transition is drawn at random, with the
-// usual next step being the most likely. If the engine refuses it, work tries others, and backs off if none is
-// accepted.
+// work simulates one transition by the responsible officer or the applicant. The transition is drawn at random, with
+// the usual next step being the most likely. If the engine refuses it, the method tries others, and backs off if none
+// is accepted.
 func (p *process) work() {
 	actor, onBehalfOf := p.actor()
 	options := p.allowed(actor, onBehalfOf)
@@ -404,15 +407,15 @@ func (p *process) work() {
 	p.backOff(actor, onBehalfOf)
 }
 
-// backOff delays the next attempt at a simulated case, after the engine has refused every transition that was tried. If
-// an officer holds the case, the actor releases it, and the delay grows with each failure. If the case is waiting for
-// somebody else, backOff just lets time pass.
+// backOff delays the next attempt at a simulated case, after the engine has refused every transition that was tried.
+// Normally the assigned officer releases the case, and the delay grows with each failure. If the case is waiting, for
+// example for another agency, backOff just lets time pass.
 func (p *process) backOff(actor, onBehalfOf string) {
 	p.failures++
 	if v := &p.latest; v.Assignee.Officer != "" && v.WaitsFor == "" {
 		p.do(engine.Command{Event: engine.Release, Actor: actor, For: onBehalfOf, At: p.city.now})
-		// Refused commands leave no journal entry, so the journal shows only that the case was released again and
-		// again. A detection rule may report that as ping-pong. Record that such a report is neither right nor wrong.
+		// Refused commands leave no journal entry, so the engine sees only a case that is released again and again. It
+		// may report that the case is being passed back and forth. Accept such a report, but do not require it.
 		if p.failures >= returnsInLoop {
 			p.label(Label{
 				Indicator: "ping-pong", Alternative: "passed-on", From: p.city.now, Units: []string{v.Assignee.Unit},
@@ -454,7 +457,7 @@ func (p *process) chooseTransition(options []decider.Option, byApplicant bool) i
 // weight returns how likely an honest person is to choose the transition. The usual way forward has weight 100, detours
 // such as a suspension have less, and 0 means never.
 //
-// The nearest parameter is the state that normally comes next; see [process.nextState]. Set byApplicant if the command
+// The second argument is the state that normally comes next; see [process.nextState]. Set byApplicant if the command
 // will be sent by or for the applicant.
 func (p *process) weight(trans *procedure.Transition, nearest string, byApplicant bool) int {
 	if trans == nil || trans.Automatic() { // a built-in event such as a claim, or a transition that no person makes
@@ -472,8 +475,8 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 
 	from := p.latest.State
 	to := p.target(trans, from)
-	// The exact weights only make some detours rarer than others. Use ifEarly for those that would look like misconduct
-	// if they came near the deadline.
+	// The exact weights matter little. Some detours would look like stalling near the deadline, so ifEarly reduces
+	// their weight to 0 once half of the case's time is used.
 	switch {
 	case trans.Suspends != nil:
 		return p.ifEarly(30)
@@ -491,8 +494,8 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 			return 0 // a second request for documents is misconduct, and a late request may be
 		}
 		return p.ifEarly(18)
-	// In routine work, only the applicant withdraws a case, because an officer who records a withdrawal may be reported
-	// for stopping the timer. Routine cases are never voided, because they were not entered by mistake.
+	// An honest officer does not withdraw a case, because that may be reported as a trick to stop its timer. Nor does
+	// anybody void the case, which is only for cases entered by mistake.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), trans):
 		return 0
 	case p.direction(to, from) == toFailure:
@@ -543,8 +546,8 @@ func (p *process) avoidsUnusualTransition(trans *procedure.Transition) bool {
 	return p.mainPathOnly || p.transitionsMade[trans.Event] || (mustNotWait && p.leadsToWait(p.current(), trans))
 }
 
-// isNearlyLate reports whether the case is so close to its deadline that an honest officer would not pause its timer,
-// as a request for more documents does. The threshold is taken from "improper-supplement", the detection rule that
+// isNearlyLate reports whether the case is too close to its deadline for an honest officer to pause the timer, for
+// example by requesting more documents. The threshold is taken from "improper-supplement", the detection rule that
 // reports such last-minute requests.
 func (p *process) isNearlyLate() bool {
 	timer := p.firstTimer()
@@ -595,8 +598,8 @@ func (p *process) leadsOn(o decider.Option) bool {
 }
 
 // isDecision reports whether the transition is a decision by the office that takes the case to another state, such as
-// an approval or a refusal. Returns for rework, requests for documents, withdrawals and cancellations do not count. A
-// simulated officer falls back on such a decision when no usual transition is left.
+// an approval or a refusal. It is false for a transition that requests documents, sends the case back for rework, or
+// withdraws or cancels it. A simulated officer falls back on a decision when no usual transition is left.
 func (p *process) isDecision(trans *procedure.Transition) bool {
 	if trans == nil || trans.Automatic() || sendsBack(trans) || requestsSupplement(p.site, nil, trans) {
 		return false

@@ -13,8 +13,9 @@ import (
 // should not report.
 type scenario struct {
 	indicator string
-	// misconduct and control abort if the case offers no opportunity for them, and the case then continues normally.
-	// The misconduct script records its own labels (the expected findings); scriptFor records the control's label.
+	// misconduct and control are the two scripts. Either is aborted if the case offers no opportunity for it, and the
+	// case then continues normally. The misconduct script must itself record what the indicator should report. For the
+	// control script, scriptFor records that no report is expected.
 	misconduct, control func(*process)
 	// feasible reports whether the scenario can be played with a given procedure and district. Nil means always.
 	feasible func(site) bool
@@ -32,7 +33,8 @@ var scenarios = slices.Concat(
 	mistakeScenarios,
 )
 
-// casting says which script a simulated case will play: a scenario's misconduct, or its lawful control.
+// casting says which script a simulated case will play. It either acts out a scenario's misconduct, or behaves lawfully
+// and serves as a control for comparison.
 type casting struct {
 	*scenario
 	isControl bool
@@ -41,9 +43,9 @@ type casting struct {
 // draw picks the next scenario to simulate, and returns it with the sites (pairs of district and procedure) where it
 // can be played. It returns nil sites if no scenario can be played.
 //
-// Scenarios come from a shuffled deck that holds each one twice. The first copy plays the control (lawful behaviour),
-// and the second plays the misconduct, so there are never fewer controls than misconducts. If c.Rate, the rate of
-// misconduct, is 0, both copies are controls.
+// A scenario has two versions: misconduct, and similar but lawful behaviour (the control). Each scenario comes up twice
+// in a shuffled deck, first as the control and then as misconduct. If the rate of misconduct, c.Rate, is 0, it comes up
+// as the control both times.
 func (c *City) draw() (drawn casting, where []site) {
 	if len(c.deck) == 0 {
 		c.refillDeck()
@@ -132,8 +134,11 @@ func both(a, b func(site) bool) func(site) bool {
 }
 
 // offers returns a predicate for choosing the procedures on which a scenario can be simulated. The predicate reports
-// whether the procedure has a transition that the given filter accepts. Only manual transitions count, and only if they
-// start outside a waiting state and can be made any number of times.
+// whether the procedure has a transition that the given filter accepts. It ignores:
+//
+//   - automatic transitions;
+//   - transitions of states in which the case waits for somebody; and
+//   - transitions that may be made only a limited number of times.
 func offers(matches transitionFilter) func(site) bool {
 	return func(at site) bool {
 		return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
@@ -284,9 +289,9 @@ func hasSkippableStep(at site) bool {
 	})
 }
 
-// canConsult returns a predicate for choosing the procedures on which a scenario can be simulated. The predicate
-// reports whether an officer may choose to consult another office, which opens a child case there. The given function
-// must accept the child's procedure.
+// canConsult returns a predicate that reports whether a procedure lets an officer consult another office. A
+// consultation is a child case with a procedure of its own, and counts only if the given function returns true for that
+// procedure.
 func canConsult(matches func(*model) bool) func(site) bool {
 	return func(at site) bool {
 		return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {

@@ -37,8 +37,8 @@ func (p *process) require(ok bool) {
 	}
 }
 
-// runUntil simulates normal work on the case, without detours, until holds returns true. Scripts use it to bring a case
-// to the point where their scenario begins. It aborts the script if the case ends first.
+// runUntil simulates normal work on the case, without detours, until the given condition is true. Scripts use it to
+// bring a case to the point where their scenario begins. It aborts the script if the case ends first.
 func (p *process) runUntil(holds func() bool) {
 	before := p.mainPathOnly
 	p.mainPathOnly = true
@@ -48,15 +48,15 @@ func (p *process) runUntil(holds func() bool) {
 	p.mainPathOnly = before
 }
 
-// takeOnWhere simulates normal work until the case reaches a step with a transition that satisfies matches. An officer
-// then picks up the case. It aborts the script if the case ends first.
+// takeOnWhere simulates normal work until the case reaches a step with a transition that the given filter accepts. An
+// officer then picks up the case. It aborts the script if the case ends first.
 func (p *process) takeOnWhere(matches transitionFilter) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(matches) && p.takeOn() })
 }
 
 // takeOnSomewhere simulates normal work up to a randomly chosen step, and has an officer pick up the case there.
-// Scripts use it to vary where their scenario happens. Only steps for which matches returns true can be chosen; nil
-// accepts any step with work due. It aborts the script if the case ends first.
+// Scripts use it to vary where their scenario happens. The given function, if not nil, restricts the choice to steps at
+// which it returns true. The script is aborted if the case ends first.
 func (p *process) takeOnSomewhere(matches func() bool) {
 	p.runUntil(func() bool {
 		isCandidate := p.isWorkDue() && (matches == nil || matches())
@@ -118,7 +118,7 @@ func (p *process) canSkipWork() bool {
 	return p.handsOver() && len(main.Issues) == 0 && needsNothing(main)
 }
 
-// matchingTransitions returns the manual transitions of the case's current state that satisfy matches.
+// matchingTransitions returns those manual transitions of the case's current state that the given filter accepts.
 func (p *process) matchingTransitions(matches transitionFilter) (list []*procedure.Transition) {
 	s := p.current()
 	for _, trans := range s.Transitions {
@@ -129,8 +129,8 @@ func (p *process) matchingTransitions(matches transitionFilter) (list []*procedu
 	return list
 }
 
-// canMake reports whether the current state has a manual transition that satisfies matches. It does not check that
-// anybody is allowed to make it.
+// canMake reports whether the current state has a manual transition that the given filter accepts. It does not check
+// that anybody is allowed to make it.
 func (p *process) canMake(matches transitionFilter) bool {
 	return len(p.matchingTransitions(matches)) > 0
 }
@@ -140,8 +140,8 @@ func (p *process) mustMake(matches transitionFilter, edits ...func(*engine.Comma
 	p.require(p.tryMake(matches, edits...))
 }
 
-// tryMake makes a transition that satisfies matches, as any person who is allowed to, and reports whether the engine
-// accepted one. The command gets random inputs, which the edits functions may change.
+// tryMake simulates an authorised person making one of the transitions that the given filter selects, and reports
+// whether the engine accepted the command. The command gets random inputs, which the optional functions can then edit.
 func (p *process) tryMake(matches transitionFilter, edits ...func(*engine.Command)) bool {
 	return p.tryMakeAs(func(string) bool { return true }, matches, edits...)
 }
@@ -201,8 +201,8 @@ func (p *process) forwardTargets() (units []*organisation.Unit) {
 // delay is a range of working minutes from which a random waiting time is drawn.
 type delay struct{ low, high int }
 
-// Typical delays of simulated people, as ranges of working minutes. An officer keeps a case for afterReading or
-// withoutReading before passing it on. An applicant waits for daysLater before applying again.
+// Typical delays of simulated people, as ranges of working minutes. The first two are how long an officer keeps a case
+// before passing it on. The third is how long an applicant waits before applying again.
 var (
 	afterReading   = delay{80, 200}
 	withoutReading = delay{3, 40}
@@ -217,11 +217,11 @@ func (p *process) mustWait(d delay) { p.require(p.wait(p.city.between(d.low, d.h
 // leaves its state or unit meanwhile.
 func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low, high))) }
 
-// idlePast leaves the case untouched until a deadline has passed by a random number of working hours, between low and
-// high. It returns early if the case leaves its state or unit.
+// idlePast leaves the case untouched until some time after a deadline. The delay is a random number of working hours
+// between low and high. It returns early if the case leaves its state or unit.
 //
-// The deadline is passed as a function, because a correction of the calendar can move it during the wait. A nil
-// function means that there is no deadline, and aborts the script.
+// The first argument returns the deadline. It is a function because a correction of the calendar can move the deadline
+// during the wait. If it is nil, there is no deadline, and the script is aborted.
 func (p *process) idlePast(instant func() time.Time, low, high int) {
 	p.require(instant != nil)
 
@@ -234,9 +234,9 @@ func (p *process) idlePast(instant func() time.Time, low, high int) {
 	}
 }
 
-// idleUntilDeadline simulates an officer who leaves the case untouched until at most 40 working minutes before its
-// nearest deadline. It aborts the script unless that deadline is more than two working days away at the start. It also
-// aborts if the case leaves its state or unit meanwhile.
+// idleUntilDeadline simulates an officer who ignores the case until its nearest deadline is at most 40 working minutes
+// away. It aborts the script if there are two working days or less to begin with, or if the case leaves its state or
+// unit meanwhile.
 func (p *process) idleUntilDeadline() {
 	p.require(p.hasDaysLeft())
 	for due := p.firstTimerDue(); p.minutesUntil(due()) > 40; {
@@ -292,11 +292,16 @@ func (p *process) limitEnd(indicator, name string, since time.Time, pauses ...ca
 	return at, true
 }
 
-// thresholdFrom returns a function that tells when the engine should start to report the case as idle, if nobody
-// touches it after the given time. The result is never before the step's due date.
+// thresholdFrom returns a function that computes when the case will count as idle, if nobody touches it after the given
+// time. If the current step has a due date, the result is never before that date.
 //
-// The threshold argument names the setting for the longest allowed inactivity. It is "after" normally, or "urgent"
-// after a reminder or the arrival of requested documents. The script is aborted if there is no such setting.
+// The threshold argument selects how long the case may lie untouched, by naming a setting of the rule that detects idle
+// cases:
+//
+//   - "after" is the normal limit.
+//   - "urgent" applies once a reminder or requested documents have arrived.
+//
+// The running script is aborted if there is no such setting.
 func (p *process) thresholdFrom(threshold string, since time.Time) func() time.Time {
 	_, ok := p.limitEnd("idle", threshold, since)
 	p.require(ok)

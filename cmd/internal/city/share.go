@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// stepTime totals the working time that a case spent in one step, over all the periods (stays) that it was there. It
-// holds the time used, the time allowed (or noLimit), and the overrun, which is the delay that the step is blamed for.
+// stepTime compares the working time that a case spent in one step with the step's time budget. It adds up all the
+// periods that the case spent there. The overrun is the delay for which the step is blamed. If the step has no budget,
+// the allowed time is noLimit.
 type stepTime struct {
 	stays                  []stay
 	used, allowed, overrun time.Duration
@@ -55,14 +56,15 @@ func (p *process) labelOverdue() {
 	}
 }
 
-// labelDelaysIn records which units the engine should blame for one step of a late case. It does nothing if the step
-// kept within its time budget.
+// labelDelaysIn records which units the engine should blame for step t of a late case. If the step exceeded its time
+// budget, these are the units that held the case during the step and caused a significant share of the case's delay;
+// see [judgeShare]. If a share is borderline, the engine may report it or not.
 //
-// A unit is blamed if it held the case during the step, and caused a significant share of the case's total delay; see
-// [judgeShare]. If a share is borderline, the engine may report it or not.
+// The other arguments are:
 //
-// For each unit, the map holds the largest share of the delay that was charged to the unit or to one of its officers.
-// The last argument lists the time limits that the case has missed.
+//   - largest: for each unit, the largest share of the delay that was charged to the unit or to one of its officers
+//   - total: the case's total delay
+//   - missed: the time limits that the case has missed
 func (p *process) labelDelaysIn(
 	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []sla.PastLimit,
 ) {
@@ -74,9 +76,7 @@ func (p *process) labelDelaysIn(
 	for _, s := range t.stays {
 		unit := s.assignee.Unit
 		isNamed, isNear := judgeShare(largest[unit], total)
-		// Skip periods without a unit, such as waits, and shares that are too small to report. Time in which a unit had
-		// no staff is charged to the unit above it. No finding is expected for that time, because the simulated
-		// vacancies are unavoidable.
+		// Skip periods in which no unit held the case, and units whose share is too small to report.
 		if unit == "" || (!isNamed && !isNear) {
 			continue
 		}
@@ -101,12 +101,14 @@ func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 	return isNamed, !isNamed && (minutes >= workingDay-margin || percent >= 20-percentMargin)
 }
 
-// labelLateByNoTime records which unit the engine should blame for a case that is late by no working time at all. That
-// happens if, for example, a timeout ends the case after office hours on its due date. There is then no delay to divide
-// among the units.
+// labelLateByNoTime records which unit the engine should blame for a case that is late although no working time has
+// passed since its deadline. For example, a timeout may end a case after office hours on its due date.
 //
-// The blame goes to the unit that held the case at the due date or, if the case was passed on during that step, to the
-// first unit that passed it on. Nobody is blamed if the step had time left, or was ever without staff.
+// There is no delay to share out, so the blame depends on the step that was in progress at the deadline:
+//
+//   - If the step had time left, or a unit had no staff while it held the case in that step, nobody is blamed.
+//   - If units passed the case on instead of finishing the step, the first of them is blamed.
+//   - Otherwise the unit that held the case at the deadline is blamed.
 func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	due := missed[0].Due
 	for _, t := range steps {
@@ -126,11 +128,11 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	}
 }
 
-// labelLate records that the engine should blame a unit for the case being overdue. The label names the unit and the
-// start of its delay, and missed lists the time limits that the case has missed.
+// labelLate records that the engine should blame a unit for the case being overdue. The label (an expected finding)
+// names the unit and the start of its delay. The second argument lists the time limits that the case has missed.
 //
-// The engine reports all of a unit's delays under those limits as one finding. labelLate therefore gives the unit's
-// labels for those delays the same run field, which makes [City.Labels] merge them.
+// A unit may delay a case several times, but the engine reports that as one finding. labelLate therefore marks the
+// labels for those delays with a common key, Label.run, so that [City.Labels] merges them.
 func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 	label.Indicator = "overdue"
 	p.label(label)
@@ -148,9 +150,9 @@ func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 	}
 }
 
-// missedLimits returns the time limits of the whole case that were missed, and the working time by which they were
-// exceeded. A missed limit still counts if it was later extended. A child case may have only a limit for its step,
-// which then serves as the limit of the whole case.
+// missedLimits returns the deadlines that the case as a whole has missed, and its total lateness in working time. A
+// missed deadline still counts if it was later extended. Deadlines of single steps are ignored, except in a child case
+// that has no other deadline.
 func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration) {
 	timers := p.file.Timers
 	if !p.file.IsStepTimer(sla.StepTimer) {
@@ -209,8 +211,8 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 
 	for i, t := range steps {
 		kind := t.stays[0].step.kind
-		// Some work has no time limit of its own, and workInRest never has. Its budget is the case's total time, less
-		// the time taken by the earlier steps.
+		// A work step without a time limit of its own gets whatever the earlier steps have left of the case's total
+		// time. This always applies to steps of the kind workInRest.
 		if kind == workInRest || (kind == work && t.allowed == noLimit) {
 			t.allowed = p.restOfTotal(t, steps[:i])
 		}
@@ -226,11 +228,11 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 }
 
 // restOfTotal returns the time budget of a step that has no limit of its own. Such a step gets what the earlier steps
-// have left of the case's total time, which is the limit of its first timer. An earlier step that ran late is deducted
-// only up to its own budget. For example, if the case has 40 hours, and an earlier step took 12 hours instead of 8, the
-// result is 32 hours.
+// have left of the case's total time, but does not pay for their lateness. For example, if the case has 40 hours, and
+// an earlier step took 12 hours instead of 8, the result is 32 hours.
 //
-// It returns noLimit if the first timer is missing, has no due date, or last started after the step began.
+// The total comes from the case's first timer. The result is noLimit if that timer is missing, has no due date, or last
+// started after the step began.
 func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	if len(p.file.Timers) == 0 {
 		return noLimit
@@ -250,8 +252,9 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 
 		// Deduct only the time during which the timer was running, and never the step's overrun.
 		taken := min(used, other.used-other.overrun)
-		// A wait for a child case can be blamed for more time than it lasted, if earlier waits were for the same child.
-		// Then taken is negative. Give that time back, but no more than those waits have deducted.
+		// If the case waited several times for one child case, all of the child's delay is charged to the last wait.
+		// That can exceed the wait's length, which makes the deduction negative. Refund at most what was deducted for
+		// the earlier waits.
 		if other.stays[0].step.kind == waitForRequests {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
@@ -261,12 +264,12 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	return max(rest, 0) // the earlier steps may have been allowed more than the whole timer
 }
 
-// overrunOfRequests returns how much delay to blame on a step in which the case waited for its child cases. A child's
-// overrun is the time by which its own steps had exceeded their budgets when the wait ended. The result is the largest
-// overrun of any child, but no more than the time spent waiting for that child.
+// overrunOfRequests returns how much delay to blame on a step in which the case waited for its child cases. For
+// example, if a child's steps had run 5 hours over budget when the wait ended, the result is 5 hours. But if the parent
+// waited for only 3 hours, it is 3 hours. With several children, the largest such delay counts.
 //
-// A child may stay open during several waits, and its overrun must be charged only once, to the last of them. The
-// caller therefore also passes the case's steps before and after this wait.
+// If the case waited several times for the same child, only the last wait is blamed. The caller therefore also passes
+// the case's steps before and after this wait.
 func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) (largest time.Duration) {
 	end := wait.stays[len(wait.stays)-1].to
 	for _, child := range p.file.Children {
@@ -275,8 +278,8 @@ func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) 
 			continue
 		}
 
-		// A child that was opened after the wait also passes this test. That is harmless, because it had no overrun
-		// when the wait ended.
+		// Test whether a step is a wait that began before the child ended. This is also true if the child was opened
+		// only after the wait, but such a child adds no delay below.
 		outlastsStartOf := func(t *stepTime) bool {
 			first := t.stays[0]
 			hadEnded := !child.Open() && !child.EndedAt.After(first.from)
@@ -291,8 +294,8 @@ func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) 
 			overrun += t.overrun
 		}
 
-		// Earlier waits for the same child also count as time spent waiting for it, except for what they already count
-		// as overrun. The sum can be negative, because a wait's overrun may include time from the waits before it.
+		// Earlier waits for the same child also count as time waited, except for the delay already blamed on them. That
+		// delay can exceed their length, so the sum can be negative.
 		var uncharged time.Duration
 		for _, t := range earlier {
 			if outlastsStartOf(t) && child.RequestedAt.Before(t.stays[len(t.stays)-1].to) {
@@ -365,9 +368,8 @@ func portion(amount, part, whole time.Duration) time.Duration {
 	return (amount / time.Second) * (part / time.Second) / max(whole/time.Second, 1) * time.Second
 }
 
-// vacanciesOf returns the periods in which the unit that held the case had nobody at work, because of a simulated
-// disruption. The periods are cut to fit the given stay, which is the time that the case spent with one assignee in one
-// step.
+// vacanciesOf returns the parts of the given period in which the unit that held the case had nobody at work, because of
+// a simulated disruption.
 func (p *process) vacanciesOf(s stay) (periods []calendar.Pause) {
 	if s.assignee.Role == "" { // no officers work on the case during a wait or a gap
 		return nil
@@ -392,8 +394,8 @@ func (p *process) unitAbove(s stay) string {
 	return cmp.Or(unit.Parent, unit.ID)
 }
 
-// overAt returns the time at which a step had used up its time budget and began to overrun. If the step has no overrun,
-// it returns the end of the step's last stay.
+// overAt returns the time at which a step had used up its time budget and began to overrun. If the step kept within its
+// budget, overAt returns the end of the last period that the case spent in it.
 func (p *process) overAt(t *stepTime) time.Time {
 	left := t.used - t.overrun
 	for _, s := range t.stays {

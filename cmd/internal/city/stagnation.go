@@ -46,8 +46,8 @@ func ignoreDocuments(p *process) {
 	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 30)
 }
 
-// checkDocumentsSoon simulates an office that requests a document, and checks it within a day and a half of its
-// arrival. This is lawful, so it checks that the rule for detecting idle cases raises no false alarm.
+// checkDocumentsSoon simulates an office that requests a document and examines it within a day and a half of its
+// arrival. This is lawful, so the rule that detects idle cases must not report it.
 func checkDocumentsSoon(p *process) {
 	p.bringDocuments()
 	p.mustWait(delay{30, 700})
@@ -68,8 +68,8 @@ func (p *process) bringDocuments() {
 	p.require(p.hasSupplement(&p.latest))
 }
 
-// leaveInPool simulates a unit of several officers in which nobody claims a case. The case lies untouched until its
-// step is late and the rule for detecting idle cases should report it.
+// leaveInPool simulates a unit of several officers in which nobody claims a case. The case lies untouched for so long
+// that its step becomes late and the engine should report the case as idle.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.latest.Assignee.Officer == "" &&
@@ -79,8 +79,7 @@ func leaveInPool(p *process) {
 }
 
 // takeLate simulates an officer who is slow to claim a case. The officer waits for half of the step's remaining time,
-// but for at most 12 working hours. This is lawful, so it checks that the rule for detecting idle cases raises no false
-// alarm.
+// but for at most 12 working hours. Such a wait is lawful, so the rule that detects idle cases should not report it.
 func takeLate(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.latest.Assignee.Officer == "" })
 	p.require(p.wait(min(p.minutesUntil(p.latest.Due)/2, 12*60)))

@@ -11,12 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// stay is a period that a case spent in one step with one assignee. The simulation uses stays to work out who should be
-// blamed for a late case. The engine's own answer is then checked against the result, so stays must not rely on the
-// engine's breakdown of a case's time.
+// stay is a period that a case spent in one step with one assignee. From these periods, the simulation works out who is
+// to blame for a late case, and checks that the engine agrees. To keep that check independent, do not derive the
+// periods from the engine's own analysis of delays.
 //
-// Stays do share some inputs with the engine, so the check cannot reveal bugs in those. They are the calendar, the tree
-// of units, [casefile.PublishedTime] and the [casefile.Case].
+// Both calculations use the calendar, the tree of units, [casefile.PublishedTime] and [casefile.Case], so the check
+// cannot reveal bugs in those.
 type stay struct {
 	from, to time.Time // to is zero while the stay lasts
 	step     step
@@ -34,14 +34,14 @@ type stay struct {
 const noLimit = -1
 
 // step identifies a part of a case's life that has its own time budget, such as the work in one state or one wait for
-// another agency. A case can be in the same step several times, and those periods (stays) share the budget.
+// another agency. If a case returns to a step, all its visits share one budget.
 type step struct {
 	kind  stepKind
 	state string
 	// restarts counts how often the case's timers had been restarted. A restart gives every step a fresh budget.
 	restarts int
-	// began tells separate waits apart, and also separate gaps (periods in which the journal showed no assignee). It is
-	// their start time, and is zero for work.
+	// began is the start time of a wait, or of a period without an assignee, so that each of these is a separate step.
+	// It is zero for ordinary work.
 	began time.Time
 }
 
@@ -56,25 +56,24 @@ const (
 	waitForAgency
 )
 
-// noteStay updates p.stays after a new journal entry. Each stay is a period that the case spent in one step with one
-// assignee. noteStay ends the current stay, and starts another if an office or an outside body still has work to do.
-// The entry must already have been applied to p.file.
+// noteStay records where the case spends its time. Call it after applying each journal entry to p.file. The record,
+// p.stays, is a list of periods, each with one step and one assignee. noteStay ends the current period, and starts
+// another if an office or an outside body still has work to do.
 func (p *process) noteStay(e *journal.Entry) {
 	at := e.EffectiveAt()
-	// No stay is open before the first entry, or while nobody had work to do.
+	// End the current period. There is none before the first entry, or while nobody had work to do.
 	if n := len(p.stays); n > 0 && p.stays[n-1].to.IsZero() {
 		at = calendar.Later(at, p.stays[n-1].from) // a backdated entry must not end a stay before it began
 		p.stays[n-1].to = at
 		p.stays[n-1].endsInPass = p.isPassBy(p.stays[n-1].assignee, e)
 	}
 
-	// An entry may reveal a gap: a past period in which the journal showed no assignee, such as the time before an
-	// ended case was reopened. Ignore the gap if the case would have been waiting anyway, because then it delayed no
-	// work.
+	// The entry may report a past gap in the case's handling, such as the time between its end and its reopening. Add
+	// the gap too, unless the case would have been waiting anyway, because then no work was delayed.
 	if !e.Gap.To.IsZero() && e.Gap.Wait == "" {
 		p.stays = append(p.stays, gapStay(e.Gap.From, e.Gap.To, e.Gap.Assignee.Unit))
 	}
-	// A migration may rename states, and the stays in a step must still add up under its new name.
+	// A migration may rename states. Update the earlier periods, so that they still count towards the same step.
 	if e.Migration != nil {
 		for i := range p.stays {
 			p.stays[i].step.state = e.Migration.States.Rename(p.stays[i].step.state)
@@ -100,17 +99,17 @@ func (p *process) isPassBy(assignee journal.Assignee, e *journal.Entry) bool {
 	return changesOfficer && e.Actor == assignee.Officer && e.Assignee.Officer != assignee.Officer
 }
 
-// gapStay returns a stay for a period in which a unit kept a case off the record. The stay has a time budget of zero,
-// so all of it is overrun.
+// gapStay returns a [stay] for a period in which a unit kept a case off the record, such as the time between voiding a
+// case and opening its replacement. The period has a time budget of zero, so all of it counts as a delay by that unit.
 func gapStay(from, to time.Time, unit string) stay {
 	return stay{from: from, to: to, step: step{kind: gap, began: from}, assignee: journal.Assignee{Unit: unit}}
 }
 
-// stayFrom begins a new stay at the given time, for the case's current step and assignee. A stay is a period that may
-// later be blamed for the case being late.
+// stayFrom returns the record of a new period that starts at the given time, with the case's current step and assignee.
+// Such periods later determine who is to blame if the case is late.
 //
-// The result isOwed reports whether an office or an outside body has work to do; if not, there is no stay. It is false
-// if the case has ended, is suspended, or waits for the applicant, a date or a program.
+// It returns false if no office or outside body has work to do. That is so if the case has ended, is suspended, or
+// waits for the applicant, a date or a program.
 func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	file := &p.file
 	if file.Ended() || file.Suspended() {
@@ -140,8 +139,8 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
 			next.assignee.Officer = cmp.Or(file.Assignee.Officer, eligible[0])
 		}
-		// All states without a time of their own count as one step, because they share what is left of the case's
-		// total.
+		// States that have no time limit of their own share whatever remains of the case's overall limit, so count them
+		// all as one step.
 		if p.getsRest(file.State) {
 			next.step = step{kind: workInRest, restarts: next.step.restarts}
 		}
@@ -162,11 +161,11 @@ func (p *process) getsRest(name string) bool {
 	return limits[len(limits)-1].Limit.IsRest // the last limit is the default, which applies to all simulated districts
 }
 
-// limitOfVisit returns the working time that the case is allowed for its current step. That is the time from the start
-// of the step timer to its due date, or the time that the procedure publishes for the step if that is longer.
+// limitOfVisit returns the working time that the case is allowed for its current step. That is normally the time from
+// the start of the step to its due date. If the procedure states a longer time for the step, that time applies instead.
 //
-// It returns noLimit if the step has no due date. It also does so once the applicant has supplied requested documents,
-// because the step's limit applied only to the wait for them.
+// It returns noLimit if the step has no due date, or if the step was a wait for documents that the applicant has now
+// supplied.
 func (p *process) limitOfVisit() time.Duration {
 	visit := &p.file.StepTimer
 	if visit.Due.IsZero() || p.file.Supplied {
@@ -178,12 +177,12 @@ func (p *process) limitOfVisit() time.Duration {
 	return max(given, time.Duration(published.N)*time.Minute)
 }
 
-// staysUntil returns the case's stays up to the given time. A stay is a period that the case spent in one step with one
+// staysUntil returns the case's history up to the given time, as a list of periods, each with one step and one
 // assignee.
 //
-// A case may replace one that was voided as a mistake, and then keeps the original time of receipt. The list therefore
-// starts with the stays of the voided case. The time between the two cases is charged to the unit that voided the
-// first.
+// If the case replaces one that was voided as a mistake, its time still counts from the original application. The list
+// then starts with the periods of the voided case. The interval between the two cases is charged to the unit that
+// voided the first.
 func (p *process) staysUntil(end time.Time) (stays []stay) {
 	if voided := p.replaced(); voided != nil {
 		stays = append(voided.staysUntil(end), gapStay(p.file.Predecessor.Ended, p.file.Opened, voided.actorUnit))
@@ -198,9 +197,8 @@ func (p *process) staysUntil(end time.Time) (stays []stay) {
 	return stays
 }
 
-// replaced returns the process that simulates this case's predecessor, or nil if there is none. A case that was entered
-// by mistake can be voided, and replaced by a new case that keeps the original time of receipt. The voided case is the
-// predecessor.
+// replaced returns the process that simulates the earlier case that this case replaces, or nil if there is none. A case
+// is replaced when an office voids it as a mistake and enters the application again.
 func (p *process) replaced() *process {
 	if p.file.Predecessor.ReceivedAt.IsZero() {
 		return nil

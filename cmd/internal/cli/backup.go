@@ -29,8 +29,8 @@ func (a *App) Backup(
 	return DescribeBackup(ctx, from, to, result), nil
 }
 
-// DescribeBackup converts the result of a backup or a restore into a summary for printing. The summary names the
-// destination database (to), with any password hidden.
+// DescribeBackup converts the result of a backup or a restore into a summary for printing. The string argument is the
+// destination's file name or URL, and any password in it is hidden.
 func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result backup.Result) render.Backup {
 	zone, _ := eng.Zone(ctx, "") // ignore the error, because the copy has succeeded and must not be reported as failed
 	return render.Backup{
@@ -48,11 +48,11 @@ func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result b
 	}
 }
 
-// KeepsVirtualClock reports whether a copy of a database must use a virtual (simulated) clock, given the health report
-// of that database. A copy keeps the kind of clock that the original had.
+// KeepsVirtualClock reports whether a backup or restore must give its destination a virtual (simulated) clock. It must
+// if the source database, which h describes, has one.
 //
-// The database may itself be a backup file, as in a restore. Its time stands still, so it always reports a virtual
-// clock. The answer then comes from the backup's record of the original's clock.
+// In a restore, the source is a backup file, and backups always report a virtual clock. What counts then is the clock
+// of the database that was backed up.
 func KeepsVirtualClock(h engine.Health) bool {
 	return h.IsVirtual && (h.Backup.At.IsZero() || h.Backup.Virtual)
 }
@@ -144,8 +144,8 @@ func backupWriteError(file string, forAudit bool, err error) error {
 
 // BackupFile describes a file that may be a backup. It is returned by [ReadBackupFile].
 type BackupFile struct {
-	// HasData reports whether the file is a full backup with at least one district. IsOwn reports whether it is a
-	// backup of the engine's own database; see [backup.IsOwn].
+	// HasData reports whether the file is a full backup with at least one district. IsOwn reports whether the backup
+	// was made from the database of the engine passed to ReadBackupFile.
 	HasData, IsOwn bool
 	// At is the time of the data in the backup.
 	At time.Time
@@ -195,13 +195,14 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 	return found, err
 }
 
-// checkReplaceable returns an error if writing a backup to the file would destroy a backup that must be kept:
+// checkReplaceable returns an error if writing a new backup would overwrite an existing one that must be kept. That is
+// so if:
 //
-//   - a file written by an incompatible release;
-//   - a backup of another database;
-//   - a backup of this database, if this database may be only a test copy; see [AwaitsApproval].
+//   - an incompatible release wrote the existing backup;
+//   - the existing backup is of another database; or
+//   - the database being backed up may be only a test copy of the real one; see [AwaitsApproval].
 //
-// It does not protect files that are not backups, because [sqlite.WriteAtomically] does.
+// Files that are not backups are protected separately, by [sqlite.WriteAtomically].
 func checkReplaceable(ctx context.Context, from *engine.Engine, file string) error {
 	old, err := ReadBackupFile(ctx, from, file)
 	switch {

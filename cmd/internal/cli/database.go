@@ -43,8 +43,9 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 			return nil, err
 		}
 	}
-	// Opening the file for writing would permanently merge the other database's -wal file into it. Read-only access
-	// does no damage, so allow it, although it may see a mixture of both databases.
+	// If somebody copied a backup over the database, the old write-ahead log (-wal file) may still be there. Opening
+	// for writing would apply that log and corrupt the file. Reading does no damage, although it may see a mixture of
+	// both databases.
 	if mode != ReadOnly && HasForeignWAL(db) {
 		message := i18n.T("the database file %q was replaced, but the -wal file next to it belongs to the earlier database", db)
 		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
@@ -278,8 +279,9 @@ func isMalformedAddress(db string) bool {
 	return hasScheme || strings.Contains(lower, "password=") || otherAddress.MatchString(lower)
 }
 
-// otherAddress matches database addresses in the formats of other programs. To avoid matching file names, it requires
-// two characters for a host or user (unlike "c:"), and three digits for a port (unlike the time in "backup-10:30").
+// otherAddress matches database addresses in the formats of other programs, such as "host=db port=5432". It must not
+// match file names such as "c:\motcua.db" or "backup-10:30". A host or user therefore needs at least two characters,
+// and a port at least three digits.
 var otherAddress = regexp.MustCompile(`^\s*(host|hostaddr|port|user|dbname|service|sslmode|server)\s*=` + // host=db port=5432
 	`|^([\w.-]+@)?([\w.-]{2,}|\[[0-9a-f:]+\]):\d{3,5}($|[/,?])` + // db:5432/motcua
 	`|^[\w.-]{2,}:[^/\\]*@`) // motcua:password@db

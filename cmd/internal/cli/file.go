@@ -71,9 +71,9 @@ func ReadFile(file string) ([]byte, error) {
 // maxLine is the longest input line that [App.AnswerLines] accepts, in bytes.
 const maxLine = 16 << 20
 
-// AnswerLines implements a command's batch mode. It calls answer for each line of the file ("-" for standard input),
-// and prints each result as one line of JSON. If answer fails, it prints {"error": …} and continues. Results are
-// printed as the input arrives, so another program can send one line at a time through a pipe.
+// AnswerLines implements a command's batch mode. It passes each line of the file ("-" for standard input) to the given
+// function, and prints each result as one line of JSON. If the function fails, AnswerLines prints {"error": …} and
+// continues. Results are printed as the input arrives, so another program can send one line at a time through a pipe.
 func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) error {
 	in, _, err := a.OpenInput(file)
 	if err != nil {
@@ -149,9 +149,9 @@ func WriteError(name string, err error) error {
 	return Failed(err, "cannot write %q", name)
 }
 
-// WriteFile creates or replaces a file atomically with the output of write. The data goes to a temporary file, which is
-// synced and renamed only if write succeeds. An error from write is returned unchanged. The output is compressed if
-// name ends in .gz.
+// WriteFile creates or replaces a file atomically. The given function writes the contents to a temporary file, which is
+// synced and renamed only if the function succeeds. If the function fails, its error is returned unchanged. The
+// contents are compressed if the name ends in .gz.
 //
 // The file always gets mode 0600, because it may contain personal data. A symbolic link is followed if its target
 // exists, and is replaced otherwise. A pipe or a device is written directly.
@@ -203,8 +203,7 @@ var (
 	proofStart      = regexp.MustCompile(`^\x{feff}?\{\s*"format":\s*"(motcua-proof-\d+)"`)
 )
 
-// checkOverwritable returns an error if the named file exists and must not be overwritten, because it could not be
-// recreated. It protects:
+// checkOverwritable returns an error if the named file exists and is irreplaceable. It protects:
 //
 //   - SQLite databases and backups;
 //   - seals, which are signed checkpoints for audits;

@@ -26,9 +26,9 @@ type Flags struct {
 // Flags returns a [Flags] for declaring the flags of the command c.
 func (a *App) Flags(c *cobra.Command) Flags { return Flags{app: a, verb: c, set: c.Flags()} }
 
-// Under returns a copy of f for declaring flags that the help groups under the given heading. These groups follow the
-// flags without a heading. Under also makes the help list all of the command's flags in order of declaration, instead
-// of alphabetically.
+// Under returns a copy of f whose flags appear under the given heading in the help text, after the flags that have no
+// heading. As a side effect, all of the command's flags are then listed in order of declaration, instead of
+// alphabetically.
 func (f Flags) Under(heading i18n.Msg) Flags {
 	f.set.SortFlags = false
 	f.heading = f.app.Tr(heading)
@@ -70,9 +70,12 @@ const placeholderAnnotation = "placeholder"
 // Add declares a flag, given in the form that the help shows, such as "--out FILE". Its description is msg, formatted
 // with args.
 //
-// The value is a pointer to the flag's variable, or a func(string) error that is called for each occurrence. A
-// *[]string collects all occurrences, and also splits them at commas and spaces if the placeholder has a comma, as in
-// "--only A,B". With a **string, the variable stays nil unless the flag is given.
+// The first argument is normally a pointer to the flag's variable. Some types are special:
+//
+//   - A *[]string collects every occurrence of the flag. If declared with a comma, as in "--only A,B", the flag also
+//     splits its values at commas and spaces.
+//   - A **string leaves the variable nil unless the flag is given.
+//   - A func(string) error is called for each occurrence.
 func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
 	usage := f.app.Tr(msg, args...)
@@ -143,8 +146,8 @@ func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 // Unlimited is the value to pass to [Flags.Range] for a flag with no upper bound.
 const Unlimited = math.MaxInt
 
-// Range declares an integer flag that accepts only values between least and most, inclusive. A default below that range
-// means "not given", and is not shown in the help.
+// Range declares an integer flag that accepts only values within the given bounds, inclusive. A default below the lower
+// bound means "not given", and is not shown in the help.
 func (f Flags) Range(value *int, least, most int, flag string, msg i18n.Msg, args ...any) {
 	added := f.Add(value, flag, msg, args...)
 	if *value < least {
@@ -174,7 +177,7 @@ func (v listValue) Set(s string) error {
 	return nil
 }
 
-// checkedValue wraps a flag's value so that check validates it each time that it is set.
+// checkedValue wraps a flag's value, and runs a validation function each time that the flag is set.
 type checkedValue struct {
 	pflag.Value
 	check func() error

@@ -243,7 +243,8 @@ var cobraErrors = []struct {
 	{regexp.MustCompile(`^at least one of the flags in the group \[(.*)\] is required`), "at least one of the flags $1 is required"},
 }
 
-// goDetail matches the detail that strconv and time append to an error, which means nothing to a user.
+// goDetail matches the technical part of an error message from package strconv or package time. That part means nothing
+// to a user.
 var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 
 // argumentCount matches cobra's error for a wrong number of arguments. It captures the maximum number and the number

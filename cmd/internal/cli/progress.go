@@ -27,9 +27,9 @@ func (a *App) Progress(size int64, description string, extra ...progressbar.Opti
 	return Progress{progressbar.NewOptions64(size, options...)}
 }
 
-// ProgressOrLines shows the progress of a task with size steps, even if standard error is not a terminal. On a terminal
-// it draws a bar. Elsewhere it prints a line at 0, 25, 50 and 75%. Call set with the number of steps completed, and
-// done at the end.
+// ProgressOrLines shows the progress of a task that has the given number of steps. If standard error is a terminal, it
+// draws a bar. Otherwise it prints a line at 0, 25, 50 and 75%. Call the first result with the number of steps
+// completed so far, and the second when the task ends.
 func (a *App) ProgressOrLines(size int, description string) (set func(n int), done func()) {
 	if isTerminal(a.Err) {
 		bar := a.Progress(int64(size), description)

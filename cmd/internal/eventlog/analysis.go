@@ -95,7 +95,8 @@ func (a *Analysis) Add(trace *Trace) error {
 			return err
 		}
 	}
-	// The Row callback is only for units, so discard the rows for persons.
+	// Count handovers between people too. Their per-case results are discarded, because the Row callback is only for
+	// units.
 	for _, counter := range a.actors {
 		counter.add(trace, id, a.line.events, detail)
 	}
@@ -103,7 +104,8 @@ func (a *Analysis) Add(trace *Trace) error {
 		a.f.Details = append(a.f.Details, *detail)
 	}
 
-	// A counter has a finder only if findings were asked for. Flushing a nil finder does nothing.
+	// Report any loops and stalls detected in this case. If the caller did not ask for them, the finder is nil and this
+	// does nothing.
 	for _, counter := range a.units {
 		if err := counter.finder.flush(a.o.Finding); err != nil {
 			return err
@@ -137,7 +139,7 @@ func (a *Analysis) countTimes(trace *Trace) {
 		if !event.timed {
 			continue
 		}
-		// The calendar cannot give the working time of such an event, so the report says how many there are.
+		// Count the events on dates that the calendar does not cover, because their working time is unknown.
 		if a.o.Calendar != nil && isOutside(a.o.Calendar, &event) {
 			a.f.OutsideCalendar++
 		}
@@ -154,8 +156,8 @@ func (a *Analysis) countTimes(trace *Trace) {
 		if gap == 0 { // the times do not say which of the two events came first
 			ties++
 		}
-		// If the events are kept in file order, all gaps may be negative, so always start from the first gap rather
-		// than from 0.
+		// Start from the first gap rather than from 0. If the events are in file order and not sorted by time, every
+		// gap may be negative.
 		if isFirstGap := timed == 2; isFirstGap || gap > widestGap {
 			widestGap = gap
 		}
@@ -173,7 +175,8 @@ func (a *Analysis) countTimes(trace *Trace) {
 		a.idle = append(a.idle, widestGap)
 	}
 
-	// A case has no due date if no deadline was asked for, or if its attribute is missing or unreadable.
+	// A case has no due date if the user specified no deadline, or if the attribute that should hold the date is
+	// missing or unreadable.
 	if due, ok := a.line.due(trace, &a.o); ok {
 		a.f.Due.Cases++
 		end := a.line.end() // in file order, the last event need not be the latest
@@ -184,10 +187,11 @@ func (a *Analysis) countTimes(trace *Trace) {
 	}
 }
 
-// Figures returns the statistics of the cases added so far, under the given display name for the log.
+// Figures returns the statistics of the cases added so far. The first argument is the log's name, for display.
 //
-// The result has one set of handover statistics for each rule in AnalysisOptions.Units, except for any rules named in
-// the remaining arguments. A caller can thus drop a rule that turns out to read an attribute which the log lacks.
+// Handovers between units are counted separately for each [UnitRule]. A rule defines what counts as a unit, such as a
+// team or a department. The remaining arguments name rules to leave out, for example because the log lacks the
+// attributes that they need.
 func (a *Analysis) Figures(log string, except ...string) *Figures {
 	figures := a.f
 	figures.Log = log
@@ -219,9 +223,10 @@ const (
 	MissingAsUnit                       // treat all such events as one more unit, with an empty name
 )
 
-// AnalysisOptions configures an [Analysis]. Each rule in Units and Actors says how to tell who handled an event, and
-// produces one [Perspective], a set of statistics about handovers. Without rules, only the statistics for the whole log
-// are computed.
+// AnalysisOptions configures an [Analysis].
+//
+// To count handovers, the analysis must know who handled each event. Each element of Units is one way of telling, such
+// as by team or by department, and gets its own statistics. If Units and Actors are empty, handovers are not counted.
 type AnalysisOptions struct {
 	Units    []UnitRule
 	Actors   []UnitRule // like Units, but for persons and reported separately
@@ -246,10 +251,12 @@ type AnalysisOptions struct {
 	Local    calendar.Zone // the time zone of timestamps that have no offset
 	Deadline string        // the attribute with the due date; the prefix "case:" selects an attribute of the case
 	Only     *string       // if set, the ID of the only case to analyse, whose events are then listed
-	// Row, if set, receives the statistics of each case under each rule; r is the rule's index in Units.
+	// Row, if set, receives the statistics of each case. It is called once per case for each element of Units, with
+	// that element's index.
 	Row func(r int, row CaseRow) error
-	// Finding, if set, is called for each problem that the Indicators detect in a case. The calls are ordered by rule
-	// in Units, and then by when each problem became detectable. It requires a Calendar.
+	// Finding, if set, is called for each loop or stall that the detection rules in Indicators find. It requires a
+	// Calendar. Within a case, the calls follow the order of Units, and then the order in which the problems became
+	// detectable.
 	Finding    func(Finding) error
 	Indicators *finding.IndicatorSet
 }
@@ -286,8 +293,8 @@ func (o *AnalysisOptions) setDefaults() {
 	o.Lifecycle = cmp.Or(o.Lifecycle, "lifecycle:transition")
 }
 
-// perspectives returns the statistics that each counter has collected about cases passing between units. Each counter
-// uses one named [UnitRule] to tell an event's unit. The except slice lists the names of rules to leave out.
+// perspectives returns each counter's statistics about cases passing between units. Each counter uses one [UnitRule] to
+// tell an event's unit, and is skipped if the second argument lists that rule's name.
 func perspectives(counters []*unitCounter, except []string) Perspectives {
 	var units Perspectives
 	for _, r := range counters {
@@ -319,8 +326,8 @@ func (r *repeats) add(events []timedEvent, transition string) {
 	previous := ""
 	for i := range events {
 		event := &events[i]
-		// Skip the starts that addStarts inserted. Each has its completion in the list too, so every such activity
-		// would count as a repeat.
+		// An activity with a start time appears twice in the list, as a start and as a completion. Skip the start, so
+		// that the pair does not count as a repeat.
 		if event.isStart || !event.is(transition) {
 			continue
 		}
@@ -333,8 +340,8 @@ func (r *repeats) add(events []timedEvent, transition string) {
 		previous = event.activity
 	}
 
-	// Sorting makes equal names adjacent, which saves a map. The case counts once for each
-	// repeated activity, at its second occurrence.
+	// Sort the names, so that repeats are adjacent and no map is needed. Count each repeated activity only once per
+	// case.
 	slices.Sort(r.names)
 	hasRepeat := false
 	for i := 1; i < len(r.names); i++ {

@@ -9,11 +9,12 @@ import (
 // first. They must be buffered because a log is read only once.
 const sampleEvents = 10_000
 
-// AddAll adds all cases of a log to the statistics. It stops at the first error from traces or from [Analysis.Add].
+// AddAll adds all cases of a log to the statistics. It stops at the first error from the iterator or from
+// [Analysis.Add].
 //
-// Unlike Add, it detects a log that lists the newest event first, and then reverses each case, so that events with
-// equal timestamps are in the right order. It detects this once, from a sample of the first cases, because a single
-// case may have only equal timestamps.
+// Some logs list the newest event first. Sorting by time does not fully correct that, because events with equal
+// timestamps would stay reversed. Unlike Add, AddAll detects such a log from a sample of its first cases, and then
+// reverses the events of every case.
 func (a *Analysis) AddAll(traces iter.Seq2[*Trace, error]) error {
 	var sample []*Trace
 	events := 0

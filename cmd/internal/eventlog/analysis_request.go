@@ -103,8 +103,8 @@ func (r *AnalysisRequest) readOptions() Options {
 		Only: o.Attributes(), Start: o.Start, Deadline: o.Deadline,
 		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
 	}
-	// Do not pass on time:timestamp, which is merely the mapping's default, because the reader rejects a CSV file that
-	// lacks the column named here.
+	// Name a time column only if the user chose one, because a CSV file that lacks the named column is rejected. In a
+	// mapping file, time:timestamp is the default, and so does not count as a choice.
 	if r.TimeColumn != nil {
 		read.Instant = *r.TimeColumn
 	} else if m.Instant != "time:timestamp" {
@@ -122,8 +122,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	}
 
 	opts := r.options()
-	// XES groups its events into cases itself, so a case column would have no effect. Only the CSV reader checks that
-	// a column of starts exists.
+	// Reject options that do not apply to the format. XES groups events into cases itself, and only CSV supports a
+	// column of start times.
 	if format == XES && r.CaseColumn != "" {
 		return AnalysisPage{}, i18n.NewError("--case-column applies only to CSV and OCEL logs, and this log is XES; omit the flag")
 	}
@@ -136,8 +136,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		return AnalysisPage{}, err
 	}
 
-	// The log's attribute keys are known only now that all of it has been read. The default unit attribute may be
-	// missing, because the user did not ask for it. Its empty statistics are then left out.
+	// Check that the attributes named by the user exist, which is known only after reading the whole log. If the user
+	// named no attribute for units and the log lacks the default, org:group, just omit the statistics about units.
 	if err := r.checkKeys(&opts, log, format); err != nil {
 		return AnalysisPage{}, err
 	}
@@ -174,9 +174,9 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	return page, nil
 }
 
-// DrawThread returns an SVG timeline that shows how one case passed between units. The request must name the case in
-// r.Only, and the page must be the result of [AnalysisRequest.Analyse]. If the request has several rules for telling an
-// event's unit, the first is used.
+// DrawThread returns an SVG timeline that shows how one case passed between units. r.Only must name the case, and p
+// must be the result of [AnalysisRequest.Analyse]. If r has several rules for deciding which unit an event belongs to,
+// the first is used.
 func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string, err error) {
 	path := p.Details[0].Thread(r.UnitRules()[0].Name, r.Calendar, lang)
 	if len(path.Segments) == 0 {
@@ -185,20 +185,19 @@ func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string
 	return render.Timeline(&path, r.Calendar, render.WideTimeline, lang), nil
 }
 
-// isDefault reports whether the rule is org:group and the user named no units. It is not an error if the log lacks that
-// attribute.
+// isDefault reports whether the rule is the fallback for a user who did not say which attribute holds an event's unit.
+// The fallback reads org:group. Since the user did not ask for that attribute, it is not an error if the log lacks it.
 func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 	return len(r.UnitNames) == 0 && rule.Name == defaultUnitKey
 }
 
 // checkKeys returns an error if the user named an attribute that no event in the log has, which is probably a typing
-// mistake. The error lists the attributes that the log does have. For a unit rule with several attributes, one is
-// enough. Call checkKeys only after the whole log has been read.
+// mistake. The error lists the attributes that the log does have. If a [UnitRule] lists several attributes, only one of
+// them need exist. Call checkKeys only after the whole log has been read.
 func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Format) error {
 	has := func(key string) bool {
-		// A mapping file may name attributes of the case, with the prefix "case:". Accept these unchecked, because a
-		// Log tracks only the attributes of events. Without a mapping file, such a key must be the name of a CSV
-		// column.
+		// In a mapping file, the prefix "case:" selects an attribute of the whole case. Assume that it exists, because
+		// log.Has knows only the attributes of events.
 		isCaseAttribute := r.Mapping != nil && strings.HasPrefix(key, "case:")
 		return isCaseAttribute || log.Has(key)
 	}

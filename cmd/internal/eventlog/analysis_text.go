@@ -109,8 +109,8 @@ func (t *figuresPrinter) caveats() {
 	}
 }
 
-// summary prints one line with the median, percentiles, maximum and mean of a sample. Each value is divided by per; for
-// example, 3600 converts seconds to hours.
+// summary prints one line with the median, percentiles, maximum and mean of a sample. Each value is divided by the last
+// argument; for example, 3600 converts seconds to hours.
 func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
 	if s.N == 0 {
 		t.Line("%s: %s", name, t.Tr("nothing to measure"))
@@ -267,8 +267,8 @@ func (t *figuresPrinter) histogram(title string, counts Histogram) {
 }
 
 // detail prints the events of one case, followed by its visits. A visit is a period that the case spent with one unit,
-// and is marked if the unit had held the case before. The visits are listed once for each way of telling an event's
-// unit (see [UnitRule]).
+// and is marked if the unit had held the case before. Each [UnitRule] assigns events to units in its own way, so the
+// visits are listed once per rule.
 func (t *figuresPrinter) detail(c CaseDetail) {
 	t.Line("\n%s %s", t.Tr("label::Case"), c.Case)
 	for _, e := range c.Events {

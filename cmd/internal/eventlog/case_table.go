@@ -67,8 +67,8 @@ func (t *CaseTable) Write(w io.Writer, figures *Figures) error {
 	if _, err := io.WriteString(w, caseTableHeader); err != nil {
 		return err
 	}
-	// The log lacks org:group, the attribute that names an event's unit by default. The buffered rows are then
-	// meaningless, so discard them.
+	// There are no statistics about units if the log does not say which unit handled each event. The buffered rows are
+	// then meaningless, so discard them.
 	if len(figures.Units) == 0 {
 		return nil
 	}

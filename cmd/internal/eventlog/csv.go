@@ -169,7 +169,8 @@ func (s *csvReader) readRecord() ([]string, error) {
 		if utf8.ValidString(cell) {
 			continue
 		}
-		// crEscaper has replaced each \r inside quotes with an invalid byte. Restore the \r, and check again.
+		// A \r inside quotes was disguised as an invalid byte, so that encoding/csv would not drop it; see crEscaper.
+		// Restore the \r, and check again.
 		record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
 		if !utf8.ValidString(record[i]) {
 			line, col := s.csv.FieldPos(i)
@@ -270,7 +271,8 @@ func (s *csvReader) unusedTimes() (names []string) {
 	return names
 }
 
-// Dates implements [Log]. It returns the order from Options.Dates, or else the order that was detected.
+// Dates implements [Log]. It returns the order of day, month and year in the file's dates, as set in Options.Dates or
+// else as detected.
 func (s *csvReader) Dates() DateOrder { return s.order }
 
 // guessSeparator guesses the separator of a CSV file from the first line of head, ignoring quoted text. It returns a
@@ -378,7 +380,7 @@ func (s *csvReader) assemble(index int) error {
 			size += len(key) + len(row[i]) + traceItemOverhead
 
 			// A column whose name begins with "case:" is an attribute of the whole case, repeated in every row. Take
-			// its value from the first row. Skip csvCase, which would add a second concept:name beside the ID.
+			// its value from the first row. Skip the standard case ID column, because the ID was added above.
 			if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase && event.Seq == 0 && key != csvCase {
 				trace.Attrs = append(trace.Attrs, Attribute{Key: caseKey, Text: row[i]})
 			}

@@ -120,9 +120,8 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 // readTrace reads the journal of one case, and fills the trace with one event per entry. It returns references to the
 // related cases, and adds to the counts j.Cases and j.Entries.
 //
-// Each entry has a position in the sequence of all its district's entries. Entries after the position given as until
-// are left out, because they were written after the export began. If that leaves no entries, the trace is empty and
-// nothing is counted.
+// A district numbers its entries in one sequence, across all cases. The caller passes the last number in use when the
+// export began, and later entries are left out. If no entries remain, the trace is empty and nothing is counted.
 func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, trace *Trace) ([]relation, error) {
 	trace.Attrs = trace.Attrs[:0]
 	trace.Events = trace.Events[:0]
@@ -290,8 +289,8 @@ func (j *Export) eventAttributes(
 	attrs = appendString(attrs, "motcua:state", after.State)
 	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(entry.Seq, 10)})
 
-	// motcua:stated is a time that the actor typed in: the time given in a correction, or the time at which the
-	// applicant came.
+	// Some entries record something that happened earlier, such as the applicant bringing documents. The person who
+	// made the entry then typed in a time, which is exported as motcua:stated.
 	if entry.Correction != nil {
 		attrs = appendDate(attrs, "motcua:stated", entry.Correction.Stated)
 	}
@@ -419,8 +418,8 @@ func (j *Export) activity(e *journal.Entry, titles map[string]i18n.Text) string 
 }
 
 // systemActivities holds the names under which the engine's bookkeeping entries, such as an overdue notice, appear in
-// an exported event log. The key is usually the entry's kind. If one kind covers several things, the key is more
-// specific: the entry's event, or the class of deadline that a timer has reached.
+// an exported event log. The key is usually the entry's kind. Entries about deadlines, and some about related cases,
+// have more specific keys; see [Export.activity].
 var systemActivities = map[string]i18n.Text{
 	string(journal.ChildEnded):      i18n.T("Child case ended"),
 	string(journal.ChildReopened):   i18n.T("Child case reopened"),

@@ -82,9 +82,9 @@ type ActivityCases struct {
 	Cases    int    `json:"cases"`
 }
 
-// Deadline says how many cases in a log finished late. The latest event of each case is compared with the due date that
-// the log gives in Attribute. Margin summarises the due date minus the time of the latest event, which is negative for
-// a late case.
+// Deadline says how many cases in a log finished late. A case is late if its latest event is after its due date. The
+// Attribute field names the log attribute that holds the due date. Margin summarises how many days the cases had to
+// spare, which is negative for a late case.
 type Deadline struct {
 	Attribute string        `json:"attribute"`
 	Cases     int           `json:"cases"` // cases that have both a due date and an event with a time
@@ -93,11 +93,14 @@ type Deadline struct {
 }
 
 // Perspective holds statistics on how the cases in a log passed between units. A log may name units in several ways,
-// such as by team or by department, so each UnitRule gives a separate Perspective.
+// such as by team or by department, and each way gives a separate Perspective.
 //
-// A visit is a run of consecutive events in one unit, and a handover is a change of unit. A return is a visit to a unit
-// that had the case before. A ping-pong is three visits of the form A-B-A. Windows counts all ping-pongs, and Disjoint
-// counts only ping-pongs that share no handover.
+// For example, a case that goes through the units A-B-A-B has:
+//
+//   - four visits to a unit, and three handovers;
+//   - two returns, which are visits to a unit that had the case before;
+//   - two ping-pongs, A-B-A and B-A-B. The Windows field counts both, but Disjoint counts only one, because they share
+//     a handover.
 type Perspective struct {
 	Name string `json:"-"`
 
@@ -139,8 +142,8 @@ type HandoverPair struct {
 	Count int    `json:"count"`
 }
 
-// CaseRow holds the statistics of one case under one [UnitRule]. It becomes a row of the table of cases that the user
-// can ask for.
+// CaseRow holds the statistics of one case, for the optional table of cases. They are computed with one [UnitRule],
+// which determines the unit that each event belongs to.
 type CaseRow struct {
 	Case     string
 	Events   int
@@ -163,9 +166,10 @@ type CaseEvent struct {
 	Activity string `json:"activity"`
 }
 
-// CaseVisit describes one visit in a CaseDetail: a run of consecutive events in the same unit. Distance is the number
-// of visits since the unit last had the case, or 0 if this is not a return. PingPong is true if the case came straight
-// back, as in A-B-A.
+// CaseVisit describes one visit of a case to a unit: a run of consecutive events in that unit.
+//
+// Distance says how many visits ago the unit last had the case, and is 0 on its first visit. For example, it is 3 at
+// the end of A-B-C-A. PingPong is true if the case came straight back, as in A-B-A.
 type CaseVisit struct {
 	Unit     string `json:"unit"`
 	Event    int    `json:"event"` // the CaseEvent.Event of the visit's first event
@@ -267,7 +271,7 @@ const (
 )
 
 // summary returns the range, mean and percentiles of the durations in s, which it sorts in place. The durations are in
-// microseconds, and the results are divided by unit. For example, a unit of 1,000,000 gives seconds.
+// microseconds. The argument sets the unit of the results: for example, 1,000,000 gives seconds.
 func (s sample) summary(unit int64) SampleSummary {
 	if len(s) == 0 {
 		return SampleSummary{}

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Finding reports that a case in an event log went round in a loop or stalled. It comes from the same detectors that
-// motcua runs on its own journals. A finding does not imply blame, because the other system's procedure may require the
-// loop or the wait.
+// Finding reports that a case in another system's event log went round in a loop or stalled. It comes from the same
+// detectors that motcua runs on its own journals. A finding does not imply blame, because the other system's procedure
+// may require the loop or the wait.
 type Finding struct {
 	Case        string `json:"case"`
 	Indicator   string `json:"indicator"` // the ID, in the indicator set, of the detection rule that matched
@@ -43,8 +43,9 @@ type finder struct {
 	err                 error
 }
 
-// evidence holds two positions within a case: that of an event, and that of the event which named the unit holding the
-// case at the time. A [Finding] cites both, because an event need not name a unit itself.
+// evidence holds the positions, within a case, of the two events that a [Finding] must cite. The first shows what
+// happened, and the second shows in which unit. Not every event states its unit, so the second is the most recent event
+// that did.
 type evidence struct{ event, named int }
 
 // begin resets f for a new case. It takes the case's ID, and the name of the [UnitRule] that tells each event's unit.
@@ -65,9 +66,9 @@ func (f *finder) start() {
 	f.events = f.events[:0]
 }
 
-// restart collects the findings for the events seen so far, and then forgets those events and the current unit. No
-// finding can therefore span this point in the case. It is called for an event without a unit, under the policy
-// [BreakAtMissing].
+// restart runs the detectors of loops and stalls on the events seen so far, and then treats the rest of the case as a
+// fresh history. No detected loop or stall can therefore span this point. It is called for an event that names no unit,
+// if the user chose [BreakAtMissing].
 func (f *finder) restart() {
 	if f != nil {
 		f.find()
@@ -121,16 +122,16 @@ func (f *finder) find() {
 			out.Parameters[parameter.Name] = parameter.Value
 		}
 
-		// Skip a party without a unit, which occurs if a case is idle before any event has named a unit. TrimSpace
-		// turns unnamedUnit back into the empty name.
+		// List the units involved. The unit is "" if the case stalled before any event named a unit, so skip that. A
+		// single space stands for a unit with an empty name (see unnamedUnit), so trim it.
 		for _, party := range detected.Parties {
 			if party.Unit != "" {
 				out.Units = append(out.Units, strings.TrimSpace(party.Unit))
 			}
 		}
 
-		// With each cited event, also cite the event that named its unit, so that the cited events alone show the
-		// finding.
+		// Cite the events that serve as evidence. An event need not name its unit, so with each one also cite the most
+		// recent event that does.
 		for _, seq := range detected.Evidence {
 			cited := f.events[seq-1]
 			out.Events = append(out.Events, cited.named, cited.event)
@@ -163,13 +164,13 @@ func (f *finder) flush(to func(Finding) error) error {
 	return f.err
 }
 
-// unnamedUnit is the name that the detectors see for the placeholder unit of [MissingAsUnit]. That unit's real name is
-// "", which the detectors would read as no unit at all. A single space cannot collide with another unit, because unit
-// names are trimmed.
+// unnamedUnit stands in for an empty unit name when detecting loops and stalls. With the option [MissingAsUnit], events
+// that name no unit are grouped into an extra unit named "". The detectors would read "" as no unit at all, so they get
+// a space instead. No real unit has that name, because names are trimmed.
 const unnamedUnit = " "
 
-// assignee returns the name by which the detectors of loops and stalls know a unit. To them, "" means that an event has
-// no unit, so that is the result for noUnit. A unit whose real name is empty gets the stand-in unnamedUnit.
+// assignee returns a unit's name, for passing to the detectors of loops and stalls. The result "" is reserved for
+// noUnit, so a real unit whose name is empty is returned as unnamedUnit.
 func (r *unitCounter) assignee(u UnitIndex) string {
 	if u == noUnit {
 		return ""

@@ -180,8 +180,8 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 }
 
 // recordLimiter is a reader that limits the size of one CSV record or JSON value, because the standard decoders would
-// buffer any amount. The caller must reset left to limit before it decodes each record. The limit is approximate,
-// because the decoders read ahead.
+// buffer any amount. Before decoding each record, the caller must reset the allowance with `left = limit`. The limit is
+// approximate, because the decoders read ahead.
 type recordLimiter struct {
 	r           io.Reader
 	left, limit int

@@ -14,7 +14,7 @@ import (
 func hasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
 
 // parseInstant parses an RFC 3339 time, such as 2026-03-02T08:30:00+07:00, and returns microseconds since the Unix
-// epoch. If the time has no offset, it is read in the zone given by the local parameter.
+// epoch. If the time has no offset, it is read in the given zone.
 //
 // A space may replace the T, and the offset may lack its colon. Seconds are required. Their fraction may have up to
 // nine digits, and is truncated to microseconds.

@@ -111,8 +111,8 @@ func checkMagic(head []byte) *Error {
 // column names.
 type Options struct {
 	Limits Limits // zero fields take their values from DefaultLimits
-	// Only lists the event attributes to keep; nil keeps all of them. Skipping the other attributes makes reading
-	// faster. [Log.Keys] still lists the skipped attributes.
+	// Only, if not nil, lists the event attributes to keep. Skipping the other attributes makes reading faster.
+	// [Log.Keys] still lists the skipped attributes.
 	Only []string
 	// Case says how events are grouped into cases. For CSV it is the column that holds the case ID, by default
 	// case:concept:name. For OCEL it is the type of the objects that are cases. The default is the log's only object

@@ -113,11 +113,15 @@ func (f *diagnostics) err(file string) error {
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// UnitRule says how to find the unit that holds a case from an event in another system's log. The rule takes a text
-// from one of the From attributes. If the text matches Match, it is replaced by the template As. The result is then
-// looked up in Values. Only From is required.
+// UnitRule says how to work out which unit handled an event in another system's log. It has three stages, of which only
+// the first is required:
 //
-// For example, Match `^(\w+)-\d+$` with As "$1" turns "A1-07" into "A1", which Values can translate to "Archive".
+//   - Read an attribute of the event. The From field lists the attributes to try.
+//   - Rewrite the text with a regular expression (Match) and a replacement template (As).
+//   - Translate the result with a lookup table (Values).
+//
+// For example, the expression `^(\w+)-\d+$` and the template "$1" turn "A1-07" into "A1", which the table can translate
+// to "Archive".
 type UnitRule struct {
 	Name   string
 	From   []string // attribute keys; the first attribute that has a value is used
@@ -161,17 +165,20 @@ func (u *UnitRule) Text(trace *Trace, event *Event) string {
 	return ""
 }
 
-// Unit converts an attribute value from [UnitRule.Text] to a unit name, by applying the rule's Match, Values and Else.
-// ok is false if the value or the result is empty, or is a placeholder such as "UNKNOWN".
+// Unit converts an attribute value from [UnitRule.Text] to a unit name. It rewrites the value with the regular
+// expression u.Match, and translates it with the table u.Values. An unrecognised value becomes u.Else. Each of these
+// fields is optional.
+//
+// It returns false if the value or the result is empty, or is a placeholder such as "UNKNOWN".
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
-	// Return early for a placeholder such as "-" or "UNKNOWN", so that Else cannot turn it into a unit.
+	// Return early for a placeholder such as "-" or "UNKNOWN", so that it does not become the fallback unit, u.Else.
 	if isMissing(plainName(text)) {
 		return "", false
 	}
 
-	// Match rewrites the text, and Values then translates the result. If the rule has both, only Values decides whether
-	// Else applies.
+	// If the rule has a lookup table, a text counts as known when it is in the table, whether or not the regular
+	// expression matched.
 	isKnown := true
 	if u.Match != nil {
 		text, isKnown = u.expandMatch(text)

@@ -161,7 +161,7 @@ func hasLongPath(tokens token.Tokens) bool {
 		}
 		if tok.Position.Line != line {
 			line = tok.Position.Line
-			// a negative column would remove the root, whose level is -1, from open
+			// Clamp the column, because a negative level would pop the root (level -1) off the stack of keys.
 			indent = max(tok.Position.Column, 0)
 		}
 
@@ -367,8 +367,9 @@ func (r *mappingReader) transitions(n ast.Node, path string) []string {
 	return list
 }
 
-// unit parses one named rule from the "units" section of a mapping file. The node is either a map with the fields of a
-// [UnitRule], or a shorthand that gives only the attribute or attributes for From. Any errors are recorded under path.
+// unit parses one named [UnitRule] from the "units" section of a mapping file. A rule is written either in full, as in
+// "team: {from: org:group}", or as just its attribute or list of attributes, as in "team: org:group". Errors are
+// recorded under the given key path.
 func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	rule := UnitRule{Name: name}
 	if !isMap(node) {

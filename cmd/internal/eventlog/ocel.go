@@ -88,7 +88,7 @@ func (s *ocelReader) Has(key string) bool { return s.keys.has(key) }
 func (s *ocelReader) Dates() DateOrder { return "" }
 
 // Traces implements [Log]. It reads the whole file first, and then yields the cases in the order in which the file
-// lists their objects.
+// declares them.
 func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		typeOfCases, err := s.read()

@@ -11,9 +11,9 @@ import (
 	"unicode/utf8"
 )
 
-// objectKey tells an [ocelWriter] to turn the values of the event attribute Key into OCEL objects of the given Type.
-// Qualifier describes how the event relates to the object. For example, each value of org:resource becomes an object of
-// type "officer", with the qualifier "actor".
+// objectKey says which event attribute an [ocelWriter] should turn into OCEL objects, the entities to which events
+// refer. For example, {"org:resource", "officer", "actor"} makes each value of org:resource an object of type
+// "officer", and links it to the event as the "actor".
 type objectKey struct{ Key, Type, Qualifier string }
 
 // ocelWriter writes an event log in the OCEL 2.0 JSON format, one case at a time. Each case becomes an object of type
@@ -109,9 +109,9 @@ func (o *ocelWriter) Write(trace *Trace, relatives ...relation) error {
 	return nil
 }
 
-// event writes one OCEL event with the given attributes. The event's ID is made from the ID of its case and its index
-// in that case, counted from 0. The event is linked to its case, and to any unit, officer or other object that its
-// attributes name; see [objectKey].
+// event writes one OCEL event. It takes the case's ID, the event's index in that case, and the event's attributes. For
+// example, index 0 of case "c7" gets the event ID "c7.1". The event is linked to its case, and to any unit, officer or
+// other object that its attributes name; see [objectKey].
 func (o *ocelWriter) event(id string, index int, attrs []Attribute) (err error) {
 	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(index+1)}
 	e.Type = toValidUTF8(textOf(attrs, "concept:name"))
@@ -188,12 +188,13 @@ func (t ocelTypes) of(name string) map[string]string {
 	return t[name]
 }
 
-// values converts attrs to OCEL attribute values. It omits attributes without a value, and the keys listed in except.
-// It returns an error for a list or a nested attribute, which OCEL cannot represent.
+// values converts the attributes of one event or object to their OCEL form. It omits attributes that have no value, or
+// whose keys are given as the final arguments. It returns an error for a list or a nested attribute, which OCEL cannot
+// represent.
 //
-// The name parameter is the type of the event or object that has the attributes. Each attribute's data type is recorded
-// under that name, for the file's type declarations. An attribute that occurs with two data types is declared as a
-// string. This is safe because all values are written as text, as the OCEL schema requires.
+// An OCEL file must also declare the attributes of each type of event or object. The first argument names that type,
+// and its declaration in t is updated. An attribute that occurs with two data types is declared as a string, which is
+// safe because OCEL writes all values as text.
 func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]ocelValue, error) {
 	declared := t.of(name)
 	values := []ocelValue{}
@@ -218,8 +219,8 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 	return values, nil
 }
 
-// toValidUTF8 replaces each invalid byte with U+FFFD, as the JSON encoder would. Two names that differ only in invalid
-// bytes are then declared once, rather than twice under the same name.
+// toValidUTF8 replaces each invalid byte in a name with U+FFFD, as the JSON encoder would. Call it before using a name
+// as a map key. Otherwise two keys that differ only in invalid bytes would appear as duplicates in the output.
 func toValidUTF8(name string) string {
 	if utf8.ValidString(name) {
 		return name

@@ -12,8 +12,7 @@ const noUnit UnitIndex = -1
 type unitPair [2]UnitIndex
 
 // unitCounter collects statistics on how the cases in a log pass between units, using one [UnitRule] to find each
-// event's unit. Call add for each case, and then perspective for the result. [Walk] defines the terms visit, handover
-// and ping-pong.
+// event's unit. Call [unitCounter.add] for each case, and then get the result from [unitCounter.perspective].
 type unitCounter struct {
 	rule   UnitRule
 	o      *AnalysisOptions
@@ -72,8 +71,8 @@ func (r *unitCounter) index(name string) UnitIndex {
 }
 
 // add follows one case from unit to unit, adds its handovers to the totals, and returns the statistics of that case.
-// The events must already be in order. If detail is not nil, add also lists each visit (a run of consecutive events in
-// one unit) in detail.
+// The events must already be in order. If the caller passes a [CaseDetail], each of the case's visits to a unit is also
+// appended to it.
 func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *CaseDetail) CaseRow {
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name) // does nothing if r.finder is nil, as does observe below
@@ -91,8 +90,8 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			row.WithUnit++
 		}
 
-		// Pass events without a unit to the finder too, because they show that the case was not idle. Such an event
-		// starts no visit. The finder keeps the current unit, unless BreakAtMissing has cleared it.
+		// The finder detects loops and stalls. Give it even the events that name no unit, because they show that the
+		// case was not idle.
 		r.finder.observe(i, event, r.assignee(unit))
 		if unit == noUnit {
 			continue

@@ -14,7 +14,7 @@ type UnitVisit struct {
 	Distance int
 	PingPong bool // the case came straight back to this unit, as in A-B-A
 	Disjoint bool // a ping-pong that counts as new; in A-B-A-B, B-A-B does not, because it reuses a handover of A-B-A
-	// the number of latest visits that alternate between two units: 1 for A, 2 for A-B, 3 for A-B-A, and so on
+	// how long the case has been alternating between two units, in visits: 1 for A, 2 for A-B, 3 for A-B-A, and so on
 	Alternation int
 }
 
@@ -49,14 +49,18 @@ type WalkStats struct {
 // use.
 type Walk struct {
 	stats WalkStats
-	// These counters restart at each Begin or Break. They are the number of visits, the length of the current
-	// alternation between two units, and the number of the visit that completed the last disjoint ping-pong.
+	// These counters are reset by [Walk.Begin] and [Walk.Break]:
+	//
+	//   - visits is the number of visits since the reset.
+	//   - alternation is how many of the latest visits alternate between two units.
+	//   - lastDisjoint is the visit that ended the last ping-pong counted in WalkStats.Disjoint.
 	visits, alternation, lastDisjoint int
 	current                           UnitIndex
 	// seen holds the number of each unit's latest visit. These numbers run on across all cases, so that Begin does not
 	// have to clear the slice.
 	seen []int64
-	// the number of visits so far, at the last Begin, and at the last Begin or Break
+	// total counts the visits of all cases. Begin saves that count in caseStart. Both Begin and Break save it in
+	// sequenceStart.
 	total, caseStart, sequenceStart int64
 }
 
@@ -107,8 +111,8 @@ func (w *Walk) Enter(u UnitIndex) (UnitVisit, bool) {
 // visit records that the case has arrived at a unit, and works out whether this is a handover, a return or a ping-pong
 // (A-B-A).
 //
-// Visits are numbered from 1, starting at the last Begin or Break. The second argument is the number of the case's
-// previous visit to the same unit, or 0 if there was none.
+// Visits are numbered from 1, and each call of [Walk.Begin] or [Walk.Break] restarts the numbering. The second argument
+// is the number of the case's previous visit to the same unit, or 0 if there was none.
 func (w *Walk) visit(u UnitIndex, previous int) UnitVisit {
 	w.visits++
 	visit := UnitVisit{Number: w.visits, Handover: w.visits > 1}
@@ -120,8 +124,8 @@ func (w *Walk) visit(u UnitIndex, previous int) UnitVisit {
 	}
 	w.current = u
 
-	// A ping-pong extends the current alternation between two units. Any other visit starts a new alternation, which
-	// includes the preceding visit if there is one.
+	// Track how long the case has been alternating between two units. For example, after A-B-A the length is 3. A visit
+	// to B makes it 4, but a visit to C resets it to 2, for A-C.
 	visit.PingPong = visit.Distance == 2
 	if visit.PingPong {
 		w.alternation++

@@ -113,8 +113,8 @@ func (r *xesReader) next() (bool, error) {
 		case r.tags.name() == "event":
 			r.orphans++
 		}
-		// Skip all other elements: events outside any trace, extensions, globals, classifiers and attributes of the
-		// log. Globals are deliberately not used as default values, and nothing needs the others.
+		// Skip everything that is not a <trace>, including stray events. The default attribute values that <global>
+		// elements declare are deliberately ignored.
 		if err := r.skip(); err != nil {
 			return false, err
 		}

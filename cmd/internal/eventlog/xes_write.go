@@ -25,8 +25,8 @@ type xesWriter struct {
 	scratch []byte
 }
 
-// newXESWriter returns a writer for an XES event log, and writes the log's header. The more parameter declares
-// extensions for any attribute keys with non-standard prefixes. Output is buffered, so a write error may not be
+// newXESWriter returns a writer for an XES event log, and writes the log's header. Pass an extension for each
+// non-standard prefix that the attribute keys use, such as "motcua". Output is buffered, so a write error may not be
 // reported until Close.
 func newXESWriter(w io.Writer, more ...extension) *xesWriter {
 	x := &xesWriter{b: bufio.NewWriterSize(w, 64<<10)}

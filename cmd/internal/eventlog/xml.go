@@ -165,7 +165,7 @@ func decodingError(err error) *Error {
 // clip truncates text to 60 bytes, so that untrusted input cannot make an error message very long.
 func clip(text string) string { return text[:min(len(text), 60)] }
 
-// tokenLimiter limits the bytes that an xml.Decoder may read for one token. The caller resets the used field before
+// tokenLimiter limits the bytes that an xml.Decoder may read for one token. The caller resets the byte count before
 // each token. Only ReadByte needs to enforce the limit, because the decoder calls no other method.
 type tokenLimiter struct {
 	*bufio.Reader

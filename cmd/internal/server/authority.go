@@ -92,8 +92,8 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 	return auth, nil
 }
 
-// saveAuthority writes a certificate authority, as encoded by newAuthority, to file. It first creates folder, the
-// file's directory, if necessary.
+// saveAuthority writes a certificate authority, as encoded by newAuthority, to the named file. It first creates the
+// file's folder if necessary.
 func saveAuthority(folder, file string, encoded []byte) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err

@@ -24,8 +24,8 @@ type Backend struct {
 	Engine *engine.Engine
 	// Database is the value of the --db flag, for use in messages.
 	Database string
-	// Backup writes a copy of the database to file atomically, and verifies the copy. It returns the cases that are
-	// damaged in both the database and the copy.
+	// Backup writes a copy of the database to a file atomically, and verifies the copy. Cases that were already corrupt
+	// in the database are corrupt in the copy too, and Backup returns a list of them.
 	Backup func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error)
 	// NewExport returns an Export that writes a district's journals as an event log.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)

@@ -100,8 +100,8 @@ type Rescued struct {
 // FindRescued looks for an emergency copy of the database, which the server saves if the SQLite file is deleted or
 // moved while in use. It returns the newest such copy in the database's directory. There is never one for PostgreSQL.
 //
-// The copy is ignored if the given folder of nightly backups holds a newer file. The copy is then left over from an
-// earlier incident, and lacks later work.
+// The first argument is the folder of nightly backups. If one of those is newer, the emergency copy is out of date, and
+// FindRescued returns false.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
 		return Rescued{}, false
@@ -130,18 +130,19 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 }
 
 // Advice returns instructions that tell the operator how to replace the database at db with the emergency copy r.File.
-// They say to copy the file rather than rename it, because SQLite destroys a database that it opens next to another
-// database's -wal file.
+//
+// They say to copy the file rather than rename it, so that a spare remains. If the operator leaves the old write-ahead
+// log (-wal file) in place by mistake, SQLite destroys the restored database when it opens it.
 func (r Rescued) Advice(db string) i18n.Text {
 	return i18n.T("At %[3]s, the server saved a rescue copy of the data as %[1]q. Unless you have a later backup, restore the rescue copy: move what is left of %[2]q, with its -wal and -shm files, to another folder, and then copy %[1]q to %[2]q. Delete the rescue copy after the next backup.", r.File, db, r.At.Format("15:04 02/01/2006"))
 }
 
-// CheckNotSetUpAnew detects a database that was set up from scratch in place of a lost one, and would therefore issue
-// the same case numbers again. It is called when the server starts, with the folder of nightly backups, the database's
-// path or URL, and the open database.
+// CheckNotSetUpAnew returns an error if somebody replaced a lost database with a new one instead of restoring a backup.
+// The new database would issue the same case numbers again. The server calls it at start-up, with the folder of nightly
+// backups, the database's path or URL, and the open database.
 //
-// It returns an error if a backup has a district with the same name as one in the database, but the two districts were
-// created separately. Once the folder also has a backup of this database, the check passes.
+// The check fails if a backup and the database each have a district of the same name, but the two districts were
+// created separately. It passes once the folder also holds a backup of the current database.
 func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) error {
 	// Compare the random secret that each district gets when it is created, which differs if the district was set up
 	// again under the same name. Ignore read errors, because an unreadable file has no secrets to compare.
@@ -211,8 +212,8 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 // restoreCommand returns a "motcua restore" command line to suggest to the operator. The command restores one of the
 // folder's nightly backups into the given database.
 //
-// The matches function is called for every backup, with any error from reading it, and reports whether the backup is a
-// candidate. restoreCommand chooses the candidate with the most recent data, and returns "" if there is none.
+// The callback receives each backup, with any error from reading it, and reports whether the backup is a candidate.
+// restoreCommand chooses the candidate with the most recent data, and returns "" if there is none.
 func restoreCommand(ctx context.Context, folder, db string, matches func(cli.BackupFile, error) bool) (command string) {
 	var latest time.Time
 	for _, file := range backupFiles(folder) {
@@ -432,9 +433,11 @@ const (
 	backupGrace = time.Hour
 )
 
-// alerts returns the administrators' alerts about backups. The list always has an alert that the nightly backup is
-// missing. That alert is a countdown, and needs action only once the newest backup is too old. There is a second alert
-// if the folder holds backups of another database.
+// alerts returns the administrators' alerts about backups. The list always includes the "backup has not been made"
+// alert, even when all is well. That alert needs no action until its Left field runs down to zero, which happens when
+// the newest backup is too old.
+//
+// There is a second alert if the folder holds backups of another database.
 func (b *Backups) alerts(now time.Time) (all []adminview.Alert) {
 	if others := b.others.Load(); others != nil && slices.ContainsFunc(*others, exists) {
 		all = append(all, adminview.Alert{

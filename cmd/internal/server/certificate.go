@@ -29,8 +29,8 @@ var certificateFailure = adminview.Alert{
 	Remedy: i18n.T("Ask the server's operator to check the certificate and key files."),
 }
 
-// certificateAlert returns a list with one alert, which says when the HTTPS certificate expires. The due parameter is
-// the time by which somebody must act, and remedy says what to do.
+// certificateAlert returns a list with one alert, which says when the HTTPS certificate expires. The last two arguments
+// say by when somebody must act, and what they should do.
 func certificateAlert(expires, due time.Time, remedy i18n.Text) []adminview.Alert {
 	return []adminview.Alert{{
 		What: "certificate", Left: time.Until(due), Remedy: remedy,
@@ -100,9 +100,9 @@ func (f *certificateFiles) alerts(context.Context) ([]adminview.Alert, error) {
 }
 
 // acmeAlerts returns a health check for a certificate that is renewed automatically through ACME, as with Let's
-// Encrypt. The check reads the host's certificate from the cache. It returns an alert that calls for action only if
-// renewal has not happened in time. There is no alert until the first HTTPS request has caused a certificate to be
-// issued.
+// Encrypt. The check reads the host's certificate from the cache, and returns an alert about its expiry. The alert
+// needs no action unless renewal is overdue. There is no alert until the first HTTPS request has caused a certificate
+// to be issued.
 func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]adminview.Alert, error) {
 	return func(ctx context.Context) ([]adminview.Alert, error) {
 		stored, err := cache.Get(ctx, host)
@@ -122,9 +122,11 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]admi
 	}
 }
 
-// alerts returns an alert about the expiry of the authority's root certificate. Shortly before the expiry, a restart of
-// the server creates a new root, which must then be installed on every officer's computer. The alert calls for action
-// one month before a restart would do so, so that the operator can plan the change.
+// alerts returns an alert about the expiry of the authority's root certificate.
+//
+// A server that starts within leafLifetime of the expiry creates a new root, which must then be installed on every
+// officer's computer. The alert becomes due one month before that period begins, so that the operator can plan the
+// change.
 func (a *authority) alerts(context.Context) ([]adminview.Alert, error) {
 	replaceableFrom := a.root.NotAfter.Add(-leafLifetime) // from this time on, openAuthority creates a new root
 	remedy := i18n.T("Ask the operator to choose a quiet day, delete the folder that --certificates names, and restart the server. Then install the new certificate from the server's /trust page on each computer that uses motcua.")

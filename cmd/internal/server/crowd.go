@@ -35,10 +35,11 @@ const (
 // occasional request. It disables keep-alives when the number of open connections exceeds three quarters of the limit.
 // It enables them again when the number has fallen to half of the limit.
 //
-// It does this by setting s.ConnState, and that hook also guards against slow request headers. Each new connection
-// stays in the given [waitingRoom] until its state first changes, which in HTTP/1 means that a header has arrived. A
-// full room closes its slowest connection. The hook also reports every change of state to [meterState], which limits
-// the memory of incomplete headers.
+// It sets the hook s.ConnState, which also guards against slow request headers in two ways:
+//
+//   - It keeps each new connection in the given [waitingRoom] until its state changes (in HTTP/1, until a header
+//     arrives). A full room closes its slowest connection.
+//   - It calls [meterState], which limits the memory of incomplete headers.
 func disableKeepAlivesWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom) {
 	var (
 		mu        sync.Mutex
@@ -93,7 +94,8 @@ type waitingRoom struct {
 }
 
 // waiter is an entry in a [waitingRoom]: a connection on which the server is waiting for the client. The ticket is the
-// key that identifies the entry.
+// key that identifies the entry. A client that makes progress earns credit against its waiting time; see
+// [waitingRoom.grant].
 type waiter struct {
 	ticket any
 	conn   net.Conn
@@ -104,12 +106,13 @@ func newWaitingRoom(capacity int) *waitingRoom {
 	return &waitingRoom{capacity: capacity, places: map[any]*list.Element{}}
 }
 
-// enter is like [waitingRoom.enterWith], but uses the connection itself as the ticket.
+// enter records that the server has begun to wait for the client on conn. It is like [waitingRoom.enterWith], but later
+// calls identify the wait by the connection itself.
 func (room *waitingRoom) enter(conn net.Conn) { room.enterWith(conn, conn) }
 
-// enterWith records that the server has begun to wait for the client on conn. If the room is full, it first closes the
-// connection that has waited longest. The ticket is the key for later calls to leave and grant, and must not be in the
-// room already.
+// enterWith records that the server has begun to wait for the client on conn. If too many connections are waiting, it
+// first closes the one that has waited longest. The ticket identifies this wait to [waitingRoom.leave] and
+// [waitingRoom.grant], and must not be in use already.
 func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
@@ -120,8 +123,9 @@ func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	room.places[ticket] = room.queue.PushBack(&waiter{ticket: ticket, conn: conn, since: time.Now()})
 }
 
-// evictLongestWaiting makes space in the room by closing and removing the connection that has waited longest, after any
-// credit from [waitingRoom.grant]. The caller must hold room.mu, and the room must not be empty.
+// evictLongestWaiting makes space in the room by closing and removing the connection that has waited longest. Extra
+// time that [waitingRoom.grant] has allowed a connection does not count as waiting. The caller must hold room.mu, and
+// the room must not be empty.
 func (room *waitingRoom) evictLongestWaiting() {
 	slowest := room.queue.Front().Value.(*waiter)
 	for place := room.queue.Front(); place != nil; place = place.Next() {
@@ -139,16 +143,17 @@ func (room *waitingRoom) evictLongestWaiting() {
 	_ = conn.Close() // the connection may be closed already
 }
 
-// maxLead limits the credit that a connection in a [waitingRoom] can save up by sending data. The credit protects an
-// upload from eviction during a short pause. Without a limit, clients could send a lot at once and then stall for
-// minutes, while every new connection would be the next to be evicted.
+// maxLead limits how long an upload is protected from eviction after it stops sending. A full [waitingRoom] closes the
+// connection that has waited longest, but a client earns credit against its waiting time by sending data. Without a
+// limit on that credit, a client could send a lot at once and then stall for minutes, while newer connections were
+// closed instead.
 const maxLead = 5 * time.Second
 
-// grant rewards a client that is making progress. A full room closes the connection that has waited longest, so grant
-// subtracts the given credit from this client's waiting time. The client can save up at most maxLead of credit for
-// later.
+// grant rewards a client that is making progress, by subtracting the given credit from its waiting time. This protects
+// the client, because an overcrowded server closes the connection that has waited longest. The client can save up at
+// most maxLead of credit for later.
 //
-// The ticket identifies the client's entry in the room. If there is no such entry, grant does nothing.
+// The ticket identifies the waiting client. An unknown ticket is ignored.
 func (room *waitingRoom) grant(ticket any, earned time.Duration) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
@@ -160,8 +165,8 @@ func (room *waitingRoom) grant(ticket any, earned time.Duration) {
 	}
 }
 
-// leave records that the wait identified by ticket is over, so that the room will not close its connection. It does
-// nothing if the ticket is not in the room.
+// leave records that the server has stopped waiting for a client, so that this wait can no longer cause the client's
+// connection to be closed. The ticket identifies the wait. An unknown ticket is ignored.
 func (room *waitingRoom) leave(ticket any) {
 	room.mu.Lock()
 	defer room.mu.Unlock()

@@ -10,9 +10,9 @@ import (
 	"golang.org/x/net/netutil"
 )
 
-// timePerBodyByte is the credit that a connection earns in its [waitingRoom] for each byte of request body received. An
-// upload that is faster than 4 KiB a second therefore builds up credit, which protects it from eviction during a pause
-// of up to maxLead.
+// timePerBodyByte protects active uploads from being closed as stalled. A full [waitingRoom] closes the connection that
+// has waited longest, and each byte of request body takes this much off a connection's waiting time. An upload of at
+// least 4 KiB a second therefore counts as not waiting at all.
 const timePerBodyByte = time.Second / (4 << 10)
 
 // connKey is the context key for the net.Conn on which a request arrived.
@@ -112,8 +112,8 @@ func (l *writingListener) Accept() (net.Conn, error) {
 	return &writingConn{Conn: conn, room: l.room}, nil
 }
 
-// writingConn is a connection that stays in a [waitingRoom] during each Write; see [writingListener]. It relies on the
-// HTTP server making only one Write at a time.
+// writingConn is a connection that can be closed if its client stops reading; see [writingListener]. It registers with
+// a [waitingRoom] for the duration of each Write. It relies on the HTTP server making only one Write at a time.
 type writingConn struct {
 	net.Conn
 	room *waitingRoom

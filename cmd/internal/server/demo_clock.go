@@ -19,8 +19,8 @@ type DemoClock struct {
 // IsPaused reports whether the simulation is paused.
 func (c *DemoClock) IsPaused() bool { return c.pause() != nil }
 
-// SetPaused pauses or resumes the simulation. A pause is not immediate: the simulation runs on until it reaches two
-// events with working time between them, and stops there.
+// SetPaused pauses or resumes the simulation. A pause is not immediate: it takes effect the next time that the
+// simulation sleeps between two events.
 func (c *DemoClock) SetPaused(paused bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -128,18 +128,20 @@ func (c *meteredConn) SetReadDeadline(deadline time.Time) error {
 	return c.Conn.SetReadDeadline(deadline)
 }
 
-// Close closes the connection, and subtracts its bytes from the listener's total for incomplete request headers. The
-// HTTP server's ConnState hook normally does that, but a connection may be closed before the server has seen it.
+// Close closes the connection. The listener counts the bytes of all incomplete request headers, so Close also subtracts
+// this connection's share. The HTTP server's ConnState hook normally does that, but a connection may be closed before
+// the server has seen it.
 func (c *meteredConn) Close() error {
 	meterState(c, http.StateClosed)
 	return c.Conn.Close()
 }
 
-// chargeIn adds the given number of bytes to the listener's total for incomplete request headers. It adds nothing
-// unless the connection is in the given state, so callers name a state in which incoming bytes belong to a header.
+// chargeIn counts the given number of bytes towards the listener's memory limit for incomplete request headers. It does
+// so only if the connection is in the given state. Callers pass StateNew or StateIdle, in which the server is waiting
+// for a header.
 //
-// If the total then exceeds the listener's budget, chargeIn closes connections until it fits. It starts with the
-// connection whose header began earliest, which may be c itself.
+// If the limit is then exceeded, chargeIn closes connections until the rest fit. It starts with the connection whose
+// header began earliest, which may be c itself.
 func (c *meteredConn) chargeIn(state http.ConnState, bytes int) {
 	l := c.listener
 	var displaced []*meteredConn

@@ -212,12 +212,12 @@ func (l *HTTPSListener) acceptConnections() {
 	}
 }
 
-// detectTLS peeks at the first byte of a new connection to detect whether the client speaks TLS. It then passes
-// the connection to Accept, wrapped in a TLS server if necessary. It closes a connection that sends nothing within
+// detectTLS peeks at the first byte of a new connection to detect whether the client speaks TLS. It then passes the
+// connection to Accept, wrapped in a TLS server if necessary. It closes a connection that sends nothing within
 // headerTimeout.
 //
-// The silent parameter tracks the connections that have sent nothing yet. The caller must have added the connection to
-// it, and detectTLS removes it.
+// The caller must have added the connection to the waitingRoom, which tracks connections that have sent nothing yet.
+// detectTLS removes it from there.
 func (l *HTTPSListener) detectTLS(raw net.Conn, silent *waitingRoom) {
 	peeked := &peekedConn{raw, bufio.NewReaderSize(raw, 16)}
 	_ = raw.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read

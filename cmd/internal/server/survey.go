@@ -28,12 +28,12 @@ type survey[T any] struct {
 	next    time.Time
 }
 
-// start begins refreshing the cached result, by calling read in the background. It starts nothing if a read is already
-// running. If mayRest is true, it also starts nothing while the cached result is still fresh.
+// start refreshes the cached result in the background, by calling the given function. It starts no refresh if one is
+// already running, or if mayRest is true and the cached result is still fresh.
 //
-// Call the returned function to get the result. That function waits for the running read, or until its context is done.
-// It does not wait for a slow read, which is one that began more than surveyWait before this call of start. It returns
-// the newest result, or the zero value if no read has finished yet.
+// The returned function waits until any running refresh ends or its own context is done. It then returns the cached
+// result, which is the zero value until the first refresh ends. It skips the wait if the refresh had already run for
+// more than surveyWait when start was called.
 func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest func(context.Context) T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -64,8 +64,8 @@ func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest fu
 	}
 }
 
-// run calls read, caches the result, and wakes the callers that are waiting for it. It uses its own context, because
-// several callers share the result and none of them should be able to cancel the read.
+// run calls the given function, caches its result, and wakes the callers that are waiting for it. It uses its own
+// context, because several callers share the result and none of them should be able to cancel the call.
 func (s *survey[T]) run(read func(context.Context) T) {
 	ctx, cancel := context.WithTimeout(context.Background(), surveyTimeout)
 	defer cancel()

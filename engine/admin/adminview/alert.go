@@ -32,11 +32,11 @@ const AtOnce = -time.Second
 // IsDue reports whether the time to act on the alert has come, that is, whether a.Left is negative.
 func (a Alert) IsDue() bool { return a.Left < 0 }
 
-// LockAlert returns the alert that a district cannot be written to because another program holds a database lock on its
-// data. The engine and a store can each detect such a lock, and both use LockAlert to report it in the same words.
+// LockAlert returns an alert for a district whose writes are blocked because another program holds a database lock. The
+// engine and a store can each detect such a lock, and both use LockAlert to report it in the same words.
 //
-// The left parameter is the time remaining until somebody must act. The error gives technical details for the server
-// log, and may be nil.
+// The duration is the time remaining until somebody must act. The error gives technical details for the server log, and
+// may be nil.
 func LockAlert(district string, left time.Duration, err error) Alert {
 	return Alert{
 		What: "write_lock", District: district, Left: left, Err: err,

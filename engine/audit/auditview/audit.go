@@ -34,8 +34,8 @@ type Audit struct {
 	// copy was made. If the auditor received a district's newest checkpoint after that, the district is counted as of
 	// that later time.
 	AsOf time.Time `json:"as_of"`
-	// Period restricts the counts of original due dates and buck-passing to the cases received in that period. It is
-	// omitted if all cases are counted.
+	// Period restricts two statistics to the cases received in that period: whether cases met their original due dates,
+	// and whether they were sent away without being worked on (buck-passing). It is omitted if all cases are counted.
 	Period view.Period `json:"period,omitempty"`
 	// Figures holds each district's statistics, recomputed from its journals. It is empty for an audit of a single
 	// case.
@@ -106,15 +106,15 @@ type AuditFigures struct {
 	// such as "kept" or "late", to the number of applications received in the audit's period. A status that no
 	// application has is omitted.
 	//
-	// A case that was cancelled as a mistake is included, so that cancelling cannot hide lateness. It counts as one
-	// application with its replacement.
+	// A case that was cancelled as a mistake is included, so that cancelling cannot hide lateness. If a new case
+	// replaced it, the two count as one application.
 	//
-	// If an application was transferred between districts, "late" is counted in the district that includes the
-	// application in Cases. Any other status is counted in the district that is responsible for the original due date.
+	// An application that was transferred between districts normally counts for the district that is responsible for
+	// its original due date. If its status is "late", it counts for the district whose Cases figure includes it.
 	OriginalDues map[casefile.OriginalDueStatus]int64 `json:"promises"`
-	// BuckPassing counts the cases in which a unit or officer of this district passed the buck, by sending the case
-	// away without working on it. It covers the cases that any district received in the audit's period. A district can
-	// therefore appear without having been audited, with only BuckPassing and Explained set.
+	// BuckPassing counts the cases that a unit or officer of this district sent away without working on them. It covers
+	// the cases received in the audit's period, including those of other districts. If this district was not audited,
+	// but is blamed in an audited district's case, only BuckPassing and Explained are set.
 	BuckPassing int64 `json:"buck_passing"`
 	// Explained counts the cases that are left out of BuckPassing because everybody who was blamed in this district has
 	// given an accepted explanation.
@@ -126,7 +126,7 @@ type AuditFigures struct {
 type Passed struct {
 	// BuckPassing counts the cases in which the buck-passing has not been fully explained.
 	BuckPassing int64 `json:"buck_passing"`
-	// Explained counts the cases in which an explanation has been accepted from every unit and officer named.
+	// Explained counts the cases in which every unit and officer that was blamed has given an accepted explanation.
 	Explained int64 `json:"explained"`
 }
 
@@ -214,8 +214,9 @@ type CheckpointCover struct {
 	Newer int64 `json:"newer_entries"`
 	// Gone counts the entries that a checkpoint covers but that were lost in a recorded database restore.
 	Gone int64 `json:"entries_gone"`
-	// Unchecked counts the entries that survived a restore but cannot be verified, because every earlier checkpoint
-	// that covers them also covers lost entries.
+	// Unchecked counts the entries that survived a restore but cannot be verified. A checkpoint can be verified only as
+	// a whole. For example, if the only checkpoint covers entries 1 to 100 and a restore loses the last 10, the other
+	// 90 are unchecked.
 	Unchecked int64 `json:"entries_unchecked"`
 	// Absent lists the IDs of the districts that have checkpoints but are missing from the audited copy.
 	Absent []string `json:"absent"`
@@ -257,8 +258,9 @@ const (
 	// CheckOriginalDue lists cases that are on time only because the office postponed their due date, without
 	// confirmation from anybody else.
 	CheckOriginalDue Check = "promise"
-	// CheckReceipt lists cases that gained time through the way they were entered. Either the case was entered just
-	// after the daily cut-off and so counts from the next day, or it repeats an application that had just been granted.
+	// CheckReceipt lists cases that gained time through the way they were opened. For example, a case was opened just
+	// after the daily cut-off, so that its time limit counts from the next day. Or a new case, with a new time limit,
+	// was opened for an application that had just been granted.
 	CheckReceipt Check = "receipt"
 	// CheckRefiling lists cases that seem to repeat an unsuccessful application, but are not linked to it. Leaving out
 	// the link can hide a missed due date or another office's objection.
@@ -267,14 +269,15 @@ const (
 	CheckMigration Check = "migration"
 	// CheckCorrection lists corrections that hid lateness. It skips cases that CheckOriginalDue already lists.
 	CheckCorrection Check = "correction"
-	// CheckOwnWord lists child cases that got more time, where only the office that works on the child vouches for
-	// that.
+	// CheckOwnWord lists child cases whose office gave itself more time, without confirmation from outside that office.
 	CheckOwnWord Check = "own-word"
 	// CheckRebinding lists cases in which somebody answered in place of another office, or bypassed its objection.
 	CheckRebinding Check = "rebinding"
-	// CheckRuling lists decisions by a head to excuse a delay, to charge it to a unit, or to revoke such a decision.
+	// CheckRuling lists decisions by a unit head to excuse a delay, to blame a unit for it, or to revoke such a
+	// decision.
 	CheckRuling Check = "ruling"
-	// CheckLeave lists officers who acted while on leave, and leave that shifted the blame for a delay to a unit.
+	// CheckLeave lists officers who acted while on leave, and periods of leave that shifted the blame for a delay to a
+	// unit.
 	CheckLeave Check = "leave"
 	// CheckTitle lists units that were renamed to a title that another unit had.
 	CheckTitle Check = "title"
@@ -301,10 +304,11 @@ const (
 	CheckCheckpointLog Check = "checkpoint-log"
 	// CheckCheckpointConfigLog verifies that the configuration records which each checkpoint covers are unchanged.
 	CheckCheckpointConfigLog Check = "checkpoint-config-log"
-	// CheckCheckpointTime detects backdating: an entry is dated before a checkpoint was received, but is not in that
-	// checkpoint.
+	// CheckCheckpointTime detects backdated entries, which are missing from a checkpoint although they are dated before
+	// the auditor received it.
 	CheckCheckpointTime Check = "checkpoint-time"
-	// CheckCheckpointOrigin verifies that each district with checkpoints is present, and signed them all with one key.
+	// CheckCheckpointOrigin verifies that no district with checkpoints is missing, and that each district has always
+	// used the same signing key.
 	CheckCheckpointOrigin Check = "checkpoint-origin"
 )
 
@@ -446,9 +450,8 @@ func (v Audit) unacceptedLosses() i18n.Text {
 }
 
 // proved returns the headline for an audit in which the history matched the auditor's checkpoints (signed hashes of the
-// logs, saved earlier). An example is "Unchanged since 09:00 on 2 March 2026, according to 12 seals"; messages call a
-// checkpoint a seal. The headline also mentions any missing districts, and any entries that were lost in a database
-// restore.
+// logs, saved earlier). An example is "Unchanged since 09:00 on 2 March 2026, according to 12 checkpoints". The
+// headline also mentions any missing districts, and any entries that were lost in a database restore.
 func (c *CheckpointCover) proved() i18n.Text {
 	date := timetext.Format(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
 	checkpoints := i18n.T("%d {checkpoint|checkpoints}", c.Count)

@@ -52,8 +52,8 @@ type ProvedValue struct {
 	Value string `json:"value"`
 }
 
-// ProofCheck is the result of verifying a CaseProof. That file proves that a case's journal is covered by a checkpoint,
-// which is a signed Merkle tree hash of the district's logs. If verification fails, only Message is set.
+// ProofCheck is the result of verifying a CaseProof. A CaseProof shows that a case's journal is covered by a
+// checkpoint, which is a signed Merkle tree hash of the district's logs. If verification fails, only Message is set.
 type ProofCheck struct {
 	OK        bool      `json:"ok"`
 	Message   i18n.Text `json:"message,omitzero"` // why verification failed

@@ -116,7 +116,7 @@ const (
 	maxSize = 1 << 48
 )
 
-// body formats c as the text to be signed. The key parameter is the public key, which is part of that text.
+// body formats c as the text to be signed, which includes the given public key.
 func (c Body) body(key string) string {
 	return fmt.Sprintf("%s%s\n%d\n%s\nregister %d %s %s\nkey %s\n",
 		originPrefix, c.District, c.Log.N, c.Log.Hash, c.ConfigLog.N, c.ConfigLog.Hash, cmp.Or(c.Epoch, noEpoch), key)
@@ -179,7 +179,7 @@ func Parse(text string) (Signed, error) {
 	if err != nil {
 		return Signed{}, errForm
 	}
-	// Sign names the key after the district, so reject a key with any other name.
+	// A signing key is always named after its district, so reject a key with any other name.
 	if verifier.Name() != originPrefix+body.District {
 		return Signed{}, errForm
 	}
@@ -188,7 +188,7 @@ func Parse(text string) (Signed, error) {
 		return Signed{}, errSignature
 	}
 
-	// Package note ignores the unused bits in the last base64 digit of a signature. Require them to be zero, because
+	// note.Open ignores the unused bits in the last base64 digit of a signature. Require them to be zero, because
 	// otherwise somebody without the key could change that digit and still have a valid checkpoint.
 	if _, err := base64.StdEncoding.Strict().DecodeString(signed.Sigs[0].Base64); err != nil {
 		return Signed{}, errForm

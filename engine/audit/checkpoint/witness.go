@@ -9,8 +9,8 @@ import (
 // Status is the outcome of comparing a district's new checkpoint with the previously saved checkpoint.
 type Status string
 
-// The possible outcomes when a witness, an independent party, fetches a district's checkpoint (a signed hash of its
-// logs) and compares it with the previous one.
+// The possible outcomes when an independent witness fetches a district's checkpoint and compares it with the previous
+// one. A checkpoint is a signed hash of the district's logs.
 const (
 	StatusFirst       Status = "first"       // no earlier checkpoint had been saved
 	StatusProved      Status = "proved"      // the history that the earlier checkpoint covers is unchanged
@@ -20,7 +20,7 @@ const (
 )
 
 // Witnessed is the result of one attempt to obtain, verify and save a district's checkpoint (a signed hash of its
-// logs).
+// logs). Verification looks for a contradiction between the new checkpoint and the previous one.
 type Witnessed struct {
 	District string     `json:"district"`         // the district's ID
 	Status   Status     `json:"status"`           // the outcome of the comparison with the previous checkpoint

@@ -39,8 +39,9 @@ func (g *grant) notice() time.Duration {
 // isReplacedBy reports whether a newer API token appears to be the successor of g, so that nobody needs a warning that
 // g will expire. The caller must pass a token of the same officer or service.
 //
-// A successor lasts at least a week, and expires later than g. It must also have been issued at most two warning
-// periods (g.notice) before g expires, because an older token is assumed to be for a different program.
+// A successor lasts at least a week, and expires later than g. It must also be recent, because an older token is
+// assumed to be for a different program. The cut-off is twice g's warning period: if warnings start 14 days before g
+// expires, a successor is issued at most 28 days before g expires.
 func (g *grant) isReplacedBy(other grant) bool {
 	isLasting := other.notice() > 0
 	expiresLater := other.Expires.After(g.Expires)
@@ -48,11 +49,11 @@ func (g *grant) isReplacedBy(other grant) bool {
 	return isLasting && expiresLater && isIssuedNearExpiry
 }
 
-// Alerts returns an alert for each API token that has no successor yet, so that administrators can replace the token
-// before it expires. It covers all reachable districts.
+// Alerts returns an expiry alert for each API token that has not been replaced yet, so that administrators can replace
+// it in time. It covers all reachable districts.
 //
 // An alert is due (needs action) from 14 days before the token expires until 14 days after. For a token that lasts
-// under six weeks, both periods are a third of its lifetime. A token that lasts under a week is assumed to be
+// under six weeks, a third of its lifetime is used instead of 14 days. A token that lasts under a week is assumed to be
 // temporary, and its alert never becomes due.
 //
 // The result includes alerts that are not due yet, so that monitoring can count down to them. A due alert is omitted if
@@ -83,8 +84,8 @@ func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 				continue
 			}
 
-			// Add the cause only to a due alert, because that requires reading the district's configuration. The other
-			// alerts are only for monitoring to count down.
+			// Add an explanation only to a due alert, because that requires reading the district's configuration. The
+			// other alerts are only for monitoring to count down.
 			if alert.IsDue() {
 				if isRelevant := a.explain(ctx, &alert, &token); !isRelevant {
 					continue
@@ -134,8 +135,8 @@ func (a *Access) explain(ctx context.Context, alert *adminview.Alert, token *gra
 		return false
 	}
 
-	// If the district was relocated to another database, its tokens are managed there. checkToken detects that too, but
-	// it reads the store and so can fail. This check uses only the cache; meta is nil if the district is not cached.
+	// Skip a district that was relocated to another database, because its tokens are managed there. Use the cache,
+	// because the same test in checkToken reads the store and so can fail.
 	if meta := a.host.Node.ConfigLogs.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}

@@ -52,9 +52,10 @@ const idLength = 12
 // is for the caller. The result contains the token's secret, which cannot be retrieved later. The lifetime must be
 // positive and at most [MaxTokenLifetime].
 //
-// The token stops working early if it is revoked or if the officer leaves. Some posts, such as head of a unit, require
-// two-factor authentication. A token that an officer created without such a post is rejected while the officer holds
-// one.
+// The token stops working early if it is revoked or if the officer leaves.
+//
+// Some posts, such as head of a unit, require two-factor authentication. If an ordinary officer creates a token and is
+// later promoted to such a post, the token is rejected for as long as the officer holds the post.
 func (c *Client) NewToken(
 	ctx context.Context, district, officer string, lifetime time.Duration,
 ) (authview.Token, error) {
@@ -101,8 +102,8 @@ func (c *Client) issueToken(ctx context.Context, token grant, lifetime time.Dura
 	roster, err := c.access.roster(ctx, token.district)
 	doc := c.describe(&token, roster)
 	doc.Secret = secret
-	// After the database has been restored or relocated, no token works until an administrator approves it. Tell the
-	// caller about that. This is only for information, so ignore other errors.
+	// Tell the caller if the token does not work yet, because a restored or relocated database awaits an
+	// administrator's approval. This is only for information, so ignore other errors.
 	doc.IsSuspended = errors.Is(c.access.checkToken(ctx, &token), ErrUnapproved)
 	return doc, err
 }
@@ -131,8 +132,8 @@ func (c *Client) describe(token *grant, roster Roster) authview.Token {
 // Tokens lists the API tokens of a district that the caller may see, oldest first. It includes the tokens of districts
 // that were merged into this one. It omits expired and invalid tokens.
 //
-// After the database has been restored or relocated, tokens do not work until an administrator approves it. Such tokens
-// are listed, and marked as suspended.
+// After the database has been restored or relocated, existing tokens need an administrator's approval to work again.
+// Until then they are listed as suspended.
 func (c *Client) Tokens(ctx context.Context, district string) (authview.Tokens, error) {
 	now, err := c.access.engine.Now(ctx)
 	if err != nil {

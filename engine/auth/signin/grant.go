@@ -30,9 +30,9 @@ type grant struct {
 	Created time.Time     `json:"made"`
 	Expires time.Time     `json:"until"`
 	By      view.Identity `json:"by,omitzero"` // who issued the token or invitation; zero for the command line
-	// PasswordOnly is true for a session that was started with a password alone. It is also true for a token that an
-	// officer created while their post required no second factor. Such a session or token is rejected while the
-	// officer's post requires a second factor.
+	// PasswordOnly is true for a session that was started with a password alone, or a token created by an officer who
+	// needed no second factor. The session or token is rejected for as long as its officer holds a post that requires
+	// two-factor authentication.
 	PasswordOnly bool `json:"password_only,omitempty"`
 	// Epoch identifies the generation of the database in which the credential was issued. Each restore begins a new
 	// epoch, which invalidates sessions and invitations, but not API tokens.
@@ -178,9 +178,9 @@ func (a *Access) issueWith(
 	return secret, issued, nil
 }
 
-// recordGrant records in the district's configuration log that an API token or an invitation (a link for setting a
-// password) was issued. The until parameter is its expiry time. An invitation for an officer who already has a password
-// is recorded as a password reset.
+// recordGrant records in the district's configuration log that an API token or an invitation was issued, and when it
+// expires. An invitation is a link for setting a password. If the officer already has a password, the invitation is
+// recorded as a password reset.
 func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, until time.Time) error {
 	credential := core.Credential{
 		IsInvitation: table == kv.Invitation,
@@ -460,8 +460,8 @@ func (a *Access) startSession(ctx context.Context, session grant) (secret string
 		return "", view.Identity{}, err
 	}
 
-	// The call to issue has deleted the expired sessions. Also delete the expired records in kv.Seen, which holds the
-	// sessions' last activity and the second-factor codes that were already used.
+	// Expired sessions were deleted when the new one was issued. Also delete the expired records in kv.Seen, which
+	// holds the sessions' last activity and the second-factor codes that were already used.
 	isExpired := func(old *grant) bool { return issued.Created.After(old.Expires) }
 	if err := a.deleteGrants(ctx, kv.Seen, session.district, isExpired); err != nil {
 		return "", view.Identity{}, err
@@ -513,9 +513,9 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	if err != nil {
 		return err
 	}
-	// Reject the token if its district was relocated to another database. Also reject it if it was issued in an epoch
-	// (a generation of the database) that is unknown here, because the configuration log then has no record of the
-	// token.
+	// Events such as a restore from backup divide a district's history into epochs. Reject a token from an epoch that
+	// the configuration log does not list, because the log then has no record of the token. Also reject it if its
+	// district was relocated to another database.
 	if !state.KeepsTokens(token.Epoch) {
 		return errUnauthenticated()
 	}

@@ -14,11 +14,12 @@ import (
 )
 
 // newCachedItems wraps the engine's key-value store with a short-lived read cache, and converts the store's errors to
-// those of package errs. Only the item kinds listed in frequent are cached, such as API tokens, which are read on every
-// request. A store inside this process is not cached, because reading it is cheap.
+// those of package errs. It caches only the given kinds of item, such as API tokens, which are read on every request.
+// An in-process store is not cached, because reading it is cheap.
 //
-// A cached value expires after 100 ms. Writing a cached kind waits for that long, so that no server still has the old
-// value when the write returns. Every writer must therefore list the same kinds in frequent.
+// A cached value expires after 100 ms. A write to an item of a cached kind blocks for that long, so that no server
+// still has the old value when the write returns. Every process that writes to the store must therefore pass the same
+// kinds.
 func newCachedItems(host *core.Engine, frequent ...string) store.Items {
 	cache := &cachedItems{
 		store:    host.Store,
@@ -31,9 +32,8 @@ func newCachedItems(host *core.Engine, frequent ...string) store.Items {
 	return cache
 }
 
-// cachedItems wraps a key-value store with a short-lived read cache. Only the kinds of item in the frequent field are
-// cached, such as API tokens, which are read on every request. A cached value expires after cacheTTL. Create it with
-// newCachedItems.
+// cachedItems wraps a key-value store with a short-lived read cache. It caches only the kinds of item that are read
+// often, such as API tokens. A cached value expires after cacheTTL. Create it with newCachedItems.
 type cachedItems struct {
 	store    store.Items
 	frequent []string

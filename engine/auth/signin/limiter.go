@@ -86,7 +86,8 @@ func addressKey(from string) string {
 	return network.String()
 }
 
-// maxBuckets is the number of buckets above which the limiter starts to delete full buckets to save memory.
+// maxBuckets is the number of token buckets above which the rate limiter saves memory by deleting those that have
+// completely refilled.
 const maxBuckets = 10_000
 
 // take reports whether the rate limits allow an attempt to sign in or to look up a case. Each source, such as an IP

@@ -70,8 +70,8 @@ func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (creden
 // memory.
 var cost = credentials{Passes: 2, Memory: 19 * 1024}
 
-// deriveKey returns the argon2id hash of password, using the salt and cost parameters in stored. The password is first
-// normalised to Unicode NFC, because keyboards encode accented letters differently.
+// deriveKey returns the argon2id hash of a password, using the salt and cost parameters of the given credentials. The
+// password is first normalised to Unicode NFC, because keyboards encode accented letters differently.
 //
 // Only a few hashes run at once. deriveKey returns ErrUnavailable if ctx ends while it waits for its turn.
 func (a *Access) deriveKey(ctx context.Context, stored *credentials, password string) ([]byte, error) {
@@ -180,7 +180,7 @@ func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, cre
 	return who, stored, nil
 }
 
-// logFailedSignIn logs a failed sign-in, and names the officer unless who is zero. It never logs the login as typed,
+// logFailedSignIn logs a failed sign-in, and names the officer if one is given. It never logs the login as typed,
 // because the user may have typed their password into the wrong field.
 func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, who view.Identity) {
 	attrs := []any{"reason", reason, "address", address}
@@ -218,7 +218,7 @@ func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Iden
 }
 
 // checkCredentials checks the password and one-time code of a sign-in attempt against the officer's stored credentials.
-// If either is rejected, failure is the reason to log, and err is nil. On success, failure is "" and err is nil.
+// It returns "" if they are accepted. If either is rejected, it returns a reason for the log and a nil error.
 //
 // An error means that the check could not be made, or that the password is right but the officer has not set up a
 // required second factor (ErrDenied).
@@ -253,16 +253,16 @@ func (a *Access) checkCredentials(
 	return "", nil
 }
 
-// checkCode checks the one-time code (TOTP) of a sign-in attempt whose password was right. It records an accepted code,
-// so that the code cannot be used again.
+// checkCode checks the one-time code (TOTP) of a sign-in attempt whose password was right. It returns "" if the code is
+// accepted, and records the code so that it cannot be used again.
 //
-// If the code is wrong, was already used, or comes too soon after wrong codes, failure is the reason to log. On
-// success, failure is "" and err is nil.
+// If the code is wrong, was already used, or comes too soon after wrong codes, checkCode returns a reason for the log
+// and a nil error.
 func (a *Access) checkCode(
 	ctx context.Context, who view.Identity, stored *credentials, in Credentials, now time.Time,
 ) (failure string, err error) {
-	// After the system clock has jumped, the engine holds its own time (now) still until the clock is corrected or
-	// confirmed. Use the system clock for the backoff meanwhile, so that delays can still end.
+	// After a jump of the system clock, the engine's time stands still until the clock is corrected or confirmed.
+	// Meanwhile, measure the delay after wrong codes by the system clock, because otherwise the delay would not end.
 	untrusted, err := a.host.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return "", err
@@ -363,8 +363,7 @@ func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (tim
 // Invitation holds what is needed to show the page on which an officer sets a password. The officer reaches that page
 // through a single-use link from [Client.Invite].
 //
-// The unexported fields are for [Access.SetPassword]: factor is the secret in FactorURL, and by is the person who
-// issued the link.
+// The unexported fields give [Access.SetPassword] the secret from FactorURL and the identity of the link's issuer.
 type Invitation struct {
 	view.Identity
 	// FactorURL is the otpauth URL, usually shown as a QR code, that sets up the second factor in an authenticator app.
@@ -380,13 +379,13 @@ type Invitation struct {
 }
 
 // Invitation returns the data for the page on which an officer sets a password. The officer reaches that page through a
-// single-use link, called an invitation. The secret parameter comes from that link.
+// single-use link, called an invitation. Pass the secret that the link contains.
 //
 // The page also offers a key for an authenticator app (the second factor). That key is derived from a random seed,
-// which only the browser keeps. On a browser's first visit, pass "" to get a new seed. On later visits, pass the
-// returned Seed to get the same key again.
+// which only the browser keeps. On a browser's first visit, pass an empty seed to get a new one. On later visits, pass
+// the returned Seed to get the same key again.
 //
-// It returns ErrUnauthenticated if the invitation is unknown, used or expired. It does the same if the person who
+// Invitation returns ErrUnauthenticated if the link is unknown, used or expired. It does the same if the person who
 // issued the link has lost the right to invite, because that person could use the link too.
 func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitation, error) {
 	stored, err := a.authenticate(ctx, kv.Invitation, secret)
@@ -477,8 +476,9 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if err != nil {
 		return view.Identity{}, err
 	}
-	// A district that was merged into this one is not trusted, because its administrator could have obtained a token
-	// for any officer ID. This district's own tokens are suspect only if there was a password to steal.
+	// Always revoke the officer's tokens from a district that was merged into this one, because its administrator could
+	// have obtained a token for any officer ID. Revoke this district's tokens only if there was an earlier password,
+	// which a thief could have used to create them.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
@@ -547,8 +547,8 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 		return err
 	}
 	who.District = lineage[0]
-	// Report a missing password here, because verify would report it as a wrong password. Any other error is left to
-	// verify, which loads the credentials again.
+	// Report a missing password here, because a.verify would report it as a wrong password. Ignore other errors,
+	// because a.verify loads the credentials again.
 	if _, err := a.loadCredentials(ctx, who); errors.Is(err, errs.ErrUnauthenticated) {
 		return &errs.Error{
 			Kind:    errs.ErrInvalid,
@@ -584,8 +584,8 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	return a.saveCredentials(ctx, who, password, renewed)
 }
 
-// saveCredentials hashes an officer's new password with a fresh salt, and saves it. The stored parameter supplies the
-// rest of the record, such as the second factor. It also cancels the officer's invitations (links for setting a
+// saveCredentials hashes an officer's new password with a fresh salt, and saves the hash together with the rest of the
+// given credentials, such as the second factor. It also cancels the officer's invitations (links for setting a
 // password) and ends their sessions.
 func (a *Access) saveCredentials(ctx context.Context, who view.Identity, password string, stored credentials) error {
 	stored.Passes = cost.Passes

@@ -21,8 +21,8 @@ import (
 func (c *Client) newProvinceToken(
 	ctx context.Context, keeper string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
-	// The isOperator test below is not enough, because a service that acts for no officer passes it too. No service has
-	// the right to issue tokens, so this check keeps services out.
+	// Reject callers that are themselves services, which never have the right to issue tokens. The isOperator test
+	// below is not enough, because it can mistake a service for the operator.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return authview.Token{}, err
 	}
@@ -47,8 +47,8 @@ func (c *Client) newProvinceToken(
 		return authview.Token{}, errs.New(errs.ErrInvalid, "the selected district is not in the province «%s»", service.Province)
 	}
 
-	// Check that no administrator in the province has issued a token under this name, because the name gives access to
-	// the cases of the service's applicants.
+	// Check that no administrator in the province has issued a token under this service name. Tokens with the same name
+	// have access to the same applicants' cases.
 	for _, district := range members {
 		if err := c.checkNameForOperator(ctx, district, service.Name); err != nil {
 			return authview.Token{}, err
@@ -103,9 +103,9 @@ func (a *Access) isReservedInProvince(ctx context.Context, district, name string
 // reservationName returns the store key that marks a service name as reserved in a province.
 func reservationName(province, service string) string { return service + "@" + province }
 
-// provinceTokens returns the API tokens that give access to a district although the district does not store them. A
-// province-wide token is valid in all districts of a province, but is stored under only one. The operator needs these
-// tokens in order to list or revoke all access to the district. Expired tokens are included.
+// provinceTokens returns the province-wide API tokens that are valid in the given district but stored under another.
+// Such a token covers all districts of a province, but only one district stores it. The operator needs these tokens in
+// order to list or revoke all access to a district. Expired tokens are included.
 func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, error) {
 	lineage, org, err := a.host.Districts.LineageOf(ctx, district)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Officers maps district IDs to their staff. It is for code that signs people in, and so has no [view.Identity] with
-// which to query the engine.
+// Officers maps district IDs to their staff. It is for sign-in code, which cannot use the engine's usual queries
+// because nobody is authenticated yet.
 type Officers map[string]Roster
 
 // Roster describes the staff of one district. The data that it refers to is shared and must not be modified.
@@ -75,8 +75,8 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 			return nil, err
 		}
 
-		// The caller may authenticate somebody with this roster. Restoring the database from a backup ends all
-		// sessions. PinEpoch makes the person's command fail if that happens later in this request.
+		// A restore from backup ends all sessions, and could happen just after the caller has authenticated somebody
+		// with this roster. PinEpoch makes the commands of the current request fail in that event.
 		host.Node.ConfigLogs.PinEpoch(ctx, state)
 
 		all[id] = Roster{

@@ -153,8 +153,10 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 }
 
 // checkName returns ErrConflict if the caller may not issue an API token under the given service name. A service is an
-// external program, such as a portal. All tokens with the same service name have access to the same applicants' cases.
-// To keep their services apart, a district administrator may not use a name of the server's operator, nor the reverse.
+// external program, such as a portal.
+//
+// All tokens with the same service name have access to the same applicants' cases. A district administrator and the
+// server's operator therefore may not use each other's service names.
 func (c *Client) checkName(ctx context.Context, district, name string) error {
 	if c.isOperator() {
 		return c.checkNameForOperator(ctx, district, name)
@@ -234,12 +236,11 @@ func errServiceNameTaken(message i18n.Text) error {
 	return &errs.Error{Kind: errs.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
-// checkIssuer checks that a service's API token can still be trusted, given who issued it. A token that the server's
-// operator issued always passes.
+// checkIssuer checks that a service's API token can still be trusted, given who issued it. A token from the server's
+// operator always passes. For a token from an administrator, it returns ErrUnauthenticated in two situations:
 //
-// For a token that an administrator issued, it returns ErrUnauthenticated if that person has since left or no longer
-// administers the district, because they know the token's secret. It also returns ErrUnauthenticated if the service's
-// name is now reserved for a province-wide token, which can happen when the district joins a province.
+//   - The issuer has since left, or no longer administers the district. That person still knows the token's secret.
+//   - The service's name is now reserved for a province-wide token. This can happen when the district joins a province.
 func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 	issuer := token.By
 	if issuer.Officer == "" { // the operator
@@ -255,7 +256,8 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 		return &errs.Error{Kind: errs.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
 	}
 
-	// Keep the token invalid if its issuer has left and come back. The check of the right below sees only the present.
+	// Keep the token invalid if its issuer has left and come back. The permission check below would miss that, because
+	// it looks only at current rights.
 	hasServed, err := a.hasServedSince(ctx, issuer.District, issuer.Officer, token.Created)
 	if err != nil {
 		return err

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// setupDistrict is a placeholder district ID for storing set-up links and leases, which are needed before the first
-// real district exists.
+// setupDistrict is a placeholder district ID. It holds the records that a new installation needs before it has a real
+// district, such as the link for creating the first one.
 const setupDistrict = "setup"
 
 // Time limits for [Access.SetUp], which creates the first district. A set-up must finish within setupTimeout. Meanwhile
@@ -96,9 +96,9 @@ func errSetupLinkSpent() error {
 type Setup struct {
 	// Link is the secret that [Access.NewSetupLink] returned.
 	Link string
-	// Attempt is an idempotency key: a random string of at least 16 bytes, chosen by the caller. If a request is
-	// repeated with the same key, as after a double click, SetUp returns the same invitation. That works until the
-	// invitation is used or expires.
+	// Attempt is an idempotency key: a random string of at least 16 bytes, chosen by the caller. SetUp returns an
+	// invitation for the administrator to set a password. A repeated request with the same key, as after a double
+	// click, gets the same invitation until it is used or expires.
 	Attempt string
 	// File is the configuration of the new district. Administrator is the district's first administrator, who is
 	// recorded as the file's author.
@@ -186,8 +186,11 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 	return secret
 }
 
-// setupRandom returns the bytes from which the secret of the first administrator's invitation is made. They are derived
-// from link and attempt so that a retried set-up can compute the same secret, of which the store has only a hash.
+// setupRandom returns the secret bytes for the invitation with which an installation's first administrator sets a
+// password. Its arguments are the Link and Attempt fields of [Setup].
+//
+// The bytes are deterministic, so that a retried set-up can return the same invitation. The secret cannot be read back,
+// because the store keeps only its hash.
 func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
 
 // leaseSetup takes a lease that keeps other nodes from creating the first district at the same time. The lease lasts

@@ -58,7 +58,7 @@ type Access struct {
 	limiter   limiter
 	hashSlots chan struct{} // a semaphore that limits concurrent password hashing
 	settingUp sync.Mutex
-	// a set of itemKey, with one key for each one-time code that a sign-in is redeeming at this moment
+	// The one-time codes that sign-ins are redeeming at this moment. Each key is an itemKey.
 	usedNow sync.Map
 
 	applicantsSwept atomic.Pointer[time.Time] // when the applicants' expired sessions were last deleted

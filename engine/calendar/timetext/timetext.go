@@ -12,11 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// TimeLeft describes how much working time (time within office hours) remains from now until due. It returns a text
-// such as "3 h left" if due is today, and "24 h of work left" if due is on a later day.
+// TimeLeft describes how much working time (time within office hours) remains before a deadline. It returns a text such
+// as "3 h left" if the deadline is today, and "24 h of working time left" if it is on a later day.
 //
-// Once due has passed, the text is just "time is up". It does not say "late", because due may be the end of a waiting
-// period, which makes nobody late.
+// After the deadline, the text is just "time is up". It does not say "late", because the deadline may only be the end
+// of a waiting period.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return i18n.T("time is up")
@@ -58,8 +58,8 @@ func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	return i18n.T("%s early", calendar.DurationText(cal.Between(result, due)))
 }
 
-// IsProvisional reports whether due falls in a year whose public holidays have not been announced yet, so that the due
-// date may still change. It returns false for the zero time.
+// IsProvisional reports whether a due date may still change, because it falls in a year whose public holidays have not
+// been announced yet. It returns false for the zero time.
 func IsProvisional(cal *calendar.Calendar, due time.Time) bool {
 	return !due.IsZero() && cal.Provisional(cal.DueDate(due))
 }
@@ -73,8 +73,8 @@ func ProvisionalNote(isProvisional bool) i18n.Text {
 	return i18n.T(" (provisional)")
 }
 
-// LongDue formats a due time like [LongTime], such as "17:00 Friday 25 Dec". It adds the year if due is more than three
-// months after now. It adds " (provisional)" if the date may still change because that year's holidays have not been
+// LongDue formats a due time like [LongTime], such as "17:00 Friday 25 Dec". It adds the year if that time is more than
+// three months ahead. It adds " (provisional)" if the date may still change because that year's holidays have not been
 // announced.
 func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	text := LongTime(cal, due)
@@ -137,8 +137,8 @@ func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	return t, nil
 }
 
-// ParseAsOf parses the time as of which a user wants to see data. It accepts a date and time, like [ParseInstant], or a
-// date alone, which means the last microsecond of that day in the time zone at. An empty string gives the zero time.
+// ParseAsOf parses the time as of which a user wants to see data. It accepts a date and time, like [ParseInstant]. A
+// date alone means the last microsecond of that day in the given time zone. An empty string gives the zero time.
 func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
 	return ParseBound(s, at, 1, -calendar.Tick)
 }
@@ -146,10 +146,12 @@ func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
 // ParseBound parses the start or the end of a period that a user typed, as in a search filter. It accepts a date and
 // time, like [ParseInstant], or a date alone. An empty string gives the zero time.
 //
-// A date alone means the start of that day in the given time zone. The last two parameters apply only to such a date,
-// and are both added to it. For the start of a period, pass 0 for both. For an end that includes the whole day, pass
-// days = 1, so that "2026-03-02" gives 00:00 on 3 March. Also pass nudge = -[calendar.Tick] to get the last instant of
-// 2 March instead.
+// A date alone means the start of that day in the given time zone, plus the last two arguments. For example, with s =
+// "2026-03-02":
+//
+//	ParseBound(s, zone, 0, 0)              // 00:00 on 2 March
+//	ParseBound(s, zone, 1, 0)              // 00:00 on 3 March
+//	ParseBound(s, zone, 1, -calendar.Tick) // the last instant of 2 March
 func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil

@@ -8,8 +8,8 @@ import (
 // waitTimeout is long enough for a busy machine. Only a failing test waits this long.
 const waitTimeout = 2 * time.Minute
 
-// WaitUntil polls condition until it returns true, and fails the test after two minutes. The what parameter completes
-// the failure message "timed out waiting for ...". An example is "the server to stop".
+// WaitUntil polls condition until it returns true, and fails the test after two minutes. The string, such as "the
+// server to stop", completes the failure message "timed out waiting for ...".
 func WaitUntil(t testing.TB, what string, condition func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(waitTimeout)
@@ -22,7 +22,7 @@ func WaitUntil(t testing.TB, what string, condition func() bool) {
 }
 
 // Receive returns the next value from ch, or the zero value if ch is closed. If nothing arrives within two minutes, it
-// fails the test. The what parameter describes the awaited event in the failure message.
+// fails the test. The string describes the awaited event in the failure message.
 func Receive[T any](t testing.TB, what string, ch <-chan T) (value T) {
 	t.Helper()
 	select {
@@ -34,7 +34,7 @@ func Receive[T any](t testing.TB, what string, ch <-chan T) (value T) {
 }
 
 // WaitFor calls a blocking function, such as the Wait method of a sync.WaitGroup, and fails the test if the call takes
-// more than two minutes. The what parameter describes the awaited event in the failure message.
+// more than two minutes. The string describes the awaited event in the failure message.
 //
 // The function runs in another goroutine, so it must not call t.Fatal. After a timeout, that goroutine keeps running.
 func WaitFor(t testing.TB, what string, block func()) {

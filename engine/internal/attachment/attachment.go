@@ -23,7 +23,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// marksTimeout limits how long check waits for the database when it can fall back on cached marker names.
+// marksTimeout limits how long [Marked.check] spends reading the names of marker files from the database. A marker file
+// shows that an attachment folder or bucket belongs to this database. The timeout applies only if there are cached
+// names to fall back on.
 const marksTimeout = time.Second
 
 // Marked wraps an attachment storage (a folder or bucket), and refuses to store or remove files if that storage does
@@ -64,15 +66,16 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 		return errmap.Wrap(err)
 	}
 
-	// Two engines may have recorded markers at the same time, and at least one engine will see both names here. If this
-	// engine's storage lacks the other marker or cannot be read, withdraw this engine's marker.
+	// Read the database again, because another server may have recorded a marker at the same time. At least one of the
+	// two servers will see both markers. If our storage lacks the other marker or cannot be read, remove our marker
+	// from the database.
 	marks, err = m.readMarks(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	if err := m.find(ctx, marks); err != nil {
-		// After a replacement this is the only marker, so keep it. With no marker recorded, any storage would pass the
-		// check.
+		// Keep our marker if it replaced the old ones and is the only one left. With no marker recorded, any storage
+		// would be accepted.
 		if replace && len(marks) == 1 {
 			return err
 		}
@@ -111,9 +114,9 @@ func (m *Marked) Remove(ctx context.Context, name string) error {
 	return m.Attachments.Remove(ctx, name)
 }
 
-// CheckForCopy verifies, before a backup, that the attachment storage belongs to the database. The database records the
-// names of marker files, and CheckForCopy returns ErrUnavailable if the storage lacks one. It always reads the names
-// afresh, and fails if it cannot.
+// CheckForCopy verifies, before a backup, that the attachment storage belongs to the database. The storage is
+// identified by marker files, whose names are recorded in the database. CheckForCopy returns ErrUnavailable if a marker
+// file is missing. It always reads the names afresh, and fails if it cannot.
 func (m *Marked) CheckForCopy(ctx context.Context) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {
@@ -135,11 +138,11 @@ func Wrap(err error) error {
 		WithHint("check the disk or the bucket that holds the attachments").About(errs.NounDocument).WithCause(err)
 }
 
-// check verifies that the attachment storage belongs to the database: the storage must have every marker file that the
-// database names. It reads the names on each call, because another engine may have replaced them.
+// check verifies that the attachment storage belongs to the database. The database keeps a list of marker files, and
+// the storage must contain all of them. The list is read on each call, because another engine may have changed it.
 //
-// The database server that holds the names may be down, which must not stop uploads in every district. In that case
-// check uses the names that it read last. If it has never read any, it succeeds.
+// An outage of the database server that holds the list must not stop uploads in every district. If the read fails,
+// check therefore uses the last list that it read, or succeeds if it has none.
 func (m *Marked) check(ctx context.Context) error {
 	known := m.known.Load()
 	if known == nil {

@@ -50,7 +50,8 @@ func (d *TypeDetector) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 
-	// Let the tail grow to twice the required size before trimming it, to avoid copying it on every write.
+	// For a ZIP file, also keep the last tailBytes bytes. Let d.tail grow to twice that size before trimming it, to
+	// avoid copying it on every write.
 	if len(d.tail) > 2*tailBytes {
 		d.tail = slices.Delete(d.tail, 0, len(d.tail)-tailBytes)
 	}
@@ -83,7 +84,7 @@ func (d *TypeDetector) Sample(file io.ReadSeeker, size int64) error {
 	return err
 }
 
-// ContentType returns the media type of the file that the detector has been given, or [UnknownType]. The inline result
+// ContentType returns the media type of the file that the detector has been given, or [UnknownType]. The second result
 // is true for images and PDFs, which a browser can safely display instead of downloading.
 func (d *TypeDetector) ContentType() (name string, inline bool) {
 	for _, known := range inlineTypes {
@@ -135,18 +136,19 @@ func officeType(end fileEnd) string {
 	return UnknownType
 }
 
-// fileEnd lets package zip list the files in an archive of which only the last bytes were kept. That is enough because
-// a ZIP archive has its directory at the end. The earlier bytes read as zeros, which also stops package zip from
-// loading a directory with millions of files.
+// fileEnd is an io.ReaderAt for a ZIP archive of which only the last bytes were kept. The earlier bytes read as zeros.
+// That is enough to list the archive's files, because its directory is at the end.
 //
-// Package zip still allocates a pointer for each file that the archive claims to have. That takes at most about a
-// quarter of the archive's size.
+// This also limits memory use, because a directory with millions of files does not fit in the tail and so cannot be
+// loaded. Package zip still allocates a pointer for each file that the archive claims to have, up to about a quarter of
+// the archive's size in all.
 type fileEnd struct {
 	tail []byte
 	size int64 // the size of the whole archive
 }
 
-// ReadAt implements [io.ReaderAt]. The bytes before the tail read as zeros.
+// ReadAt implements [io.ReaderAt]. Only the end of the file is available, in f.tail, so ReadAt returns zeros in place
+// of all earlier bytes.
 func (f fileEnd) ReadAt(b []byte, offset int64) (int, error) {
 	inTail := offset - (f.size - int64(len(f.tail)))
 	zeros := min(max(-inTail, 0), int64(len(b)))

@@ -14,8 +14,8 @@ type Breakdown struct {
 	// Spans divides the case's time into consecutive intervals, with no gaps or overlaps. They run from when the
 	// application was received to the result, or to the end of the history if the case is not yet resolved.
 	Spans []Span
-	// Visits lists each stay in a state, in order, including those after the result and those of any voided cases that
-	// this case replaces.
+	// Visits lists each stay in a state, in order, even after the result. If this case replaces voided (cancelled)
+	// cases, their stays are included.
 	Visits []*StateVisit
 	// Rows totals the spans for each step or wait, in the order in which they began.
 	Rows []*Row
@@ -30,8 +30,8 @@ type Breakdown struct {
 	// Shares lists how much of the delay each party caused, largest first. It is empty if the case is on time.
 	Shares []Share
 
-	// IsIncomplete is true if the journal of an awaited request or of a replaced case could not be read. Some overrun
-	// may then be missing.
+	// IsIncomplete reports that some delay may be missing, because a related journal could not be read: that of a child
+	// case that this case waited for, or of a voided case that it replaces.
 	IsIncomplete bool
 
 	history *history.History
@@ -68,14 +68,14 @@ func (a *Breakdown) Overrun() (sum time.Duration) {
 	return sum
 }
 
-// IsOwn reports whether p is a unit or an officer of the case's own district, or of the district into which that
-// district was merged. It returns false if p is charged for time spent on a child case rather than on this case.
+// IsOwn reports whether p is a unit or an officer of the case's own district. If that district was merged into another,
+// both count. It returns false if p stands for time spent on a child case (p.Request is set).
 func (a *Breakdown) IsOwn(p Party) bool {
 	return p.Unit != "" && p.Request == "" && !a.isOtherDistrict(p.District)
 }
 
-// isOtherDistrict reports whether district is neither the case's own district nor the district into which that district
-// was merged. It returns false for "".
+// isOtherDistrict reports whether the given district differs from the case's own. If the case's district A was merged
+// into B, both A and B count as its own. The result is false for "".
 func (a *Breakdown) isOtherDistrict(district string) bool {
 	h := a.history
 	at := h.Until
@@ -85,8 +85,8 @@ func (a *Breakdown) isOtherDistrict(district string) bool {
 	return district != "" && district != h.Case.District && district != h.DistrictAt(at)
 }
 
-// whole truncates t to a whole second. This also removes the [calendar.Tick] by which a timer expires after its due
-// date, and by which a configuration change takes effect after its timestamp.
+// whole truncates t to a whole second. Timers expire, and configuration changes take effect, one [calendar.Tick] after
+// their nominal time. Truncating removes that tiny offset too.
 func whole(t time.Time) time.Time { return t.Truncate(time.Second) }
 
 // running returns the working time in [from, to), excluding pauses. All times are first truncated to whole seconds.

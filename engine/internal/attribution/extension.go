@@ -15,14 +15,12 @@ type extension struct {
 }
 
 // keepOverrun stops an extension from erasing a step's overrun (time over budget) if the case was already late when the
-// extension was granted. Those who caused the delay then remain charged.
+// extension was granted. Those who caused the delay then remain responsible for it. The arguments are the step's totals
+// and those of the preceding steps.
 //
-// It adds up, in kept, the overrun that the step had at each such extension, and lowers the step's budget (row.Allowed)
-// to preserve it. For example, a step with a budget of 8 hours has used 12 when it is extended to 16, and it finishes
-// after 14. keepOverrun sets the budget to 10 hours, which keeps the overrun at 4. It records the 2 extra hours of
-// budget in row.regained.
-//
-// The last argument lists the rows of the preceding steps.
+// For example, a step with a budget of 8 hours has used 12, so it is 4 hours over. It is then extended to 16 hours, and
+// finishes after 14. keepOverrun lowers the budget (row.Allowed) to 10 hours, so that the step is still 4 hours over.
+// It sets row.regained to 2 hours, the increase from 8 to 10.
 func (a *Breakdown) keepOverrun(row *Row, earlier []*Row) {
 	visit := row.Spans[len(row.Spans)-1].Visit
 	if visit == nil || visit.total == nil || row.Allowed == 0 {
@@ -57,8 +55,8 @@ func (a *Breakdown) keepOverrun(row *Row, earlier []*Row) {
 // budgetUnder returns the time budget that a step had before the case's time limit was extended. It returns false if
 // the extension did not affect the step.
 //
-// The limit argument is the case's limit before the extension. The row totals the step's time, and the last argument
-// lists the rows of the preceding steps.
+// The arguments are the case's limit before the extension, the step's row in the breakdown, and the rows of the
+// preceding steps.
 func (a *Breakdown) budgetUnder(limit *sla.PastLimit, row *Row, earlier []*Row) (time.Duration, bool) {
 	if last := row.Spans[len(row.Spans)-1]; row.getsRest {
 		return a.restOfTotal(limit.Timer(), last, earlier), last.To.After(limit.Due)

@@ -14,16 +14,21 @@ import (
 const Whole = 1_000_000
 
 // Figure is one line of the delay statistics that reports add up across cases. An overrun is time used beyond a step's
-// time budget. What a line describes depends on which of Step and Party are set:
+// time budget. There are three kinds of line.
 //
-//   - With neither set, it describes whole cases. Count is the number of cases included in comparisons between
-//     districts. Over counts the late cases, but only by the fraction of each delay that the district itself caused and
-//     that was not excused.
-//   - With only Step set, it describes that step. Count is the number of cases that went through it, Over counts those
-//     with an overrun there, and Overrun is the total overrun.
-//   - With Party set, it describes that party's time in the step. Officers are merged into their units, and Step is ""
-//     for time outside any step. Overrun is the time charged to the party. For a unit, Count is how often it worked on
-//     the step, counted once per [Row]. Over adds up the unit's fraction of each row's overrun.
+// If neither Step nor Party is set, the line describes whole cases, for comparing districts. Count is the number of
+// cases, and Over counts the late ones. If the district is to blame for only half of a case's delay, that case counts
+// as half.
+//
+// If only Step is set, the line describes that step. Count is the number of cases that went through it, Over counts
+// those that overran, and Overrun is their total overrun.
+//
+// If Party is set, the line describes that party's time in the step, or outside any step if Step is "". Officers are
+// merged into their units.
+//
+//   - Overrun is the overrun that the party caused.
+//   - For a unit, Count is how often it worked on the step (once per [Row]).
+//   - For a unit, Over counts the times that the step overran. Causing half of an overrun counts as half.
 type Figure struct {
 	Step  string
 	Party Party
@@ -34,11 +39,13 @@ type Figure struct {
 // [Figure].
 type Amounts struct {
 	Count int64
-	// Over counts the late cases or steps. Over and Excused can include fractions, so they are in millionths; see
-	// [Whole].
+	// Over counts the late cases or steps. The count can be fractional, so it is stored in millionths; see [Whole].
 	Over int64
-	// Excused sums the fractions of late cases' delay that were excused or caused by an outside body. Refused counts
-	// the refused, withdrawn and transferred cases. Both are set only in a Figure that describes whole cases.
+	// These two fields are set only in a Figure that describes cases rather than steps:
+	//
+	//   - Excused counts, in millionths, the late cases whose delay was excused or was caused by an outside body. A
+	//     case with half of its delay excused counts as half a case.
+	//   - Refused counts the refused, withdrawn and transferred cases.
 	Excused, Refused int64
 	Overrun          time.Duration
 }
@@ -92,9 +99,9 @@ func (a *Breakdown) IsInRate() bool {
 	return a.IsLate() || (hadDueDate && c.Outcome != procedure.Transferred)
 }
 
-// Figures returns the case's contribution to the delay statistics for the day given by [Breakdown.CountsOn]. It is
-// based on [Breakdown.ReportedRows], but omits waits for requests (child cases), because each request has figures of
-// its own.
+// Figures returns the case's contribution to the delay statistics for the day given by [Breakdown.CountsOn]. A slow
+// step counts as over budget only if it contributed to a missed due date; see [Breakdown.ReportedRows]. Waits for child
+// cases are omitted, because each child has figures of its own.
 //
 // The caller must skip confidential cases, and voided cases that are excluded from statistics.
 func (a *Breakdown) Figures() []Figure {
@@ -112,10 +119,12 @@ func (a *Breakdown) Figures() []Figure {
 	return all
 }
 
-// ReportedRows returns a.Rows as reports use them: each row keeps only the overrun (time over budget) that contributed
-// to a missed due date, either the case's own or that of a child case for which it waited. For example, if signing
-// takes 3 hours longer than allowed but the result is on time, the row for signing has no overrun and no charges.
-// a.Rows is not modified.
+// ReportedRows returns a.Rows, the time totals for each step or wait, with harmless overruns removed. An overrun is
+// time over budget. For example, if signing takes 3 hours too long but the result is on time, the row for signing shows
+// no overrun and blames nobody.
+//
+// An overrun is kept if it contributed to a missed due date, either of this case or of a child case that it waited for.
+// a.Rows is not modified, but the result shares the unchanged rows with it.
 func (a *Breakdown) ReportedRows() []*Row {
 	rows := slices.Clone(a.Rows)
 	for i, row := range rows {
@@ -131,8 +140,9 @@ func (a *Breakdown) ReportedRows() []*Row {
 	return rows
 }
 
-// chargesOfLateRequests returns the elements of r.Charges that come from late requests. A request is a child case, and
-// is late if it missed its own due date. The result is nil unless r is a row in which the case waited for requests.
+// chargesOfLateRequests returns the shares of blame for delay (r.Charges) that come from late child cases. A child case
+// is late if it missed its own due date. The result is nil unless r is a period in which the case waited for its
+// children.
 func (r *Row) chargesOfLateRequests() (late Charges) {
 	for _, charge := range r.Charges {
 		isLateSource := func(request *Request) bool {
@@ -163,13 +173,15 @@ func (a *Breakdown) isCompared() bool {
 // caseAmounts returns the statistics for the case as a whole, as opposed to those for one of its steps. Refused is 1 if
 // the case was refused, withdrawn or transferred.
 //
-// For a late case, Excused is the fraction of the delay that a head excused or an outside body caused. Over is the
-// fraction that remains after also subtracting other districts' delay. Both are in millionths.
+// For a late case, it also sets two fractions of the delay, in millionths:
+//
+//   - Excused is the part that a head excused or an outside body caused.
+//   - Over is this district's part: all the rest, except what other districts caused.
 func (a *Breakdown) caseAmounts() Amounts {
 	amounts := Amounts{Count: 1}
 
-	// A case whose refusal is waiting to be collected has no Outcome yet. It is already resolved, however, and so is
-	// counted.
+	// Count a refusal as soon as it is ready. The case's Outcome is still empty while the refusal is waiting for the
+	// applicant to collect it.
 	c := a.history.Case
 	awaitsCollectionOfRefusal := !c.Ended() && !a.history.Resolved.IsZero() && a.history.Refusal() != nil
 	isWithdrawn := c.Outcome == procedure.Withdrawn || c.IsTransferred()
@@ -182,7 +194,8 @@ func (a *Breakdown) caseAmounts() Amounts {
 
 	var total, excused, elsewhere time.Duration
 	for _, share := range a.Shares {
-		// A case that is late by zero working time may have a single share of zero, so count at least a second.
+		// A case can be late before any more working time has passed, as on the evening of its due date. Its only share
+		// may then be zero, so give each share a weight of at least a second.
 		weight := max(share.Time, time.Second)
 		total += weight
 		switch party := share.Party; {
@@ -224,9 +237,11 @@ func (f *figures) add(step string, party Party, amounts Amounts) {
 	line.Amounts = line.Plus(amounts)
 }
 
-// addStep adds row's overrun (time over budget) to the case's line of statistics for that step. If there is an overrun,
-// the line counts one late case: its Over field is set to [Whole], the fixed-point value of 1. The case is counted once
-// per step, even if the step has several rows. A row without a step is ignored.
+// addStep adds the time that a case spent in one step to the statistics for that step. The row describes that time, and
+// is ignored if it names no step.
+//
+// A step may have several rows, but the case is counted only once. If any of those rows ran over budget, Over is set to
+// [Whole], meaning one late case.
 func (f *figures) addStep(row *Row) {
 	if row.Step == "" {
 		return

@@ -16,8 +16,8 @@ type Party struct {
 	District, Unit, Officer string
 	// Agency is the title of an outside body.
 	Agency i18n.Text
-	// Request is the number of the child case in which the party spent the time, or "" for time in the case itself. A
-	// [Share] that combines several child cases names the first.
+	// Request is the number of the child case in which the party spent the time, or "" for time in the case itself. If
+	// the time comes from several child cases, as it can in a [Share], Request names the first.
 	Request string
 }
 
@@ -74,7 +74,8 @@ func (c Charges) WithoutOfficers() (merged Charges) {
 	return merged
 }
 
-// Add adds amount, which may be negative, to p's charge. If p's charge becomes zero, p is removed from c.
+// Add adds the given amount, which may be negative, to the time for which party p is responsible. If that time becomes
+// zero, p is removed from c.
 func (c *Charges) Add(p Party, amount time.Duration) {
 	i := slices.IndexFunc(*c, func(charge Charge) bool { return charge.Party == p })
 	if i < 0 {

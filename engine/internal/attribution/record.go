@@ -16,8 +16,8 @@ import (
 // recorder performs the first stage of computing a [Breakdown]. It reads a case's entries, with all corrections
 // applied, and divides the case's time into spans (intervals with one responsible party).
 //
-// It also collects the rulings, by which unit heads excuse periods or charge them to units. The caller then applies
-// those rulings and sets each span's Time.
+// It also collects rulings. A ruling is a head's decision on which unit, if any, is to blame for a delay. The caller
+// then applies the rulings and sets each span's Time.
 type recorder struct {
 	spans    []Span
 	visits   []*StateVisit
@@ -34,8 +34,9 @@ type recorder struct {
 	ownVisits map[visitKey]*StateVisit
 }
 
-// record reads the entries of h and appends the case's spans (intervals with one responsible party), state visits,
-// requests and rulings to r. If the case replaces a voided (cancelled) case, the voided case is recorded first.
+// record reads the entries of h, and adds to r what is needed for the case's time breakdown. Chiefly it divides the
+// case's time into spans, which are intervals with one responsible party. If the case replaces a voided (cancelled)
+// case, the voided case is recorded first.
 func (r *recorder) record(h *history.History) {
 	if !h.Case.Predecessor.ReceivedAt.IsZero() { // the case replaces a voided case, and inherits its time of receipt
 		r.recordReplaced(h)
@@ -56,24 +57,24 @@ func (r *recorder) record(h *history.History) {
 		}
 		gap := r.gapOf(e)
 
-		// An entry may take effect inside a gap, as an automatic transition does after documents that were entered
-		// late. Start its span at the end of the gap, because the next assignee could not work before then.
+		// A gap is the delay between an event and its recording. Suppose that documents arrive on Monday but are
+		// entered on Wednesday, and the resulting transition is dated Monday. The next span must start on Wednesday,
+		// because its assignee could not work before then.
 		endOfGaps = calendar.Later(endOfGaps, gap.To)
 		at := calendar.Later(whole(e.EffectiveAt()), endOfGaps)
 		r.addPeriod(e.Machine, e.Before, previous, now, calendar.Later(now, at))
 		now = calendar.Later(now, at)
 
-		// These entries change the case's state or what it waits for. If such an entry is backdated, discard the spans
-		// recorded after its effective time. Entries from the parent case qualify only if they suspend or resume this
-		// case; the parent's other changes have the kind RequestChanged.
+		// A backdated entry may change the case's state or what it waits for. The spans already recorded after its date
+		// are then wrong, so discard them. Do the same when the parent case suspends or resumes this one.
 		pausesWithParent := e.IsFromParent() && e.Kind != journal.RequestChanged
 		if e.Kind.ChangesState() || e.Kind == journal.Supplied || pausesWithParent {
 			r.cut(at)
 			now = at
 		}
-		// If the parent case extends an overdue step, start a new visit (stay in a state), so that the overrun so far
-		// remains charged. The extension may be delivered late, so never start that visit before the current step
-		// began.
+		// If the parent case gives more time to an overdue step, count the rest of the step separately, so that the
+		// delay so far is not erased. The extension may have been delivered late, so do not let it take effect before
+		// the step began.
 		if from := calendar.Later(at, whole(e.Before.StepTimer.Started)); r.extendsOverdueStep(e, from) {
 			r.cut(from)
 			now = from
@@ -86,10 +87,12 @@ func (r *recorder) record(h *history.History) {
 	r.addPeriod(h.Machine, h.Case, previous, now, calendar.Later(now, whole(h.Until)))
 }
 
-// note updates r's record of visits (stays in a state) and requests (child cases) for entry e. The entry may end or
-// extend the current visit, mark it overdue or handed to somebody else, or open child cases. If the entry withdraws an
-// incorrect result that was waiting for collection, note increments r.reissues. The caller records the elapsed time
-// separately.
+// note records the effects of entry e, other than the time that has passed:
+//
+//   - what happened to the current step: it ended, became overdue, was left to somebody else, or was extended;
+//   - whether the case's result was taken back to be issued again;
+//   - any child cases that e opened;
+//   - any steps that a migration renamed.
 func (r *recorder) note(e *history.Entry) {
 	switch {
 	case !e.Before.Started() || e.Before.Ended(): // the case was in no state visit
@@ -136,10 +139,8 @@ func passesOn(e *history.Entry) bool {
 }
 
 // markPassedOn is called when the assignee leaves the current step to somebody else, for example by forwarding the
-// case. It sets isPassedOn on the spans recorded so far for that step. If the step exceeds its time budget, those spans
-// are then charged before the next assignee's.
-//
-// Only the spans that share the given visit's [Row] are marked.
+// case. It sets isPassedOn on the time recorded so far against that step's budget. If the budget is exceeded, those who
+// passed the case on are then blamed before the next assignee.
 func (r *recorder) markPassedOn(visit *StateVisit) {
 	row := keyOf(&Span{Visit: visit}, 0)
 	for i := range r.spans {
@@ -195,8 +196,8 @@ func (r *recorder) cut(at time.Time) {
 // gapOf returns the gap that entry e reveals. A gap is a past period that the journal did not record correctly at the
 // time, such as the time between receiving papers and entering them, or between a mistaken ending and the reopening.
 //
-// If there is no gap, the result's From and To are zero. A ReceivedEarlier entry has a gap only if it corrects the
-// application's time of receipt and has not been superseded (StatedReceipts).
+// The result's From and To are zero if there is no gap. They are also zero if e corrects the time at which the
+// application was received, but a later correction has superseded e.
 func (r *recorder) gapOf(e *history.Entry) Span {
 	// If the time at which the applicant supplied documents was corrected later, use the corrected time.
 	if came := r.history.CorrectedSupply(e); !came.IsZero() {
@@ -208,7 +209,8 @@ func (r *recorder) gapOf(e *history.Entry) Span {
 		return Span{}
 	}
 
-	// Documents that were entered late end the wait from the time they arrived, even if no transition follows.
+	// If the applicant's documents were entered late, the gap runs from their arrival to their entry, even if no
+	// transition follows.
 	if e.Kind == journal.Supplied && e.EffectiveAt().Before(e.At) {
 		came, entered := whole(e.Effective), whole(e.At)
 		return Span{From: came, To: entered, Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee}
@@ -250,7 +252,8 @@ func (r *recorder) addGap(e *history.Entry, gap Span) {
 // The time is attributed to the unit that entered the application late. No unit is responsible if the application
 // predates the district's adoption of the procedure; the span's reason is then [Backlog].
 func (r *recorder) addEarlierReceipt(gap Span) {
-	// Stop at the first span, because a replaced case or an earlier backdating may already cover some of this time.
+	// End the gap where the recorded time begins. Part of the gap may already be covered, by an earlier correction or
+	// by a voided case that this one replaces.
 	if len(r.spans) > 0 {
 		gap.To = r.spans[0].From
 	}
@@ -273,18 +276,22 @@ func (r *recorder) addEarlierReceipt(gap Span) {
 func (r *recorder) addReopeningGap(reopening *history.Entry, gap Span) {
 	h := r.history
 
-	// No work was cut short if the case ended only because a child case was ended by mistake, or because its result was
-	// wrongly recorded as collected. Record the gap as a continued wait.
+	// The case may have been only waiting when it was ended: either for a child case, which was itself ended by
+	// mistake, or for the applicant to collect the result. No work was cut short, so record the gap as part of that
+	// wait.
 	if reopening.IsReturnToWait() || h.UndoesHandOver(reopening) {
 		machine, waiting := h.After(reopening)
 		r.addPeriod(machine, waiting, reopening.Seq, gap.From, gap.To)
 		return
 	}
 
-	// The unit is at fault if an officer ended the case. It is also at fault if the case is another office's request
-	// and timed out unanswered, because reopening must not erase that delay. Nobody is charged for any other ending.
-	// Nor is anybody charged if the case would have been suspended anyway, except under the first edition of the
-	// engine's rules.
+	// Blame the unit in two situations:
+	//
+	//   - An officer ended the case.
+	//   - The case is another office's request, and timed out unanswered. Reopening must not erase that delay.
+	//
+	// Even then, blame nobody if the case would have been suspended anyway. Entries made under the oldest rules
+	// (FirstRulesEdition) do not get this exception.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Cause{Reason: Waiting}
 	staysSuspended := gap.Wait == journal.WaitSuspended && reopening.Rules > journal.FirstRulesEdition
@@ -297,8 +304,8 @@ func (r *recorder) addReopeningGap(reopening *history.Entry, gap Span) {
 }
 
 // isLateSilence reports whether the given entry automatically ended a request (child case) because its office did not
-// answer in time. Lateness is judged by the corrected calendar, so a holiday declared afterwards can make the result
-// false.
+// answer in time. It returns false if the office turns out not to have been late, for example because a holiday was
+// declared afterwards.
 func (r *recorder) isLateSilence(ending *history.Entry) bool {
 	c := ending.Before
 	if ending.Actor != journal.Engine || c.Parent.Case == "" || c.Wait != "" {
@@ -309,10 +316,10 @@ func (r *recorder) isLateSilence(ending *history.Entry) bool {
 	return limit != nil && r.history.WasLateAt(limit, ending.EffectiveAt())
 }
 
-// unrecordedBy returns who is responsible for a gap, a period that went unrecorded because somebody entered the case
-// late or ended it by mistake. The actor is the id of that person.
+// unrecordedBy returns who is responsible for a period that went unrecorded because the given actor entered the case
+// late or ended it by mistake.
 //
-// Normally the unit in gap.Assignee is responsible, or nobody if that unit is empty. An actor with an id of the form
+// Normally that is the unit in gap.Assignee, or nobody if no unit is set. An actor with an id of the form
 // "district:officer" works at another district's front desk, and that district is then responsible.
 func (r *recorder) unrecordedBy(actor string, gap *Span) Cause {
 	if district, _, isOtherDesk := strings.Cut(actor, ":"); isOtherDesk {
@@ -325,7 +332,7 @@ func (r *recorder) unrecordedBy(actor string, gap *Span) Cause {
 }
 
 // unit returns the Party for the unit with the given id. Its District is the district that was handling the case at the
-// given time, which changes after a merger.
+// given time. The time matters because a merger moves cases to another district.
 func (r *recorder) unit(id string, at time.Time) Party {
 	return Party{Kind: UnitParty, District: r.history.DistrictAt(at), Unit: id}
 }
@@ -359,8 +366,8 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 		r.spans[i].IsReplaced = true
 	}
 
-	// So far, r.rulings holds only the decisions of heads to excuse or reassign time in the voided case. End them at
-	// the void, because their authors' permission was checked only against that case.
+	// A unit head may have decided who is to blame for periods of delay in the voided case (r.rulings). Cut those
+	// periods off at the voiding, because the head's permission was checked only for that case.
 	for i := range r.rulings {
 		terms := &r.rulings[i].terms
 		terms.To = calendar.Earliest(terms.To, voidedAt)
@@ -373,11 +380,12 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 	r.spans = append(r.spans, gap)
 }
 
-// addCancelledRefusal records the time lost to a refusal that was later taken back by voiding (cancelling) the case and
-// entering the application again. It does nothing if the voided case was not refused.
+// addCancelledRefusal records the time lost when an application was wrongly refused. To undo the refusal, the office
+// voided (cancelled) the case and opened a replacement. addCancelledRefusal does nothing if the voided case was not
+// refused.
 //
-// The refusal stopped a timer, but the replacement case continues that timer as if it had never stopped. The time from
-// the refusal to the void therefore counts, and is attributed to the unit that refused.
+// The replacement continues the original timer as if the refusal had never stopped it. The time from the refusal to the
+// voiding therefore counts, and is blamed on the unit that refused.
 func (r *recorder) addCancelledRefusal(voided *history.History, replacement *casefile.Case) {
 	voidedAt := replacement.Predecessor.Ended
 	refusal := voided.Refusal()

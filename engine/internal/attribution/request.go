@@ -21,22 +21,24 @@ type Request struct {
 	Number string
 	// From is when the request was made. To is when it ended, or zero while it is open.
 	From, To time.Time
-	// Wait is the row of the parent's last wait for this request, or nil if the parent never waited for it.
+	// Wait is the row of the parent's breakdown that covers its last wait for an answer. It is nil if the parent never
+	// waited for this request.
 	Wait *Row
-	// Breakdown is the child's own time breakdown, in the calendar of the child's district. It stops at the end of
-	// Wait, if there is one. It is nil if the child cannot be read.
+	// Breakdown shows how the child's own time was spent, in the calendar of the child's district. If the parent waited
+	// for the child, time after the last wait is omitted. Breakdown is nil if the child cannot be read.
 	Breakdown *Breakdown
 
 	child history.Relative
 	// office is the title of the office that was asked, or else the name of the request.
 	office i18n.Text
-	// visit is the parent's visit to the state that made the request. It is set only if the other office carries out
-	// that state's steps (IsSteps), or if an officer chose the office (IsBinding).
+	// visit is the parent's stay in the state that made the request. It is set only if that state's work is delegated
+	// to the other office (IsSteps), or if an officer chose which office to ask (IsBinding).
 	visit *StateVisit
-	// wanted and late are set only if an officer chose which office to ask (IsBinding). The first lists the periods in
-	// which the answer was outstanding, and the second the periods in which it was also overdue. Each period is judged
-	// by the due date in force at the time, so that a later extension does not shift the office's delay to the officer
-	// who asked.
+	// Request.wanted lists the periods in which the answer was outstanding, and Request.late those in which it was also
+	// overdue. Both are set only if an officer chose which office to ask (IsBinding).
+	//
+	// An overdue period stays listed even if the due date is later extended. Otherwise the blame for it would shift to
+	// the officer who asked.
 	wanted, late []calendar.Pause
 	// waits lists the rows of all the parent's waits for this request, in order. The last is Wait.
 	waits []*Row
@@ -61,14 +63,13 @@ func (r *recorder) addRequest(e *history.Entry, made *journal.ChildRequest) {
 	r.requests = append(r.requests, request)
 }
 
-// isAwaitedIn reports whether the parent case was waiting for request r (a child case) during the given span. The
-// request must have been open then. The other conditions depend on the kind of request:
+// isAwaitedIn reports whether the parent case was waiting for request r (a child case) during the given span. Normally
+// that is so if r was open and the parent was in a state that waits for child cases. Two kinds of open request have
+// other rules:
 //
-//   - An optional opinion, which an officer chose to ask for (IsAdvisory), is awaited only once it is overdue. The
-//     parent must still be in the step that asked, or in a state that waits for requests.
-//   - A request that another office carry out the steps of a state (IsSteps) is awaited only during the visit to that
-//     state in which it was made.
-//   - Any other request is awaited while the parent is in a state that waits for requests.
+//   - An opinion that an officer chose to ask for (IsAdvisory) counts only once it is overdue. It then counts in the
+//     step that asked for it, as well as in a waiting state.
+//   - A request that delegates a step to another office (IsSteps) counts only until the parent leaves that step.
 func (r *Request) isAwaitedIn(span *Span) bool {
 	isOpen := r.isOpenIn(span)
 	isWait := span.Wait == string(procedure.WaitsForChild)
@@ -91,12 +92,12 @@ func (s *Span) overlaps(period calendar.Pause) bool {
 	return period.From.Before(s.To) && period.To.After(s.From)
 }
 
-// splitByOpinions splits a span at the times when responsibility for it may pass to another office, or back. An officer
-// may choose to ask another office for an opinion (IsBinding), and that office becomes responsible once the opinion is
-// overdue. The argument c is the state of the case during the span.
+// splitByOpinions splits a span of a case's time wherever blame for delay may pass to another office, or back. If an
+// officer chooses to ask an office for an opinion, that office is to blame while its answer is overdue. Such requests
+// have IsBinding set. The argument c is the case as it was during the span.
 //
-// splitByOpinions also updates each such request that is still unanswered. It adds the span to request.wanted, the
-// periods in which the answer was outstanding. It adds any overdue part to request.late.
+// For each such request, splitByOpinions also records when in the span the answer was outstanding (request.wanted) and
+// overdue (request.late).
 func (r *recorder) splitByOpinions(span Span, c *casefile.Case) []Span {
 	var bounds []time.Time
 	for _, request := range r.requests {
@@ -109,9 +110,8 @@ func (r *recorder) splitByOpinions(span Span, c *casefile.Case) []Span {
 		}
 
 		request.wanted = append(request.wanted, calendar.Pause{From: span.From, To: span.To})
-		// The opinion never counts as overdue while the asked unit itself has the case, so that officers cannot avoid
-		// blame by asking their own unit. Nor does it if this district's front desk records the other office's answer
-		// (AtDesk).
+		// Do not shift the blame if officers asked their own unit, because that would let them escape it. Nor does it
+		// shift if this district's front desk has the job of recording the other office's answer (AtDesk).
 		isOwn := request.AtDesk != "" || (!request.InOtherDistrict && request.Unit == c.Assignee.Unit)
 		if from := calendar.Later(span.From, whole(child.Due)); from.Before(span.To) && !isOwn {
 			request.late = append(request.late, calendar.Pause{From: from, To: span.To})
@@ -128,9 +128,11 @@ func (r *recorder) splitByOpinions(span Span, c *casefile.Case) []Span {
 	return split(span, append(bounds, r.arrivals()...))
 }
 
-// isProlonged reports whether the case's own unit has made a wait last longer than its time limit, by asking for an
-// extra opinion. That is so if the span starts at or after the due date of the waiting state, and an opinion that an
-// officer chose to request is still unanswered.
+// isProlonged reports whether the case's own unit is responsible for a delay while the case waits for other offices. It
+// is true if both of these hold during the given span:
+//
+//   - The wait is past its due date.
+//   - An extra opinion, which the unit chose to ask for, is still outstanding.
 func (r *recorder) isProlonged(span *Span) bool {
 	isPending := func(request *Request) bool {
 		return request.isOpenIn(span) && slices.ContainsFunc(request.wanted, span.overlaps)
@@ -138,14 +140,15 @@ func (r *recorder) isProlonged(span *Span) bool {
 	return !span.From.Before(whole(span.Visit.Due)) && slices.ContainsFunc(r.requests, isPending)
 }
 
-// ProlongsWait reports whether s is extra waiting time caused by the case's own unit, which asked another office for an
-// opinion and gave it longer than the waiting state's time limit.
+// ProlongsWait reports whether s is extra waiting time that the case's own unit caused. For example, a procedure allows
+// 5 days for other offices to answer, but the unit asks for an additional opinion and allows 8. Waiting for that
+// opinion on days 6 to 8 is then the unit's responsibility.
 func (s *Span) ProlongsWait() bool {
 	return s.Wait == string(procedure.WaitsForChild) && s.Unruled.Reason == Unassigned
 }
 
-// AwaitsLateOffice reports whether s lies in a working step but is attributed to another office, because an opinion
-// that an officer requested from that office is overdue.
+// AwaitsLateOffice reports whether the time in s is blamed on another office although the case was not in a waiting
+// state. That happens when an officer has asked that office for an opinion, and the answer is overdue.
 func (s *Span) AwaitsLateOffice() bool {
 	return s.Wait == "" && (s.Unruled.Reason == Asked || s.Unruled.Reason == Outside)
 }
@@ -161,9 +164,9 @@ func (a *Breakdown) StepsRequestsIn(span *Span) (requests []*Request) {
 	return requests
 }
 
-// arrivals returns the time at which each request (child case) recorded so far reached the office that was asked. A
-// request arrives when its child case is opened. That can be some time after it was made, if another district had not
-// yet agreed to answer.
+// arrivals returns the arrival times of the requests in r.requests. A request asks another office for work, and arrives
+// when a child case is opened for it. That can be some time after the request was made, if the office's district had
+// not yet agreed to answer.
 func (r *recorder) arrivals() (all []time.Time) {
 	for _, request := range r.requests {
 		if child := request.child.History; child != nil {
@@ -173,8 +176,8 @@ func (r *recorder) arrivals() (all []time.Time) {
 	return all
 }
 
-// hasArrived reports whether the request had reached the office that was asked by the start of the span. A request
-// arrives when its child case is opened.
+// hasArrived reports whether a request to another office had already arrived there when the span began. A request
+// arrives when a child case is opened for it.
 //
 // The child's history may be unavailable. The request then counts as having arrived, unless the child belongs to
 // another district whose cases are not in this store.
@@ -185,11 +188,12 @@ func (r *Request) hasArrived(span *Span) bool {
 	return !whole(r.child.Case.Opened).After(span.From)
 }
 
-// attributeWait returns the cause of a span in which the case may have been waiting for requests (child cases) to other
-// offices. If it was waiting for none, attributeWait returns its second argument.
+// attributeWait decides who is responsible for a span of time in which the case waited for other offices to answer its
+// requests. If the case waited for no request, it returns its second argument.
 //
-// If an awaited request had reached its office, the reason is [Asked], and the request's own breakdown says who is
-// responsible. If none had arrived yet, the reason is [Outside], and the office is treated as an outside body.
+// If an awaited request had reached its office, the reason is [Asked]. No party is named, because the request is a
+// child case whose time is attributed separately. If no request had arrived yet, the reason is [Outside], and the
+// office is treated as an outside body.
 func (r *recorder) attributeWait(span *Span, otherwise Cause) Cause {
 	outside := otherwise
 	for _, request := range r.requests {
@@ -204,11 +208,12 @@ func (r *recorder) attributeWait(span *Span, otherwise Cause) Cause {
 	return outside
 }
 
-// addRequests links each request (child case) in a.Requests to the rows in which the case waited for it, and computes
-// the request's own breakdown. It sets a.IsIncomplete if the journal of an awaited request could not be read.
+// addRequests adds the details of a case's requests (child cases) to the breakdown of its time. It links each request
+// to the rows that show the time spent waiting for it, and computes a separate breakdown for the request. It sets
+// a.IsIncomplete if the journal of an awaited request could not be read.
 func (a *Breakdown) addRequests() {
-	// If this case is itself a request, its breakdown stops when its parent stopped waiting, which may be before its
-	// history ends. Drop the requests that it made after that.
+	// Drop the requests that were made after the end of the breakdown. The breakdown of a child case ends when its
+	// parent stops waiting, although the child may carry on.
 	a.Requests = slices.DeleteFunc(a.Requests, func(r *Request) bool { return r.From.After(a.until) })
 
 	for _, request := range a.Requests {
@@ -239,12 +244,13 @@ func (a *Breakdown) addRequests() {
 	}
 }
 
-// chargeToRequests sets Overrun and Charges for a row in which the case waited for requests (child cases). Requests run
-// in parallel, so the row's overrun (time over budget) is the largest overrun of any one request. It cannot exceed the
-// time spent waiting for that request. The overrun is then divided in proportion to the requests' own charges.
+// chargeToRequests works out how much delay arose while the case waited for requests (child cases), and who caused it.
+// It sets Overrun and Charges in the row for that wait.
 //
-// For example, if two requests overrun by 30 and 10 hours, the wait has an overrun of 30 hours. The first request is
-// charged 22.5 hours, and the second 7.5.
+// Requests run in parallel, so the wait's overrun (time over budget) is the largest overrun of any one request. It
+// cannot exceed the time spent waiting for that request. The blame is shared in proportion to the requests' overruns.
+// For example, if two requests overrun by 30 and 10 hours, the wait overruns by 30. The first request is blamed for
+// 22.5 hours, and the second for 7.5.
 func (a *Breakdown) chargeToRequests(wait *Row) {
 	var weights Charges
 	for _, request := range wait.Requests {
@@ -261,9 +267,9 @@ func (a *Breakdown) chargeToRequests(wait *Row) {
 	wait.Charges.divide(wait.Overrun, weights)
 }
 
-// ChargesElsewhere returns the part of r's overrun (time over budget) that arose in requests to other districts. It
-// returns nil unless r is a wait for requests (child cases). Each charge names the office that was asked, as if it were
-// an outside body. These charges are not part of the statistics of the case's own district.
+// ChargesElsewhere returns the part of a step's overrun (time over budget) that was caused by offices in other
+// districts. It returns nil unless the step waited for answers to requests (child cases). Each element names the office
+// that was asked, as if it were an outside body. This time is left out of the statistics of the case's own district.
 func (r *Row) ChargesElsewhere() (offices Charges) {
 	for _, request := range r.Requests {
 		for _, charge := range r.Charges {
@@ -285,12 +291,12 @@ func (r *Request) officeTitle() i18n.Text {
 	return i18n.T("%s (%s)", r.child.UnitTitle(r.AskedUnit().Unit), r.child.DistrictTitle())
 }
 
-// waitedEarlier returns how long the parent case had already waited for request r before its last wait began. A parent
-// can wait for one request several times. If only the last wait counted, a brief second wait would erase the delay
+// waitedEarlier returns the total length of the parent case's waits for an answer to r, except the last wait. A parent
+// can wait for the same answer several times. If only the last wait counted, a brief second wait would erase the delay
 // caused during the first.
 //
-// The result excludes time already charged as an overrun of the earlier waits, so that no hour is charged twice. Their
-// Overrun must therefore already be set.
+// Each wait's Overrun is subtracted, because that time has already been counted as delay. The Overrun fields must be
+// set before the call.
 func (r *Request) waitedEarlier() (sum time.Duration) {
 	for _, wait := range r.waits[:len(r.waits)-1] {
 		sum += wait.Used - wait.Overrun
@@ -320,7 +326,7 @@ func (a *Breakdown) StepsAffectedByRequests() (steps []string) {
 
 // AskedUnit returns the unit to which the request was sent. r.Breakdown must not be nil.
 func (r *Request) AskedUnit() Party {
-	// r.Unit is empty if the child's own procedure chose the unit.
+	// A request runs as a child case. If the child's own procedure chose the unit, r.Unit is empty.
 	unit := cmp.Or(r.Unit, r.child.Entries[0].Assignee.Unit)
 	return Party{Kind: UnitParty, District: r.District, Unit: unit}
 }
@@ -328,9 +334,8 @@ func (r *Request) AskedUnit() Party {
 // IsConfidential reports whether the request's child case is confidential. r.Breakdown must not be nil.
 func (r *Request) IsConfidential() bool { return r.child.Machine.Confidential }
 
-// OwnCharge returns the overrun (time over budget) charged to the given party in the request's own child case, over
-// that case's whole life. This can be more than the party is charged in the parent case, because the child may continue
-// after the parent stops waiting.
+// OwnCharge returns the whole overrun (time over budget) that a party caused in the request's child case. The parent's
+// breakdown may show less, because the child can continue after the parent has stopped waiting for it.
 //
 // The party must come from r.Wait.Charges, and r.Breakdown must not be nil.
 func (r *Request) OwnCharge(party Party) (sum time.Duration) {
@@ -343,12 +348,12 @@ func (r *Request) OwnCharge(party Party) (sum time.Duration) {
 	return sum
 }
 
-// charges returns the overruns (time over budget) that request r passes on to its parent case, by party. The argument
-// is the breakdown of the request's child case. Officers are merged into their units, because officers are held
-// responsible in the child case itself.
+// charges returns who delayed a request to another office, and by how much. The request runs as a child case, and the
+// argument says how that child's time was spent. The result is for the parent case. An officer's delay is listed under
+// the officer's unit, because individual officers are held responsible in the child case itself.
 //
-// A request to another district passes on only its total, which is charged to the unit that was asked. This keeps that
-// district's decisions on who caused a delay from changing this district's figures.
+// If the request went to another district, the unit that was asked is blamed for the whole delay. This keeps that
+// district's decisions about blame from changing this district's figures.
 func (r *Request) charges(own *Breakdown) (all Charges) {
 	if r.InOtherDistrict {
 		all.Add(r.AskedUnit(), own.Overrun())

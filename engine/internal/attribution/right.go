@@ -10,21 +10,26 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// CheckRuling checks whether an officer may make the given ruling, as of the end of the case's history, and returns nil
-// if so. A ruling excuses a period of the case, charges a period to a unit, or revokes an earlier ruling. The engine
-// passes the result on in [decider.RulingInput], and an audit repeats the check.
+// CheckRuling returns nil if an officer may make the given ruling, as of the end of the case's history. A ruling
+// decides who is to blame for a period of delay (a unit, or nobody), or revokes an earlier ruling. The engine puts the
+// result in [decider.RulingInput], and an audit repeats the check.
 //
-// The author must head a unit above every unit that gains or loses time. For a dissolved unit, its successors count
-// instead. The head of a top-level unit may also rule on that unit's own time, and on time that belongs to no unit of
-// the district, such as an outside body's.
+// The officer needs authority over every party whose blame is affected:
+//
+//   - For most units, the officer must head a unit above that one.
+//   - For a top-level unit, the officer must be its head.
+//   - For a dissolved unit, the officer needs authority over all its successors.
+//   - For time that belongs to no unit of the district, such as an outside body's, the officer must head a top-level
+//     unit.
 func (a *Breakdown) CheckRuling(author string, ruling *journal.Ruling) *casefile.Refusal {
 	h := a.history
 	if ruling.Revokes != 0 && a.effectiveRuling(ruling.Revokes) == nil {
 		return refuseRevocation(h, ruling.Revokes)
 	}
 
-	// If a replaced case cannot be read, its spans name no party, so permission to rule on them cannot be checked.
-	// Refuse, because the ruling would apply to those spans once they can be read again.
+	// The ruling may cover time inherited from a voided case whose journal cannot be read at present. It is then
+	// unknown whose time that was, so the officer's authority cannot be checked. Refuse, or the ruling would take
+	// effect unchecked once the journal is readable.
 	terms := a.termsOf(ruling)
 	if a.lacksReplaced && terms.From.Before(whole(h.Case.Opened)) {
 		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: textReplacedUnread}
@@ -63,12 +68,14 @@ func (a *Breakdown) MayRuleOn(officer string, span *Span) bool {
 }
 
 // IsOnOwnTime reports whether the author of a ruling has a conflict of interest, so that an audit can flag the ruling.
-// A ruling is a decision to excuse a period or charge it to a unit.
+// A ruling decides which unit, if any, is to blame for a period of delay in a case.
 //
-// There is a conflict if the period includes the author's own time. There is also one if it includes the time of a unit
-// that the author leads or belongs to, or of that unit's officers.
+// There is a conflict if any of the period is attributed to:
 //
-// The ruling may be a revocation. It must have passed [Breakdown.CheckRuling].
+//   - the author
+//   - a unit that the author leads or belongs to, including that unit's officers
+//
+// The ruling may revoke an earlier one. It must have passed [Breakdown.CheckRuling].
 func (a *Breakdown) IsOnOwnTime(author string, ruling *journal.Ruling) bool {
 	org := a.history.ConfigLog.Organisation().At(a.history.Until)
 	isOwn := func(party Party) bool {
@@ -77,16 +84,18 @@ func (a *Breakdown) IsOnOwnTime(author string, ruling *journal.Ruling) bool {
 	return slices.ContainsFunc(a.partiesCoveredBy(a.termsOf(ruling)), isOwn)
 }
 
-// After returns the breakdown that the case would have if ruling were added at the end of its history. A ruling excuses
-// a period, charges it to a unit, or revokes an earlier ruling. a is not modified.
+// After returns the breakdown that the case would have if the given ruling were added at the end of its history. A
+// ruling is a unit head's decision on who, if anyone, is to blame for a delay. It can also revoke an earlier ruling.
+// The receiver is not modified.
 func (a *Breakdown) After(ruling *journal.Ruling) *Breakdown {
 	return until(a.history.WithRuling(ruling), a.until)
 }
 
-// Without returns the breakdown that the case would have if the given entry had never been made. Callers use it to show
-// the entry's effect. The receiver is not modified.
+// Without returns the breakdown of the case's time as it would be if the given entry had never been made. Callers use
+// it to show the entry's effect. The receiver is not modified.
 //
-// The entry must make or revoke a ruling, which is a unit head's decision to excuse a period or charge it to a unit.
+// The entry must make or revoke a ruling. In a ruling, a unit's head decides which unit, if any, is to blame for a
+// delay.
 func (a *Breakdown) Without(entry *journal.Entry) *Breakdown {
 	without := *a.history
 	without.Rulings = nil
@@ -100,7 +109,7 @@ func (a *Breakdown) Without(entry *journal.Entry) *Breakdown {
 }
 
 // effectiveRuling returns the ruling recorded by journal entry seq, or nil if that entry is not a ruling or has been
-// revoked. A ruling is a head's decision to excuse a period or charge it to a unit.
+// revoked. In a ruling, a head decides which unit, if any, is to blame for a period of delay.
 func (a *Breakdown) effectiveRuling(seq int64) *journal.Ruling {
 	for _, entry := range a.history.Rulings {
 		if entry.Seq == seq {
@@ -110,9 +119,9 @@ func (a *Breakdown) effectiveRuling(seq int64) *journal.Ruling {
 	return nil
 }
 
-// termsOf returns the ruling that defines the period concerned. A ruling is a unit head's decision to excuse a period
-// or charge it to a unit. For such a decision, termsOf returns its argument. A revocation has no period of its own, so
-// termsOf then returns the ruling that is being revoked.
+// termsOf resolves a revocation to the ruling that it revokes, and returns any other ruling unchanged. A ruling is a
+// unit head's decision on who, if anyone, is to blame for a period of delay. Callers need that period, which only the
+// original ruling records.
 func (a *Breakdown) termsOf(ruling *journal.Ruling) *journal.Ruling {
 	if ruling.Revokes != 0 {
 		return a.effectiveRuling(ruling.Revokes)
@@ -120,8 +129,8 @@ func (a *Breakdown) termsOf(ruling *journal.Ruling) *journal.Ruling {
 	return ruling
 }
 
-// refuseRevocation returns the error for an attempt to revoke journal entry seq when that entry is not a ruling in
-// force. The error says whether the ruling was already revoked or the entry is not a ruling at all.
+// refuseRevocation returns the error for an invalid attempt to revoke a ruling (a decision on who is to blame for a
+// delay). The error says either that journal entry seq has already been revoked, or that it is not a ruling.
 func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	if 0 < seq && seq <= int64(len(h.Entries)) {
 		if ruling := h.Entries[seq-1].Ruling; ruling != nil && ruling.Revokes == 0 {
@@ -138,9 +147,11 @@ func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	}
 }
 
-// partiesCoveredBy returns the parties whose time is covered by a ruling. A ruling is a unit head's decision to excuse
-// a period or charge it to a unit. For each span covered, the result has both the party that was originally responsible
-// and the party responsible after any existing rulings. It may contain duplicates.
+// partiesCoveredBy returns the parties whose time is covered by a ruling. A ruling is a unit head's decision on who, if
+// anybody, is to blame for a period of delay.
+//
+// For each span of time covered, the result has two parties: the one originally responsible, and the one responsible
+// after any existing rulings. It may contain duplicates.
 func (a *Breakdown) partiesCoveredBy(terms *journal.Ruling) (parties []Party) {
 	for i := range a.Spans {
 		if span := &a.Spans[i]; span.hasTimeUnder(terms) {
@@ -151,10 +162,10 @@ func (a *Breakdown) partiesCoveredBy(terms *journal.Ruling) (parties []Party) {
 }
 
 // emptyRulingReason returns the error message for a ruling that covers none of the case's time. A ruling is a unit
-// head's decision to excuse a period or charge it to a unit. If the case spent that period waiting for a child case in
-// the same district, the message suggests making the ruling in the child case.
+// head's decision about who, if anyone, is to blame for a period of delay. If the case spent that period waiting for a
+// child case in the same district, the message suggests making the ruling in the child case.
 func (a *Breakdown) emptyRulingReason(terms *journal.Ruling) i18n.Text {
-	// Suggest only local requests, because a ruling in another district would not change this case's figures.
+	// Suggest only child cases in this district, because a ruling elsewhere would not change this case's figures.
 	isLocal := func(request *Request) bool { return !request.InOtherDistrict }
 	isWaitForLocalRequest := func(span *Span) bool {
 		return span.Reason == Asked && a.RowOf(span) != nil && slices.ContainsFunc(a.RowOf(span).Requests, isLocal)
@@ -168,13 +179,14 @@ func (a *Breakdown) emptyRulingReason(terms *journal.Ruling) i18n.Text {
 	return textCoversNothing
 }
 
-// hasTimeUnder reports whether the ruling terms applies to some of the time in s. Unlike [Span.IsCoveredBy], it returns
-// false for a span of zero length, whose party has no time to gain or lose.
+// hasTimeUnder reports whether a ruling applies to any of the time in s. In a ruling, a unit head decides who, if
+// anybody, is to blame for a period of delay. Unlike [Span.IsCoveredBy], hasTimeUnder returns false for a span of zero
+// length.
 func (s *Span) hasTimeUnder(terms *journal.Ruling) bool {
 	return s.To.After(s.From) && s.IsCoveredBy(terms)
 }
 
-// mayRuleOn reports whether an officer has the authority to decide how much of a case's time is charged to the given
+// mayRuleOn reports whether an officer has the authority to decide how much of a case's delay is blamed on the given
 // party. See [Breakdown.CheckRuling] for the rules.
 func mayRuleOn(org *organisation.View, officer string, party Party) bool {
 	if party.Kind == ExcusedParty {
@@ -196,8 +208,8 @@ func mayRuleOn(org *organisation.View, officer string, party Party) bool {
 	return slices.ContainsFunc(org.Units(), isOwnTop)
 }
 
-// whoMayRuleOn returns the error message for an officer who lacks the authority to excuse or reassign party's time. The
-// message says which head has that authority.
+// whoMayRuleOn returns the error message for an officer who lacks the authority to decide whether the given party is to
+// blame for a delay. The message says which unit head has that authority.
 func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 	org := a.history.ConfigLog.Organisation()
 	unit := org.UnitAt(party.Unit, a.history.Until)

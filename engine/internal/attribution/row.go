@@ -8,19 +8,19 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Row totals the time that a case spent in one step, compares it with the step's time budget, and says who is charged
+// Row totals the time that a case spent in one step, compares it with the step's time budget, and says who is blamed
 // for any overrun.
 //
 // All visits to a step share one row, so returning, forwarding or reassigning the case does not renew the budget. A
-// step gets a new row only when its timer gives it new time. Each of the following also has a row of its own:
+// step gets a new row only when its timer grants a new budget. Each of the following also has a row of its own:
 //
 //   - a wait for an outside body or for requests (child cases);
-//   - a gap, which is time outside any step, as before an application was entered;
+//   - time outside any step, such as the delay in entering an application;
 //   - the extra time that a parent case grants to an overdue step;
-//   - the rest of a step that was delegated to another office, after a unit head has taken the work back.
+//   - the time spent on a delegated step after a unit head has taken it back from the other office.
 type Row struct {
-	// Step is the name of the state, or "" for a gap. Steps whose budget is the remainder of the case's total time
-	// share one row, which is named after the first.
+	// Step is the name of the state, or "" for time outside any step. Some steps have no fixed budget, but share
+	// whatever remains of the case's total time. They share one row too, which is named after the first of them.
 	Step string
 	// Spans points into Breakdown.Spans. It is never empty.
 	Spans []*Span
@@ -35,8 +35,8 @@ type Row struct {
 	Allowed time.Duration
 	// HasBudget is false for a wait for requests, and for a row with no time limit.
 	HasBudget bool
-	// Overrun is the time used beyond the budget. In a wait for requests, it comes from the requests' own overruns, and
-	// can exceed Used if the case had waited for one of them before.
+	// Overrun is the time used beyond the budget. A wait for requests has no budget, and takes its overrun from the
+	// requests themselves. That can include time from earlier waits, and so exceed Used.
 	Overrun time.Duration
 	// Charges divides Overrun among the parties responsible. The charges add up to Overrun exactly.
 	Charges Charges
@@ -44,23 +44,22 @@ type Row struct {
 	OverAt time.Time
 
 	getsRest bool // Allowed is the remainder of the case's total time
-	// regained is the part of Allowed that an extension granted after the overrun had begun.
+	// The regained field is how much of Allowed was added by an extension after the step was already over budget.
 	regained time.Duration
 }
 
 // IsAsked reports whether r is time spent waiting for other offices to answer requests (child cases).
 func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
 
-// rowKey identifies the [Row] in which a span is totalled, so that spans with equal keys share a row. Which fields are
-// set depends on the kind of row:
+// rowKey identifies the [Row] in which a span of a case's time is totalled. Spans with equal keys share a row. Each
+// kind of row uses different fields:
 //
-//   - An ordinary step sets step, first and round. The last two are copied from the [StateVisit], and change when the
-//     step gets a new time budget.
-//   - The steps that share the remainder of the case's total time set isRest and round.
-//   - A wait for another office sets visit and reason.
-//   - A step can be split in two, if a parent case extends it or a head takes it back from another office. The second
-//     part sets only visit.
-//   - Time outside any step sets gap.
+//   - {step, first, round}: an ordinary step. The last two fields come from [StateVisit], and change when the step gets
+//     a new time budget.
+//   - {isRest, round}: the steps that share whatever remains of the case's total time.
+//   - {visit, reason}: a wait for another office.
+//   - {visit}: the part of a step after a parent case extended it, or after a head took it back from another office.
+//   - {gap}: time outside any step.
 type rowKey struct {
 	step   string
 	first  *StateVisit
@@ -73,9 +72,9 @@ type rowKey struct {
 	gap gapKey
 }
 
-// gapKey identifies a gap, so that its spans can be totalled in one [Row]. A gap is a period outside any step, such as
-// the time before an application was entered. It consists of several spans if a unit head has excused or reassigned
-// part of it.
+// gapKey identifies a gap: a period outside any step, such as the time before an application was entered. A gap is
+// split into several spans if a unit head has changed who, if anyone, is to blame for part of it. The key lets these
+// spans be totalled in one [Row].
 type gapKey struct {
 	isGap bool
 	start int // the index of its first span
@@ -105,18 +104,18 @@ func (a *Breakdown) addRows() {
 
 		row.Spans = append(row.Spans, span)
 		row.Used += span.Time
-		// Link the visit (one stay in a state) to its row. Time outside any step has no visit. Time spent waiting for
-		// another office's overdue opinion has a separate row, and the visit must keep pointing to the row of its own
-		// work.
+		// Link the span's visit (one stay in a state), if any, to its row. A visit has a second row if it waited for
+		// another office's overdue opinion. Do not link to that one.
 		if span.Visit != nil && !span.AwaitsLateOffice() {
 			span.Visit.Row = row
 		}
 	}
 }
 
-// RowOf returns the row that contains span, which must point into a.Spans. It returns nil if the span's Reason is
-// Waiting. The result can differ from span.Visit.Row, because a visit that waited for another office may have several
-// rows.
+// RowOf returns the row in which the given span is totalled. The span must point into a.Spans. It returns nil for time
+// for which nobody is responsible (the reason [Waiting]).
+//
+// The result can differ from span.Visit.Row, because a wait for another office within a step has a separate row.
 func (a *Breakdown) RowOf(span *Span) *Row {
 	for _, row := range a.Rows {
 		if slices.Contains(row.Spans, span) {
@@ -130,10 +129,11 @@ func (s *Span) isSameGap(other *Span) bool {
 	return s.Correction == other.Correction && s.Entry == other.Entry && s.Unruled == other.Unruled
 }
 
-// keyOf returns the key of the [Row] in which a span is totalled.
+// keyOf returns the key of the [Row] to which a span of the case's time is added. The key stays the same if a unit's
+// head later changes who is blamed for that time.
 //
-// A span outside any step belongs to a gap, and gapStart must then be the index of that gap's first span. Otherwise
-// gapStart is ignored. A unit head's decision to excuse or reassign the time does not affect the key.
+// Time outside any step is called a gap. For a span in a gap, gapStart must be the index of the gap's first span.
+// Otherwise gapStart is ignored.
 func keyOf(span *Span, gapStart int) rowKey {
 	visit := span.Visit
 	reason := span.Unruled.Reason
@@ -174,9 +174,11 @@ func (a *Breakdown) chargeRows() {
 // no time limit applies. The second argument lists the preceding rows, whose Overrun must already be set.
 func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 	last := row.Spans[len(row.Spans)-1]
-	// Three kinds of row have a budget of zero, so that all of their time is overrun: time outside any step, a wait
-	// that the case's own unit prolonged by asking for an extra opinion, and a wait for another office's overdue
-	// opinion.
+	// Allow no time at all, so that everything counts as overrun, if the row is:
+	//
+	//   - time outside any step;
+	//   - a wait that the case's own unit prolonged by asking for an extra opinion;
+	//   - a wait for another office's overdue opinion.
 	if last.Visit == nil || last.ProlongsWait() || last.AwaitsLateOffice() {
 		row.HasBudget = true
 		return
@@ -191,31 +193,30 @@ func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 		}
 	}
 
-	// Work with no limit of its own must still be done by the applicant's due date, so give it the remainder of the
-	// case's total time. Otherwise a case could sit in such a step with nobody charged. total is nil if the case has no
-	// due date.
+	// Work with no limit of its own must still be done by the case's due date. If a timer tracks that date
+	// (Visit.total), allow whatever time remains on it, so that a case cannot sit in such a step with nobody to blame.
 	isUnlimitedWork := !row.HasBudget && last.Wait == ""
 	row.getsRest = last.Visit.total != nil && (last.Visit.isRest || isUnlimitedWork)
 	if row.getsRest {
 		row.Allowed = a.restOfTotal(last.Visit.total, last, earlier)
 		row.HasBudget = true
 
-		// If the case later returns to an earlier step, the remainder can shrink after this row's work is done. Work
-		// that was finished by the case's due date must not become an overrun in that way.
+		// If the case was later sent back, earlier steps used more time, and so the remainder has shrunk. Do not let
+		// that put this step over budget if it was finished by the case's due date.
 		if last.Visit.first != nil && !last.To.After(last.Visit.total.Due) {
 			row.Allowed = max(row.Allowed, row.Used)
 		}
 	}
 
-	// This case may be a request to carry out a step of its parent. If the parent had already exceeded that step's
-	// budget, the request got one minute only because a timer cannot have less. Its real budget is zero.
+	// A parent case may have delegated a step to this case after the step's time had run out. The timer then shows one
+	// minute, which is its minimum, but the real budget is zero.
 	if a.history.Case.Balance.IsOverdrawn() && row.Allowed <= time.Minute {
 		row.Allowed = 0
 	}
 }
 
-// spentBefore returns how much of the row's time budget was already used when the given visit began. A case can visit a
-// step several times, and those visits share one row and one budget. Time used before the row's first visit belongs to
+// spentBefore returns how much of a step's time budget was used in r before the given visit began. A case can visit a
+// step several times, and r totals such visits, which share one budget. Time used before r's first visit belongs to
 // other rows, and is excluded.
 func (r *Row) spentBefore(visit *StateVisit) time.Duration {
 	opening := r.Spans[0].Visit.balance
@@ -224,7 +225,7 @@ func (r *Row) spentBefore(visit *StateVisit) time.Duration {
 }
 
 // restOfTotal returns the time budget of a step that gets whatever remains of the case's total time. The arguments are
-// the timer for the whole case, the last span of the step's row, and the preceding rows.
+// the timer for the whole case, the step's last time interval, and the breakdown's rows for the earlier steps.
 //
 // Earlier overruns are not subtracted, so that one step's delay does not shorten another's budget. For example, if the
 // total is 40 hours and an earlier step used 20 hours of a 16-hour budget, the result is 24 hours.
@@ -243,9 +244,9 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 		}
 
 		taken := min(used, row.Used-row.Overrun)
-		// The overrun of a wait for requests (child cases) can exceed its length, because it may include time from
-		// earlier waits. The value of taken is then negative, which returns that time to the budget. Return no more
-		// than the earlier waits took.
+		// If the case waited for one child case several times, the child's whole overrun is recorded on the last wait.
+		// Used-Overrun can then be negative, which adds time back to the budget. Add back no more than was subtracted
+		// for the earlier waits.
 		if row.IsAsked() {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
@@ -254,7 +255,7 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 	}
 
 	// A waiting step, such as a public notice period, has no row but may still use some of the total. Subtract its time
-	// too, up to its own limit if it has one. Skip gaps, which have no visit and are not steps.
+	// too, up to its own limit if it has one. Skip time outside any step (Visit is nil).
 	waited := map[*StateVisit]time.Duration{}
 	for i := 0; &a.Spans[i] != last; i++ {
 		span := &a.Spans[i]
@@ -272,16 +273,20 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 	return max(rest, 0)
 }
 
-// charge sets r.Overrun to the time used beyond r's budget, and divides it among the parties responsible in r.Charges.
-// It must not be used for a wait for requests; see [Breakdown.chargeToRequests].
+// charge sets r.Overrun to the time that a step used beyond its budget, and records each party's share of the blame in
+// r.Charges. If the step waits for other offices to answer requests, use [Breakdown.chargeToRequests] instead.
 func (r *Row) charge() {
 	if r.HasBudget {
 		r.Overrun = max(r.Used-r.Allowed, 0)
 	}
 
-	// Charge the overrun to three groups of time, in order. The first is time that a unit head excused or reassigned,
-	// or when nobody was available to do the work. The second is time before the case was forwarded or released,
-	// because the next assignee had that much less time. The third is the rest.
+	// Blame the overrun on three kinds of time, using up each before the next:
+	//
+	//   - time when nobody was available to do the work, or for which a unit head has ruled who, if anyone, is to
+	//     blame;
+	//   - time used by those who then forwarded or released the case, because they left less time for the next
+	//     assignee;
+	//   - all other time.
 	unusable, passed, kept := r.Weights()
 	first := min(r.Overrun, unusable.Total())
 	second := min(r.Overrun-first, passed.Total())
@@ -295,14 +300,14 @@ func (r *Row) charge() {
 	}
 }
 
-// Weights returns how long each party had the case in r's step, for use in dividing up an overrun (time over budget).
-// The time falls into three groups, and an overrun is charged to them in this order:
+// Weights returns how long each party had the case in r's step. If the step took too long, these times are used to
+// share out the blame. Blame goes to the three results in order:
 //
-//   - unusable is time when nobody was available to do the work, or time that a unit head has excused or charged to a
-//     unit.
-//   - passed is any other time before the case was last forwarded or released in this step.
-//   - kept is the rest. In this group, officers' time counts as their unit's; [Row.chargeOfficers] works out their part
-//     later.
+//   - The first is time when nobody was available to do the work, or for which a unit head has ruled who, if anybody,
+//     is to blame.
+//   - The second is any other time before the case was last forwarded or released in this step.
+//   - The third is the rest. Here an officer's time is counted under the officer's unit; [Row.chargeOfficers] works out
+//     each officer's share later.
 func (r *Row) Weights() (unusable, passed, kept Charges) {
 	for _, span := range r.Spans {
 		switch {
@@ -335,12 +340,11 @@ func (r *Row) TimeOf(party Party) (passed, kept time.Duration) {
 
 // addHoldings records how long each officer held the case in r's step, in the Holdings of each visit to that step.
 //
-// An officer who passed the case on (forwarded or released it) may already be charged with some of the overrun (time
-// over budget). addHoldings copies that charge from r.Charges to the officer's holdings. Call it before
-// [Row.chargeOfficers], which adds other charges for officers.
+// If an officer forwarded or released the case, r.Charges may already blame them for some delay. addHoldings copies
+// that amount to Holding.Overrun. Call it before [Row.chargeOfficers], which adds other charges for officers.
 func (r *Row) addHoldings() {
-	// The uncharged map says how long each party had the case before passing it on, minus the party's charge. An
-	// officer's hours count as overrun only once that much time has been used up.
+	// Treat an officer's last hours as the delay. For example, if the officer held the case for 10 hours before passing
+	// it on, and is charged 4, the first 6 are uncharged.
 	uncharged := map[Party]time.Duration{}
 	for _, charge := range r.Charges {
 		passed, _ := r.TimeOf(charge.Party)
@@ -365,16 +369,15 @@ func (r *Row) addHoldings() {
 	}
 }
 
-// chargeOfficers moves part of r's overrun (time over budget) from a unit to its officers. An officer is charged only
-// for personally holding the case longer than the step's whole time budget. The unit keeps the rest, because its head
-// decides who gets a case and when.
+// chargeOfficers moves part of the blame for a step's overrun (time over budget) from a unit to its officers. An
+// officer is blamed only for personally holding the case longer than the step's whole time budget. The unit keeps the
+// rest, because its head decides who gets a case and when.
 //
 // For example, with a budget of 32 hours, one officer holds the case for 60 hours and another for 20. Of the 48 hours
-// of overrun, the first officer is charged 28 and the unit keeps 20. The unit's charge never becomes negative.
+// of overrun, the first officer's share is 28 and the unit keeps 20. The unit's share never becomes negative.
 //
-// An officer's time is summed over all visits to the step since the case was last forwarded or released. However, an
-// old edition of the engine's rules gave each visit the full time limit again. The sum restarts at such a visit
-// (wasShownWholeLimit).
+// Only time since the case was last forwarded or released counts. An officer's time adds up over repeated visits to the
+// step, except in old journals that gave each visit the full budget again.
 func (r *Row) chargeOfficers() {
 	held := map[Party]time.Duration{}
 	for i, span := range r.Spans {
@@ -394,8 +397,8 @@ func (r *Row) chargeOfficers() {
 	}
 }
 
-// holding returns the record of how long the span's officer held the case during s.Visit, one stay of the case in a
-// state. If there is no such record yet, holding appends one to s.Visit.Holdings.
+// holding returns the record of how long the span's officer held the case during s.Visit. A visit is one stay of the
+// case in a state. If there is no such record yet, one is appended to s.Visit.Holdings.
 func (s *Span) holding() *Holding {
 	visit, officer := s.Visit, s.Unruled.Party
 	i := slices.IndexFunc(visit.Holdings, func(h Holding) bool { return h.Officer == officer })
@@ -406,10 +409,10 @@ func (s *Span) holding() *Holding {
 	return &visit.Holdings[i]
 }
 
-// startOfOverrun returns the time, to the minute, at which a step began to exceed its time budget. The row totals the
-// step's time. The result is zero if the step has no overrun.
+// startOfOverrun returns the time, to the minute, at which a step began to exceed its time budget. The given row holds
+// the time spent on the step. The result is zero if the step has no overrun.
 //
-// Time that an extension granted after the overrun had begun (row.regained) does not postpone the result.
+// If the budget was extended after the overrun had begun, the extra time (row.regained) is ignored.
 func (a *Breakdown) startOfOverrun(row *Row) time.Time {
 	if row.Overrun == 0 {
 		return time.Time{}
@@ -425,8 +428,8 @@ func (a *Breakdown) startOfOverrun(row *Row) time.Time {
 			return span.From
 		}
 
-		// The span has more working time than left, so the budget runs out within it. If Due fails, as for a span that
-		// begins before the calendar does, fall back to the start of the span.
+		// The budget runs out within this span. If Due fails, as for a span that begins before the calendar does, fall
+		// back to the start of the span.
 		minutes := calendar.Limit{N: int64(left / time.Minute), Unit: calendar.WorkingMinute}
 		at, _, _ := a.history.Calendar.Due(minutes, span.From, nil)
 		return calendar.Later(at, span.From)

@@ -7,19 +7,20 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// ruling is a unit head's decision to excuse a period of a case, or to charge that period to a unit. Revoked rulings
-// are not represented.
+// ruling is a unit head's decision about who is to blame for a period of delay in a case: either nobody, or a given
+// unit. Revoked rulings are not represented.
 type ruling struct {
 	entry *journal.Entry
-	// terms is a copy of entry.Ruling. If the ruling was made in a voided case that this case replaces, the period ends
-	// no later than the void.
+	// terms is a copy of entry.Ruling. If the ruling was inherited from a voided (cancelled) case, its period is cut
+	// off at the time of the voiding.
 	terms journal.Ruling
 	// district is the district of the unit in terms.Charge.
 	district string
 }
 
-// IsCoveredBy reports whether a ruling applies to at least part of s. A ruling is a unit head's decision to excuse a
-// period or charge it to a unit. If r.HeldBy names an officer, the ruling applies only to that officer's time.
+// IsCoveredBy reports whether a ruling applies to at least part of s. In a ruling, a unit head decides which unit, if
+// any, is to blame for a period of delay. If r.HeldBy names an officer, the ruling applies only while that officer had
+// the case.
 //
 // Rulings never apply to time for which no office is responsible (the reasons Waiting and Backlog). Nor do they apply
 // to a wait for a child case (Asked), because such a ruling must be made in the child case.
@@ -33,9 +34,10 @@ func (s *Span) IsCoveredBy(r *journal.Ruling) bool {
 	return overlaps && (r.HeldBy == "" || r.HeldBy == s.Unruled.Party.Officer)
 }
 
-// applyRulings sets the Cause of every span, taking account of rulings (a head's decisions to excuse a period or charge
-// it to a unit). It returns the spans, split wherever a ruling begins or ends. Where rulings overlap, the most recent
-// ruling wins. Both arguments are modified.
+// applyRulings sets the Cause of every span, taking account of rulings. In a ruling, a unit head decides who, if
+// anybody, is to blame for a period of delay. Where rulings overlap, the most recent wins.
+//
+// It returns the spans, split wherever a ruling begins or ends. Both arguments are modified.
 func applyRulings(spans []Span, rulings []ruling) []Span {
 	for i := range spans {
 		spans[i].Cause = spans[i].Unruled
@@ -50,8 +52,8 @@ func applyRulings(spans []Span, rulings []ruling) []Span {
 	return spans
 }
 
-// apply returns a copy of spans with the ruling applied. The time that the ruling covers is excused, or is charged to
-// the unit that the ruling names. Spans are split where that time begins and ends.
+// apply returns a copy of spans with the ruling applied. A ruling decides who is to blame for a period of delay: a
+// named unit, or nobody. Spans are split where that period begins and ends.
 func (r ruling) apply(spans []Span) (all []Span) {
 	terms := &r.terms
 	party := Party{Kind: ExcusedParty}

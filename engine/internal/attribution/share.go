@@ -60,12 +60,13 @@ func (a *Breakdown) addShares() {
 	slices.SortStableFunc(a.Shares, func(x, y Share) int { return cmp.Compare(y.Time, x.Time) })
 }
 
-// partyOfShare merges the delays that one party caused in several child cases, so that the party gets a single share of
-// the lateness. Party.Request says in which child case a delay arose. If c already has a party that differs from p only
-// in its Request, partyOfShare returns that party. Otherwise it returns p.
+// partyOfShare returns the key in c under which to record a delay caused by p. A Party value includes the child case in
+// which the delay occurred (Party.Request), but a party that delayed several child cases should get a single total. So
+// if c already lists the same party for another child case, partyOfShare returns that existing key. Otherwise it
+// returns p.
 //
-// A delay in the case itself has an empty Request, and is never merged with a delay in a child case. [Breakdown.IsOwn]
-// needs to tell the two apart.
+// A delay in the case itself has an empty Request. It stays separate, because [Breakdown.IsOwn] needs to tell it from
+// delays in child cases.
 func (c Charges) partyOfShare(p Party) Party {
 	for _, earlier := range c {
 		same := p
@@ -86,8 +87,8 @@ func (a *Breakdown) caseTimers() []sla.Timer {
 		return c.Timers
 	}
 
-	// This is a child case with no declared timers. While it waits for somebody else, the current due date is theirs to
-	// meet, so ignore it. The timer's earlier limits applied to the office's own work, and still count.
+	// This is a child case with no declared timers. If its current step waits for somebody else, ignore that step's due
+	// date, which is not this office's to meet. Due dates that the office missed earlier still count.
 	visit := c.StepTimer
 	if last := a.lastVisit(); last != nil && last.State != nil && !last.State.Works() {
 		visit.Due = time.Time{}
@@ -102,8 +103,8 @@ func (a *Breakdown) lastVisit() *StateVisit {
 	return a.Visits[len(a.Visits)-1]
 }
 
-// addMissed appends to a.Missed the time limits of timer that have expired. It also adds to a.Lateness the working time
-// by which they were exceeded.
+// addMissed appends the timer's expired time limits to a.Missed, and increases a.Lateness by the working time that they
+// overran.
 func (a *Breakdown) addMissed(timer sla.Timer) {
 	// An extension replaces a limit with a longer limit that has the same start. If both were missed, count the
 	// overlapping lateness only once.
@@ -116,8 +117,8 @@ func (a *Breakdown) addMissed(timer sla.Timer) {
 }
 
 // CountsTowardsLateness reports whether a row, which totals the time of one step or wait, may have made the case late.
-// That is so if any of the row's working time passed while a time limit that the case missed was running. Only the
-// overruns of such rows are included in a.Shares, the division of blame for the lateness.
+// That is so if the case missed a time limit, and some of the row's working time counted against that limit. Only such
+// rows contribute to a.Shares, the division of blame for the lateness.
 func (a *Breakdown) CountsTowardsLateness(row *Row) bool {
 	for _, limit := range a.Missed {
 		for _, span := range row.Spans {
@@ -150,11 +151,13 @@ func (a *Breakdown) nextToBeCharged() Party {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// The step has used up its time. Follow the order of blame in Row.charge:
+	// The step has used up its time. As in Row.charge, blame the first of these that applies:
 	//
-	//   - time when nobody could work, or that a unit head has excused or charged to a unit (unusable);
-	//   - the time of those who forwarded or released the case (passed);
-	//   - the officer who holds the case, if that officer alone used all the allowed time, or else the officer's unit.
+	//   - the party already recorded for any time in which the post was vacant, or for which a unit head decided the
+	//     blame;
+	//   - whoever held the case longest before forwarding or releasing it;
+	//   - the current officer, if that officer alone used all the allowed time;
+	//   - the current unit.
 	unusable, passed, _ := row.Weights()
 	_, held := row.TimeOf(span.Party)
 	switch {

@@ -21,11 +21,11 @@ type Span struct {
 	Entry      int64
 	IsReplaced bool
 
-	// Visit is the stay in a state that contains the span. It is nil for time outside any step, such as the time
-	// between receiving an application and entering it.
+	// Visit is the case's stay in the state during which the span occurred. It is nil for a span outside any step, such
+	// as the time between receiving an application and entering it.
 	//
-	// Such time is added to the case afterwards, by an entry that corrects the record. Correction is the kind of that
-	// entry: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late.
+	// A span without a Visit is added afterwards, by a journal entry that corrects the record. Correction is the kind
+	// of that entry: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late.
 	Visit      *StateVisit
 	Correction journal.Kind
 	// Assignee is who had the case according to the journal. Wait is what the case was waiting for, or "" if it was not
@@ -34,13 +34,13 @@ type Span struct {
 	Wait     string
 	// IsVacant is true if no officer was available to do the assignee's work, even if no work was owed at the time.
 	IsVacant bool
-	// IsUnfilled is true if the span is vacant because nobody had been appointed to the role, although a head could
-	// have appointed somebody. It is false if the role had officers but none could act, as when all were on leave.
+	// IsUnfilled is true if no officer had been appointed to the assignee's role, although a head could have appointed
+	// one. Unlike IsVacant, it is false if the role's officers were merely unavailable, as when all were on leave.
 	IsUnfilled bool
 
 	Cause
-	// Unruled is what Cause would be without rulings (a head's decisions to excuse time or charge it to a unit). Ruling
-	// is the entry of the ruling that applies, or nil.
+	// Unruled is the Cause before any ruling. In a ruling, a unit's head decides who, if anyone, is to blame for the
+	// time. Ruling is the entry that records that decision, or nil.
 	Unruled Cause
 	Ruling  *journal.Entry
 
@@ -96,7 +96,7 @@ func (s *Span) Step() string {
 	return s.Visit.Step
 }
 
-// Periods returns the periods covered by the spans for which matches returns true, clipped to [from, to). The periods
+// Periods returns the periods covered by the spans that satisfy the given predicate, clipped to [from, to). The periods
 // are sorted and do not overlap.
 func (a *Breakdown) Periods(from, to time.Time, matches func(*Span) bool) []calendar.Pause {
 	var periods []calendar.Pause
@@ -104,8 +104,8 @@ func (a *Breakdown) Periods(from, to time.Time, matches func(*Span) bool) []cale
 		span := &a.Spans[i]
 		period := calendar.Pause{From: calendar.Later(span.From, from), To: calendar.Earliest(span.To, to)}
 
-		// Let the last span of an unresolved case run to the end of the range. Its To was truncated to a whole second,
-		// but the situation that it describes continues.
+		// Let the last span of an unresolved case run to the end of the range. The span's recorded end was truncated to
+		// a whole second, but the situation that it describes continues.
 		if i == len(a.Spans)-1 && a.history.Resolved.IsZero() {
 			period.To = to
 		}
@@ -128,9 +128,11 @@ func (a *Breakdown) SpanBefore(at time.Time) *Span {
 	return nil
 }
 
-// addSpans divides the case's time into a.Spans, which are intervals with at most one responsible party each. It is the
-// first stage of computing a breakdown. It also lists the case's stays in states in a.Visits, and its child cases in
-// a.Requests. [Breakdown.addRequests] later completes those requests.
+// addSpans is the first stage of computing a breakdown of a case's time. It fills in:
+//
+//   - a.Spans, the intervals into which the time is divided, each with at most one responsible party;
+//   - a.Visits, the periods that the case spent in each state;
+//   - a.Requests, the child cases, whose details [Breakdown.addRequests] adds later.
 func (a *Breakdown) addSpans() {
 	var r recorder
 	r.record(a.history)

@@ -27,11 +27,12 @@ type staffedSpan struct {
 	isOnLeave bool
 }
 
-// byStaff splits span wherever a change of staff could change who is responsible for the case. Such changes are a
-// reorganisation, and the start or end of a vacancy or of leave. The c parameter is the case during the span.
+// byStaff splits a span of a case's time wherever a change of staff could change who is responsible for the case. Such
+// changes are a reorganisation, and the start or end of a vacancy or of leave. Pass the case as it was during the span.
 //
-// While the case waits for somebody else, its own staff does not matter. The span is then split only where a child case
-// was opened at another office, because that office's handling explains the wait from then on.
+// Staff changes do not matter while the case is waiting, for example for another office's answer. The span is then
+// split wherever one of the case's requests reached another office. From then on, that office's records show who is
+// responsible.
 func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
 	// Do not treat a suspension as a wait here. The assignee may end the suspension, so it matters whether anybody was
 	// available to do that.
@@ -55,9 +56,11 @@ func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
 	return parts
 }
 
-// byPresence splits span wherever a vacancy or the officer's leave begins or ends. For each part, it records who held
-// the case and whether anybody could work on it. The c parameter is the case during the span. The district's
-// organisation must not change during the span.
+// byPresence splits a period of a case's time wherever staffing changes. That is at the start and end of each vacancy,
+// and of each leave taken by the case's officer. For each part, it records who held the case and whether anybody could
+// work on it.
+//
+// c is the case as it was during the period. The district's organisation must not change during the period.
 func (r *recorder) byPresence(span Span, c *casefile.Case) (parts []staffedSpan) {
 	org := r.history.ConfigLog.Organisation()
 	from := sampleOf(&span)
@@ -142,14 +145,12 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 	unit := r.unit(c.Assignee.Unit, span.sample)
 	switch awaited := c.Awaited(); {
 	case awaited == procedure.WaitsForAgency:
-		// The case is waiting for an outside agency, which is therefore responsible. But if the work was requested
-		// through a child case, and the agency has received that case, attributeWait leaves the blame to the child
-		// case.
+		// Blame the outside agency. However, if the agency is doing the work in a child case, attributeWait lets that
+		// case's records decide who is to blame.
 		return r.attributeWait(&span.Span, Cause{Reason: Outside, Party: AwaitedBody(m, c)})
 	case awaited == procedure.WaitsForChild:
-		// The case is waiting for other offices to do work in child cases, which normally carry the blame. But the wait
-		// may be overdue because an officer chose to consult an extra office. The case's own unit is then responsible,
-		// unless the case must wait for another child case anyway.
+		// The case is waiting for other offices, which normally carry the blame. Blame its own unit instead if the wait
+		// is overrunning only because an officer chose to consult an extra office.
 		if r.isProlonged(&span.Span) {
 			return r.attributeWait(&span.Span, Cause{Reason: Unassigned, Party: unit})
 		}

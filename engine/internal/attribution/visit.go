@@ -22,7 +22,7 @@ import (
 //   - the parent case grants more time to an overdue step;
 //   - a unit head takes the step back from another office, which leaves the work to the front desk.
 type StateVisit struct {
-	// Case is the id of the case that made the visit: the breakdown's own case, or a voided case that it replaces.
+	// Case is the id of the case that made the visit: the case being analysed, or a voided case that it replaces.
 	Case string
 	// Step is the name of the state, as renamed by any later migrations.
 	Step string
@@ -30,7 +30,7 @@ type StateVisit struct {
 	// for a case read from another system's log.
 	State   *procedure.State
 	Machine *procedure.Machine
-	// End is the entry of the transition that ended the visit, or nil. It may belong to a replaced case.
+	// End is the entry of the transition that ended the visit, or nil. It is in the journal of the case named by Case.
 	End *history.Entry
 	// Expiries holds the sequence numbers of the entries that record the visit as overdue.
 	Expiries []int64
@@ -50,9 +50,11 @@ type StateVisit struct {
 	extensions []extension
 	// balance says how much of the step's time budget earlier visits had used. It is zero for a visit with splitAt set.
 	balance sla.Balance
-	// first links visits that share one time budget, because a case that returns to a step gets only the time left
-	// over. It points to the earliest of those visits, or is nil if that one had no limit or has wasShownWholeLimit
-	// set. Visits with a nil first are totalled by Step and round.
+	// first points to the earliest of the visits that share this visit's time budget. Visits share a budget because a
+	// case that returns to a step gets only the time left over.
+	//
+	// The pointer is nil if that earliest visit had no limit, or has wasShownWholeLimit set. Visits are then grouped
+	// only by step and round number.
 	first *StateVisit
 	// isDated is true if the step's limit is a fixed date. isOffTimer is true if the timer for the applicant's due date
 	// was not running when the visit began. Neither is set if wasShownWholeLimit is true.
@@ -64,11 +66,11 @@ type StateVisit struct {
 	// step was taken back from another office. Such a visit is allowed only the time from splitAt until Due. For any
 	// other visit, splitAt is zero.
 	splitAt time.Time
-	// formerDue is the step's due date before the parent case extended it. A repeated visit can be overdue before that
-	// date, because earlier visits used up the time. Its extension then counts from formerDue rather than from splitAt.
+	// formerDue is the step's due date before the parent case extended it. If that is later than splitAt, the extra
+	// time counts from formerDue. This can happen if earlier visits had already used up the step's budget.
 	formerDue time.Time
-	// round increases whenever one of the case's timers restarts, and whenever the result is withdrawn for reissue.
-	// Visits in different rounds do not share a time budget.
+	// round is a counter that increases whenever one of the case's timers restarts, and whenever the result is
+	// withdrawn for reissue. Visits in different rounds do not share a time budget.
 	round int
 	// total is the timer for the applicant's due date, or nil. isRest is true if the step has no fixed time budget, but
 	// gets whatever time remains on that timer.
@@ -79,24 +81,26 @@ type StateVisit struct {
 // Holding records how long one officer held a case during one visit to a state.
 type Holding struct {
 	Officer Party
-	// Held is the working time for which the officer held the case. It excludes leave, and time that a unit head has
-	// excused or charged to a unit. If the step took longer than its time budget, Overrun is the part of Held that is
-	// blamed on the officer.
+	// Held is the working time for which the officer held the case. It excludes the officer's leave, and periods for
+	// which a unit head has ruled that the officer is not to blame.
+	//
+	// If the step took longer than its time budget, Overrun is the part of Held that is blamed on the officer.
 	Held, Overrun time.Duration
 	// Until is the last time at which the officer held the case during the visit.
 	Until time.Time
 }
 
-// visitKey identifies one visit of a case to a state. A new visit begins whenever any field changes.
+// visitKey identifies one visit of a case to a state. A new visit begins whenever any field changes:
 //
-// The number field counts the case's visits so far. Reopening a case can repeat a count, so started holds the time at
-// which the step's timer started. The isSupplied field becomes true when the applicant supplies missing documents.
+//   - number: how many visits the case has made so far.
+//   - started: when the step's timer started. This is needed because a reopened case can reuse a visit number.
+//   - isSupplied: whether the applicant has supplied the missing documents.
 type visitKey struct {
 	number     int
 	started    int64
 	isSupplied bool
-	// recalled is normally empty. A step can be handed to another office as a child case. If a unit head takes the step
-	// back, recalled is the id of that child case.
+	// recalled is the id of a child case, or "". It is set if the step was delegated to another office as that child
+	// case, and a unit head then took the step back.
 	recalled string
 }
 
@@ -121,9 +125,10 @@ func recallOf(h *history.History, id string) time.Time {
 
 // visitOf returns the record of a case's visit to its current state, and appends a new record to r.visits if there is
 // none yet. Each call also updates the visit's step, due date and time budget (the working time that it is allowed).
+// The arguments are the procedure and the case at some point in the history.
 //
-// The c and m parameters are the case and its procedure at some point in the history. Visits that were recorded under
-// the oldest rules (journal.FirstRulesEdition) each got the step's whole limit, and are marked wasShownWholeLimit.
+// Under the engine's oldest rules (journal.FirstRulesEdition), a case that returned to a step got the step's whole time
+// limit again. All visits under those rules are marked wasShownWholeLimit.
 func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	key := visitKeyOf(c)
 	visit := r.ownVisits[key]
@@ -147,19 +152,21 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	// isRest marks a step that has no fixed limit, but gets whatever remains of the case's total time. It is false if
-	// the visit got its own due date in the middle of the step (splitAt is set), or began while the total time was not
-	// being counted (isOffTimer).
+	// Some steps have no fixed limit, but get whatever remains on the timer for the whole case. That does not apply if
+	// the step was given a new due date partway through (splitAt), or began while that timer was not running
+	// (isOffTimer).
 	visit.isRest = getsRestBy(visit.State, c.StepTimer.LimitIndex) && visit.splitAt.IsZero() && !visit.isOffTimer
-	// total is the timer for the applicant's due date. Keep its previous value if it has no due date at present, as
-	// during an unfinished pause.
+	// Remember the timer for the applicant's due date. Keep the previous value if the timer has no due date at present,
+	// as during a pause.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
 	}
 
-	// Keep the previous budget if the step timer has no due date, because the step has no limit or is paused. Do the
-	// same once documents are supplied, because the timer then still has the applicant's limit rather than the
-	// assignee's.
+	// Update the budget from the step's timer, except in two situations:
+	//
+	//   - The timer has no due date, because the step has no limit or is paused.
+	//   - The applicant has just supplied requested documents. The timer then still shows the applicant's deadline, not
+	//     the assignee's.
 	if !c.StepTimer.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = budgetOf(r.history, m, c)
 		if !visit.splitAt.IsZero() { // the visit began in the middle of the step, so count only from then
@@ -170,13 +177,11 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	return visit
 }
 
-// followTimer copies the facts about a new visit's time limit from the case's timers. The c parameter is the case at
-// the start of the visit. The visit is marked isDated if its limit is a fixed date, and isOffTimer if the timer for the
-// applicant's due date is absent or paused.
+// followTimer records the time limit of a new visit (stay in a state), using the timers of c, the case at the start of
+// the visit.
 //
-// When a case returns to a step, it may get only the time that its earlier visits left unused. The step timer's Balance
-// is then non-zero, and followTimer sets visit.first to the first visit that shares this time. If the visit gets a
-// fresh time limit, visit.first is the visit itself.
+// A case that returns to a step may get only the time that its earlier visits left unused. followTimer groups such
+// visits by pointing visit.first to the earliest of them. A visit with a fresh time limit points to itself.
 func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 	if c.Supplied || c.StepTimer.Limit == (sla.Limit{}) {
 		return
@@ -196,8 +201,8 @@ func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 			continue
 		}
 		visit.first = earlier.first
-		// The earlier visit got a new due date in the middle of the step, through an extension or when the step was
-		// taken back from another office. Start a new total, so that the added time does not cancel an earlier delay.
+		// The earlier visit got a new due date partway through the step, for example by an extension. Start a new group
+		// of visits, so that the added time does not cancel an earlier delay.
 		if !earlier.splitAt.IsZero() {
 			visit.first = visit
 		}
@@ -218,8 +223,8 @@ func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
 }
 
 // hasOverrunWithEarlierVisits reports whether a case that has returned to a step is over the step's time limit,
-// counting its earlier visits. For example, two earlier visits of 5 hours each exceed a limit of 8 hours. The visit
-// parameter is the current visit.
+// counting its earlier visits. For example, it is true if the limit is 8 hours and two earlier visits took 10 hours in
+// total. The first argument is the current visit.
 //
 // Normally visit.balance has the answer. Journals written by release 0.4.0 have no balance, so the time of all the
 // visits up to the given instant is added up instead.
@@ -246,10 +251,10 @@ func (r *recorder) hasOverrunWithEarlierVisits(visit *StateVisit, at time.Time) 
 }
 
 // splitVisit ends the case's current visit to a state, and begins a new visit to the same state at the given time. It
-// is called with the entry in which a parent case gives more time to an overdue step.
+// is called when the case's step is overdue and its parent case grants an extension, which e records.
 //
-// The first visit keeps the due dates from before the extension, both for the step and for the whole case (its total
-// field). Otherwise the extension would erase the delay of those who were late.
+// The ended visit keeps the old due dates of both the step and the whole case. Otherwise the extension would erase the
+// delay of those who were late.
 func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 	overdue := r.visitOf(e.Machine, e.Before)
 	if overdue.total != nil {
@@ -271,16 +276,17 @@ func restarts(c *casefile.Case) (n int) {
 	return n
 }
 
-// GetsRest reports whether a step has no fixed time limit, but gets whatever remains of the case's total time. A
-// breakdown totals all such steps in one [Row].
+// GetsRest reports whether a step has no fixed time limit, but gets whatever remains of the case's total time. All such
+// steps share one [Row] in the breakdown of a case's time.
 //
 // A step can have several limits for different kinds of district. GetsRest checks only the last, which is the default.
 func GetsRest(state *procedure.State) bool {
 	return state != nil && len(state.Within.Limits) > 0 && getsRestBy(state, len(state.Within.Limits)-1)
 }
 
-// getsRestBy reports whether the time limit at index in state's list of limits is "whatever remains of the case's total
-// time". It returns false if state is nil or has no such limit.
+// getsRestBy reports whether a step gets whatever remains of the case's total time, rather than a fixed time. A state
+// can list several alternative time limits, and the index selects the one to check. It returns false if the state is
+// nil or has no such limit.
 func getsRestBy(state *procedure.State, index int) bool {
 	return state != nil && index < len(state.Within.Limits) && state.Within.Limits[index].Limit.IsRest
 }
@@ -288,15 +294,15 @@ func getsRestBy(state *procedure.State, index int) bool {
 // budgetOf returns the due date of a case's current step, and the working time that the step is allowed. The c and m
 // parameters are the case and its procedure at some point in the history.
 //
-// The results normally come from the step's timer. But the timer may allow less than the time that the procedure states
-// for the step (its published time), as when the steps' times add up to more than the case's total. That is not the
-// assignee's fault, so budgetOf then returns the published time and a due date to match.
+// The results normally come from the step's timer. But the procedure publishes a time for each step, and the timer may
+// allow less. That can happen if the published times add up to more than the case's total limit. The assignee is not at
+// fault, so budgetOf then returns the published time and a due date to match.
 func budgetOf(h *history.History, m *procedure.Machine, c *casefile.Case) (due time.Time, allowed time.Duration) {
 	timer := &c.StepTimer
 	due = h.DueOf(timer)
 
-	// A change of calendar does not move the due date of a visit that has already ended on time. If the date has not
-	// moved, measure it in the original calendar, so that a holiday declared later does not shorten the allowed time.
+	// If the due date has not been recalculated, measure the time in the calendar that was in force during the step.
+	// This keeps a holiday declared later from shortening the time allowed for a step that had already ended on time.
 	cal := h.Calendar
 	if due.Equal(timer.Due) {
 		cal = h.ConfigLog.Calendar(c.Calendar)
@@ -318,8 +324,8 @@ func budgetOf(h *history.History, m *procedure.Machine, c *casefile.Case) (due t
 	return due, publishedTime
 }
 
-// totalOf returns the timer that counts down to the applicant's due date, or nil if there is none. The step timer does
-// not count. The c parameter is the case at some point in the history.
+// totalOf returns the timer that counts down to the applicant's due date, or nil if there is none. It ignores the timer
+// that limits a single step. The c parameter is the case at some point in the history h.
 //
 // totalOf prefers the timer's state at the end of the history, which includes later extensions and corrections. If the
 // timer was restarted or lost its due date in the meantime, it uses the state in c instead. It never returns a timer

@@ -17,8 +17,9 @@ type Recent[K comparable, V any] struct {
 	weight     int // the total weight of young
 }
 
-// NewRecent returns an empty size-limited cache. The generation parameter is the total weight of recently added values
-// that the cache is sure to keep; it may hold about twice as much. The cache does not belong to any [Group].
+// NewRecent returns an empty size-limited cache that does not belong to any [Group]. The argument is the cache's
+// capacity, in the same unit as the weights (sizes) passed to [Recent.Put]. The cache keeps at least that much of the
+// newest data, and may hold about twice as much.
 func NewRecent[K comparable, V any](generation int) *Recent[K, V] {
 	return &Recent[K, V]{generation: generation}
 }

@@ -14,7 +14,8 @@ func Commit(salt [32]byte, name string, value []byte) [32]byte {
 	return digest(commitDomain, salt, name, value)
 }
 
-// digestDomain is hashed at the start of each command digest, to keep digests distinct from commitments.
+// digestDomain is prefixed to a command before it is hashed, to keep command digests distinct from the salted hashes of
+// private values.
 const digestDomain = "motcua-command-1\n"
 
 // Digest returns a salted hash of a command's content. When a command id is used a second time, comparing the digests

@@ -131,14 +131,15 @@ func (r *Reader) Instant(tag uint64) time.Time {
 		return time.Time{}
 	}
 
-	// Unlike in Uint, the value 0 is valid: it is the start of 1970. An empty payload therefore needs its own check.
+	// An encoded 0 is valid, and means the start of 1970. An empty payload also decodes as 0, so detect it by its
+	// length.
 	v, n := uvarint(payload)
 	if n == 0 || n != len(payload) {
 		r.fail("field %d is not a minimally encoded time", tag)
 		return time.Time{}
 	}
 
-	// Reject the zero time. A Writer omits it, so encoding the result again would give different bytes.
+	// Reject the zero time.Time (year 1). A Writer omits it, so encoding the result again would give different bytes.
 	t := time.UnixMicro(unzigzag(v)).UTC()
 	if t.IsZero() {
 		r.fail("field %d is not a valid time", tag)

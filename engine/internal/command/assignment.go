@@ -10,11 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/txn"
 )
 
-// decide works out which entries cmd produces, and leaves the outcome in tx for the commit.
+// decide runs the decider, which turns cmd into journal entries, and leaves the outcome in tx for the commit.
 //
-// Some units assign their cases automatically to the least busy officer. The decider cannot choose that officer,
-// because it may not read other cases. So decide makes the choice and runs the decider again. A retry is still
-// recognised if workloads have changed, because the choice is not part of the command's hash.
+// Some units assign their cases automatically to the least busy officer. The decider may not read other cases, so it
+// only lists the candidates. This method then picks one and runs the decider again. The choice is not part of the hash
+// that identifies a retry, so a retry is recognised even if workloads have changed.
 func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *decider.Command, now time.Time) (err error) {
 	cmd.AssignedOfficer = "" // clear the choice of an earlier attempt that lost to another writer
 	tx.Decide(cmd)

@@ -76,8 +76,8 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, file record.File) (i1
 // file that is too large, or of a type that the procedure does not accept. Journals record neither size nor type, so
 // the decider and audits cannot make this check.
 func (x executor) checkFileLimits(ctx context.Context, sub *submission, machine *procedure.Machine) error {
-	// The limits apply only to applicants who send commands themselves. An officer may submit any file, and so may the
-	// operator, even in an applicant's name.
+	// The limits apply only to applicants who send commands themselves. Officers and the server's operator may submit
+	// any file, even on an applicant's behalf.
 	if !x.Applicant.IsSet() {
 		return nil
 	}

@@ -24,8 +24,8 @@ import (
 type preparation struct {
 	cmd    *decider.Command
 	loaded *txn.LoadedCase // the case for which cmd was prepared; nil before the first attempt
-	// given holds the personal values that the submission had before the first attempt. Preparing appends more, so each
-	// attempt starts again from given.
+	// given holds the command's personal values as they were before the first attempt. Preparation appends more values,
+	// so each attempt starts again from this list.
 	given []store.PrivateValue
 }
 
@@ -36,10 +36,11 @@ func (p preparation) fits(loaded *txn.LoadedCase) bool {
 	return p.loaded != nil && loaded.Case.Seq == p.loaded.Case.Seq && loaded.Machine == p.loaded.Machine
 }
 
-// prepareAttempt checks sub and converts it into a command for the decider, ready for one attempt to commit to the case
-// in tx. If the case has not changed since the previous attempt, it returns last, which is that attempt's preparation.
+// prepareAttempt validates a submission against the case in tx, and converts it into a command for the decider. It is
+// called for each attempt to commit the command. The final argument is the result from the previous attempt, which is
+// reused if the case has not changed.
 //
-// The limited context is ctx with the command's timeout added.
+// The second context is ctx with the command's timeout added.
 func (x executor) prepareAttempt(
 	ctx, limited context.Context, sub *submission, tx *txn.Txn, last preparation,
 ) (preparation, error) {
@@ -71,8 +72,8 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	machine := loaded.Machine
 	isOpening := sub.newCase != nil
 
-	// Pretend that a case hidden from the caller does not exist. An opening has no case to hide yet, and a migration
-	// must also reach the cases that its sender may not see.
+	// If the caller may not see the case, pretend that it does not exist. A migration to another procedure version is
+	// exempt, because it must reach hidden cases too.
 	if !isOpening && sub.migration == nil {
 		isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
 		if err != nil {
@@ -83,13 +84,13 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 		}
 	}
 
-	// Another district's front desk may make only a desk's transitions, and only in cases that it received.
+	// A front desk may receive cases on behalf of another district, but has only limited rights in them.
 	if err := x.checkOtherDesk(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
 
-	// Skip these checks in a trial run, which opens invented cases in a scratch store. Its draft procedure need not be
-	// in force yet, and the other two checks protect only real data.
+	// Skip these checks in a trial run, which tests a draft procedure on invented cases. A draft need not be in force
+	// yet, and there is no real data to protect.
 	if isOpening && !x.Node.Epochs.IsTrial() {
 		err := cmp.Or(
 			x.Rights.CheckOpening(machine.Name, machine.Confidential),
@@ -101,8 +102,8 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 		}
 	}
 
-	// Require a program to say which entry it last saw. Otherwise its late answer could change a case that has moved on
-	// in the meantime. An opening has no earlier entry.
+	// An external program must say which journal entry it last saw, unless it is opening the case. Otherwise a delayed
+	// command could change a case that has moved on in the meantime.
 	if sub.cmd.Actor == journal.Program && sub.cmd.IfMatch == "" && !isOpening {
 		refusal := &casefile.Refusal{
 			Code: casefile.CodeIfMatchRequired, Event: sub.cmd.Event, Reason: ifMatchIsRequired,
@@ -148,13 +149,13 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 		WithHint("ask an administrator to adopt the version of the procedure that applies today")
 }
 
-// decideAndCommit makes one attempt to run cmd through the decider and commit its entries. It first completes cmd with
-// facts from the loaded case, such as which documents are merely being submitted again (cmd.Unchanged).
+// decideAndCommit makes one attempt to turn cmd into journal entries and commit them. It first completes cmd with facts
+// from the loaded case, such as which documents are merely being submitted again (cmd.Unchanged).
 //
-// If done is true, tx.Result holds the outcome, which may be a refusal. If done is false and err is nil, tx has
-// reloaded the case, usually because another writer committed first, and the caller should try again.
+// If it returns true, tx.Result holds the outcome, which may be a refusal. If it returns false and no error, the caller
+// should try again. The usual cause is that another writer committed first; tx has already reloaded the case.
 //
-// The limited context is ctx with the command's timeout added.
+// The second context is ctx with the command's timeout added.
 func (x executor) decideAndCommit(
 	ctx, limited context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn,
 ) (done bool, err error) {

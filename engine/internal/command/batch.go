@@ -21,8 +21,8 @@ type BatchTarget struct {
 	Damage error
 }
 
-// FindBatch prepares to send one command to several cases, for engine.Client.DoEach. It looks up the cases that refs
-// names, and returns them in the same order. It does not execute the command.
+// FindBatch prepares to send one command to several cases, for engine.Client.DoEach. It looks up the given case
+// references, and returns the cases in the same order. It does not execute the command.
 //
 // It returns an error if the command has input that suits only one case, or if a case is not found or is named twice.
 func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []string) ([]BatchTarget, error) {
@@ -31,8 +31,8 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 		return nil, err
 	}
 
-	// The server's operator may name an officer as the command's actor. draftSubmission then limits the lookups below
-	// to the confidential cases that this officer may see.
+	// Call draftSubmission first, because it affects the lookups below. If the server's operator is acting as an
+	// officer, draftSubmission hides the confidential cases that this officer may not see.
 	sub, err := exec.draftSubmission(cmd)
 	if err != nil {
 		return nil, err
@@ -42,8 +42,7 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 			WithHint("send any other input to each case separately")
 	}
 
-	// Check the time once here, so that a bad time fails the batch rather than each command. Command.At requires a
-	// virtual clock, and a virtual clock that has not started requires Command.At.
+	// Validate cmd.At once here, so that a bad time fails the whole batch rather than each command.
 	if _, err := exec.commandTime(ctx, cmd.At); err != nil {
 		return nil, err
 	}
@@ -51,8 +50,8 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 	var cases []BatchTarget
 	isNamed := map[store.Key]bool{} // different refs can name the same case
 	for _, ref := range refs {
-		// Require only the right to see the case. Do checks the right to change it, and a denial there fails only that
-		// case.
+		// Require only the right to see the case. The right to change it is checked when the command runs, and a denial
+		// then fails only that case.
 		key, err := exec.Find.Case(ctx, ref, auth.OpCaseShow)
 		// Report damage as the result of this case, so that the other cases still get the command.
 		if errs.IsDamagedCase(err) {
@@ -72,9 +71,12 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 	return cases, nil
 }
 
-// isForOneCase reports whether s contains anything that makes sense for only one case, and so cannot be sent to a
-// batch. A batch may share only a reason, an officer, units, and the terms of a new ruling (a head's decision to excuse
-// or charge a delay).
+// isForOneCase reports whether s contains anything that makes sense for only one case, and so cannot be sent to a batch
+// of cases. The only inputs allowed in a batch are:
+//
+//   - a reason
+//   - the choice of an officer or of units
+//   - the details of a new ruling, in which a unit head decides who is responsible for a delay
 func (s *submission) isForOneCase() bool {
 	for key := range s.input {
 		isUnit := key == casefile.UnitName || strings.HasPrefix(key, casefile.UnitPrefix)

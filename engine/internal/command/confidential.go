@@ -9,13 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// allowOutsideSenders widens scope to accept two kinds of caller that most API calls reject: external programs that act
-// for no officer ("outsiders"), and the front desks of other districts. The event parameter is the event of the command
-// being sent.
+// allowOutsideSenders widens who may send a command with the given event. It returns a copy of scope that accepts two
+// kinds of caller that most API calls reject:
+//
+//   - external programs that act for no officer ("outsiders")
+//   - the front desks of other districts
 //
 // Desks are not accepted for [journal.EventAdmit], which gives a person access to a confidential case. Later checks
-// assume that anybody from another district who sends that event is an auditor, so a desk would escape its usual
-// restrictions.
+// would mistake the desk for an auditor, and skip the usual restrictions on desks.
 func allowOutsideSenders(scope snapshot.Scope, event string) snapshot.Scope {
 	if event == journal.EventAdmit {
 		return scope.WithOutsiders()
@@ -31,11 +32,11 @@ func (x executor) mayBeAuditorsAdmission(sub *submission) bool {
 	return sub.cmd.Event == journal.EventAdmit && !x.IsOperator && x.Who.Service == nil
 }
 
-// findCaseToAdmitTo looks up the case for a command that gives a person access to a confidential case. It also returns
-// the caller's id as that case's district knows it.
+// findCaseToAdmitTo looks up a confidential case to which the caller wants to give somebody access. It also returns the
+// caller's id, in the form "district:id" if the caller belongs to another district.
 //
-// Auditors may send this command although they cannot otherwise change cases. The caller therefore needs only the right
-// to see the case, and the decider makes the remaining checks.
+// Auditors may grant access although they cannot otherwise change cases. The caller therefore needs only the right to
+// see the case, and the decider makes the remaining checks.
 func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.Key, actor string, err error) {
 	key, err = x.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {

@@ -20,8 +20,10 @@ import (
 // qualifyActor rewrites the actor of sub as "district:id" if the caller is an officer from outside the given district.
 // The plain id could name a different person there. Districts that were merged count as one district.
 //
-// Only some API calls accept the front desks of other districts; in all other calls, qualifyActor does nothing. It also
-// leaves the commands of the server's operator alone, because the operator writes the prefix in Command.Actor.
+// It does nothing if:
+//
+//   - the current API call does not accept the front desks of other districts
+//   - the caller is the server's operator, who must supply the prefix in Command.Actor
 func (x executor) qualifyActor(ctx context.Context, sub *submission, district string) (err error) {
 	if x.AdmitsDesks && !x.IsOperator {
 		sub.cmd.Actor, err = x.Rights.AuthorIn(ctx, district)
@@ -41,9 +43,9 @@ func (s *submission) isFromOtherDesk() bool {
 // actAsOtherDesk gives a second chance to a caller who was denied the right to open a case in a district. A front desk
 // may receive applications for the other districts of its province, and the caller may work at such a desk.
 //
-// If the caller belongs to another district, and that district is part of a province, actAsOtherDesk rewrites the actor
-// of sub as "district:id" and returns nil. [executor.checkOtherDesk] makes the remaining checks later. Otherwise
-// actAsOtherDesk returns the original error, which is passed as denial.
+// If the caller is from another district that belongs to a province, actAsOtherDesk rewrites the actor of sub as
+// "district:id" and returns nil. [executor.checkOtherDesk] makes the remaining checks later. Any other caller gets the
+// given error back.
 func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district string, denial error) error {
 	home, err := x.Rights.LineageInProvince(ctx, x.Who.District)
 	if err != nil {
@@ -90,9 +92,8 @@ func (x executor) checkOtherDesk(
 		return err
 	}
 
-	// A desk may make only the procedure's own transitions, and may not send built-in events such as Assign. It may act
-	// for the applicant, but may not act for or choose an officer of this district. The event is empty when the caller
-	// lists all available actions.
+	// The desk may not send built-in events such as Assign, choose an officer of this district, or act for one. An
+	// empty event is allowed: it means that the caller is only listing the available actions.
 	cmd := &sub.cmd
 	isTransition := cmd.Event == "" || cmd.Event == journal.EventOpen || m.Event(cmd.Event) != nil
 	standsInForOfficer := cmd.For != "" && cmd.For != journal.Applicant
@@ -100,8 +101,7 @@ func (x executor) checkOtherDesk(
 	statesTime := sub.opening != nil && sub.opening.Received != ""
 	hasKey := sub.opening != nil && sub.opening.Key != ""
 
-	// The first two cases apply to openings. They also make isAtDesk false, but come first to give a more helpful
-	// reason.
+	// isAtDesk is also false in the first two branches. They come first because their messages are more helpful.
 	switch {
 	case m.Confidential && !file.Started():
 		return x.refuseOtherDesk(sub, notConfidential)
@@ -148,8 +148,8 @@ func (x executor) mayBeFollowedFrom(ctx context.Context, sub *submission, earlie
 func (x executor) otherDesksOptions(
 	ctx context.Context, sub *submission, described *presenter.Case,
 ) ([]view.Option, error) {
-	// A desk may not grant access to a confidential case. Refuse that here, because checkOtherDesk skips this event so
-	// that auditors from other districts can send it.
+	// A desk may not grant access to a confidential case. The check is needed here, because checkOtherDesk lets this
+	// event through for the sake of auditors from other districts.
 	if sub.cmd.Event == journal.EventAdmit {
 		return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 	}

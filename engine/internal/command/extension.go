@@ -17,8 +17,8 @@ import (
 // given timer.
 const eventExtend = "extend"
 
-// prepareExtension resolves the generic "extend" event in sub to the procedure's own transition that extends the timer
-// named in the input. It does nothing if the input names no timer.
+// prepareExtension rewrites a generic "extend" command, whose input names the timer to extend. It finds the procedure's
+// transition that extends that timer, and makes it the command's event. It does nothing if the input names no timer.
 func (x executor) prepareExtension(ctx context.Context, sub *submission) (err error) {
 	if sub.input.Text(casefile.FieldName) == "" {
 		return nil

@@ -41,9 +41,9 @@ func lookUpCase(ctx context.Context, call *core.Call, ref string) (store.Key, er
 	return call.Find.Case(ctx, ref, auth.OpCaseDo)
 }
 
-// mayBeBusinessKey reports whether a command that failed with err should be sent again with a full lookup of ref.
-// [FindCaseToChange] assumes that any UUID is a case id, but the caller's own key for a case (Opening.Key) can be a
-// UUID too.
+// mayBeBusinessKey reports whether a command may have failed because its case reference, ref, was mistaken for a case
+// id. [FindCaseToChange] assumes that any UUID is a case id, but the caller's own key for a case (Opening.Key) can be a
+// UUID too. The command should then be retried without that assumption.
 func mayBeBusinessKey(ref string, err error) bool {
 	return errors.Is(err, errs.ErrNotFound) && uuid.Validate(ref) == nil
 }

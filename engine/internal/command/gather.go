@@ -17,12 +17,12 @@ func (x executor) catchUp(ctx context.Context, sub *submission) error {
 	return errmap.Wrap(x.Node.Scheduler.FireDescendants(ctx, sub.key, sub.now))
 }
 
-// isInsider reports whether the sender is neither another district's front desk nor an external program that acts for
-// no officer.
+// isInsider reports whether the sender of sub is trusted enough for the engine to read the case early, before
+// [executor.prepareFor] checks access. Some commands, such as an erasure, need an early read, but its errors could
+// reveal details of the case.
 //
-// Some commands, such as an erasure, read the case before [executor.prepareFor] has checked the sender's access. Those
-// early reads are made only for insiders, because their errors could reveal details of the case. If anybody else sends
-// an erase command, the values to erase are never looked up, and the command is refused.
+// The result is false for another district's front desk, and for an external program that acts for no officer. If
+// either sends an erase command, the values to erase are never looked up, and the command is refused.
 func (x executor) isInsider(sub *submission) bool {
 	return !x.Who.IsOutsider() && !sub.isFromOtherDesk()
 }
@@ -61,8 +61,7 @@ func (x executor) prepareCorrection(ctx context.Context, sub *submission) error 
 }
 
 // prepareAnswer prepares a command in which somebody explains a finding, which is a suspected irregularity in the case.
-// It loads the case's findings, and stores them in sub.questions as requests for an explanation. The decider needs them
-// to check that the sender may answer.
+// It loads the case's findings into sub.questions, so that the decider can check that the sender may answer.
 func (x executor) prepareAnswer(ctx context.Context, sub *submission) error {
 	described, err := x.Read.Case(ctx, sub.key)
 	if err != nil {

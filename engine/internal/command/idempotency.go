@@ -25,7 +25,8 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 		return Result{}, err
 	}
 
-	// A refusal for looping too often is recorded in the journal under the command's id, so refuse its retry too.
+	// The original command may have been refused because two units had sent the case back and forth too often. Unlike
+	// other refusals, that one is recorded in the journal, and a retry must get it too.
 	if entry.Kind == journal.RefusedByPolicy {
 		return Result{}, x.loopPolicyError(ctx, sub, &entry)
 	}
@@ -61,9 +62,9 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 func (x executor) checkIsRetry(
 	ctx context.Context, sub *submission, caseID uuid.UUID, first *journal.Entry, private []store.PrivateValue,
 ) error {
-	// When a case is opened with a key (the caller's own identifier), the command's id derives from the key. Two
-	// external services may by chance use the same key and the same applicant id for different people. Their digests
-	// could then match, so compare the services too.
+	// A caller may open a case under a key of its own choice, from which the command's id is derived. Two external
+	// services could happen to send the same key and content for different people, so a retry must also come from the
+	// same service.
 	hasKey := sub.newCase != nil && sub.newCase.Key != ""
 	if hasKey && sub.cmd.Actor == journal.Applicant && sub.service != nil && first.Service != sub.service.name {
 		return errKeyInUse(sub, sub.newCase.Key)
@@ -74,13 +75,14 @@ func (x executor) checkIsRetry(
 		return nil
 	}
 
-	// The digests differ, either because the content differs or because personal values have been erased. If the
-	// opening has a key, report a conflict either way, because the first command may be somebody else's.
+	// The digests differ, either because the content differs or because personal values have been erased. If the caller
+	// chose a key, report a conflict either way, because the first command may be somebody else's.
 	if hasKey {
 		return errKeyInUse(sub, sub.newCase.Key)
 	}
-	// Each personal value has a salt, which is erased with it. If any salt is missing, the commands cannot be compared.
-	// Assume a retry, because callers other than the server's operator cannot use each other's ids; see journalledID.
+	// The digest cannot be recomputed once any of the original command's personal values has been erased, because the
+	// value's salt is erased too. Assume a retry. That is safe because only the server's operator can use another
+	// caller's command id; see journalledID.
 	if isPartlyErased := salted != len(record.Commitments(first)); isPartlyErased {
 		return nil
 	}

@@ -60,8 +60,8 @@ func (s *submission) tryRequestOfLacks(ctx context.Context, exec executor) error
 		return nil // the real opening will report the error
 	}
 
-	// The opening was accepted, so its first state has a transition for requesting documents, and next is not nil. The
-	// request can still be refused, as when an automatic transition leaves that state at once.
+	// The opening was accepted, so the case's first state has a transition for requesting documents, and requestOfLacks
+	// cannot return nil. The request can still be refused, as when an automatic transition leaves that state at once.
 	next := s.requestOfLacks(empty.Machine, opened.Entries[0].To)
 	_, err = next.tryInNewCase(empty, state, opened.After())
 	if refusal, isRefusal := errors.AsType[*casefile.Refusal](err); isRefusal {

@@ -40,8 +40,8 @@ type Migration struct {
 // which could not. Each case is migrated in its own transaction, so an error may leave some cases migrated. Migrate
 // implements engine.Client.Migrate.
 func Migrate(ctx context.Context, scope snapshot.Scope, migration Migration) (view.Migration, error) {
-	// A dry run writes nothing, so use core.Present, which works even while the system clock is not trusted. A client
-	// that views a past time cannot run even a dry run, and core.Change rejects such a client.
+	// A dry run writes nothing, so it can use core.Present, which works even while the system clock is not trusted. But
+	// a client that views a past time may not migrate at all, so give it core.Change, which rejects such a client.
 	mode := core.Present
 	if !migration.DryRun || scope.IsRewound() {
 		mode = core.Change
@@ -60,7 +60,8 @@ func Migrate(ctx context.Context, scope snapshot.Scope, migration Migration) (vi
 		return view.Migration{}, err
 	}
 
-	// Check the responsible administrator in every district before writing anything.
+	// Each district records an administrator as responsible for the migration. Validate all of them before writing
+	// anything.
 	authors, err := run.authors(ctx, districts)
 	if err != nil {
 		return view.Migration{}, err
@@ -115,8 +116,8 @@ func (x *migrator) prepare(ctx context.Context) error {
 
 	x.to = to.Machine
 	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
-	// The totals omit cases that are hidden from the caller. Say so for every confidential procedure, so that the
-	// notice does not reveal whether such cases exist.
+	// Warn that the totals omit cases hidden from the caller. Do so for every confidential procedure, so that the
+	// warning does not reveal whether such cases exist.
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
@@ -147,9 +148,9 @@ func (x *migrator) authors(ctx context.Context, districts []string) ([]string, e
 	return authors, nil
 }
 
-// author returns the id of the administrator to record as responsible for migrating the cases of district. This is the
-// caller, unless the caller is the operator (who runs the server). The operator may name an administrator in x.By, and
-// otherwise the result is "".
+// author returns the id of the administrator to record as responsible for migrating a district's cases. Normally that
+// is the caller. If the caller is the server's operator, the result is the administrator named in x.By, or "" if x.By
+// is empty.
 func (x *migrator) author(ctx context.Context, district string) (string, error) {
 	if !x.IsOperator {
 		if x.By != "" && x.By != x.Who.Officer {
@@ -161,7 +162,7 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 		return "", nil
 	}
 
-	// A name without a "district:" prefix belongs to the district being migrated. The authors method allows such a name
+	// A name without a "district:" prefix belongs to the district being migrated. [migrator.authors] allows such a name
 	// only if a single district is migrated.
 	home, typed, isQualified := strings.Cut(x.By, ":")
 	if !isQualified {
@@ -184,8 +185,8 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 	return named.Rights.AuthorIn(ctx, district)
 }
 
-// migrateDistrict migrates each open case of the old version in district, and in the districts that were merged into
-// it. The by parameter is the administrator to record as responsible.
+// migrateDistrict migrates each open case of the old version in the given district, and in the districts that were
+// merged into it. The last argument is the administrator to record as responsible.
 func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
 	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
@@ -220,11 +221,11 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	return nil
 }
 
-// migrateCase migrates one case and adds the outcome to the response, x.doc. In a dry run it only tries the migration
-// in memory. If the case cannot migrate, that is reported in the response and is not an error.
+// migrateCase migrates one case in the name of the given administrator, and adds the outcome to the response, x.doc. In
+// a dry run it only tries the migration in memory. If the case cannot migrate, that is reported in the response and is
+// not an error.
 //
-// The by parameter is the administrator to record as responsible. If mayList is false, the response counts the case but
-// does not identify it.
+// If mayList is false, the response counts the case but does not identify it.
 func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by string, mayList bool) error {
 	sub, err := x.newSubmission(ctx, by, record.CaseKey(stored.District, stored.ID))
 	if err != nil {
@@ -245,8 +246,8 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 		case err != nil:
 			return err
 		case !done.Replayed:
-			// Use the real result in place of the trial's. The exception is a replayed result, which lacks the updated
-			// case. A replay can occur when a commit with an unknown outcome is sent again.
+			// Replace the simulated result with the real one. If the commit had to be resent and was recognised as a
+			// retry (Replayed), the real result lacks the updated case, so the simulated one is kept.
 			result = presenter.MigrationResult{Entry: &done.RawEntry, After: done.After}
 		}
 	}
@@ -277,8 +278,8 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 	return nil
 }
 
-// newSubmission builds the command that migrates the case with the given key, with a new id and the current time. The
-// by parameter is the administrator to record as responsible.
+// newSubmission builds the command that migrates one case in the name of the given administrator. The command gets a
+// new id and the current time.
 func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) (*submission, error) {
 	sub, err := x.draftSubmission(Command{Input: map[string]any{procedure.NeedReason: x.Reason}})
 	if err != nil {
@@ -302,11 +303,11 @@ func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) 
 	return sub, err
 }
 
-// try works out in memory what migrating a case would do, without storing anything. It returns the case as it would be
-// just before the migration, after any due timers have fired, and the migration's outcome. A refusal is reported in
-// result, not in err.
+// try simulates the migration of a case, without storing anything. The first result is the case just before the
+// migration, with any due timers fired. The second is the migration's outcome. A refusal is part of that outcome, not
+// an error.
 //
-// The submission is passed by value because preparing modifies it, and the caller may still execute the original.
+// The submission is passed by value because the simulation modifies it, and the caller may still execute the original.
 func (x *migrator) try(
 	ctx context.Context, stored txn.StoredCase, sub submission,
 ) (before *casefile.Case, result presenter.MigrationResult, err error) {

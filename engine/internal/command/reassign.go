@@ -18,8 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Reassignment asks for all open cases of the officer From to be given to the officer To. Actor is the unit head who
-// orders it, and only the system's operator must set it. With DryRun, the cases are checked but not changed.
+// Reassignment is a request to move all open cases from one officer (From) to another (To). Actor is the unit head who
+// orders it. The server's operator must set Actor; other callers may leave it empty. With DryRun, the cases are checked
+// but not changed.
 type Reassignment struct {
 	From, To string
 	Actor    string

@@ -16,8 +16,8 @@ import (
 )
 
 // findRecipient looks up how the applicant wants to get the result, such as by post, and whether an address is known.
-// It stores the answer in sub.recipient. The decider needs it to insist on an address for the post or a file for a
-// download, but cannot read personal data itself.
+// It stores the answer in sub.recipient for package decider, which validates commands but cannot read personal data.
+// That package can then require an address for delivery by post, or a file for a download.
 //
 // To save a read, sub.recipient stays nil if the command can neither choose the delivery method nor issue a result.
 func (x executor) findRecipient(

@@ -84,8 +84,8 @@ func (x executor) loopPolicyError(ctx context.Context, sub *submission, entry *j
 	return x.refusalError(ctx, sub, current.Machine, refusal)
 }
 
-// refusalError converts the decider's refusal of a command into an error for the API's caller. It modifies refusal, so
-// that the message names officers and districts instead of showing their IDs.
+// refusalError converts the decider's refusal of a command into an error for the API's caller. It modifies the
+// refusal's message in place, to show the names of officers and districts instead of their IDs.
 func (x executor) refusalError(
 	ctx context.Context, sub *submission, machine *procedure.Machine, refusal *casefile.Refusal,
 ) *errs.RefusedError {
@@ -95,9 +95,9 @@ func (x executor) refusalError(
 	return refused
 }
 
-// withUnseen handles a command that was refused because the case changed after the sender had read it. It adds the
-// entries after sequence number lastSeen to refused.Detail.Since, so that the sender can see what happened in the
-// meantime. It always returns refused, and leaves other kinds of refusal unchanged.
+// withUnseen adds detail to the error for a command that was refused because the case changed after the sender had read
+// it. It appends the entries after sequence number lastSeen to the error's Detail.Since, so that the sender can see
+// what happened in the meantime, and returns the same error. Other kinds of refusal are returned unchanged.
 func (x executor) withUnseen(ctx context.Context, sub *submission, lastSeen int64, refused *errs.RefusedError) error {
 	if refused.Detail.Code != casefile.CodeStale {
 		return refused

@@ -41,7 +41,7 @@ func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *deci
 	}
 
 	// Correcting the time of receipt can migrate the case to another version of the procedure, which changes its
-	// RulesHash. Return the new version then. An explicit migration (Client.Migrate) does not use the returned version.
+	// RulesHash. If so, return the new version.
 	machine := tx.Loaded.Machine
 	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
 		machine = cmd.Versions.For(committed.Entry.Kind)
@@ -76,7 +76,8 @@ func FoldAfter(ctx context.Context, call *core.Call, result *Result) (txn.Stored
 		last = entry.Seq
 	}
 
-	// The API's caller can fill in a Result, so the case or the entry may not exist.
+	// The Result may have been built by the API's caller rather than the engine, so the case or the entry may not
+	// exist.
 	folded, err := call.Node.Cases.Fold(ctx, key, last)
 	if err != nil {
 		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(result.Case))

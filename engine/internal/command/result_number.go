@@ -18,8 +18,8 @@ import (
 )
 
 // findNumberHolder checks whether the reference number that an officer enters for a result, such as a permit, is
-// already in use. If another case of the same procedure used it this year, findNumberHolder sets sub.numberTakenBy to
-// that case's number. The decider then refuses the command unless it gives a reason.
+// already in use. If another case of the same procedure used it this year, findNumberHolder records which case in
+// sub.numberTakenBy. The decider then refuses the command unless the officer gives a reason.
 //
 // The search covers the district and any districts merged with it, but not cases that are hidden from the caller. It is
 // meant to catch typing mistakes and takes no lock, so two concurrent commands can use the same number.
@@ -64,7 +64,7 @@ func (x executor) findNumberHolder(
 // numberHolderIn searches one district for a result, such as a permit, that got the given reference number this year.
 // It returns the case number of the case that issued the result, or "" if the caller can see no such case.
 //
-// The log parameter is the district's ID. The reference number must be normalised by [record.NormalResultNumber].
+// The district's ID is passed as "log". The reference number must be normalised by [record.NormalResultNumber].
 func (x executor) numberHolderIn(
 	ctx context.Context, log, procedureName, number string, now time.Time,
 ) (string, error) {
@@ -77,8 +77,8 @@ func (x executor) numberHolderIn(
 
 	for _, id := range ids {
 		other, err := x.Read.Case(ctx, store.Key{District: log, Case: id})
-		// Skip a case that was opened after the time being queried, and so is not found. Skip a damaged case too, so
-		// that it does not block commands on other cases.
+		// If the caller is viewing a past time, a case opened since then is not found, so skip it. Skip a damaged case
+		// too, so that it does not block commands on other cases.
 		if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 			continue
 		}
@@ -86,7 +86,7 @@ func (x executor) numberHolderIn(
 			return "", err
 		}
 
-		// Skip a case that is hidden from the caller, because the refusal would reveal its number.
+		// Skip a case that is hidden from the user, because the returned case number is shown in an error message.
 		isHidden, err := x.Rights.IsHidden(ctx, other.Machine, other.File)
 		if err != nil {
 			return "", err

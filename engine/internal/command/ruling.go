@@ -18,17 +18,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rulingValues lists the keys in Command.Input, apart from the reason, that describe a ruling. A ruling is a unit
-// head's decision to excuse a period of delay or charge it to a unit.
+// rulingValues lists the keys in Command.Input, apart from the reason, that describe a ruling. In a ruling, a unit head
+// decides which unit, if any, is to blame for a period of delay.
 var rulingValues = []string{
 	casefile.RulingFrom, casefile.RulingTo, casefile.RulingHeldBy, casefile.RulingCharge, casefile.RulingRevoke,
 }
 
 func isRulingValue(name string) bool { return slices.Contains(rulingValues, name) }
 
-// parseRuling parses the input of a ruling, which is a unit head's decision to excuse a period of delay or charge it to
-// a unit. Times without an offset are read in the given zone. The names of invalid values are listed in the result's
-// Unreadable field, so that the decider can refuse them later.
+// parseRuling parses the input of a ruling, which is a unit head's decision to excuse a delay or to blame a particular
+// unit for it. Times without an offset are read in the given zone. The names of invalid values are listed in the
+// result's Unreadable field, so that the decider can refuse them later.
 func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
 	ruling := &decider.RulingInput{}
 	valueOf := func(name string) string { return strings.TrimSpace(values.Text(name)) }
@@ -59,12 +59,12 @@ func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
 	return ruling
 }
 
-// checkRuling validates a ruling, which is a unit head's decision to excuse a period of delay or charge it to a unit.
-// The check needs the case's history, which the decider cannot see. So checkRuling stores any objection in
-// cmd.Ruling.Refusal, and the decider then refuses the command. Other commands are left unchanged.
+// checkRuling validates a ruling, in which a unit head decides which unit, if any, is to blame for a delay. The check
+// needs the case's history, which the decider cannot see. So checkRuling stores any objection in cmd.Ruling.Refusal,
+// and the decider then refuses the command. Other commands are left unchanged.
 //
-// Call checkRuling before every attempt to commit. A commit fails if the journal or the earlier staff records have
-// changed since tx loaded them, so a stored ruling always matches the data that was checked.
+// Call checkRuling before every attempt to commit. A commit fails if the data that was checked has changed in the
+// meantime, and the next attempt must check the new data.
 func checkRuling(ctx context.Context, tx *txn.Txn, cmd *decider.Command) error {
 	if cmd.Ruling == nil {
 		return nil
@@ -78,26 +78,25 @@ func checkRuling(ctx context.Context, tx *txn.Txn, cmd *decider.Command) error {
 	return nil
 }
 
-// nameWhoMayRule improves the error for an officer who lacks the authority to make a ruling, which excuses a period of
-// delay or charges it to a unit. The decider can give only a general reason. nameWhoMayRule replaces it with the reason
-// from [checkRuling], which says who is responsible for the period and which unit head may rule. Other refusals are
-// left unchanged.
+// nameWhoMayRule improves the error for an officer who lacks the authority to rule on who is to blame for a period of
+// delay. The given refusal has only a general reason. nameWhoMayRule replaces it with the reason from [checkRuling],
+// which says who is responsible for the period and which unit head may rule. Other refusals are left unchanged.
 func nameWhoMayRule(cmd *decider.Command, refusal *casefile.Refusal) {
 	lacksRight := func(r *casefile.Refusal) bool { return r != nil && r.Code == casefile.CodeNotYours }
 	if cmd.Ruling == nil || !lacksRight(refusal) || !lacksRight(cmd.Ruling.Refusal) {
 		return
 	}
 
-	// Keep the general reason for a substitute, who must be told that only the head in person can rule. Keep it for an
-	// applicant too, who must not see who is responsible for each delay.
+	// Keep the general reason for an officer who stands in for the head, because it says that the head must rule in
+	// person. Keep it for an applicant too, who must not see who is responsible for each delay.
 	if cmd.For == "" && cmd.Actor != journal.Applicant {
 		refusal.Reason = cmd.Ruling.Refusal.Reason
 	}
 }
 
 // addRulingPreview shows the effect of a ruling before it is submitted. A ruling is a unit head's decision to excuse a
-// period of delay or charge it to a unit. addRulingPreview sets Preview in each of the options that is allowed and has
-// all its required fields filled in.
+// delay, or to blame a particular unit for it. addRulingPreview sets Preview in each option that is allowed and has all
+// its required fields filled in.
 func addRulingPreview(sub *submission, subject *presenter.Case, options []view.Option) {
 	isMissing := func(field view.FormField) bool { return field.Required && !field.IsGiven }
 	for i := range options {

@@ -13,9 +13,9 @@ import (
 // digest returns a hash of the command's content, which is stored in its journal entry. When a command ID is used
 // again, the hash distinguishes a retry from a different command.
 //
-// The private parameter holds the command's personal values. Their random salts are mixed into the hash, so that nobody
-// can guess an erased value from it. The second result counts those salts, so that a caller can detect that some have
-// been erased.
+// The argument holds the command's personal values. Each has a random salt, which is mixed into the hash and is erased
+// with the value. The hash therefore cannot be used to guess an erased value. The second result is the number of salts,
+// from which a caller can tell whether any have been erased.
 func (s *submission) digest(private []store.PrivateValue) (digest [32]byte, salted int) {
 	var salts [][]byte
 	for _, value := range private {
@@ -43,7 +43,7 @@ func (s *submission) contentHash() [32]byte {
 	opening := s.opening
 	out := canonical.NewWriter(nil)
 
-	// A command that opens a case names no existing case. The fields of opening, below, identify it instead.
+	// A command that opens a case has no existing case to name, so the fields of its Opening are hashed below instead.
 	if opening == nil {
 		out.Text(1, s.key.Case.String())
 	}
@@ -64,9 +64,8 @@ func (s *submission) contentHash() [32]byte {
 	return sha256.Sum256(out.Bytes())
 }
 
-// writeInput encodes one key and value of a command's input to out, as part of the hash that identifies a retry. The
-// encoding does not depend on the procedure, so a retry has the same hash even after the case has migrated to another
-// version.
+// writeInput encodes one key and value of a command's input, as part of the hash that identifies a retry. The encoding
+// does not depend on the procedure, so a retry has the same hash even after the case has migrated to another version.
 func writeInput(out *canonical.Writer, tag uint64, key string, value input.Value) {
 	start := out.Begin(tag)
 	defer out.End(start)

@@ -25,7 +25,8 @@ const shortYearReach = 5
 // the Vietnamese amount "1.250.000 đ" becomes "1250000", and the date "9/3/2026" becomes "2026-03-09". It returns false
 // if the value is invalid or ambiguous.
 //
-// Numbers are parsed in the language s.lang. The local parameter gives the time zone and the order of day and month.
+// Numbers are parsed in the language s.lang. The given calendar.Zone determines the time zone and the order of day and
+// month.
 func (s *submission) readTyped(fieldType procedure.Type, typed string, local calendar.Zone) (string, bool) {
 	plain := strings.TrimSpace(i18n.Plain(typed))
 	isCertain := func(year int) bool {
@@ -39,8 +40,8 @@ func (s *submission) readTyped(fieldType procedure.Type, typed string, local cal
 		plain = currency.ReplaceAllString(plain, "")
 		fallthrough
 	case procedure.Integer:
-		// Accept a fraction of one or two zeros, which spreadsheets add. Reject three zeros, which are more likely a
-		// group of thousands in the other language's notation.
+		// Accept "5.0" and "5.00", which spreadsheets produce. Reject "5.000" in English, because it is more likely the
+		// Vietnamese notation for five thousand, and likewise "5,000" in Vietnamese.
 		number, ok := i18n.ParseNumber(plain, s.lang)
 		whole, fraction, _ := strings.Cut(number, ".")
 		isWhole := fraction == "" || fraction == "0" || fraction == "00"

@@ -10,7 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// BaseCalendar is passed instead of a procedure's name to select the adoptions of calendars.
+// BaseCalendar can be passed in place of a procedure's name, to ask about the calendar instead. For example,
+// s.Adoptions(name) lists the decisions about which version of a procedure to use, and s.Adoptions(BaseCalendar) lists
+// those about which calendar to use.
 const BaseCalendar = ""
 
 // Adoption is a decision to use one version of a procedure, or one calendar, in some districts for a period of time. A
@@ -22,9 +24,10 @@ type Adoption struct {
 	// From and Until are the start and end of the period. Until is zero if no end is set.
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until,omitzero"`
-	// Districts limits the adoption to these districts and to any district that they merge into. If it is nil, a
-	// procedure version applies to the province's local districts (wards), but not to its provincial departments. A
-	// calendar with nil Districts applies to the district that recorded it, and to all its members.
+	// Districts limits the adoption to these districts and to any district that they merge into. If it is nil:
+	//
+	//   - a procedure version applies to the province's local districts (wards), but not to its departments
+	//   - a calendar applies to the district that adopted it and, if that is a province, to all its members
 	Districts []string `json:"districts,omitempty"`
 	// IsFaulty means that the adoption was ended because this version is defective. No new case then gets the version,
 	// even if its application was received before Until.
@@ -46,12 +49,15 @@ func (a Adoption) HasEnded(at time.Time) bool {
 func (a Adoption) IsInForce(at time.Time) bool { return !a.From.After(at) && !a.HasEnded(at) }
 
 // Covers reports whether the adoption (a decision to use a procedure version or a calendar) applies to a district,
-// regardless of dates. Covers does not check who made the decision. The caller must take the adoption from whoever
-// decides for the district, such as its province; see [State.StandardOwner].
+// regardless of dates:
 //
-// If the adoption lists districts, it applies to those, and to their predecessors and successors in a merger. Otherwise
-// a calendar applies to every district, and a procedure version applies to every ward (a member of the province that is
-// not a provincial department).
+//   - An adoption that lists districts covers those, and their predecessors and successors in a merger.
+//   - Any other adoption of a calendar covers every district.
+//   - Any other adoption of a procedure version covers every ward (a member of the province that is not a provincial
+//     department).
+//
+// Covers assumes that the adoption was made by whoever decides for the district, such as its province; see
+// [State.StandardOwner].
 func (a Adoption) Covers(district *State) bool {
 	if a.Districts == nil {
 		return a.Calendar != nil || district.Timeline.Latest().IsWard()
@@ -86,9 +92,8 @@ func (s *State) WithAdoptions(adoptions map[string][]Adoption) *State {
 	return &imagined
 }
 
-// IsAdopted reports whether the district chooses its version of a procedure by adoptions, which are dated decisions to
-// use a version. That is so once it has recorded any such [Adoption] for itself. Until then, the district runs the
-// version that its configuration file set.
+// IsAdopted reports whether the district has ever recorded a dated decision (an [Adoption]) about which version of the
+// procedure it will run. If so, those decisions determine the version. Otherwise its configuration file does.
 //
 // Release 0.4.0 recorded adoptions without any details. They appear in s.adoptions as a nil list, and count too.
 func (s *State) IsAdopted(procedure string) bool {
@@ -104,7 +109,7 @@ func (s *State) HasAdoptionFor(district *State, procedure string) bool {
 }
 
 // AdoptionFor returns the decision ([Adoption]) that says which version of a procedure a district uses at the given
-// time. The receiver is the state of whoever decides for the district, such as its province.
+// time. s is the configuration of the authority that makes these decisions, such as the district's province.
 //
 // If several adoptions apply, the highest version wins, and then the latest start. If none applies, AdoptionFor returns
 // the zero Adoption.
@@ -119,12 +124,13 @@ func (s *State) AdoptionFor(district *State, procedure string, at time.Time) (be
 }
 
 // VersionFor returns the version of a procedure that a district should run at the given time, or 0 if there is none.
-// The receiver is the state of whoever decides for the district: its province, the district itself, or the district
-// that it merged into. See [State.StandardOwner].
+// The receiver must be the configuration that governs the district's procedures, such as its province's; see
+// [State.StandardOwner].
 //
-// A province decides by recording an [Adoption], a dated decision to use a version. An independent district may do the
-// same. If it has recorded none for the procedure, the result is the version that it runs now. A district that has
-// merged into an independent district gets the same version as that district.
+//   - A member of a province follows the province's adoptions, which are dated decisions to use a version.
+//   - An independent district follows its own adoptions. If it has none for the procedure, it keeps its current
+//     version.
+//   - A district that has merged into an independent district gets that district's version.
 func (s *State) VersionFor(district *State, procedure string, at time.Time) int {
 	switch {
 	case !s.IsOrContinues(district.District):
@@ -165,7 +171,7 @@ func (s *State) IsWithdrawn(procedure string, version int, at time.Time) bool {
 }
 
 // StartsAndEnds returns the times at which any [Adoption] of a procedure version or calendar starts or ends, in
-// ascending order and without duplicates. Times earlier than the from parameter are left out.
+// ascending order and without duplicates. Times before the given time are left out.
 func (s *State) StartsAndEnds(from time.Time) (instants []time.Time) {
 	for _, name := range append(s.Adopted(), BaseCalendar) {
 		for _, a := range s.adoptions[name] {
@@ -183,9 +189,9 @@ func setsAdoptions(r Record) bool {
 	return r.Kind == AdoptionsKind || r.Kind == string(organisation.AdoptionFact)
 }
 
-// setAdoptions applies a record that replaces all adoptions (decisions to use a version) of one procedure or of the
-// calendar. It accepts both AdoptionsKind and the older AdoptionFact of release 0.4.0. It returns why the record is
-// invalid, or the zero Text.
+// setAdoptions replaces the adoptions of one procedure, or of the calendar, with those in r. An adoption is a decision
+// to use a particular version. The record's kind may be AdoptionsKind, or AdoptionFact from release 0.4.0. It returns
+// why the record is invalid, or the zero Text.
 func (s *State) setAdoptions(r *Record) (reason i18n.Text) {
 	var adoptions []Adoption
 	if r.Kind == AdoptionsKind {

@@ -19,11 +19,13 @@ type Mark struct {
 	Hash     string `json:"hash"`
 }
 
-// Copy records that a district has brought its configuration up to date with its standard. For a member of a province,
-// the standard is the configuration that the province prescribes. For an independent district, it is the district's own
-// schedule of procedure versions. Mark identifies the version of the standard that was copied.
+// Copy records that a district has brought its configuration up to date. The source that it copied from is called its
+// standard:
 //
-// Copy is the body of a record of [CopyKind].
+//   - A member of a province copies the configuration that the province prescribes.
+//   - An independent district copies from its own schedule of procedure versions.
+//
+// Mark identifies the version of the standard that was copied. Copy is the body of a record of [CopyKind].
 type Copy struct {
 	Mark
 	// Effective is when the copied procedure versions came into force in the standard. It is zero if no version
@@ -59,16 +61,19 @@ func (m *Metadata) StandardOwner() string {
 	return cmp.Or(m.ContinuedBy, m.District)
 }
 
-// Copy describes when the district's configuration was last synchronised with its [State.StandardOwner]. If the
-// district has since joined or left a province, or absorbed another district, only At is set, to the time of that
-// change.
+// Copy describes when the district last copied its procedure versions and calendar from whoever chooses them, usually
+// its province.
+//
+// Joining or leaving a province, or absorbing another district, resets this information. Until the next copy, the
+// result holds only the time of that event, in its At field.
 func (s *State) Copy() Copy { return s.lastCopy }
 
-// MarkFor returns the current version of the configuration that s prescribes for the given district. The district is
-// out of date if it last copied a different [Mark].
+// MarkFor returns a version stamp for the settings that the given district takes from s. The district is out of date if
+// the stamp has changed since it last copied those settings.
 //
-// Usually s is a province, and the mark covers everything that it shares with its members. The district may also be s
-// itself, or a district that merged into s. The mark then covers only the choice of procedure versions and calendars.
+// Usually s is the district's province, and the stamp covers everything that the province shares. If the district does
+// not take its configuration from a province, s is the district itself, or the district into which it was merged. The
+// stamp then covers only the choice of procedure versions and calendars.
 func (s *State) MarkFor(district string) Mark {
 	if s.IsOrContinues(district) {
 		return s.adoptedMark
@@ -85,12 +90,14 @@ func (s *State) IsBehind(standardOwner *State, now time.Time) bool {
 	return s.lastCopy.Mark != standardOwner.MarkFor(s.District) || s.lastCopy.HasExpired(now)
 }
 
-// IsBehind reports whether the district's configuration must be updated. The standardOwner parameter describes the
-// district that chooses its procedure versions and calendar. That is its province if it is a member of one, and
-// otherwise the district itself or its successor in a merger.
+// IsBehind reports whether the configuration of district m must be updated. It is like [State.IsBehind], but needs only
+// metadata.
 //
-// The result is true if the owner has made a change that the district has not yet applied, or if a scheduled change has
-// fallen due. It is like [State.IsBehind], but needs only the metadata of the two districts.
+// standardOwner is the district that chooses m's procedure versions and calendar. If m is a member of a province, pass
+// the province. Otherwise pass m itself or, after a merger, m's successor.
+//
+// The result is true if standardOwner has made a change that m has not yet applied, or if a scheduled change has fallen
+// due.
 func (m *Metadata) IsBehind(standardOwner *Metadata, now time.Time) bool {
 	mark := standardOwner.Adopted
 	if m.IsMember {
@@ -99,9 +106,12 @@ func (m *Metadata) IsBehind(standardOwner *Metadata, now time.Time) bool {
 	return m.Copy.Mark != mark || m.Copy.HasExpired(now)
 }
 
-// StandardAuthors returns who last changed a province's standard, the configuration that it prescribes for its member
-// districts. The first result is the author of the last change of any kind. The second is who last changed the
-// prescribed units and roles, and the third is who last changed the calendar.
+// StandardAuthors returns who last changed the configuration that a province prescribes for its member districts. The
+// three results are the authors of:
+//
+//   - the last change of any kind;
+//   - the last change to the units and roles;
+//   - the last change to the calendar.
 func (s *State) StandardAuthors() (last, ofWards, ofCalendar string) {
 	return s.standardBy, s.wardsBy, s.calendars[len(s.calendars)-1].by
 }

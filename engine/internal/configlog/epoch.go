@@ -59,8 +59,9 @@ const (
 	Reopened   Cause = "reopened"  // the relocation was called off, and the district is open again in its old database
 )
 
-// IsLoss reports whether an epoch (a break in a district's history) with this cause may have lost the work done between
-// Epoch.Since and Epoch.At. Only the two sides of a relocation to another database are known to lose nothing.
+// IsLoss reports whether this kind of break in a district's history may have lost work, as a restore from backup can.
+// The work at risk was done between Epoch.Since and Epoch.At. IsLoss is false only for [Left] and [Joined], which
+// record a relocation to another database.
 func (c Cause) IsLoss() bool { return c != Left && c != Joined }
 
 // mark returns a tag derived from the epoch's id, such as "R482913". The tag is added to case numbers after a break
@@ -93,11 +94,11 @@ func (s *State) LastSignOut() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.Cause != Promoted })
 }
 
-// LastRestore returns the latest break in the district's history that may have lost data and needed an administrator's
-// approval, such as a restore from backup. It returns the zero Epoch if there is none.
+// LastRestore returns the district's latest restore from backup, or similar event that may have lost data. Only events
+// that needed an administrator's approval count. It returns the zero Epoch if there is none.
 //
-// Notifications need this, because the database may have no record of messages that were sent shortly before such a
-// break.
+// Notifications need this, because the database may have no record of messages that were sent shortly before such an
+// event.
 func (s *State) LastRestore() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.NeedsApproval && e.Cause.IsLoss() })
 }
@@ -131,8 +132,8 @@ func (s *State) KeepsTokens(epoch string) bool {
 	return isKnown && !s.HasLeft()
 }
 
-// EndOfLog is a position after every journal entry. Pass it to [State.LossBefore] to get the latest possible loss of
-// data.
+// EndOfLog is a position after every journal entry. Pass it to [State.LossBefore] to find the most recent event, such
+// as a restore, in which data may have been lost.
 const EndOfLog = math.MaxInt64
 
 // LossBefore returns the last possible loss of data, such as a restore from backup, that happened before a given
@@ -155,26 +156,25 @@ func (s *State) KnownUntil(now time.Time) time.Time {
 	return now
 }
 
-// HeadBeforeEpochs returns the hash of the last record in the configuration log, ignoring the records of epochs and
-// their approvals. Restoring or relocating a district adds only such records, so this hash identifies the same
-// configuration before and after.
+// HeadBeforeEpochs returns a hash that identifies the district's configuration, and that survives a restore or a
+// relocation to another database. It is the hash of the last record in the configuration log, ignoring the records that
+// mark such a break (an [Epoch]) or approve it.
 func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }
 
-// SharedUpTo tells a client how much of the district's log of entries, as it once read it, is still valid. A break such
-// as a restore from backup can replace the end of the log. The result is the last position that is known to be
-// unchanged.
+// SharedUpTo returns the position up to which a client's copy of the district's log of entries is still valid. For
+// example, if the client read 100 entries and the database was then restored to entry 80, the result is 80.
 //
-// The epoch parameter is the id of the latest break ([Epoch]) when the client read the log, or "" if there was none.
-// The end parameter is the log's current last position, and is returned if there has been no break since. The result is
-// 0 if the epoch is unknown.
+// Each restore or similar break begins a new [Epoch]. The first argument is the id of the epoch in which the client
+// read the log, or "" if none had begun. If the id is unknown, the result is 0. The second argument is the log's
+// current last position, which is returned if no epoch has begun since.
 func (s *State) SharedUpTo(epoch string, end int64) int64 {
-	// For "", index is -1, so that next is the first epoch.
+	// An empty id gives -1, so the check below uses the first epoch.
 	index := slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })
 	if index < 0 && epoch != "" {
 		return 0 // the epoch's own record was lost, so it is unknown where the logs diverged
 	}
 
-	// The two logs may differ after the point at which the next epoch began.
+	// The client's copy may differ from the log after the point at which the next epoch began.
 	if next := index + 1; next < len(s.epochs) {
 		return s.epochs[next].Position
 	}
@@ -210,8 +210,9 @@ func (s *State) addEpoch(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// addApproval applies a record in which an administrator approves the database after a break such as a restore. The
-// record's key must be the id of [State.LastSignOut]. It returns why the record is invalid, or the zero Text.
+// addApproval applies a record in which an administrator approves the continued use of the database after an incident,
+// such as a restore from backup. The record's key identifies the incident, which must be the one that
+// [State.LastSignOut] returns. The result says why the record is invalid, or is the zero Text.
 func (s *State) addApproval(r *Record) (reason i18n.Text) {
 	if id := s.LastSignOut().ID; id != r.Key {
 		return canonical.Differs("key", r.Key, id)
@@ -244,8 +245,8 @@ func (s *State) epochMark(opened time.Time, toLocal func(time.Time) time.Time) s
 // are numbered by counting them. If a restore has lost some children of a case, a new child would otherwise reuse a
 // lost child's number.
 //
-// The receiver describes the restore or other break. ChildMark returns "" if there was no break, if it cannot have lost
-// data, or if the parent case was opened after it.
+// ChildMark returns "" unless the epoch began with a possible loss of data, such as a restore. It also returns "" if
+// the parent case was opened after the epoch began.
 func (e Epoch) ChildMark(parentOpened time.Time) string {
 	if e.ID != "" && e.Cause.IsLoss() && !parentOpened.After(e.At) {
 		return e.mark() + "."

@@ -20,11 +20,11 @@ const (
 	ApprovalKind = "approval"
 	OmissionKind = "omission" // a scheduled district file was dropped, wholly or partly; the key is its id
 	ScheduleKind = "schedule" // changes were scheduled for a date, or removed from the schedule
-	// the district's own changes to its base calendar were edited, but give the same calendar as before
+	// the district edited its local exceptions to the calendar, but the resulting calendar is unchanged
 	OverridesKind  = "overlay"
 	TitleKind      = "title"      // the district's title changed; the body is the new title
 	WithdrawalKind = "withdrawal" // a version of a procedure was withdrawn as faulty, or reinstated
-	// the body replaces all decisions on which versions of a procedure to use; the key is its name
+	// the schedule of a procedure's versions was replaced; the key is the procedure's name
 	AdoptionsKind = "adoptions"
 	// the district copied shared configuration, such as its province's; the key names the source
 	CopyKind = "copy"
@@ -47,8 +47,8 @@ func isEvidence(kind string) bool {
 	return false
 }
 
-// List describes a list of cases that release 0.4.0 imported from another government system. It is the body of a record
-// of ListKind.
+// List describes a list of cases imported from another government system by motcua 0.4.0. It is the body of a record of
+// ListKind.
 type List struct {
 	System string        `json:"system"`
 	Day    calendar.Date `json:"day"`
@@ -74,9 +74,8 @@ type Webhook struct {
 	IsChanged bool   `json:"changed,omitempty"`
 }
 
-// Omission records that a scheduled change of configuration was not carried out, or was carried out only in part. The
-// change was a district's configuration file, and On is the date for which it was scheduled. Omission is the body of a
-// record of OmissionKind.
+// Omission records that a district's configuration file was scheduled to take effect, but was skipped wholly or in
+// part. The On field holds the scheduled date. Omission is the body of a record of OmissionKind.
 type Omission struct {
 	On calendar.Date `json:"on"`
 	// Conflicts describes the parts of the file that were skipped because they conflicted with other changes. If it is
@@ -94,7 +93,7 @@ func Evidence(kind, key string, body any) Record {
 	return Record{Kind: kind, Key: key, Body: string(text)}
 }
 
-// RecordsForEvidence prepares records that [Evidence] created to be appended to the configuration log. It fills in
+// RecordsForEvidence takes records from [Evidence] and makes them ready to append to the configuration log. It fills in
 // their author, time, positions and hashes, in place. It does not modify s.
 func (s *State) RecordsForEvidence(records []Record, by string, at time.Time) ([]Record, error) {
 	return s.chain(records, by, at)
@@ -131,9 +130,9 @@ func (s *State) addWebhook(r *Record) (reason i18n.Text) {
 		return reason
 	}
 
-	// Deliveries to a webhook are suspended while the officer who last configured it (its author) lacks the necessary
-	// rights. A removal does not change the author, because it can fail after being recorded. The surviving webhook
-	// must not resume under the rights of the officer who tried to remove it.
+	// A webhook delivers only while its author, the officer who last configured it, has the necessary rights. Do not
+	// count a removal as authorship. A removal can fail after being recorded, and the webhook would then run with the
+	// rights of the officer who tried to remove it.
 	if !webhook.IsRemoved {
 		s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
 	}

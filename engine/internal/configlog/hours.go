@@ -38,12 +38,12 @@ func (c HoursChange) Apply(current, next *calendar.Calendar) (*calendar.Calendar
 	return calendar.New(data)
 }
 
-// earlierHours returns the list of past office hours for a calendar whose hours are about to change. The sessions
-// parameter gives the new hours, which begin on the day c.From.
+// earlierHours returns what a calendar's list of past office hours will be once the given hours take effect on the day
+// c.From. The list is oldest first. The calendar is not modified.
 //
-// The result is a new list, oldest first. It holds current.Earlier followed by the outgoing hours, cut off after the
-// day before c.From. If the hours are unchanged, nothing is added, but a configuration file that states c.From
-// (c.IsStated) corrects the day on which they began.
+// For example, if new hours begin on 1 June, the outgoing hours are added to the list as ending on 31 May. If the given
+// hours equal the current ones, nothing is added. Their start date is still corrected to c.From if the user stated that
+// date explicitly (c.IsStated).
 func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Sessions) []calendar.EarlierSessions {
 	earlier := slices.Clone(current.Earlier)
 	if !sameSessions(current.Sessions, sessions) {
@@ -61,9 +61,9 @@ func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Ses
 	last := len(earlier) - 1
 	earlier[last].Until = lastDay
 
-	// If a change is undone before its first day, the last period has the same hours as the new ones, and is redundant.
-	// Keep it only if the file states c.From. A second load of that file will set the end of the last period again, and
-	// must not hit the period before it.
+	// If a change of hours is undone before it takes effect, the last period has the same hours as the new ones, so
+	// drop it. But keep it if c.From was stated in the configuration file. Loading that file again sets the end of
+	// whichever period is last, and would then alter the wrong one.
 	if !c.IsStated && sameSessions(earlier[last].Sessions, sessions) {
 		return earlier[:last]
 	}

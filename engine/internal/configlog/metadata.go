@@ -45,26 +45,29 @@ type Metadata struct {
 	HasLists   bool `json:"has_lists,omitempty"`
 	IsProvince bool `json:"is_province,omitempty"`
 	IsMember   bool `json:"is_member,omitempty"`
-	// These fields show whether a district has yet to copy a change of shared configuration; see [Metadata.IsBehind].
-	// Standard is the current version of what a province shares with its member districts. Adopted is the current
-	// version of this district's own choice of procedure versions and calendars. Copy is the version that this district
-	// last copied.
+	// These version stamps show whether a district has yet to copy a change of shared configuration; see
+	// [Metadata.IsBehind].
+	//
+	//   - Standard: what this district, if it is a province, shares with its members
+	//   - Adopted: this district's own choice of procedure versions and calendars
+	//   - Copy: what this district last copied
 	Standard Mark `json:"standard,omitzero"`
 	Adopted  Mark `json:"adopted,omitzero"`
 	Copy     Copy `json:"copy,omitzero"`
 	// DecidedUntil is the time up to which the calendar's holidays are officially decided.
 	DecidedUntil time.Time `json:"decided_until,omitzero"`
-	// LastLoss is the time of the latest restore or other break that may have lost data. It is zero if there is none.
+	// LastLoss is the time of the latest event that may have lost data, such as a restore or a failover. It is zero if
+	// there is none.
 	LastLoss time.Time `json:"last_loss,omitzero"`
-	// UnapprovedSince is the time of a break, such as a restore, that still awaits an administrator's approval. It is
+	// UnapprovedSince is the time of a restore or similar event that still awaits an administrator's approval. It is
 	// zero if there is none.
 	UnapprovedSince time.Time `json:"unapproved_since,omitzero"`
 	// Codes lists the possible prefixes of the district's case numbers: its id, and every office code that it has had.
 	Codes []string `json:"codes"`
 	// Overseers lists, by role, the units of other districts that audit or administer this district.
 	Overseers map[string][]string `json:"overseers,omitempty"`
-	// Bound lists the districts whose units have been given a role here in the form "DISTRICT:UNIT", sorted. It may
-	// include this district.
+	// Bound lists, in sorted order, the districts named in this district's role assignments. An assignment names a
+	// district by giving the role to a unit written as "DISTRICT:UNIT". The list may include this district.
 	Bound []string `json:"bound,omitempty"`
 	// Runs lists every procedure that the district has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`

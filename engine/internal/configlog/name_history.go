@@ -41,12 +41,11 @@ func (n Name) versions() []Name {
 // WasNamed reports whether a name has ever been recorded for the officer id, even if it was later erased.
 func (s *State) WasNamed(officer string) bool { return len(s.namings[officer]) > 0 }
 
-// EarlierNames returns an officer's list of former names, for use as [Name.Earlier] when the officer is renamed. The
-// stored parameter is the name that is being replaced. The result is stored.Earlier followed by that name itself, or
-// nil if the officer currently has no name.
+// EarlierNames returns the value for [Name.Earlier] when an officer is renamed. Given the outgoing name, it returns the
+// officer's former names followed by that name. It returns nil if the officer currently has no name.
 //
-// If the stored name is missing or was tampered with, the result is one blank name. With an empty list, the new name
-// would count as the officer's first, and would be shown for their past actions.
+// If the outgoing name is missing or was tampered with, the result is one blank name. An empty list would make the new
+// name count as the officer's first, and it would then be shown for their past actions.
 func (s *State) EarlierNames(officer string, stored Name) []Name {
 	switch {
 	case s.names[officer] == "":
@@ -91,12 +90,12 @@ func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string 
 			return name
 		}
 
-		// The name in force was erased or is not stored. The loop below may use a later name instead, unless the
-		// officer left between the two records.
+		// The name in force was erased or is not stored. The loop below may substitute a later name, but only if the
+		// officer did not leave between the recording of the two names.
 		since = inForce.at
 	}
-	// The caller may have read the stored names just before a rename, and so lack the name in force. If its newest name
-	// was recorded before the given time, use that.
+	// The caller may have loaded the names just before a rename, and so lack the new name. Fall back to the newest name
+	// that it has, if that was recorded before the given time.
 	if commitsTo(earlier, stored.last) {
 		return stored.names[stored.last]
 	}

@@ -63,18 +63,18 @@ func (n Name) commitmentAfter(previous string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// withoutSeparator replaces the NUL characters in one field of an officer's name before the field is hashed. NUL
-// separates the fields in the hashed text, and never occurs in genuine data. A forged field with NULs could otherwise
-// imitate the following fields, and hide that earlier names were removed.
+// withoutSeparator replaces the NUL characters in one field of the record that holds an officer's current and earlier
+// names. The record is hashed with NUL between its fields, and genuine data never contains NUL. A forged field with
+// NULs could otherwise pass for several fields, and so hide the removal of earlier names.
 func withoutSeparator(field string) string { return strings.ReplaceAll(field, "\x00", "\uFFFD") }
 
 // Names returns the commitments (salted hashes) of the officers' current names, by officer id. The caller must not
 // modify the result.
 func (s *State) Names() Names { return s.names }
 
-// WithNames adds a record that changes officers' names to a list of records that have not been written yet. The list
-// must continue the configuration log of s, as the result of [State.RecordsForFile] does. WithNames recomputes the
-// positions and hashes of the whole list. If there are no changes, it returns the list unchanged.
+// WithNames extends a list of unwritten records with one more, which holds changes to officers' names. The list must
+// continue the configuration log of s, as the result of [State.RecordsForFile] does. WithNames recomputes the positions
+// and hashes of the whole list. If there are no changes, it returns the list unchanged.
 func (s *State) WithNames(records []Record, changes Names, by string, at time.Time) ([]Record, error) {
 	if len(changes) == 0 {
 		return records, nil

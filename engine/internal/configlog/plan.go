@@ -12,8 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Schedule lists the configuration changes that are scheduled for a date (plans), keyed by [PlanKey]. In the body of a
-// record of [ScheduleKind], it holds only the plans that the record adds, replaces or removes.
+// Schedule holds configuration changes that are to take effect on a given date, keyed by [PlanKey]. A configuration
+// record of kind [ScheduleKind] also stores a Schedule, which lists only the changes that the record schedules,
+// replaces or removes.
 type Schedule map[string]Plan
 
 // Plan is the configuration log's reference to a configuration change that is scheduled for a later date. The change
@@ -24,8 +25,9 @@ type Plan struct {
 	By     string `json:"by,omitempty"`     // the author under whose name the change will be recorded
 }
 
-// PlanKey returns the key of a scheduled change (plan) in a [Schedule], in the form "DISTRICT/ID". The key includes the
-// district, because a district's log can also record the plan that will create its successor in a merger.
+// PlanKey returns the key of a scheduled change (plan) in a [Schedule], in the form "DISTRICT/ID". The district is
+// needed because a log can mention another district's plan: before a merger, an old district records the plan that will
+// create the new one.
 func PlanKey(district, id string) string { return district + "/" + id }
 
 // PlanDate returns the date for which a configuration change is scheduled. It parses the start of the change's id,

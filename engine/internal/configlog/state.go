@@ -60,9 +60,13 @@ type State struct {
 	// headBeforeEpochs is like Head, but ignores the records of restores and other breaks.
 	headBeforeEpochs [32]byte
 
-	// A province shares one configuration, its "standard", with its member districts. The first three lines describe
-	// the standard that this district defines: its dated choices of versions, its latest changes and their authors. The
-	// last two describe what this district has copied from the standard that it follows.
+	// A province shares one configuration, its "standard", with its member districts.
+	//
+	//   - adoptions says which procedure versions and calendars apply when.
+	//   - standardMark and standardBy identify the last change to the standard, and its author.
+	//   - adoptedMark identifies the last change to the adoptions.
+	//   - wardsBy is who last changed the units and roles prescribed for the members.
+	//   - lastCopy and datedCopies record when this district copied the standard that it follows.
 	adoptions                 map[string][]Adoption // by procedure name, or BaseCalendar
 	standardMark, adoptedMark Mark
 	standardBy, wardsBy       string
@@ -89,9 +93,9 @@ func Fold(district string, records []Record) (*State, error) {
 	return (&State{District: district}).With(records)
 }
 
-// Excerpt builds a State from only some of a district's configuration records. It is used to verify a case's proof, an
-// export that quotes only a few records, such as the calendars that the case used. The positions and hashes in the
-// result are meaningless.
+// Excerpt builds a State from only some of a district's configuration records. It is used to verify the exported proof
+// of a case. Such a proof quotes only a few records, such as the calendars that the case used. The positions and hashes
+// in the result are meaningless.
 //
 // Excerpt sorts the records by position, in place.
 func Excerpt(district string, records []Record) (*State, error) {
@@ -117,7 +121,8 @@ func Excerpt(district string, records []Record) (*State, error) {
 func (s *State) With(records []Record) (*State, error) {
 	// The copy shares its slices and maps with s, so they must be clipped or cloned before any change.
 	next := *s
-	// Clone the map once here, and not for each record, because adopting a catalogue takes thousands of records.
+	// Clone the map once here, and not for each record, because adopting many procedures at once can add thousands of
+	// records.
 	if slices.ContainsFunc(records, setsAdoptions) {
 		next.adoptions = map[string][]Adoption{}
 		maps.Copy(next.adoptions, s.adoptions)
@@ -184,11 +189,11 @@ func (s *State) fold(records []Record) error {
 	return nil
 }
 
-// apply updates s with the content of one record. The reason result says why the record is invalid, or is the zero
+// apply updates s with the content of one record. The second result says why the record is invalid, or is the zero
 // Text.
 //
-// If the record changes the organisation (units, officers, roles and so on), apply leaves s.Timeline alone and returns
-// isFact true. The caller must apply all such records with the same time to the timeline together.
+// The first result is true if the record changes the organisation (units, officers, roles and so on). Such a change is
+// left to the caller, which must add all changes with the same time to s.Timeline together.
 func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 	// The district's initial title is carried by its first record, whatever that record's kind.
 	if rec.Title != "" {
@@ -247,8 +252,8 @@ func (s *State) advanceTo(rec *Record) {
 	}
 }
 
-// checkRecord verifies that r is intact and is the next record in the district's hash chain. The encoded parameter is a
-// fresh encoding of r's fields, which must equal r.Bytes. It returns what is wrong, or the zero Text.
+// checkRecord verifies that r is intact and is the next record in the district's hash chain. The second argument is a
+// fresh encoding of r's fields, to be compared with r.Bytes. The result says what is wrong, or is the zero Text.
 func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	hash := canonical.Hash(encoded)
 	switch {
@@ -404,8 +409,9 @@ func (s *State) LatestCalendar() *calendar.Calendar {
 	return s.calendars[len(s.calendars)-1].calendar
 }
 
-// LatestOverrides returns JSON that describes which parts of the latest calendar are the district's own, as in
-// [Record.Overrides]. It returns "" if there is no such description.
+// LatestOverrides returns JSON that describes how the district's latest calendar was built: the base calendar, and the
+// district's own changes to it, such as extra days off. It returns "" if no such description was recorded. See
+// [Record.Overrides].
 func (s *State) LatestOverrides() string { return s.overrides }
 
 // Organisation returns s.Timeline, for callers that use the state through an interface.
@@ -475,9 +481,9 @@ func (s *State) RecordsForFile(
 	}
 	changes = append(changes, s.indicatorSetChange(indicatorSet)...)
 
-	// A district that is neither a member of a province nor merged into another chooses its own procedure versions
-	// (keepsOwnStandard). If it has chosen a version by an adoption (a dated decision), the file must not set that
-	// version. Check that again here, because an adoption may have been recorded since the file was validated.
+	// An independent district can set a procedure's version in its file, or by a separate dated decision (an adoption).
+	// If there is an adoption, ignore the file's version. Check this here, because an adoption may have been recorded
+	// after the file was validated.
 	keepsOwnStandard := f.Membership == nil && f.ContinuedBy == ""
 	facts := slices.DeleteFunc(s.Timeline.DiffFile(f), func(change organisation.Fact) bool {
 		return keepsOwnStandard && change.Kind == organisation.ProcedureFact && s.IsAdopted(change.Key)
@@ -486,9 +492,9 @@ func (s *State) RecordsForFile(
 	return s.chain(changes, by, at)
 }
 
-// RecordsForFacts returns the records to append to the configuration log for individual changes, such as adding an
-// officer. Each change is a fact, and must differ from the current configuration. Each record gets the given author and
-// time. RecordsForFacts does not modify s.
+// RecordsForFacts converts changes to a district's organisation, such as adding an officer, into records that can be
+// appended to the configuration log. The caller must leave out changes that are already in effect. Each record gets the
+// given author and time. RecordsForFacts does not modify s.
 func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(recordsOf(facts), by, at)
 }
@@ -501,12 +507,12 @@ func (s *State) RecordsForCalendar(
 	return s.chain(append(s.calendarChange(cal), recordsOf(facts)...), by, at)
 }
 
-// WithOverrides records which parts of a calendar the district has set itself, such as its own days off. The overrides
-// parameter describes those parts in JSON. WithOverrides adds it to the pending records from RecordsForFile or
-// RecordsForCalendar, and recomputes their positions and hashes.
+// WithOverrides records a district's own changes to its calendar, such as extra days off. It takes the changes as JSON,
+// and adds them to the unwritten records from RecordsForFile or RecordsForCalendar. It recomputes the records'
+// positions and hashes.
 //
-// If the records include a new calendar, the overrides are stored in that record. Otherwise they get a record of
-// OverridesKind, unless they are unchanged.
+// If the records include a new calendar, the JSON is stored in that record. Otherwise it gets a record of
+// OverridesKind, unless it is unchanged.
 func (s *State) WithOverrides(records []Record, overrides, by string, at time.Time) ([]Record, error) {
 	switch {
 	case len(records) > 0 && records[0].Kind == CalendarKind:
@@ -559,11 +565,11 @@ func recordsOf(facts []organisation.Fact) []Record {
 	return changes
 }
 
-// chain turns changes into the next records of the configuration log. It fills in each record's district, position,
+// chain prepares new records for appending to the configuration log. It fills in each record's district, position,
 // time, author and hashes, in place, and returns the slice. It does not modify s.
 //
-// The error wraps ErrBackdated if the time precedes the last record, or ErrLeft if the district has been relocated to
-// another database.
+// The error wraps ErrBackdated if the given time precedes the log's last record, or ErrLeft if the district has been
+// relocated to another database.
 func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, error) {
 	// With nothing to record, succeed even if the time is too early or the district has been relocated.
 	if len(changes) == 0 {

@@ -10,11 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/canonical"
 )
 
-// WithTitle adds a district's title (its display name) to the records that are about to be appended to its
-// configuration log. The records parameter must be the result of [State.RecordsForFile], and may be modified. The by
-// parameter is the author of the change, and at is its time.
+// WithTitle sets a district's title (display name) as part of a configuration change. It takes the change's records,
+// author and time, and returns the records with the title included. The records must come from [State.RecordsForFile],
+// and may be modified.
 //
-// If title is zero, the district's id is used. If the title has not changed, WithTitle returns records as it is.
+// If the title is zero, the district's id is used. If the title has not changed, the records are returned as they are.
 func (s *State) WithTitle(records []Record, title i18n.Text, by string, at time.Time) ([]Record, error) {
 	title = cmp.Or(title, i18n.Verbatim(s.District))
 	if title.Equal(s.Title) {

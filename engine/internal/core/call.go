@@ -84,8 +84,8 @@ func Begin(ctx context.Context, scope snapshot.Scope, mode Mode) (context.Contex
 	return ctx, c, nil
 }
 
-// BeginOver is like [Begin] in [Query] mode, but reads cases from the given store instead of the engine's store. Random
-// sampling uses it to read each case only up to a chosen journal entry.
+// BeginOver is like [Begin] in [Query] mode, but reads cases from the given store instead of the engine's store. For
+// example, the code that draws a random sample of cases passes a store that cuts each journal off at a chosen entry.
 func BeginOver(ctx context.Context, scope snapshot.Scope, below store.Store) (context.Context, *Call, error) {
 	ctx, c, err := Begin(ctx, scope, Present)
 	if err != nil {
@@ -113,9 +113,8 @@ func (c *Call) prepare(ctx context.Context, mode Mode) error {
 	return nil
 }
 
-// becomeQuery makes c a read-only query, which shows the given store as it is now or as it was at a requested time. The
-// client may request the moment just after a certain journal entry. The caller must then be allowed to see that entry's
-// case.
+// becomeQuery makes c a read-only query, which shows the given store as it is now or as it was at a requested time. If
+// that time is given as a journal entry (c.RewoundToEntry), the caller must be allowed to see the entry's case.
 func (c *Call) becomeQuery(ctx context.Context, below store.Store) error {
 	entry := c.RewoundToEntry
 	if entry == nil {

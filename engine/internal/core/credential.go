@@ -15,7 +15,7 @@ type Credential struct {
 	IsInvitation bool
 	// IsReset marks an invitation that can replace an officer's existing password.
 	IsReset bool
-	// ID identifies the credential. For is the officer or the service that it authenticates.
+	// ID identifies the credential. The For field is the officer or the service that it authenticates.
 	ID  string
 	For view.Identity
 	// By is the officer who issues the credential, or zero if it is issued from the command line.

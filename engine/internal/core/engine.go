@@ -92,8 +92,8 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*
 	return open, err
 }
 
-// describeHistory turns changes to a district's configuration into a readable history, in the language d.Lang. The runs
-// parameter lists the procedures that the district runs, and supplies their titles. It implements
+// describeHistory turns changes to a district's configuration into a readable history, in the language d.Lang. The last
+// argument lists the district's procedures, so that the history can show their titles. It implements
 // [districts.Callbacks].History.
 func (e *Engine) describeHistory(
 	ctx context.Context, d *presenter.District, changes []configlog.Change, runs []*source.Summary,
@@ -105,7 +105,7 @@ func (e *Engine) describeHistory(
 	return call.History(ctx, d, changes, runs)
 }
 
-// findOfficer looks up a typed name or id among a district's officers, and returns the officer's id. It implements
+// findOfficer returns the id of one of a district's officers, given a name or id that a user entered. It implements
 // [districts.Callbacks].Officer.
 func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
 	ctx, call, err := Begin(ctx, e.Operator().ConfinedTo(district), Present)

@@ -2,9 +2,9 @@ package core
 
 import "github.com/motcua/motcua/engine/internal/core/snapshot"
 
-// Handle hides an internal value inside a public type, such as engine.Client, which embeds the Handle. Other packages
-// of this module get the value with [Unwrap]. Handle has no exported members, so it adds nothing to the public API. It
-// stores the value directly, so a copy of a client has its own scope.
+// Handle lets a public type, such as engine.Client, carry an internal value without exposing it. The public type embeds
+// a Handle, which has no exported members. Other packages of this module get the value with [Unwrap]. Copying the
+// public type also copies the value.
 type Handle[T any] struct{ impl T }
 
 // NewHandle returns a handle that holds impl.

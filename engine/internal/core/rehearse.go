@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/overlay"
 )
 
-// Rehearse does a dry run of a configuration change. It calls change with a temporary engine that reads the live
-// engine's store, but writes only to memory. The result shows the districts with and without the change.
+// Rehearse does a dry run of a configuration change. It calls the given function with a temporary engine that reads the
+// live engine's store, but writes only to memory. The result shows the districts with and without the change.
 //
 // The temporary engine has no plugins and uses copies of the caches, so the live engine is not affected.
 func Rehearse(ctx context.Context, live *snapshot.Source, change func(*Engine) error) (*districts.Rehearsed, error) {

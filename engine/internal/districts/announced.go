@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// maxHolidayShift is the maximum number of days by which an announcement can move a provisional holiday. A new day off
-// that is further away does not count as its replacement.
+// maxHolidayShift is the maximum number of days by which a holiday can move between a calendar's provisional date and
+// the officially announced date. An announced day off that is further away is treated as a different holiday.
 const maxHolidayShift = 7
 
 // fixedHolidayYears is how many years in a row a holiday must fall on one date for that date to count as fixed.
@@ -24,7 +24,7 @@ const fixedHolidayYears = 4
 // warning, so that an abolished holiday can be removed. A holiday that seems to have moved also causes a warning.
 // Warnings are added to file.warnings.
 //
-// The local and adopted parameters are passed to baseCalendar, which finds the shared calendar.
+// The last two arguments are passed to baseCalendar, which finds the shared calendar.
 func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopted *calendar.Data) error {
 	if len(file.Announced) == 0 {
 		return nil
@@ -56,8 +56,8 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 	message := i18n.T("the announced days off replace the proposed ones, but the list lacks %s; list every day off of the year, including the statutory holidays",
 		joinDates(dropped))
 	diag := file.Warning("announced", message)
-	// Make this an error if the district has no calendar yet, or if a missing holiday's year is still provisional
-	// there. A file that was scheduled in advance was accepted then, so it gets only the warning.
+	// Make this an error if it is the district's first list for the year. The exception is a file that was scheduled
+	// for a later date (plannedFor), because it has already been accepted.
 	if file.opts.plannedFor == 0 {
 		diag.Warning = inForce != nil && !slices.ContainsFunc(dropped, inForce.Provisional)
 	}
@@ -65,12 +65,12 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 	return errmap.WrapFileError(file.warnings.Err())
 }
 
-// changedHolidays compares a shared calendar's provisional (proposed) days off with the official list that a district
-// has announced. The base parameter is the shared calendar, and own holds the district's list. It returns the proposed
-// days off that the list lacks, in two groups.
+// changedHolidays compares a shared calendar's provisional days off with the official list in a district's overrides.
+// It returns the provisional days that are missing from the official list, in two groups:
 //
-// A day has moved if the list has a new day off within maxHolidayShift days of it. Each new day off accounts for only
-// one such day, and a holiday with a fixed date cannot move. The remaining days have been dropped, perhaps by mistake.
+//   - A day has moved if the list has a replacement: a new day off within maxHolidayShift days. Each replacement is
+//     used only once. A holiday with a fixed date cannot move.
+//   - Any other missing day has been dropped, perhaps by mistake.
 func changedHolidays(base *calendar.Data, own calendar.Overrides) (moved, dropped []calendar.Date) {
 	proposed, announced := daysOff(base, base.Closures), daysOff(base, own.Closures)
 	isProposed := func(date calendar.Date) bool { return slices.Contains(proposed, date) }

@@ -56,9 +56,8 @@ func (o *organisations) currentUnit(unit, district string) string {
 	}
 }
 
-// currentUnits applies currentUnit to each element of units, and returns the results without duplicates. This updates
-// references to units whose districts have been merged into another. The district parameter is the district that makes
-// the references.
+// currentUnits updates a list of references to units, some of which may be in districts that have since been merged
+// into others. The list comes from the configuration of the given district. The result has no duplicates.
 func (o *organisations) currentUnits(units []string, district string) []string {
 	var list []string
 	for _, unit := range units {
@@ -86,13 +85,12 @@ func (o *organisations) updateBindings(file *organisation.File) {
 	}
 }
 
-// redirectOthers updates the configuration of other districts when a district file records a merger.
+// redirectOthers updates the configuration of other districts when a district file records a merger. The last argument
+// is recorded as the author of the updates.
 //
-// A district may assign (bind) a role to another district's unit. If the merger absorbs that unit's district,
-// redirectOthers binds the role to the unit's successor instead. It appends the change to the configuration log of the
-// district that made the binding, so that district need not edit its file.
-//
-// The by parameter is recorded as the author of the change.
+// A district may assign (bind) a role to another district's unit. For example, district A may bind a role to the unit
+// "B:land". If B is merged into C, redirectOthers binds the role to that unit's successor, such as "C:land", so that A
+// need not edit its own file.
 func (o *organisations) redirectOthers(file *organisation.File, by string) error {
 	if len(file.Continues) == 0 {
 		return nil
@@ -138,7 +136,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 // A binding assigns a role to units, which may be in other districts. If a binding names a unit of an absorbed
 // district, the result has a new binding with the unit's current name.
 //
-// The facts parameter is the district's current configuration, and continued lists the absorbed districts.
+// The arguments are the district's current configuration, its id, and the ids of the absorbed districts.
 func (o *organisations) redirectedBindings(
 	facts []organisation.Fact, district string, continued []string,
 ) (changes []organisation.Fact, err error) {

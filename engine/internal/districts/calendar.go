@@ -16,10 +16,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// standardCalendar returns the calendar that a district gets by adopting (switching to) a shared base calendar. The
-// state parameter is the district's configuration. The district's own hours and closures are applied on top of the
-// base, and the second result records the base and these overrides. If the adoption has no calendar, the district's
-// current calendar is returned.
+// standardCalendar returns the calendar that a district would have after switching to the shared calendar
+// adoption.Calendar. The district's own hours and closures are applied on top of the shared calendar. The second result
+// records the shared calendar and these overrides. If adoption.Calendar is nil, the district's current calendar is
+// returned.
 //
 // New office hours start at the first midnight at or after adoption.From. Earlier days keep their old hours.
 func standardCalendar(state *configlog.State, adoption configlog.Adoption) (*calendar.Calendar, keptOverrides, error) {
@@ -47,12 +47,12 @@ func asBase(standard *calendar.Calendar) *calendar.Data {
 	return &base
 }
 
-// copiedCalendar derives a district's calendar from that of its province. The member parameter is the district's
-// configuration, and standard is the province's calendar. The district's own hours and closures are applied on top. The
-// second result records the base calendar and these overrides.
+// copiedCalendar derives a district's calendar, given the district's configuration and its province's calendar. It
+// applies the district's own hours and closures on top of the province's calendar. The second result records the
+// province's calendar and these overrides.
 //
 // If the province changes its office hours, the district's hours change from the same date. A district that sets its
-// own hours keeps them, and follows only changes to which weekdays are worked.
+// own hours keeps them, but they count as working time only on the days of the week that the province works.
 func copiedCalendar(member *configlog.State, standard *calendar.Calendar) (*calendar.Calendar, keptOverrides, error) {
 	old, err := overridesOf(member)
 	if err != nil {
@@ -79,8 +79,9 @@ func copiedCalendar(member *configlog.State, standard *calendar.Calendar) (*cale
 	return cal, kept, err
 }
 
-// withOwnHours returns a province's calendar with a member district's own office hours applied. It applies them to the
-// current weekly hours, and also to those of each earlier period. If own is empty, base is returned unchanged.
+// withOwnHours returns a province's calendar with a member district's own office hours applied. A calendar holds both
+// the current weekly hours and those of earlier periods, and all of them are overridden. If the district has no hours
+// of its own, the calendar is returned unchanged.
 func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, error) {
 	if len(own) == 0 {
 		return base, nil
@@ -116,7 +117,7 @@ func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) config
 	if on != 0 {
 		return configlog.HoursChange{From: on}
 	}
-	// at midnight, the new day has not begun
+	// A change at exactly midnight applies from the day that begins then.
 	return configlog.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1}
 }
 
@@ -164,14 +165,15 @@ func BaseCalendarName(d calendar.Data) string {
 	return name
 }
 
-// CalendarEdition returns "name@edition" for a shared base calendar. Given a district's calendar, it returns that of
-// its base.
+// CalendarEdition identifies a shared calendar, such as the national one, as "name@edition". If d is a district's own
+// calendar, the result identifies the shared calendar on which d is based.
 func CalendarEdition(d calendar.Data) string { return BaseCalendarName(d) + "@" + d.Edition }
 
 // keptOverrides records how a district's calendar was built: from a shared base calendar, plus the district's own hours
 // and closures. It is stored as JSON in the configuration log, so that the same overrides can be applied to a new base.
 type keptOverrides struct {
-	// Version is the version of the resulting calendar, before the office hours of earlier days are added.
+	// Version identifies the calendar that the base and the overrides produce. The district's calendar also keeps its
+	// past office hours, which this version does not cover.
 	Version string `json:"version"`
 	// Name is the name of the base calendar, and Base is its content. The content is stored only if the calendar came
 	// with a district file, or from the district's province. Otherwise Base is nil.
@@ -205,12 +207,12 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Di
 	return source.Diagnostics{file.Warning("sessions", note)}
 }
 
-// loadCalendar returns the calendar that a district file defines, by applying the file's own hours and closures to a
-// base calendar. The second result records the base and these overrides.
+// loadCalendar builds a district's calendar from its configuration file, by applying the file's office hours and
+// closures to a base calendar. The second result records the base and these overrides.
 //
-// A base calendar may have been put in force (adopted) for the district separately from its file. The adopted parameter
-// is then that calendar, and takes precedence. If it is nil, the base is the calendar that the file names; see
-// findBaseCalendar. The local function reads the files that came with the district file.
+// If the district has adopted a base calendar without editing its file, pass that calendar as the last argument.
+// Otherwise pass nil, and the base is the calendar that the file names; see findBaseCalendar. The given Lookup reads
+// any calendar file that was supplied with the configuration.
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
@@ -234,11 +236,14 @@ func (svc *Service) loadCalendar(
 	return cal, kept, nil
 }
 
-// baseCalendar returns the calendar to which a district file adds its own hours and closures. A district that follows
-// its province's configuration uses the province's calendar.
+// baseCalendar returns the calendar to which a district file adds its own hours and closures. It uses the first of
+// these that applies:
 //
-// Any other district uses the adopted parameter, a calendar that was put in force separately from the file. If that is
-// nil, it uses the calendar that the file names. The local function reads the files that came with the district file.
+//   - the province's calendar, if the district follows its province's configuration;
+//   - the last argument, if not nil, which is a calendar that the district adopted without editing its file;
+//   - the calendar that the file names.
+//
+// The given Lookup reads the files that came with the district file.
 func (svc *Service) baseCalendar(
 	file *checkedFile, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Data, error) {
@@ -256,11 +261,13 @@ func (svc *Service) baseCalendar(
 	return new(named.Data()), nil
 }
 
-// findBaseCalendar returns the shared calendar that a district file names as its base. It looks first among the files
-// that came with the district file, which the local function reads. It then tries a calendar that came with an earlier
-// file, and finally Config.Calendars.
+// findBaseCalendar returns the shared calendar that a district file names as its base. It tries, in order:
 //
-// The isOwn result is true unless the calendar comes from Config.Calendars.
+//   - the files that came with the district file, which the given Lookup reads;
+//   - a calendar that came with an earlier district file;
+//   - Config.Calendars.
+//
+// The isOwn result is true for the first two sources.
 func (svc *Service) findBaseCalendar(
 	file *organisation.File, local source.Lookup,
 ) (base *calendar.Calendar, isOwn bool, err error) {
@@ -294,7 +301,7 @@ func (svc *Service) findBaseCalendar(
 }
 
 // calendarBeside returns the text of the named calendar file, if it was supplied together with a district file. The
-// local function reads the supplied files, and may be nil. A file that cannot be read, or is not a calendar, counts as
+// given Lookup reads the supplied files, and may be nil. A file that cannot be read, or is not a calendar, counts as
 // not found.
 func calendarBeside(name string, local source.Lookup) (text []byte, found bool) {
 	if local == nil {
@@ -321,12 +328,11 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 	return cal, keptOverrides{Version: cal.Version(), Name: base.Name, Overrides: o}, nil
 }
 
-// overruledCalendar warns the author of a district file that the calendar in the file will be ignored. That happens if
-// a calendar was put in force (adopted) for the district separately, because an adoption takes precedence over the
-// file. The base parameter is the adopted calendar, or nil if there is none.
+// overruledCalendar warns the author of a district file that the file's calendar will be ignored. A district can adopt
+// a calendar from the catalogue, and that choice takes precedence over the file. The last argument is the adopted
+// calendar, or nil if there is none. The given Lookup reads the files that came with the district file.
 //
-// It warns if the file names another calendar. It also warns if the file comes with a differing copy of the adopted
-// calendar, unless that copy is an older edition. The local function reads the files that came with the district file.
+// There is a warning if the file names another calendar, or comes with a modified or newer copy of the adopted one.
 func overruledCalendar(
 	file source.DistrictFile, local source.Lookup, base *calendar.Data,
 ) (warnings source.Diagnostics) {

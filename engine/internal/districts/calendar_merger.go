@@ -10,15 +10,15 @@ import (
 	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
-// withOwnPast adapts a district file's calendar for a district that is merged into the file's district. The merged
-// district uses the new calendar from the merger on, but keeps its own earlier closures and worked days. For example, a
-// day on which a storm closed only that district stays closed, so that its cases' due dates do not move.
+// withOwnPast returns the calendar for a district that is merged into f.District. The absorbed district uses f.calendar
+// from the merger on, but keeps its own earlier closures and extra working days. For example, a day on which a storm
+// closed only that district stays closed, so that its cases' due dates do not move.
 //
-// The second result records how the calendar was built. Its Overrides.Fixed lists the dates to keep, which are
-// determined at the merger and reused by later loads.
+// The first argument is the absorbed district's configuration. If withOwnPast is called for f.District itself, it
+// returns f.calendar unchanged.
 //
-// The state parameter is the merged district's configuration log. If it is the log of the file's own district,
-// f.calendar is returned unchanged.
+// The second result records how the calendar was built. It lists the preserved dates in Overrides.Fixed, so that later
+// loads preserve the same ones.
 func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
 	if state.District == f.District {
 		return f.calendar, f.overrides, nil
@@ -57,9 +57,9 @@ func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calen
 	return cal, kept, nil
 }
 
-// withOwn combines two lists of calendar days, such as closures, for a district that is merged into another. The shared
-// parameter is the successor's list, and the own parameter is the merged district's list. The result is a new slice. It
-// has the days in shared for which isOwn is false, followed by the days in own for which isOwn is true.
+// withOwn combines two lists of calendar days, such as closures, in a new slice. It removes the days that satisfy isOwn
+// from the first list, and adds those that satisfy it from the second. This lets a district keep some of its own days
+// when it takes on another district's calendar in a merger.
 func withOwn[T any](shared, own []T, isOwn func(T) bool) []T {
 	days := slices.DeleteFunc(slices.Clone(shared), isOwn)
 	for _, day := range own {

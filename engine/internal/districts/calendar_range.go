@@ -68,8 +68,9 @@ func ShorterFollowsText(scheduled calendar.Data) i18n.Text {
 		CalendarEdition(scheduled))
 }
 
-// rangeObjection returns the reason why a district cannot use the date range of the calendar in a district file, or the
-// zero Text if the range is acceptable. There are two possible reasons:
+// rangeObjection checks a change to the range of dates that a district's calendar covers. The given district file has
+// the new calendar. The result is the reason for refusing it, or the zero Text if its range is acceptable. There are
+// two possible reasons:
 //
 //   - The file extends the range, but a calendar that is scheduled for later would shorten it again.
 //   - The file shortens the range, and the district has cases, which could lose their due dates.
@@ -121,9 +122,9 @@ func (o *organisations) checkRange(file *checkedFile) error {
 		if err := file.conflict("calendar", why); err != nil {
 			return err
 		}
-		// The load is unattended, so file.conflict has only warned, and the current calendar stays. That calendar
-		// covers other dates than the file's. Keep the district's closures and extra working days on those dates too,
-		// even if the file omits them.
+		// file.conflict returns nil only if nobody is present to fix the file. Fall back to the current calendar. Also
+		// keep the district's closures and extra working days throughout that calendar's range, even if the file omits
+		// them.
 		if err := o.keepDays(file, new(state.LatestCalendar().Data())); err != nil {
 			return err
 		}
@@ -158,11 +159,12 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 }
 
 // currentBaseWithOverrides applies new overrides (a district's own office hours and days off) to the shared base
-// calendar that the district uses now. It is needed when the rest of a district file is applied, but the file's base
-// calendar is not. The configuration log does not always store the base calendar, so it is looked up by the given name.
+// calendar that the district uses now. It is the fallback when a district's configuration file names a base calendar
+// that cannot be applied. The configuration log does not always store the current base calendar, so it is looked up by
+// the given name.
 //
-// It returns nil if the lookup does not find the same edition and date range, or if the overrides are invalid for that
-// calendar.
+// It returns nil unless the lookup finds the edition and date range that the district uses now. It also returns nil if
+// the overrides are invalid for that calendar.
 func (svc *Service) currentBaseWithOverrides(
 	state *configlog.State, name string, overrides calendar.Overrides,
 ) *calendar.Calendar {

@@ -19,8 +19,8 @@ import (
 // It returns ErrDenied if the file adds or removes "wards". Unless the district is a member of a province, it also
 // refuses a change to the other two keys. The operator and administrators of all districts are not restricted.
 func (o *organisations) checkCentralKeys(file *checkedFile) error {
-	// IsAlone is set only if the author is a local administrator. A scheduled file (plannedFor) passed this check when
-	// it was scheduled, and only the changes that it made then are applied.
+	// IsAlone is set only if the author is a local administrator. A file that was scheduled for a later date
+	// (plannedFor) passed this check when it was scheduled, and only the changes that were checked then are applied.
 	if !file.opts.IsAlone || file.opts.plannedFor != 0 {
 		return nil
 	}
@@ -51,9 +51,9 @@ func (o *organisations) checkCentralKeys(file *checkedFile) error {
 	return nil
 }
 
-// checkKeepsCentralKeys returns ErrDenied if a district file changes the district's province or its classes (categories
-// such as "remote"). It is called when the file's author is only a local administrator, who may not change either. The
-// before parameter is the district's current organisation.
+// checkKeepsCentralKeys compares a district file with the district's current organisation. It returns ErrDenied if the
+// file changes the district's province or its classes (categories such as "remote"). It is called when the file's
+// author is only a local administrator, who may not change either.
 func checkKeepsCentralKeys(file *organisation.File, before *organisation.View) error {
 	switch {
 	case file.Province != before.Province(): // districts of one province accept each other's requests

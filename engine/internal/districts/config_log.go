@@ -31,11 +31,10 @@ func (svc *Service) ConfigLog(ctx context.Context, district string) (*configlog.
 }
 
 // AppendToConfigLog appends records to a district's configuration log, and creates the district if it is new. The
-// changes function receives the log's current state and the timestamp to use, and returns the records to append, if
-// any.
+// callback receives the log's current state and the timestamp to use, and returns the records to append, if any.
 //
-// If another writer appends first, the changes function is called again with the new state. After [concurrent.Retries]
-// retries, AppendToConfigLog returns ErrConflict.
+// If another writer appends first, the callback is called again with the new state. After [concurrent.Retries] retries,
+// AppendToConfigLog returns ErrConflict.
 //
 // A record is in force only after its timestamp, so a virtual (simulated) clock is advanced to just after the new
 // records.
@@ -52,8 +51,8 @@ func (svc *Service) AppendToConfigLog(
 	return svc.AppendAt(ctx, district, now, changes)
 }
 
-// AppendAt is like [Service.AppendToConfigLog], but takes the records' timestamp from the now parameter. It uses a
-// later time if the log or the store requires that.
+// AppendAt is like [Service.AppendToConfigLog], but stamps the records with the given time. It uses a later time if the
+// log or the store requires that.
 //
 // Plugins are notified after the records are stored, so an error does not always mean that the log is unchanged.
 func (svc *Service) AppendAt(
@@ -101,11 +100,10 @@ func (svc *Service) AppendAt(
 		WithHint("try again")
 }
 
-// AppendEvidence appends audit records to a district's configuration log. Such records note an event, such as the issue
-// of a token, without changing the district's organisation.
+// AppendEvidence appends audit records to a district's configuration log, attributed to the given author. Such records
+// note an event, such as the issue of a token, without changing the district's organisation.
 //
-// The build function creates the records from the log's current state. It is called again if another writer appends
-// first. The by parameter is recorded as the author.
+// The callback creates the records from the log's current state. It is called again if another writer appends first.
 func (svc *Service) AppendEvidence(
 	ctx context.Context, district, by string, build func(*configlog.State) ([]configlog.Record, error),
 ) error {

@@ -81,9 +81,9 @@ func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer s
 // delegate identifies an officer who acts as auditor or administrator for another district.
 type delegate struct{ officer, role string }
 
-// delegatedUnits finds which units of the given districts audit or administer another district. The overseers parameter
-// holds that other district's delegations: it maps each role to units that are written as "district:unit". The result
-// maps each role to plain unit ids.
+// delegatedUnits filters a district's overseers: the outside units that audit or administer it, listed by role as
+// "district:unit". It keeps the units that belong to the given districts, and returns their plain ids by role. For
+// example, given the district "city", the units ["city:audit", "east:land"] become ["audit"].
 func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
 	units := map[string][]string{}
 	for role, boundUnits := range overseers {
@@ -97,12 +97,12 @@ func delegatedUnits(overseers map[string][]string, districts []string) map[strin
 	return units
 }
 
-// delegates returns the officers of one district who audit or administer a second district, with their logins. The org
-// parameter is the first district's organisation. The unitsByRole map lists the units of org to which the second
-// district has delegated each role. An officer is a delegate if they have that role in such a unit, or in the unit that
-// has replaced it.
+// delegates returns the officers of org who audit or administer another district. unitsByRole lists the units of org
+// that the other district has chosen for each of these roles. An officer qualifies by having the role in a listed unit,
+// or in that unit's successor.
 //
-// The logins come from the people map, which may be nil if they are not needed.
+// The result maps each officer and role to the officer's login. Logins come from the people map, which may be nil if
+// they are not needed.
 func delegates(
 	unitsByRole map[string][]string, org *organisation.View, people map[string]organisation.Person,
 ) map[delegate]string {
@@ -117,11 +117,11 @@ func delegates(
 	return logins
 }
 
-// delegating returns the ids of the districts that have delegated their auditor or administrator role to units of a
-// given district. The districts parameter lists that district and those merged into it.
+// delegating returns the ids of the other districts that one district's units audit or administer. Pass the id of the
+// overseeing district, and the ids of any districts that were merged into it.
 //
-// The match function is called for each delegating district, with the ids of the units by role. The district is
-// included only if match returns true.
+// The callback is called for each overseen district, and returns true to include it. Its argument maps a role, such as
+// auditor, to the overseeing units that have the role there.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	lineages, err := o.service.AllMetadata(o.ctx)
 	lineages = slices.DeleteFunc(lineages, func(lineage *configlog.Metadata) bool {
@@ -210,8 +210,7 @@ type grant struct {
 }
 
 // grantsOf returns the delegations in a district file. A delegation gives the auditor or administrator role to a unit
-// of another district. The lineage parameter lists the file's district and those merged into it, whose units do not
-// count as another district's.
+// of another district. The last argument lists the districts to treat as one: the file's own, and those merged into it.
 //
 // The first result lists the delegations that the file makes. The second lists those that the district has copied from
 // its province.
@@ -240,11 +239,11 @@ func (o *organisations) grantsOf(file *organisation.File, lineage []string) (all
 	return all, copied
 }
 
-// concernedBy returns the ids of the other districts whose auditors or administrators would change if a district file
-// were loaded. Those districts have delegated the two roles to units of the file's district. A changed login counts as
-// a change.
+// concernedBy returns the ids of the other districts that would be affected by loading the given district file. A
+// district can appoint units of another district as its auditors or administrators. It is affected if the file changes
+// who those officers are, or their logins.
 //
-// A merger affects every district that delegates to one of the merging districts. The reason is that officers with the
+// A merger affects every district that has appointed units of a merging district. The reason is that officers with the
 // same id in the merging districts become one officer, and share their access tokens.
 func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	var timeline *organisation.Timeline // nil for a new district
@@ -278,12 +277,12 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	return o.delegating(append(continued, file.District), changesDelegates)
 }
 
-// possibleDelegations lists the delegations that other districts could have made to a district's units. A delegation
-// lets a unit audit or administer another district. If a change affects none of the possible delegations, the caller
-// need not read the other districts to find the actual ones.
+// possibleDelegations lists every delegation that a district's units might hold. A delegation is another district's
+// permission for a unit to audit or administer it. Finding the actual delegations means reading the other districts,
+// which the caller can skip if a change of organisation affects nothing in this list.
 //
-// The parameters are the district's organisation before and after the change. The result has an element for each
-// current or former unit id, which maps both roles to that id.
+// The parameters are the district's organisation before and after the change. The result has one map for each current
+// or former unit, such as {Administrator: {"land"}, Auditor: {"land"}}.
 func possibleDelegations(before, after *organisation.View) (all []map[string][]string) {
 	for _, unit := range slices.Concat(before.Units(), after.Units()) {
 		for _, id := range append([]string{unit.ID}, unit.Succeeds...) {
@@ -293,8 +292,8 @@ func possibleDelegations(before, after *organisation.View) (all []map[string][]s
 	return all
 }
 
-// author returns the home district and the officer id of a district file's author. The by parameter is either
-// "district:officer" or a plain officer id.
+// author returns the home district and the officer id of a district file's author. The second argument names the
+// author, either as "district:officer" or as a plain officer id.
 //
 // A plain id belongs to the file's own district, unless the file creates that district by a merger. The officer is then
 // looked up in the merging districts.

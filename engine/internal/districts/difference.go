@@ -12,13 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Difference returns the records that bring a district's configuration log up to date with the calendar, procedure
-// versions and units that are prescribed for it. The standardOwner parameter is the log that prescribes them. That is
-// the log of the district's province or, for an independent district, its own log.
+// Difference returns the records to append to a district's configuration log, so that it catches up with the calendar,
+// procedure versions and units that are prescribed for it. If the district takes these from its province, pass the
+// province's configuration as standardOwner. Otherwise pass the district's own configuration or, if it was merged into
+// another district, that district's.
 //
-// The result is empty if the district is up to date. Otherwise each record names the person who made the original
-// change as its author. The last record is a [configlog.Copy], which marks the district as up to date. Difference does
-// not access the store.
+// The result is empty if the district is up to date. Otherwise each record is attributed to the author of the change
+// that it copies. The last record is a [configlog.Copy], which marks the district as up to date. Difference does not
+// access the store.
 func Difference(standardOwner, district *configlog.State, now time.Time) ([]configlog.Record, error) {
 	if !district.IsBehind(standardOwner, now) {
 		return nil, nil
@@ -32,8 +33,8 @@ func Difference(standardOwner, district *configlog.State, now time.Time) ([]conf
 	}
 	diff.addMembership()
 
-	// Record each missed change at its own time, so that an application received between two changes still gets the
-	// version that applied then.
+	// The district may have missed several changes of procedure version. Record when each took effect, so that an
+	// application received between two changes still gets the version that applied then.
 	missed, next := diff.missedChanges()
 	for _, effective := range missed[:len(missed)-1] {
 		differs := diff.addVersions(effective)
@@ -77,8 +78,8 @@ func (d *difference) add(by string, records ...configlog.Record) {
 	d.err = cmp.Or(d.err, d.batch.Add(by, d.at, records...))
 }
 
-// addCopy appends the record that marks a district as up to date with d.standardOwner, which is usually its province.
-// The record identifies the state of the shared configuration that was copied, so that a later change can be detected.
+// addCopy appends a record saying that the district has copied the shared configuration of d.standardOwner, usually its
+// province. The record identifies the version that was copied, so that a later change can be detected.
 func (d *difference) addCopy(body configlog.Copy) {
 	body.Mark = d.standardOwner.MarkFor(d.district.District)
 	by, _, _ := d.standardOwner.StandardAuthors()
@@ -87,12 +88,13 @@ func (d *difference) addCopy(body configlog.Copy) {
 
 // missedChanges returns the times of the changes that a district has yet to copy from d.standardOwner, which is usually
 // its province. A change is the start or end of a procedure version or a calendar. The times are in ascending order. If
-// there are none, missed holds a single zero time, so it is never empty.
+// there are none, the list holds a single zero time.
 //
-// The next result is the time of the first change that is still in the future, or zero.
+// The second result is the time of the first change that is still in the future, or zero.
 func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 	since := cmp.Or(d.district.Copy().At, d.at)
-	// A new member copies the whole history, because it may enter applications that were received before it existed.
+	// A newly created district copies its province's whole history, because its staff may enter applications that were
+	// received before the district existed.
 	if d.isNewMember() {
 		since = time.Time{}
 	} else if d.hasJustMerged() { // the merger may itself have changed which versions apply
@@ -113,9 +115,9 @@ func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 	return missed, next
 }
 
-// hasJustMerged reports whether the district has absorbed other districts, and has not copied its province's
-// configuration since then. Such a district may still have to start procedure versions that were adopted for the
-// absorbed districts. The result is false if the district is not a member of a province.
+// hasJustMerged reports whether the district has absorbed other districts, and has not been synchronised with its
+// province's configuration since then. Such a district may not yet run the procedure versions that were adopted for the
+// absorbed districts. The result is false if the district does not take its configuration from a province.
 func (d *difference) hasJustMerged() bool {
 	org := d.district.Timeline.Latest()
 	return org.Membership() != nil && len(org.Continues()) > 0 && d.district.Copy().Position == 0
@@ -171,8 +173,8 @@ func (d *difference) addCalendar() error {
 	return err
 }
 
-// addMembership adds the records that update a member district's units and role bindings to those that its province now
-// prescribes. It does nothing for a district that is not a member of a province.
+// addMembership brings a district's units and role bindings into line with what its province now prescribes, by adding
+// configuration records to d. It does nothing for a district that is not a member of a province.
 func (d *difference) addMembership() {
 	org := d.district.Timeline.Latest()
 	if org.Membership() == nil {
@@ -209,10 +211,12 @@ func (d *difference) followMissedUnits(file *organisation.File) {
 	}
 }
 
-// addVersions adds the records that switch a district to the procedure versions that were prescribed for it at the
-// given time. It reports whether it added any record.
+// addVersions helps a district catch up with the procedure versions that are chosen for it, for example by its
+// province. It adds the configuration records that switch the district to the versions chosen as of the given time, and
+// reports whether it added any.
 //
-// It is called once for each change that the district has missed. Each call builds on the records of the earlier calls.
+// It is called once for each change of versions that the district has missed. Each call builds on the records of the
+// earlier calls.
 func (d *difference) addVersions(effective time.Time) (differs bool) {
 	org := d.district.Timeline.Latest()
 	for _, name := range slices.Concat(d.standardOwner.Adopted(), org.Procedures()) {
@@ -221,7 +225,8 @@ func (d *difference) addVersions(effective time.Time) (differs bool) {
 			running = org.Version(name)
 		}
 		version := d.standardOwner.VersionFor(d.district, name, effective)
-		// When replaying history for a new member, do not remove a procedure just because it had not been adopted yet.
+		// A new district replays its province's history from before the district existed. Do not remove one of its
+		// procedures just because the province had not adopted it yet.
 		isBeforeAdoption := version == 0 && !isCopied && effective.Before(d.district.Copy().At)
 		if version == running || isBeforeAdoption {
 			continue
@@ -236,7 +241,7 @@ func (d *difference) addVersions(effective time.Time) (differs bool) {
 			by = cmp.Or(d.lastAdoption(name, running).EndedBy, by)
 		}
 
-		// The author is unknown if d.standardOwner was restored from a backup that lacks the adoption.
+		// The author is unknown if the original change was lost in a restore from backup. Record the operator instead.
 		d.add(cmp.Or(by, configlog.CommandLine), record)
 		d.copied[name] = version
 		differs = true
@@ -262,9 +267,9 @@ func (d *difference) lastAdoption(procedure string, version int) (last configlog
 	return last
 }
 
-// addWithdrawals copies into the district's log which procedure versions have been withdrawn as faulty. It adds a
-// record for each such version that the log does not list yet. It also adds a record for each listed version that is no
-// longer withdrawn as faulty.
+// addWithdrawals keeps the district's log up to date about faulty procedure versions. It adds a record for each version
+// that has been withdrawn as faulty, unless the log already says so. It also adds a record when such a withdrawal has
+// been lifted.
 func (d *difference) addWithdrawals(now time.Time) {
 	for _, name := range d.standardOwner.Adopted() {
 		var seen []int

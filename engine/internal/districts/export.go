@@ -51,8 +51,9 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 		return nil
 	}
 
-	// A member's export includes the units and roles that its province prescribes. If the province's file in the same
-	// load changes those, exporting again would not help, so give different advice.
+	// A district that belongs to a province gets some units and roles from it, and its export includes them. If the
+	// province's file is being loaded too, it may be what changed them. Exporting again would then not help, so give
+	// different advice.
 	title := svc.DistrictTitle(ctx, edited.District)
 	if current.Membership != nil && slices.Contains(opts.Alongside, current.Province) {
 		return errs.New(errs.ErrConflict,
@@ -64,16 +65,17 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 		title)
 }
 
-// keepDays stops an old district file from undoing recent calendar changes, such as a closure for a storm, because that
-// would move due dates. It adds to the file, with a warning, any closures, extra working days and announced holidays
-// that the district has but the file omits. The base parameter is the shared calendar that the file builds on.
+// keepDays protects recent calendar changes, such as a closure for a storm, when an old copy of a district's
+// configuration file is applied. Undoing such changes would move due dates. keepDays adds to the file, with a warning,
+// any closures, extra working days and announced holidays that the district has but the file omits. The second argument
+// is the shared calendar that the file builds on.
 //
 // There are two exceptions:
 //
-//   - A file that was derived from the district's current configuration is left alone, because any omission is
-//     deliberate. That is an edited export, or the current file with a scheduled file's changes merged in.
-//   - A file that is being scheduled is refused instead, because it is stored as written and would remove the days on
-//     its date.
+//   - If the file was made from the current configuration, for example by editing an export, any omission is
+//     deliberate. Nothing is added.
+//   - If the file is being scheduled for a later date, an omission is an error. Such a file is stored as written, so
+//     the added days would be lost.
 func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	isExport := file.Base != "" && !file.opts.IgnoresBase
 	state := o.configLog(file.District)
@@ -137,11 +139,11 @@ func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *cale
 	return added
 }
 
-// addOmittedYears adds the given years to f.Announced, the years for which the district has entered the officially
-// announced holidays. It returns the years that it added.
+// addOmittedYears adds the given years to f.Announced if an old district file omits them, and returns the years that it
+// added. f.Announced lists the years for which the district has replaced provisional holidays with the official ones.
 //
-// It skips a year whose holidays are already final in the base calendar, because an announcement has no effect there.
-// It also skips a year that would make the file's calendar invalid.
+// A year is skipped if its holidays are already final in the shared base calendar, or if adding it would make the
+// file's calendar invalid.
 func (f *checkedFile) addOmittedYears(years []int, base *calendar.Data) (added []int) {
 	for _, year := range years {
 		if slices.Contains(f.Announced, year) || !slices.Contains(base.Provisional, year) {

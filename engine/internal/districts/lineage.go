@@ -66,8 +66,8 @@ func (svc *Service) Logs(ctx context.Context, district string) ([]string, error)
 // logsOfUnknown returns the districts to search for cases when the requested district does not exist. Usually the
 // result is just that district.
 //
-// If svc answers a query about the past (svc.Present is set), a merger may have created the district since then. The
-// result is then the merged districts that existed at the query's time.
+// The exception is a query about the past. If A and B were merged into a new district C in July, a query about C as of
+// June searches A and B. Such a query learns of the merger from svc.Present, which reads today's data.
 func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]string, error) {
 	if svc.Present == nil {
 		return []string{district}, nil
@@ -84,8 +84,7 @@ func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]strin
 }
 
 // ExistingDistricts filters a list of district ids for a query about a past time, removing the districts that did not
-// exist yet. It modifies the slice in place. If svc shows the present (svc.Present is nil), the list is returned
-// unchanged.
+// exist yet. It modifies the slice in place. For a query about the present, the list is returned unchanged.
 func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) []string {
 	if svc.Present == nil {
 		return districts

@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// DistrictsByLogin returns the districts to search when an officer signs in without naming their district. The asLogin
-// result lists districts in which an officer may have this login. The asID result lists districts in which an officer
-// without a login may have it as their id.
+// DistrictsByLogin returns the districts to search when an officer signs in without naming their district. Officers
+// sign in with their login, or with their id if they have no login. The first result lists the districts where the
+// given text may be a login, and the second those where it may be such an id.
 //
 // Both lists are sorted, and omit unreachable districts. They are based on short hashes and can contain false
 // positives, so the caller must check each district's officers.
@@ -32,11 +32,11 @@ func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin
 	return asLogin, asID, err
 }
 
-// checkLogins returns ErrInvalid if a validated district file gives the same login to two officers. The by parameter
+// checkLogins returns ErrInvalid if a validated district file gives the same login to two officers. The second argument
 // identifies the file's author.
 //
 // It also refuses a new login that is in use in another district, unless the author administers that district too. The
-// duplicate would stop the existing officer from signing in without naming their district.
+// duplicate would force the existing officer to name their district when signing in.
 func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	owners, err := loginOwners(file.People())
 	if err != nil {
@@ -63,8 +63,10 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
 	newLogins := slices.Sorted(maps.Keys(owners))
 	for _, lineage := range lineages {
-		// Use the metadata to skip most districts without reading their names. Officers who sign in with their id are
-		// not protected: ids are unique only within a district, and a login takes precedence at sign-in.
+		// Use the metadata to skip most districts without reading their officers.
+		//
+		// An officer who has no login signs in with their id, but a clash with such an id is allowed. Ids are not
+		// unique across districts anyway, and a login takes precedence at sign-in.
 		mayHave := func(login string) bool { return lineage.MayHaveLogin(login, false) }
 		if !slices.ContainsFunc(newLogins, mayHave) {
 			continue

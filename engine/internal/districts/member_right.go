@@ -11,13 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// checkMemberRights limits what a member of a province can change by itself. It returns ErrDenied if a validated
-// district file changes anything other than the member's units (with their staff) and staff leave, unless the author
-// administers the province. It does not restrict the operator's command line, or a preview of a scheduled file
-// (isForecast).
+// checkMemberRights limits changes to a member district, which takes its settings from its province. It returns
+// ErrDenied if the validated district file changes more than units, staff and leave, unless its author administers the
+// province. The check does not apply to the operator's command line, or to a preview of a scheduled file (isForecast).
 //
-// No other code enforces this rule. Every form and command that changes a member does so by loading a file, and a
-// scheduled file is checked again on its date.
+// No other code enforces this rule. Every form and command that changes such a district does so by loading a file, and
+// a scheduled file is checked again on its date.
 func (o *organisations) checkMemberRights(file *checkedFile) error {
 	if file.opts.By == configlog.CommandLine || file.opts.isForecast {
 		return nil
@@ -42,10 +41,12 @@ func (o *organisations) checkMemberRights(file *checkedFile) error {
 	return errmap.Wrap(o.err)
 }
 
-// provincesConcerned returns the provinces whose administrators may have to approve a district file, because the file
-// changes one of their member districts. These are the district's current province, its province after the load, and
-// the provinces of any districts merged into it. A province counts only if the district is its member, and so follows
-// its shared configuration.
+// provincesConcerned returns the provinces that would be affected by loading a district's configuration file, so that
+// the author's rights in those provinces can be checked. They are:
+//
+//   - the province that the district is a member of now;
+//   - the province that it will be a member of after the load;
+//   - the provinces whose members are merged into it.
 func (o *organisations) provincesConcerned(file *organisation.File) (provinces []string) {
 	if file.Membership != nil {
 		provinces = append(provinces, file.Province)
@@ -58,9 +59,9 @@ func (o *organisations) provincesConcerned(file *organisation.File) (provinces [
 	return slices.Compact(provinces)
 }
 
-// changeBeyondStaff returns the first YAML key, other than "units" and "leave", whose value a district file changes. It
-// returns "" if there is none. A member of a province may change only those two keys without the province's
-// administrator.
+// changeBeyondStaff checks whether a district file changes anything besides the YAML keys "units" and "leave". It
+// returns the first other key that changes, or "" if there is none. In a district that takes its settings from its
+// province, such a change needs the province's administrator.
 func (o *organisations) changeBeyondStaff(file *checkedFile) (key string, err error) {
 	state := o.configLog(file.District)
 	if state == nil {
@@ -96,9 +97,10 @@ var keysOfFacts = map[organisation.Kind]string{
 	organisation.ApplyOnlineFact: "apply_online",
 }
 
-// changeBeyondFacts returns the YAML key of the first title or calendar setting that a district file changes, or "" if
-// there is none. The state parameter is the district's current configuration log. The caller compares all other
-// settings through [organisation.File.Facts], which leaves these out.
+// changeBeyondFacts checks whether a district file changes the district's title or calendar settings. It returns the
+// YAML key of the first such change, or "" if there is none. The state parameter is the district's current
+// configuration log. The caller compares all other settings through [organisation.File.Facts], which omits the title
+// and the calendar.
 func changeBeyondFacts(file *organisation.File, state *configlog.State) (key string, err error) {
 	kept, err := overridesOf(state)
 	if err != nil {

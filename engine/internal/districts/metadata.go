@@ -17,8 +17,8 @@ import (
 // ListMetadata returns the metadata (a small summary of the configuration) of the given districts, in the same order.
 // If some districts cannot be read, it returns the others together with an error.
 //
-// If svc answers a query about the past, svc.Present is the service for today's data. The metadata then describes the
-// query's time, districts that did not exist yet are omitted, and there are no partial results.
+// For a query about a past time, it returns the metadata as it was then, and omits districts that did not exist yet.
+// Any error then fails the whole call.
 func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	if svc.Present == nil {
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
@@ -80,11 +80,11 @@ func (svc *Service) ReachableMetadata(ctx context.Context) ([]*configlog.Metadat
 }
 
 // LogsWithCode speeds up a search by case number. A case number begins with the code of the office that issued it, so
-// only districts with a suitable code need to be searched.
+// only districts with a matching code need to be searched.
 //
-// The logs function lists all districts that could be searched, and the fits function reports whether a code is
-// suitable. The returned function lists only the districts that have, or once had, such a code. A list of at most
-// [directory.FewDistricts] districts is returned unfiltered, because searching them all is cheap.
+// It takes a function that lists districts, and a predicate on office codes. The returned function lists only the
+// districts that have, or once had, a matching code. A list of at most [directory.FewDistricts] districts is not
+// filtered, because searching them all is cheap.
 func (svc *Service) LogsWithCode(
 	ctx context.Context, logs func() ([]string, error), fits func(code string) bool,
 ) func() ([]string, error) {

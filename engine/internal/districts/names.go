@@ -121,14 +121,14 @@ func (svc *Service) appendWithNames(
 }
 
 // EraseOfficer erases an officer's names, login and other personal data. It covers the district, the districts merged
-// into it, and any district files that are scheduled for later. The by parameter is recorded in the configuration logs
-// as the author of the erasure.
+// into it, and any district files that are scheduled to be loaded later. The last argument is recorded in the
+// configuration logs as the author of the erasure.
 //
 // It returns ErrNotFound if no name is stored for the officer, and no scheduled file or unsent alert had anything to
 // erase.
 func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by string) error {
-	// An id that is not a valid item name cannot have a stored name. CheckItems accepts the empty string, but no
-	// officer has that id.
+	// Names are stored under the officer's id, so there is nothing to erase if the id is empty or is not a valid
+	// storage key.
 	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
 	if !isStorable {
 		return svc.errNoName(ctx, district, officer)
@@ -160,8 +160,8 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 		}
 	}
 
-	// Report this last, so that the erasure is recorded even if the stored name was already gone but the log still had
-	// its hash.
+	// Return "not found" only now. Even if the name was already gone, the configuration log may still have held its
+	// hash, and the loop above had to record the erasure.
 	if !erased {
 		return svc.errNoName(ctx, district, officer)
 	}
@@ -169,7 +169,7 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 }
 
 // forgetAlerts deletes the unsent security alerts addressed to an officer, as part of erasing their personal data. The
-// logs parameter lists the districts to search. It reports whether any alert was deleted.
+// slice holds the ids of the districts to search. The result is true if any alert was deleted.
 func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
 	for _, log := range logs {
 		alerts, err := kv.All[struct{ To outbound.Recipient }](ctx, svc.Store, kv.Alert, log)
@@ -196,11 +196,11 @@ type cachedNames struct {
 	readAt time.Time
 }
 
-// nameChanges computes the writes that would set officers' names, without performing them. The people map gives the new
+// nameChanges computes the writes that would set officers' names, without performing them. The given map holds the new
 // names by officer id, and a zero Person erases a name. Unchanged names are skipped.
 //
-// Names are stored outside the configuration log so that they can be erased. The commitments result holds the salted
-// hashes to record in the log. The items result holds the names to store or delete.
+// Names are stored outside the configuration log so that they can be erased. The first result holds their salted
+// hashes, to record in the log. The second holds the names to store or delete.
 func (svc *Service) nameChanges(
 	ctx context.Context, state *configlog.State, people map[string]organisation.Person,
 ) (commitments configlog.Names, items []store.Item, err error) {

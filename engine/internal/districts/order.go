@@ -40,9 +40,8 @@ func (f ParsedFile) buildsOn() []string {
 // With several files, the returned error wraps a *source.Error that lists all rejections. Any other error stops the
 // loading at once.
 //
-// A file may use the roles of a procedure that only a later file publishes, and is then rejected for an unknown name
-// (diagnostic C03). If there are no other errors, the remaining files are tried again, as long as each round loads at
-// least one file.
+// If all rejections are for unknown names (diagnostic C03), the remaining files are retried until a round makes no
+// progress. An unknown name may be a role of a procedure that another file has published in the meantime.
 func InLoadOrder(files []ParsedFile, load func(file ParsedFile, alongside []string) error) error {
 	waiting, ids, err := sortFiles(files)
 	if err != nil {

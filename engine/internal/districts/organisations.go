@@ -76,8 +76,8 @@ func (o *organisations) mayBeAuthor(file *organisation.File, officer string) boo
 	return file.HasOfficer(officer) && slices.ContainsFunc(continued, servesIn)
 }
 
-// allContinued returns the sorted ids of all districts that are merged into a district file's district, directly or
-// indirectly. It includes both the mergers that the file declares and those recorded earlier.
+// allContinued returns the sorted ids of all districts that are merged, directly or indirectly, into the one that the
+// given file configures. It includes both the mergers that the file declares and those recorded earlier.
 func (o *organisations) allContinued(file *organisation.File) []string {
 	queue := slices.Clone(file.Continues)
 	if current := o.find(file.District); current != nil {

@@ -36,9 +36,9 @@ type Plan struct {
 	Base []byte `json:"base,omitempty"`
 	// Changes describes those differences for display.
 	Changes []i18n.Text `json:"changes,omitempty"`
-	// Overrides lists the settings that both this file and a file scheduled for an earlier date change. The author was
-	// warned about these conflicts. This file's values take precedence, provided that no other conflict has arisen by
-	// its date.
+	// Overrides lists the conflicts that the author was warned about. A conflict is a setting that is changed both by
+	// this plan and by a plan for an earlier date. This plan's values win, unless a further conflict has arisen by the
+	// time it is due.
 	Overrides []i18n.Text `json:"overrides,omitempty"`
 	// Author identifies the officer in By and their home district.
 	Author planAuthor `json:"author,omitzero"`
@@ -51,7 +51,8 @@ type Plan struct {
 	// Salt is random data that is hashed with the plan. Without it, the digest could be used to guess an officer's name
 	// after the name has been erased.
 	Salt []byte `json:"salt,omitempty"`
-	// Adoption is set only in plans stored by release 0.4.0. Of the fields above, such a plan has only At and By.
+	// Adoption is a scheduled change of procedure version or calendar, found only in plans stored by release 0.4.0. Of
+	// the fields above, such a plan has only At and By.
 	Adoption *oldAdoption `json:"adoption,omitempty"`
 
 	// District and ID form the plan's key in the store, and are set when the plan is read. ID begins with the date, as
@@ -69,7 +70,7 @@ type planAuthor struct {
 func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
 
 // putFile stores a plan (a district file scheduled for a later date), replacing any plan with the same District and ID.
-// The by parameter is recorded as the author of this change. The plan gets a random salt, so that its digest in the
+// The last argument is recorded as the author of this change. The plan gets a random salt, so that its digest in the
 // configuration log cannot reveal the names in the file.
 func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
 	plan.Salt = make([]byte, 32)
@@ -85,20 +86,21 @@ func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
 	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, by)
 }
 
-// ReplacePlans changes the set of plans (district files scheduled for a later date). It removes the plans in old, and
-// stores those in plans under their District and ID. The by parameter is recorded as the author.
+// ReplacePlans removes the first list of plans (district files scheduled for a later date) and stores the second. Plans
+// are keyed by District and ID. The last argument is recorded as the author.
 //
-// The change is not atomic. The plans' digests are first recorded in the configuration logs, and the plans are then
-// written in one transaction per district. After an error, the stored plans may not match their digests until the call
-// is repeated.
+// The change is not atomic. A digest of each plan is first recorded in a configuration log, to detect tampering. The
+// plans are then written in one transaction per district. After an error, the stored plans may not match their digests
+// until the call is repeated.
 func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) error {
 	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
 		return err
 	}
 
-	// Add the new plans first, for two reasons. The first item for a key wins, so a replaced plan is not also deleted.
-	// And if the writes are interrupted, a leftover old plan is simply ignored, whereas a missing new plan cannot be
-	// applied.
+	// Queue the writes before the deletions, for two reasons:
+	//
+	//   - Only the first operation on a key is kept, so a plan that is overwritten is not also deleted.
+	//   - After an interruption, a leftover old plan is harmless, but a missing new plan cannot be applied.
 	var districts []string
 	items := map[string][]store.Item{}
 	add := func(plan Plan, item store.Item) {

@@ -29,13 +29,14 @@ func decodePlan(item store.Item) (Plan, error) {
 func (p *Plan) key() string { return configlog.PlanKey(p.District, p.ID) }
 
 // planConfigLog returns the configuration log that should hold the digest of a plan (a scheduled configuration change).
-// The digest is used to detect tampering with the stored plan. The result is the first of these that exists:
+// The digest is used to detect tampering with the stored plan.
+//
+// It returns the first of these that exists, or else an empty log:
 //
 //   - the log of the plan's district;
-//   - the log of a district that the plan merges, or of its author's district;
-//   - any log that lists the plan, in case a forger has removed those districts from the plan to escape the check.
-//
-// If there is none, the result is an empty log.
+//   - the log of a district that the plan merges;
+//   - the log of the author's district;
+//   - any log that records the plan, in case a forger has removed those districts from the plan.
 func (svc *Service) planConfigLog(ctx context.Context, plan *Plan) (*configlog.State, error) {
 	own, err := svc.configLogToChange(ctx, plan.District)
 	if err != nil {
@@ -61,9 +62,11 @@ func (svc *Service) planConfigLog(ctx context.Context, plan *Plan) (*configlog.S
 	return cmp.Or(scheduling, named), nil
 }
 
-// schedulingConfigLog searches all districts for a configuration log that lists the given plan as still scheduled. It
-// is the last resort for finding the digest that proves a plan genuine. It returns nil if there is no such log, and
-// fails if a log cannot be read.
+// schedulingConfigLog searches all districts for a configuration log that lists the given plan (a future configuration
+// change) as still scheduled. Such a log holds a hash with which the plan can be verified. Searching every district is
+// a last resort.
+//
+// It returns nil if there is no such log, and fails if a log cannot be read.
 func (svc *Service) schedulingConfigLog(ctx context.Context, plan *Plan) (*configlog.State, error) {
 	districts, err := svc.Store.Districts(ctx)
 	if err != nil {
@@ -97,8 +100,8 @@ func (svc *Service) configLogAsListed(ctx context.Context, listed store.District
 // district. The digest protects the plan against tampering, but the new district has no configuration log to hold it
 // yet.
 //
-// The candidates are the districts that the plan merges, followed by the district of the plan's author. The result is
-// the log of the first one that exists. If none exists, the result is the own parameter, the new district's empty log.
+// It tries the districts that the plan merges, then the district of the plan's author, and returns the first log that
+// exists. If there is none, it returns its last argument, the new district's empty log.
 func (svc *Service) namedConfigLog(ctx context.Context, plan *Plan, own *configlog.State) (*configlog.State, error) {
 	continued := source.District(plan.Name, plan.File).Continues
 	for _, district := range append(continued, plan.Author.District) {
@@ -133,8 +136,8 @@ func (svc *Service) planConfigLogs(ctx context.Context, plans []Plan) ([]*config
 			return nil, err
 		}
 		states[i] = state
-		// Do not reuse an empty log. Its district does not exist, so the district's next plan may belong to a different
-		// log.
+		// Do not cache an empty log. Plans for a district that does not exist yet are recorded in other districts'
+		// logs, and each plan may use a different one.
 		if state.Position > 0 {
 			existing[state.District] = state
 		}
@@ -168,11 +171,11 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 	return genuine, nil
 }
 
-// recordPlans records in the configuration logs that plans (future configuration changes) have been scheduled or
-// cancelled. It does not store or delete the plans themselves.
+// recordPlans records in the configuration logs that plans (future configuration changes) have been cancelled or
+// scheduled. It does not store or delete the plans themselves.
 //
-// The old parameter lists the plans that are no longer scheduled. The plans parameter lists the new ones, which are
-// recorded with their digests so that tampering can be detected. The by parameter is the author of the records.
+// The first list holds the plans that are no longer scheduled. The second holds the new ones, which are recorded with
+// their digests so that tampering can be detected. The last argument is the author of the records.
 func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by string) error {
 	all := slices.Concat(old, plans) // new plans come last, so that they overwrite old plans with the same key
 	states, err := svc.planConfigLogs(ctx, all)
@@ -225,8 +228,8 @@ func (svc *Service) recordSchedule(ctx context.Context, district string, changes
 // configuration log must record their digests. Otherwise genuinePlans would reject them as forged once the district
 // exists.
 //
-// The records parameter holds the district's first configuration records, and the empty parameter is its log, which has
-// no records yet. The result is those records, followed by a record of the digests if there are any.
+// It takes the district's empty log and its first records. It returns those records, plus a record of the digests if
+// there are any.
 func (svc *Service) withWaitingPlans(
 	ctx context.Context, empty *configlog.State, records []configlog.Record, by string, now time.Time,
 ) ([]configlog.Record, error) {

@@ -31,9 +31,9 @@ func (svc *Service) eraseFromPlans(
 		return false, err
 	}
 
-	// Read the plans of all districts, because a plan for a merger is stored under the successor district. Fail only if
-	// one of the officer's own districts is unreachable, so that an outage elsewhere does not block the erasure. The
-	// cost is that the name stays in the plan of a future successor that is unreachable now.
+	// Read the plans of all districts, because a plan for a merger is stored under the successor district. An outage
+	// elsewhere must not block the erasure, so fail only if one of the officer's own districts is unreachable. If the
+	// successor is unreachable, the officer's data stays in its plan.
 	plans, readErr := svc.UncheckedPlans(ctx, "")
 	missing, err := directory.Missing(readErr)
 	if err != nil {
@@ -83,9 +83,9 @@ func (svc *Service) putErased(ctx context.Context, plan Plan, by string) error {
 	return svc.ReplacePlans(ctx, nil, genuine, by)
 }
 
-// takesOver reports whether a scheduled merger would move an officer into the plan's district. That is so if the plan
-// absorbs the given district and still lists the officer. The name in the plan must match person.Name, because a merger
-// may give the same officer ID to somebody else.
+// takesOver reports whether p is a scheduled merger that absorbs the given district and keeps the given officer. The
+// officer must appear in p's district file with the same ID and the same personal name, because a merger may give the
+// ID to somebody else.
 func (p *Plan) takesOver(district, officer string, person organisation.Person) bool {
 	if !bytes.Contains(p.File, []byte(district)) { // a cheap check, so that most plans need not be parsed
 		return false
@@ -99,12 +99,12 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 }
 
 // eraseOfficer erases an officer's personal data from a plan (a scheduled configuration change), in memory, and reports
-// whether the plan had any. The officer keeps the roles that the plan assigns. The stored parameter holds the current
-// names of the district's officers, by ID.
+// whether the plan had any. The officer keeps the roles that the plan assigns. The map holds the current names of the
+// district's officers, by ID.
 func (p *Plan) eraseOfficer(officer string, stored map[string]organisation.Person) (found bool) {
 	// The plan has two configuration files: File is the scheduled one, and Base is the district's file at the time of
 	// scheduling. Erase the officer from both. Also collect the names in them, because the descriptions in Changes may
-	// use those names or the stored ones.
+	// use those names or the current ones.
 	known := []map[string]organisation.Person{stored}
 	for _, text := range []*[]byte{&p.File, &p.Base} {
 		file := source.District(p.Name, *text).File // a nil Base gives an empty file
@@ -129,13 +129,13 @@ func (p *Plan) eraseOfficer(officer string, stored map[string]organisation.Perso
 	return found
 }
 
-// quotesListedName reports whether change is a description, written by release 0.4.0, of a change to an officer's
-// listed_as key. Such a description contains a personal name. It can be deleted, because that change is no longer
-// applied.
+// quotesListedName reports whether a line that describes a scheduled configuration change is about listed_as. That
+// obsolete setting controlled how an officer's name appeared in lists. Release 0.4.0 wrote such lines, and they contain
+// personal names. They can be deleted, because the setting is no longer applied.
 func quotesListedName(change i18n.Text) bool { return strings.Contains(change.EN, " in lists: «") }
 
-// nameEraser returns a replacer that removes an officer's name from text by substituting the officer's ID. Each map in
-// known gives people's names by ID, and the officer may have a different name in each.
+// nameEraser returns a replacer that removes an officer's name from text by substituting the officer's ID. Each of the
+// given maps holds people's names by ID, and the officer may have a different name in each.
 //
 // Other people's names are preserved, even if they contain the officer's name: erasing "Lan" leaves "Lan Anh" alone. A
 // name that the officer shares with somebody else becomes "…", because the text could mean either person.

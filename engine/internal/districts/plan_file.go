@@ -124,10 +124,11 @@ func filePlanID(on calendar.Date, by, fileName string) string {
 	return fmt.Sprintf("%s-%x", on, sum[:4])
 }
 
-// savingLookups returns a lookup that works like the given one, but also saves each file that it finds in p.Beside. It
-// is used while a district's configuration file is being scheduled. That file refers to other files, such as
-// procedures, which must still be available on the scheduled date. If the given lookup is nil, the result finds no
-// files.
+// savingLookups wraps a lookup so that every file it returns is also saved in p.Beside. If the given lookup is nil, the
+// result finds no files.
+//
+// It is used while a district's configuration file is being scheduled. The configuration refers to other files, such as
+// procedures, which must still be available on the scheduled date.
 func (p *Plan) savingLookups(beside source.Lookup) source.Lookup {
 	var mu sync.Mutex // files are compiled in parallel
 	return func(name string) ([]byte, error) {
@@ -148,11 +149,12 @@ func (p *Plan) savingLookups(beside source.Lookup) source.Lookup {
 	}
 }
 
-// addBase saves a district's current configuration in a plan that is being scheduled, as plan.Base, and also returns
-// that configuration. On the scheduled date, only the differences between Base and the plan's file are applied. If the
-// plan has the same calendar as the district, addBase removes it, so that the plan cannot overwrite a newer calendar.
+// addBase prepares a plan that will apply a district file on a later date. It saves the district's current
+// configuration in plan.Base, and returns that configuration. When the date comes, only the differences between Base
+// and the file are applied. An unchanged calendar is removed from the plan, so that it cannot overwrite a newer
+// calendar on that date.
 //
-// The checkedAt parameter is the number of the last configuration record when the plan was validated. If the district
+// checkedAt is the number of the last configuration record that existed when the plan was validated. If the district
 // has changed since then, addBase returns ErrConflict.
 func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*organisation.File, error) {
 	base, position, err := svc.CurrentFile(ctx, plan.District)
@@ -217,8 +219,8 @@ func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
 }
 
 // checkPlan prepares a scheduled configuration change to be applied. It merges the plan's changes into the district's
-// current configuration file, and returns the validated result. The conflicts result describes the settings that
-// somebody else has also changed since the plan was scheduled; see [Plan.AppliedTo].
+// current configuration file, and returns the validated file. It also returns the conflicts: the settings that somebody
+// else has changed too since the plan was scheduled. See [Plan.AppliedTo].
 func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, conflicts []i18n.Text, err error) {
 	if plan.Base == nil { // the district did not exist at scheduling, so there is nothing to merge
 		checked, err := svc.checkFile(ctx, plan.fileWith(plan.File), plan.options(0))
@@ -260,10 +262,9 @@ func (p *Plan) fileWith(text []byte) source.File {
 
 // options returns the options for loading a plan (a scheduled configuration file).
 //
-// Before the load, the caller normally merges the plan's changes into the district's current configuration. The
-// position parameter is the number of the last configuration record that this merge saw, so that the load detects a
-// concurrent change. Pass 0 if the load is only a preview (isForecast), or if the plan creates the district (p.Base is
-// nil).
+// The argument is the number of the district's last configuration record that the caller saw, so that the load can
+// detect a concurrent change. Pass 0 if the load is only a preview (isForecast), or if the plan creates the district
+// (p.Base is nil).
 func (p *Plan) options(position int64) LoadOptions {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
 	opts.isMerged = p.Base != nil
@@ -339,7 +340,7 @@ func (p *Plan) lapsedText() i18n.Text {
 // dropSuperseded is called after a district's configuration file has been applied. It discards and returns the
 // scheduled files that are now obsolete, so that they cannot take effect unexpectedly later. These are:
 //
-//   - the district's own overdue files, meaning those scheduled no later than the until parameter;
+//   - the district's own files that were due at or before the given time;
 //   - all files scheduled for the districts that were merged into this district.
 func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until time.Time) (dropped []Plan, err error) {
 	for _, update := range append([]configLogUpdate{loaded.configLogUpdate}, loaded.Continued...) {
@@ -354,9 +355,8 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 			if !isContinued && plan.At.After(until) {
 				break
 			}
-			// A plan with Adoption set is not a file, but a change of procedure version that release 0.4.0 scheduled.
-			// Keep it, because a file cannot undo such a change. If the plan's district was merged, the change is made
-			// in the successor.
+			// In release 0.4.0, a change of procedure version or calendar could also be scheduled. Keep such a change,
+			// because loading a file must not cancel it. After a merger, it is applied to the successor district.
 			if plan.Adoption != nil {
 				continue
 			}
@@ -377,13 +377,13 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 	})
 }
 
-// plansFailedUntil returns the cut-off time for discarding a district's overdue plans (scheduled configuration
-// changes). It is called before a new configuration file is applied, because that file replaces the plans that keep
-// failing.
+// plansFailedUntil decides which of a district's own plans (scheduled configuration changes) to discard when a new
+// district file is loaded. It returns a cut-off time: any remaining plan that was due by then counts as failed. Call it
+// before applying the file.
 //
-// A real load has just tried to apply the overdue plans, so any that remain have failed, and the cut-off is the current
-// time. A dry run has not tried, so it validates the plans instead. If any is valid, the result is the zero time, which
-// keeps them all.
+// The cut-off is normally the current time, because loading a file first tries to apply every plan that is due. A dry
+// run applies no plans, so plansFailedUntil validates the due ones instead. If any is valid, it returns the zero time,
+// so that none counts as failed.
 func (svc *Service) plansFailedUntil(ctx context.Context, district string, now time.Time) (time.Time, error) {
 	if !svc.IsRehearsal {
 		return now, nil
@@ -448,15 +448,14 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil
 	return nil
 }
 
-// previewPlans checks whether a district's future plans (scheduled configuration changes) still fit after a new
-// configuration file is loaded or scheduled. It applies the plans in date order, in memory only. It adds a warning to
-// loaded for each plan that would fail, or that changes the same settings as the new file (a conflict).
+// previewPlans checks whether a district's future plans (scheduled configuration changes) still work after a new
+// configuration file is loaded or scheduled. It applies the plans in date order, in memory only. It appends to
+// loaded.Warnings if a plan would fail, or changes the same settings as the new file (a conflict).
 //
-// The file parameter is the district's current configuration. The before parameter is the configuration without the new
-// file, or nil if that is unknown.
+// When loading a file, pass the old configuration (nil if unknown), the new configuration and a nil *Plan.
 //
-// If the new file is being scheduled, the added parameter is its plan; otherwise it is nil. That plan is previewed with
-// the others, and its conflicts with earlier plans are saved in added.Overrides.
+// When scheduling a file, pass the current configuration twice, and the new plan. That plan is previewed with the
+// others, and its conflicts with earlier plans are saved in its Overrides field.
 func (svc *Service) previewPlans(
 	ctx context.Context, loaded *Loaded, before, file *organisation.File, added *Plan, now time.Time,
 ) error {
@@ -521,8 +520,8 @@ func isRefusedFile(err error) bool {
 }
 
 // warnOfNewConflicts warns that a scheduled configuration change modifies the same settings as a change that takes
-// effect earlier. The warning says which change will win. The conflicts parameter describes those settings. The known
-// parameter lists the conflicts that are not new, and that therefore need no warning.
+// effect earlier. The warning says which change will win. The first list describes all such conflicts. The second holds
+// those that existed before this load, which need no warning.
 func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 	fresh := without(conflicts, known)
 	if len(fresh) == 0 {
@@ -539,12 +538,12 @@ func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 }
 
 // AppliedTo merges a scheduled change into a district's configuration file, and returns the merged file without
-// validating it. The change is the difference between p.Base, the district's file at the time of scheduling, and
+// validating it. The change is the difference between p.Base (the district's file at the time of scheduling) and
 // p.File.
 //
-// The conflicts result describes the settings that somebody else has also changed since the plan was scheduled. If the
-// plan's author was warned of every conflict when scheduling it, the plan's values win. Otherwise the other change's
-// values win, although anything that the plan removes is still removed.
+// It also returns the conflicts: the settings that somebody else has changed too since then. If the plan's author was
+// warned of every conflict when scheduling it, the plan's values win. Otherwise the other change's values win, although
+// anything that the plan removes is still removed.
 func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
 	if p.Base == nil { // the district did not exist at scheduling, so there is nothing to merge
 		return source.District(p.Name, p.File).File, nil, nil
@@ -583,7 +582,7 @@ func (p *Plan) overrides(conflicts []i18n.Text) bool {
 	return len(without(conflicts, p.Overrides)) == 0
 }
 
-// without returns a copy of things from which every element of others has been removed.
+// without returns the elements of the first slice that are not in the second. It modifies neither.
 func without(things, others []i18n.Text) []i18n.Text {
 	return slices.DeleteFunc(slices.Clone(things), func(thing i18n.Text) bool { return slices.Contains(others, thing) })
 }
@@ -604,9 +603,9 @@ func (svc *Service) previewPlan(
 	}
 	text := source.FormatDistrict(after)
 
-	// Normally the merged file is validated by a dry run on today's configuration log, which is nil for a new district.
-	// If an earlier plan removes a unit, though, that log does not say which unit takes over. Then validate only the
-	// file's text.
+	// Validation is normally a dry run against today's configuration. That does not work if an earlier scheduled change
+	// removes a unit, because today's configuration does not say which unit replaces it. In that case, validate the
+	// file on its own.
 	state := svc.Node.ConfigLogs.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {

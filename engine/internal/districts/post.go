@@ -21,20 +21,22 @@ type Post struct {
 	IsOfficer, IsHead, IsAuditor, IsAdministrator bool
 }
 
-// PostOf returns the kinds of role that an officer has in the given district. The own parameter is the officer's
-// district, and districts that have been merged count as one. In any other district, the officer can only be an auditor
-// or administrator, and only if that district has delegated the role.
+// PostOf returns the kinds of role that an officer has in a district. The arguments are the officer's home district,
+// the officer's ID, and the district in question. Districts that have been merged count as one.
 //
-// PostOf returns ErrNotFound if the officer's district is unknown. It reads the other district only for an auditor or
-// administrator, so only they get ErrNotFound if that district is unknown.
+// Away from home, an officer can only be an auditor or administrator, and only if the other district has delegated that
+// role.
+//
+// PostOf returns ErrNotFound if the home district is unknown. For an auditor or administrator, it does so if either
+// district is unknown.
 func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (Post, error) {
 	home, org, err := svc.LineageOf(ctx, own)
 	if err != nil {
 		return Post{}, err
 	}
 
-	// The variable home is the officer's district or, after a merger, its successor. Only an auditor or administrator
-	// can have a role in another district, so do not read that district for anybody else.
+	// Only an auditor or administrator can have a role in another district, so do not read that district for anybody
+	// else.
 	isOwnLineage := district == home || district == own || slices.Contains(org.Continues(), district)
 	if !isOwnLineage && !MayBeDelegate(org, officer) {
 		return Post{Officer: officer}, nil

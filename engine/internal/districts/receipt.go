@@ -11,12 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// VersionToMigrateTo is called when the time at which an application was received is corrected. A case runs under the
-// procedure version that applied at that time, so the open case may have to migrate. The state parameter is the
-// configuration log of the case's district.
+// VersionToMigrateTo returns the procedure version that an open case needs after a correction of its time of receipt. A
+// case runs under the version that was in force when it was received. The state parameter is the configuration log of
+// the case's district.
 //
-// It returns the new version, or nil if the case should keep its version. A case never returns to a version that it was
-// migrated from, and never goes from a confidential version to a non-confidential one.
+// The result is nil if the case should keep its version. A case never returns to a version that it was migrated from,
+// and never goes from a confidential version to a non-confidential one.
 func (svc *Service) VersionToMigrateTo(
 	ctx context.Context, state *configlog.State, c *casefile.Case, receipt time.Time,
 ) (*procedure.Machine, error) {

@@ -23,9 +23,9 @@ const (
 	catchUpTimeout = 3 * time.Second
 )
 
-// Reconcile brings a district up to date with the calendar, procedure versions and other configuration that are
-// prescribed for it. They are prescribed by its province, or by the district's own schedule if it is independent.
-// Reconcile appends any differences to the district's configuration log, and then applies them to the district's cases.
+// Reconcile brings a district up to date with the calendar, procedure versions and other configuration that its
+// province prescribes. A district that follows no province gets its own scheduled changes instead. Reconcile appends
+// any differences to the district's configuration log, and then applies them to the district's cases.
 //
 // Districts that were merged into this district are updated too, each in its own transaction. Reconcile is idempotent,
 // and any number of nodes may call it at once.
@@ -102,15 +102,15 @@ func (svc *Service) standardOwnerOf(
 	return standardOwner, nil
 }
 
-// CatchUp updates a district's copy of its standard: the calendar and procedure versions that are prescribed for it,
-// for example by its province. It appends any missing records to the district's configuration log. It is called before
-// a command runs, so that the command sees current configuration.
+// CatchUp brings a district up to date with the calendar and procedure versions that are prescribed for it, for example
+// by its province. It appends any missing records to the district's configuration log. It is called before a command
+// runs, and is cheap if nothing is missing.
 //
-// It returns the time that the command should use. That is now, or just after the new records if that is later, because
-// a record takes effect only after its own time.
+// It returns the time at which the command should run. A record takes effect only after its timestamp, so the given
+// time is moved past the new records if necessary.
 //
-// If the district is up to date, the cost is one read of the standard. On an error CatchUp returns now, and the
-// district keeps working with its old configuration. The background job [Service.ReconcileDue] reports the cause.
+// On an error CatchUp returns the given time, and the district keeps working with its old configuration. The background
+// job [Service.ReconcileDue] reports the cause.
 func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time) time.Time {
 	read := svc.Node.ConfigLogs.Get
 	if cached := svc.Node.ConfigLogs.Cached(district); cached != nil && cached.StandardOwner() == district {
@@ -138,9 +138,11 @@ func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time)
 	return calendar.Later(now, state.ChangedAt.Add(calendar.Tick))
 }
 
-// catchUpLineage brings a file's district, and every district merged into it, up to date with shared configuration such
-// as their province's. It is called before the file is applied. The file may merge districts, and after a merger a
-// district can no longer copy the changes that it missed before.
+// catchUpLineage copies any missed changes of shared configuration, such as a province's, to a district and to every
+// district merged into it.
+//
+// It is called before the district's configuration file is applied. The file may cause a merger, after which it would
+// be too late to copy those changes.
 func (svc *Service) catchUpLineage(ctx context.Context, file *organisation.File, now time.Time) {
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, district := range append([]string{file.District}, orgs.allContinued(file)...) {
@@ -149,8 +151,8 @@ func (svc *Service) catchUpLineage(ctx context.Context, file *organisation.File,
 }
 
 // ReconcileEach calls [Service.Reconcile] for each of the districts, several at a time, and waits for all of them. A
-// failure in one district does not stop the others. It calls done with the result for each district. The calls of done
-// are never concurrent.
+// failure in one district does not stop the others. Each district's result is passed to the callback, which is never
+// called concurrently.
 func (svc *Service) ReconcileEach(ctx context.Context, districts []string, done func(district string, err error)) {
 	limit := parallelDistricts
 	if svc.IsVirtual { // each record advances a virtual clock, so parallel writes would get different times in each run

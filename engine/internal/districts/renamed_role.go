@@ -36,12 +36,12 @@ var renamedRoles = []renamedRole{
 	{"supporter", []string{"officer@phoi_hop"}, []string{"assigned-task", "task-opinion"}},
 }
 
-// followRenamedRoles updates a district's configuration file that still uses role names from release 0.5.0 or earlier.
-// This lets the file run the current versions of the shipped procedures, as it must in a new database. The file is
-// modified in memory, and the result has a warning for each role that was replaced.
+// followRenamedRoles updates a district's configuration file that still uses role names from release 0.5.0 or earlier,
+// so that it works with the current built-in procedures. The file is modified in memory, and the result has a warning
+// for each role that was replaced.
 //
-// The known parameter lists all procedure versions whose roles the file may use. An old role is removed from the file
-// only if none of those versions has it.
+// The argument lists all procedure versions whose roles the file may use. An old role is removed from the file only if
+// none of those versions has it.
 func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warnings source.Diagnostics) {
 	for _, renamed := range renamedRoles {
 		if !renamed.isNamedIn(file.File) {
@@ -69,12 +69,12 @@ func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warning
 	return warnings
 }
 
-// InheritedBindings suggests units for the roles of a built-in procedure that were renamed after release 0.5.0. A new
-// role gets the units of the old role that it replaces. The wards parameter holds a province's role assignments for its
-// local districts; if it is nil, so is the result.
+// InheritedBindings suggests units for a built-in procedure's roles that were renamed after release 0.5.0. A new role
+// gets the units that the old role has in a province's settings for its wards (local districts). If those settings are
+// nil, so is the result.
 //
-// The map is keyed by department, the part of the new role's name after "@". For example, "officer@van_phong" (an
-// officer of the general office) replaces "civil_status", so the key "van_phong" gets the units of "civil_status".
+// The map covers only new roles of the form "rank@department", and is keyed by department. For example, "civil_status"
+// became "officer@van_phong", so the key "van_phong" maps to the units of "civil_status".
 func InheritedBindings(wards *organisation.Wards, m *procedure.Machine) map[string][]string {
 	if wards == nil {
 		return nil
@@ -118,7 +118,7 @@ func (r renamedRole) advice() i18n.Text {
 		strings.Join(r.successors, ", "), r.former)
 }
 
-// appliesTo reports whether a procedure version has the renamed role's successors in place of the old role. It returns
+// appliesTo reports whether a procedure version has replaced the old role with the new roles that r lists. It returns
 // false for a version from before the renaming, for a procedure that the renaming does not concern, and for nil.
 func (r renamedRole) appliesTo(m *procedure.Machine) bool {
 	if m == nil || !slices.Contains(r.procedures, m.Name) {
@@ -128,12 +128,13 @@ func (r renamedRole) appliesTo(m *procedure.Machine) bool {
 	return m.Role(r.former) == nil && hasSuccessors
 }
 
-// passOn upgrades a district's configuration file that uses a role which has been renamed. It gives the new roles
-// (r.successors) the units and officers of the old role (r.former), and reports whether it changed the file. The entry
-// parameter is one procedure's section of the file, and the units are assigned for that procedure only.
+// passOn upgrades a district's configuration file after a role has been replaced by one or more new roles. It copies
+// the old role's units and officers to each new role, and reports whether it changed the file. The units are assigned
+// only for the given procedure.
 //
-// A new role is skipped if the file already assigns units to it, or to its body (the department after "@" in its name).
-// Other procedures may use that assignment, and the old role's officers must not gain rights in them.
+// A new role such as "officer@van_phong" is skipped if the file already assigns units to it or to its department,
+// "van_phong". Other procedures may share that assignment, so the old role's officers could otherwise gain rights in
+// those procedures.
 func (r renamedRole) passOn(file *organisation.File, entry *organisation.Procedure) (isChanged bool) {
 	unitsOf := func(role string) []string {
 		for _, binding := range slices.Concat(entry.Roles, file.Roles) {

@@ -65,7 +65,7 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	return nil
 }
 
-// lastNames returns the last name and login that were stored for an officer ID in each of the districts in lineage. It
+// lastNames returns the most recent name and login that each of the given districts has stored for an officer ID. It
 // omits a stored value that is missing, is damaged, or does not match the hash in the district's configuration log.
 func (o *organisations) lastNames(lineage []*configlog.State, id string) ([]organisation.Person, error) {
 	var people []organisation.Person
@@ -97,8 +97,8 @@ func wasNamed(lineage []*configlog.State, id string) bool {
 }
 
 // freeID suggests an unused officer ID to replace the ID of an officer who has left. It appends the lowest free number
-// from 2 upwards, so "lan" becomes "lan2". An ID is free if it is not in file and never had a name in any of the
-// districts in lineage.
+// from 2 upwards, so "lan" becomes "lan2". It skips IDs that are in the given district file, and IDs for which any of
+// the given districts has ever recorded an officer's name.
 func freeID(lineage []*configlog.State, file *organisation.File, retired string) string {
 	for n := 2; ; n++ {
 		id := retired + strconv.Itoa(n)

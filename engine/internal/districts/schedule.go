@@ -23,8 +23,8 @@ type Override struct {
 	Title     i18n.Text
 	// Day is the date of the scheduled change, formatted for a message.
 	Day string
-	// Ending is the adoption (a procedure version and its period) that was to be in force just before Day. Starting is
-	// the adoption that was to be in force from Day. Either is zero if the procedure was not to run at that time.
+	// Ending and Starting describe the scheduled change: the version that was to run until Day, and the version that
+	// was to run from Day. Either is zero if the procedure was not to run at that time.
 	Ending, Starting configlog.Adoption
 	// Version is the version that would run from Day instead.
 	Version int
@@ -33,10 +33,10 @@ type Override struct {
 	IsContinued bool
 }
 
-// BlocksVersion reports whether the overridden change was an upgrade to a higher version.
+// BlocksVersion reports whether o would prevent a scheduled upgrade of the procedure to a higher version.
 func (o Override) BlocksVersion() bool { return o.Starting.Version > o.Ending.Version }
 
-// BlocksRepeal reports whether the overridden change was the complete withdrawal of the procedure.
+// BlocksRepeal reports whether o would prevent a scheduled withdrawal of the whole procedure.
 func (o Override) BlocksRepeal() bool { return o.Starting.Version == 0 }
 
 // Refusal returns the error message for a change of procedure version that is refused because it would override a
@@ -143,8 +143,7 @@ func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Ad
 }
 
 // InheritedRepealText returns a warning for somebody who puts a new version in force while the whole procedure is
-// scheduled to be withdrawn. The until parameter is the time of that withdrawal. The warning says that the new version
-// will end then too.
+// scheduled to be withdrawn at the given time. The warning says that the new version will end then too.
 func InheritedRepealText(version catalogue.Published, until time.Time, zone calendar.Zone) i18n.Text {
 	return i18n.T("«%[1]v» will still be withdrawn on %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again after it has started",
 		version.Title, zone.FormatDate(zone.DateOf(until)), version.Version)
@@ -154,8 +153,7 @@ func InheritedRepealText(version catalogue.Published, until time.Time, zone cale
 // of procedure versions) would prevent. For example, a file upgrades a procedure to version 2 on 1 July, but the draft
 // puts version 3 in force in June. The highest version wins, so version 2 never starts.
 //
-// Each version in a file is compared with the versions that would run on the file's date, with and without the draft.
-// The after parameter is the configuration log with the draft applied, as returned by [Draft.Preview].
+// The argument is the configuration log with the draft applied, as returned by [Draft.Preview].
 func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 	for _, plan := range d.filePlans {
 		check := func(listed organisation.Procedure, without, with int) {

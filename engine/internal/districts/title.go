@@ -90,8 +90,8 @@ func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Te
 	return metadata[0].Title, nil
 }
 
-// present returns the main service if svc shows a past time, and otherwise svc. Titles are read from the result,
-// because queries about the past show today's titles.
+// present returns the Service that shows today's data. That is svc itself, unless svc is a view of a past time. It is
+// used to look up titles, because even queries about the past show today's titles.
 func (svc *Service) present() *Service {
 	if svc.Present != nil {
 		return svc.Present

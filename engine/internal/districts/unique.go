@@ -28,9 +28,8 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 		return nil
 	}
 
-	// Check only a code or title that has changed; file.before is nil for a new district. An empty code needs no check,
-	// because case numbers then begin with the district's ID. Neither does the title of a district without a province,
-	// because titles are compared only within a province.
+	// Check only a code or title that has changed; file.before is nil for a new district. Skip an empty code, because
+	// case numbers then begin with the district's ID. Titles need to be unique only within a province.
 	title := cmp.Or(file.Title, i18n.Verbatim(file.District))
 	hasNewCode := file.Code != "" && (file.before == nil || file.Code != file.before.Code())
 	hasNewTitle := file.Province != "" && title != o.service.DistrictTitle(o.ctx, file.District)
@@ -75,8 +74,8 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 	return errmap.Wrap(o.err)
 }
 
-// hasHadCode reports whether a district has ever used code as the prefix of its case numbers. The comparison ignores
-// letter case and punctuation, because so does the lookup of a number that an applicant copies from a receipt.
+// hasHadCode reports whether a district has ever used the given code as the prefix of its case numbers. It ignores
+// letter case and punctuation, because these are also ignored when an applicant looks up a case by its number.
 func hasHadCode(district *configlog.Metadata, code string) bool {
 	return slices.ContainsFunc(district.Codes, func(own string) bool { return i18n.Fold(own) == i18n.Fold(code) })
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// HadNoTimeLeft reports whether the current step was already out of time when its assignee received the case. The step
-// and the assignee are those just after entry seq. A step is out of time if its due date has passed, or if earlier
-// visits to the step have used up its time budget.
+// HadNoTimeLeft reports whether a step was already out of time when its assignee received the case. It looks at the
+// case as it was just after journal entry seq. A step is out of time if its due date has passed, or if earlier visits
+// to the step have used up its time budget.
 //
 // Callers use it to avoid blaming an assignee for a due date that they could not have met.
 func (h *History) HadNoTimeLeft(seq int64) bool {
@@ -17,7 +17,7 @@ func (h *History) HadNoTimeLeft(seq int64) bool {
 	if isUsedUp(state.StepTimer.Balance) || isUsedUp(state.Balance) {
 		return true
 	}
-	// During a wait, the time limit does not apply to the assignee.
+	// While the case is waiting, for example for the applicant, the due date is not the assignee's to meet.
 	if state.StepTimer.Due.IsZero() || state.Wait != "" {
 		return false
 	}

@@ -10,19 +10,20 @@ import (
 // This file has helpers for code that displays a correction or assesses the mistake behind it. Package attribution
 // decides who is charged with the corrected period.
 
-// IsBacklogReceipt reports whether e backdates the receipt of an application to before the district began to run the
-// procedure in this system. Such a case could not have been entered when it arrived, so nobody is blamed for entering
-// it late. The entry shows this by naming no assignee for its Gap, the time from the receipt until the case was
-// entered.
+// IsBacklogReceipt reports whether e records that an application arrived before the district began to run the procedure
+// in this system.
+//
+// An entry that backdates an application's arrival normally names, in Gap.Assignee, whoever entered the case late. Here
+// the case could not have been entered on time, so that field is zero.
 func IsBacklogReceipt(e *journal.Entry) bool {
 	return e.Kind == journal.ReceivedEarlier && e.Gap.Assignee.IsZero()
 }
 
-// StatedReceipts returns the entries that correct the time at which the application was received, in journal order. If
-// an entry moves that time later, the corrections before it were wrong and are left out.
+// StatedReceipts returns the entries that correct the time at which the application was received, in journal order.
+// Corrections normally move that time earlier. One that moves it later overrules all previous corrections, which are
+// then left out.
 //
-// Entries of the same kind can instead correct when missing documents arrived. Those have Correction.Supply set, and
-// are skipped.
+// Corrections to the arrival time of additional documents are not included.
 func (h *History) StatedReceipts() (stated []*Entry) {
 	for i := range h.Entries {
 		e := &h.Entries[i]
@@ -52,7 +53,9 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 	return came
 }
 
-// AtFault returns the assignee responsible for the mistake that e corrects. For a ReceivedEarlier entry, that is
-// whoever entered the case late, or zero if the application predates the district's use of this system. For a Reopened
-// entry, it is the officer who ended the case, or the last assignee if no officer did.
+// AtFault returns the assignee responsible for the mistake that e corrects:
+//
+//   - For a ReceivedEarlier entry, it is whoever entered the case late. It is zero if the application arrived before
+//     the district used this system.
+//   - For a Reopened entry, it is the officer who ended the case. If no officer ended it, it is the last assignee.
 func (e *Entry) AtFault() journal.Assignee { return e.Gap.Assignee }

@@ -25,8 +25,8 @@ func (h *History) Decided() (at time.Time) {
 	for i := range entries {
 		e := &entries[i]
 		switch {
-		// Require a change of state. A transition that stays in its state or suspends the case can issue documents too,
-		// but does not date the decision.
+		// Take the date only from a transition that changes the state. Ignore documents issued by one that stays in the
+		// same state or suspends the case.
 		case e.Kind.ChangesState() && e.issuesDecision():
 			at = e.EffectiveAt()
 		case e.Route.IsReturn(): // the case was sent back for more work
@@ -64,19 +64,21 @@ func isDecision(outcome procedure.Outcome) bool {
 }
 
 // HandedOver returns the time at which the applicant received the result or the refusal, or zero if that has not
-// happened. A hand-over is always the transition that ends the case. Either the applicant collects a decision that was
-// waiting for them, or the transition issues the result on the spot.
+// happened. This is the time of the transition that ended the case, provided that either:
 //
-// The second kind counts only if the case deals with an applicant. So it does not count in a child case, or in a case
-// that never issued a receipt, such as an internal task.
+//   - the applicant collected a decision that was waiting for them; or
+//   - the transition issued the result directly to an applicant.
+//
+// The second rule does not cover a child case, or a case without a receipt, such as an internal task. Those are assumed
+// to have no applicant.
 func (h *History) HandedOver() time.Time {
 	ending := h.FinalEntry()
 	if ending == nil || h.Case.Voided || !isDecision(ending.Outcome) {
 		return time.Time{}
 	}
 
-	// If the final entry did not resolve the case, an earlier entry did, and the decision has been waiting for
-	// collection since.
+	// The Settles flag is set on the entry that finished the office's work. If that is not the final entry, the
+	// decision waited for collection in between.
 	wasCollected := !ending.Settles && isHandedOverBy(ending.Actor)
 
 	issuesReceipt := func(e Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
@@ -100,8 +102,8 @@ func (h *History) UndoesHandOver(reopening *Entry) bool {
 	return slices.ContainsFunc(sinceLastReissue(h.Entries[:undone]), func(e Entry) bool { return e.Settles })
 }
 
-// isHandedOverBy reports whether a case that the given actor ended may have been handed over to the applicant. It
-// returns false if the case was ended automatically, by a timeout or by its parent case.
+// isHandedOverBy takes the actor who ended a case, and reports whether the applicant may have been handed the result.
+// It returns false if the case was ended automatically, by a timeout or by its parent case.
 func isHandedOverBy(actor string) bool { return actor != journal.Engine && actor != journal.Parent }
 
 func (e *Entry) issuesDecision() bool {
@@ -120,9 +122,9 @@ func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	return m.State(c.State).Agency
 }
 
-// SignatureOf finds the transition in which a decision was signed. The at parameter is the index in h.Entries of the
-// entry that issued the result or the refusal. SignatureOf returns nil if the decision was not made by a signing
-// officer or a unit head, as when the front desk declines to accept an application.
+// SignatureOf finds the transition in which a decision was signed, given the index in h.Entries of the entry that
+// issued the result or the refusal. It returns nil if the decision was not made by a signing officer or a unit head, as
+// when the front desk declines to accept an application.
 func (h *History) SignatureOf(at int) *Entry {
 	for _, e := range slices.Backward(h.Entries[:at+1]) {
 		if e.Kind != journal.Moved {

@@ -24,9 +24,11 @@ type OriginalDue struct {
 	Postponements []Postponement
 }
 
-// Postponement describes one move of a case's legal due date to a later date, as caused by an extension or a wait for
-// documents. Entry is the sequence number of the entry that caused it, and Time is the working time gained. AttestedBy
-// says who can confirm that the cause was real, such as the applicant or only the office itself.
+// Postponement describes one move of a case's legal due date to a later date, for a reason such as an extension or a
+// wait for documents.
+//
+// Entry is the sequence number of the journal entry that moved the date. Time is the working time that the office
+// gained. AttestedBy says who vouches for the reason, such as the applicant or only the office itself.
 type Postponement struct {
 	Entry      int64
 	Time       time.Duration
@@ -35,8 +37,8 @@ type Postponement struct {
 	To time.Time
 	// IsInherited is true if the date was moved in an earlier case that this case continues. Entry is then 1.
 	IsInherited bool
-	// IsAll is true if the case ended without a decision, as by withdrawal. Such an ending is treated as postponing all
-	// of the work, so Time covers the whole period since the application was received.
+	// IsAll is true if, instead of its due date moving, the case ended without a decision, as by withdrawal. Time is
+	// then counted from the receipt of the application.
 	IsAll bool
 }
 
@@ -44,9 +46,13 @@ type Postponement struct {
 // ended. Such a period usually ends at closing time, so the officer cannot act at once.
 const timeToEndWait = 8 * time.Hour
 
-// severity ranks the statuses of a missed original due date, from least to most serious. A miss is Confirmed if it is
-// explained by postponements that somebody other than the office confirms, and Unconfirmed if it rests on the office's
-// word. It is Late if even the postponed due date was missed. The other statuses have rank 0.
+// severity ranks the ways of missing the due date that the applicant was first given, from least to most serious:
+//
+//   - Confirmed: the whole delay is explained by postponements that somebody other than the office confirms.
+//   - Unconfirmed: at least part of the delay is explained only by the office's word.
+//   - Late: the legal due date, including any postponements, was missed too.
+//
+// The other statuses have rank 0.
 var severity = map[casefile.OriginalDueStatus]int{
 	casefile.OriginalDueConfirmed:   1,
 	casefile.OriginalDueUnconfirmed: 2,
@@ -65,8 +71,8 @@ func (h *History) OriginalDue() (shown *OriginalDue) {
 	}
 
 	for _, given := range h.ledger.OriginalDues {
-		// A due date inherited from an earlier case may belong to a timer that has not started in this case. It applies
-		// only until this case starts a timer of its own.
+		// A case that continues an earlier one, as after a transfer, inherits its due dates. Once this case has started
+		// any timer, ignore the inherited dates of timers that it has not started.
 		timer := h.Case.DeclaredTimer(given.Timer)
 		if timer == nil && len(h.Case.Timers) > 0 {
 			continue
@@ -90,9 +96,11 @@ func (h *History) OriginalDueStatus() casefile.OriginalDueStatus {
 // CountedOriginalDue says, for statistics, whether the office met the due date that the applicant was first given. It
 // returns [History.OriginalDueStatus], or "" if statistics must skip this case.
 //
-// An application that is transferred between districts has a case in each, but must count only once. Normally the last
-// case counts. The status "late" counts instead in the first case that was already late when transferred. Any other
-// status counts in the first case that was transferred too late for the receiver to be held to the date.
+// An application that is transferred from district A to district B has a case in each, but must count only once.
+// Normally B's case counts. A's case counts instead if:
+//
+//   - the status is "late", and the case was already overdue when A transferred it; or
+//   - the status is anything else, and A took so long to transfer the case that B is not bound by the original date.
 func (h *History) CountedOriginalDue() casefile.OriginalDueStatus {
 	status := h.OriginalDueStatus()
 	countsHere := h.Case.AnswersForOriginalDue()
@@ -123,8 +131,8 @@ func (h *History) TimeGainedAsChild() (gain time.Duration) {
 			continue
 		}
 
-		// Count any work after the legal due date as a last postponement. Such work is not late if the timer is paused,
-		// because a pause extends the date only once the timer resumes.
+		// A pause extends the due date only when the timer resumes, so work can end after that date without being late.
+		// Count such an overrun as one more postponement.
 		end, last := h.endOfWork(timer)
 		last.Time = h.Calendar.Between(given.LegalDate(), end)
 
@@ -160,14 +168,14 @@ func (p *OriginalDue) precedes(other *OriginalDue) bool {
 	return p.Due.After(other.Due)
 }
 
-// judgeOriginalDue works out whether the case met the original due date of one timer, which is the date promised before
-// any postponements. The result holds the status, and the extensions and waits that postponed the legal due date.
+// judgeOriginalDue works out whether the case met one timer's original due date, the date promised before any
+// postponements. The answer is in the result's Status. The result also lists the extensions and waits that postponed
+// the date.
 //
-// The given parameter records the original date and its postponements. The timer is nil if the date was inherited from
-// an earlier case, and the timer has not started in this case.
+// The timer is nil if the date was inherited from an earlier case, and the timer has not started in this case.
 //
-// A case that is transferred soon after receipt passes the responsibility for the date to the receiving district. Its
-// status is then "", unless it had already missed a due date.
+// If the case was transferred soon after receipt, the receiving district is responsible for the date. Status is then
+// "", unless the case had already missed a due date.
 func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) *OriginalDue {
 	legal := given.LegalDate()
 	end, last := h.endOfWork(timer)
@@ -197,8 +205,8 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 	case last.IsAll:
 		last.Time = cal.Between(h.Case.Received(), calendar.Later(legal, end))
 		promise.Postponements = append(promise.Postponements, last)
-	// The work went past the legal due date without being late. This happens when the timer is paused, because a pause
-	// extends the date only once the timer resumes. List the overrun as a last postponement.
+	// The work went past even the postponed due date, yet is not late. This happens when the timer is paused, because a
+	// pause extends the date only once the timer resumes. List the overrun as a last postponement.
 	case end.After(legal) && !isLate:
 		last.Time = cal.Between(legal, end)
 		last.AttestedBy = cmp.Or(given.NextAttester, last.AttestedBy)
@@ -221,8 +229,8 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 	return promise
 }
 
-// inheritedDate returns the last legal due date that the named timer had in the earlier cases that this case continues,
-// as after a transfer. It returns zero if there is no such date.
+// inheritedDate is for a case that continues earlier cases, as after a transfer. It returns the named timer's last
+// legal due date in those cases, or zero if there is none.
 func (h *History) inheritedDate(timer string) time.Time {
 	for _, promise := range h.Case.Predecessor.OriginalDues {
 		if promise.Timer == timer {
@@ -232,12 +240,11 @@ func (h *History) inheritedDate(timer string) time.Time {
 	return time.Time{}
 }
 
-// wasRestartedByPromptTransfer reports whether the timer started again from zero when the case arrived by a prompt
-// transfer. A transfer between districts is prompt if it comes soon after the application was received. The restart
-// postpones the due date, but counts as allowed by the procedure. If there were several transfers, all must have been
-// prompt.
+// wasRestartedByPromptTransfer reports whether the timer started again from zero because the case was transferred here
+// from another district soon after receipt. The procedure allows such a restart, so the office is not blamed for the
+// later due date. If there were several transfers, all must have been that prompt.
 //
-// The result is false if the application was filed again after an earlier one had ended, because its due date may then
+// The result is false for an application that was filed again after an earlier one had ended, because its due date may
 // have moved for other reasons too.
 func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 	c := h.Case
@@ -246,12 +253,11 @@ func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 	return isPrompt && !isRefiling && timer != nil && timer.FirstStarted.Equal(c.Arrived)
 }
 
-// postponementsOf converts the recorded moves of a timer's legal due date into a list of [Postponement] values. It
-// measures each move in working time, using the given calendar.
+// postponementsOf returns a [Postponement] for each time that a timer's legal due date was moved. It measures each move
+// in working time, using the given calendar.
 //
-// A move may come from a waiting period that the procedure prescribes. An officer must then resume the case within
-// timeToEndWait of the period's end (WaitDue). If they take longer, the procedure no longer explains the move, so it is
-// marked AttestedByOffice: only the office can confirm it.
+// A waiting period that the procedure prescribes normally justifies a move. But if the officer resumed the case more
+// than timeToEndWait after the period ended, the move counts as the office's own doing (AttestedByOffice).
 func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []Postponement) {
 	from := given.Due
 	for _, move := range given.Postponements {
@@ -266,11 +272,12 @@ func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []
 	return all
 }
 
-// isCovered reports whether a missed original due date is explained by postponements that somebody other than the
-// office confirms. The miss parameter is the working time by which the date was missed. For example, a miss of 8 hours
-// is covered by a wait of 16 hours that the applicant confirmed.
+// isCovered reports whether a case had a confirmed reason to miss its original due date. The argument is the delay, in
+// working time. The case's postponements must add up to at least that much, not counting those that rest only on the
+// office's word. For example, a delay of 8 hours is covered by a wait of 16 hours that the applicant confirmed.
 //
-// If the case ended without a decision, as by withdrawal, only the confirmation of that ending matters.
+// If the case ended without a decision, as by withdrawal, isCovered reports only whether that ending was independently
+// confirmed.
 func (p *OriginalDue) isCovered(miss time.Duration) bool {
 	var confirmed time.Duration
 	for _, postponement := range p.Postponements {
@@ -291,12 +298,12 @@ func (h *History) hasMissed(timer *sla.Timer) bool {
 	return len(timer.Missed(h.Until)) > 0
 }
 
-// endOfWork returns the time at which the work that a timer measures ended, or h.Until if the work is not finished. The
-// timer is nil if it never started in this case.
+// endOfWork returns when the work that a timer measures was finished or abandoned, or h.Until if it is still
+// unfinished. The timer is nil if it never started in this case.
 //
-// The second result names the entry that paused or ended the work, and who can confirm that entry. Callers need it if
-// the work ended after the legal due date without being late. That can happen because a pause extends the date only
-// once the timer resumes. Callers then set its Time to the overrun, and list it as a last postponement.
+// Work can end after the timer's due date without being late. For example, the timer may be paused, and a pause extends
+// the due date only when the timer resumes. Callers use the second result to report such extra time as a
+// [Postponement]. It names the entry that paused or ended the work, and the caller must set its Time field.
 func (h *History) endOfWork(timer *sla.Timer) (time.Time, Postponement) {
 	halt := h.lastEntry(func(e *Entry) bool { return timer != nil && e.halts(timer.Name) })
 	hasStopped := timer != nil && !timer.Active
@@ -320,7 +327,7 @@ func (e *Entry) postponement() Postponement {
 	return Postponement{Entry: e.Seq, AttestedBy: e.AttestedBy}
 }
 
-// lastEntry returns the last entry for which matches returns true. If there is none, it returns the first entry.
+// lastEntry returns the last entry that satisfies the predicate. If there is none, it returns the first entry.
 func (h *History) lastEntry(matches func(*Entry) bool) *Entry {
 	i := len(h.Entries) - 1
 	for i > 0 && !matches(&h.Entries[i]) {
@@ -351,11 +358,9 @@ func (e *Entry) halts(timer string) bool {
 	})
 }
 
-// interrupts reports whether an entry stops the named timer only temporarily. The caller must already know that the
-// entry stops the timer.
-//
-// The stop is temporary if the entry begins a wait, and a later state of the procedure can start the timer again. The
-// search for that state ignores reissues of an incorrect result, because they are not the normal course of a case.
+// interrupts reports whether e, which must be an entry that stops the named timer, stops it only temporarily. That is
+// so if the case begins to wait, and can later reach a state that starts the timer again. A state does not count if it
+// can be reached only by withdrawing an incorrect result.
 func (e *Entry) interrupts(timer string) bool {
 	declared := e.Machine.Timer(timer)
 	if e.Wait == "" || e.Settles || declared == nil {

@@ -30,8 +30,8 @@ type Recalculation struct {
 // This can happen when an office closure is added to the calendar afterwards. Pass the case as it was before the
 // change.
 //
-// It compares the dates because the journal does not always record lateness. If an earlier correction brought the due
-// date forward after the work had ended, there is no record of an expiry to retract.
+// It compares dates instead of looking for an expiry in the journal. There is no such entry if the work became late
+// only in hindsight, through an earlier correction of the calendar.
 func EndsLateness(c *casefile.Case, change *sla.Change) bool {
 	timer := c.Timer(change.Timer)
 	if change.Kind != sla.Recalculate || timer == nil || change.Past > len(timer.Past) {
@@ -43,9 +43,9 @@ func EndsLateness(c *casefile.Case, change *sla.Change) bool {
 	return timer.EndedLate() && !timer.Stopped.After(change.Due)
 }
 
-// noteRecalculations appends to h.Recalculations the past due dates that e moves because the calendar was corrected, as
-// when an office closure is entered late. A past due date is that of a stopped timer, or one that an extension or a
-// restart has superseded.
+// noteRecalculations handles an entry that corrects due dates after a calendar change, as when an office closure is
+// entered late. It appends to h.Recalculations each correction of a due date that is no longer in force, because its
+// timer was stopped, extended or restarted.
 //
 // Other kinds of entry are ignored. Call noteRecalculations before applying e to h.Case.
 func (h *History) noteRecalculations(e *journal.Entry) {
@@ -61,8 +61,9 @@ func (h *History) noteRecalculations(e *journal.Entry) {
 	}
 }
 
-// recalculationRetractedBy returns the calendar correction that caused e, if e retracts an earlier record that an
-// office was overdue. It returns nil if e is another kind of entry, or if the retraction had another cause.
+// recalculationRetractedBy returns the calendar correction that led to entry e. A corrected calendar may show that work
+// recorded as overdue was on time, and a new entry then retracts that record. The result is nil if e is not such a
+// retraction.
 func (h *History) recalculationRetractedBy(e *journal.Entry) *Recalculation {
 	if e.Kind != journal.Retracted || e.Deadline.Class != journal.Overdue {
 		return nil
@@ -91,9 +92,9 @@ func (h *History) WasLateAt(t *sla.Timer, at time.Time) bool {
 	return t.Expired && (due.Equal(t.Due) || at.After(due))
 }
 
-// recalculatedDue applies the calendar corrections in h.Recalculations to a due date from the given run of the named
-// timer. It returns the corrected date, or due if no correction applies. Corrections are applied in order, because each
-// may move the date that an earlier one set.
+// recalculatedDue returns a timer's due date after the calendar corrections in h.Recalculations, or the same date if
+// none applies. A timer can be started several times, and the run number says which of those runs the date belongs to.
+// Corrections are applied in order, because each may move the date that an earlier one set.
 func (h *History) recalculatedDue(timer string, run int, due time.Time) time.Time {
 	for i := range h.Recalculations {
 		recalculation := &h.Recalculations[i]
@@ -107,9 +108,9 @@ func (h *History) recalculatedDue(timer string, run int, due time.Time) time.Tim
 // Expiry takes an entry that records a missed due date, and adjusts it for later corrections of the calendar. If no
 // correction changed the due date, it returns the entry itself.
 //
-// Otherwise it returns a copy with the corrected due date. If the timer was still running on that date, the copy also
-// takes its assignee and its position in the journal (Seq) from that date. The copy is not in the journal, so cite the
-// original entry as evidence.
+// Otherwise it returns a copy with the corrected due date. If the timer was still running on that date, the copy's
+// Assignee and Seq are set as if the entry had been written then. The copy is not in the journal, so cite the original
+// entry as evidence.
 func (h *History) Expiry(e *Entry) *Entry {
 	due := h.recalculatedDue(e.Deadline.Timer, e.Deadline.Run, e.Deadline.Due)
 	if due.Equal(e.Deadline.Due) {
@@ -119,8 +120,8 @@ func (h *History) Expiry(e *Entry) *Entry {
 	recalculated := *e
 	recalculated.Entry = new(*e.Entry) // copy, because the history's entry must not change
 	recalculated.Deadline.Due = due
-	// A timer expires one tick after its due date. Keep e.At if it is later, because an expiry is never dated before
-	// the previous entry. Clear Effective, because otherwise EffectiveAt would return the old time.
+	// A timer expires one tick after its due date, but never date the copy earlier than the original entry. Clear
+	// Effective, because otherwise EffectiveAt would return the old time.
 	recalculated.At = calendar.Later(e.At, due.Add(calendar.Tick))
 	recalculated.Effective = time.Time{}
 
@@ -157,9 +158,9 @@ func isRunning(c *casefile.Case, d *journal.DeadlineEvent) bool {
 	return t != nil && t.Active && t.Run == d.Run
 }
 
-// AppliesInHindsight reports whether e can change the assessment of an earlier period, so that a report on that period
-// must take e into account. That is so for a unit head's decision to excuse or reassign a delay, and for the kinds of
-// entry that a calendar correction causes.
+// AppliesInHindsight reports whether entry e can change the assessment of an earlier period, so that a report on that
+// period must take e into account. That is so if e records a unit head's decision about who is to blame for a delay. It
+// is also so for the kinds of entry that are written when a calendar is corrected.
 func AppliesInHindsight(e *journal.Entry) bool {
 	return e.Kind == journal.Ruled || e.Kind == journal.Recomputed || e.Kind == journal.Retracted
 }
@@ -176,12 +177,12 @@ func HindsightAfter(entries []journal.Entry, until time.Time) (later []*journal.
 }
 
 // CorrectInHindsight updates the history of a past period with corrections that were made after h.Until. For example,
-// if an office closure in March is entered in April, a report on March should not count the closed days as delay. The
-// corrections are changes to the calendar, and unit heads' decisions to excuse or reassign a delay. The histories in
-// h.Relatives are updated too.
+// if an office closure in March is entered in April, a report on March should not count the closed days as delay. A
+// correction is either a change to the calendar, or a unit head's decision on who is to blame for a delay. The
+// histories in h.Relatives are updated too.
 //
-// The later parameter holds the case's later entries, as returned by [HindsightAfter]. They are not added to h.Entries,
-// and the due dates that the applicant was first given do not change. Do not append to h afterwards.
+// Pass the entries returned by [HindsightAfter]. They are not added to h.Entries, and the due dates that the applicant
+// was first given do not change. Do not append to h afterwards.
 func (h *History) CorrectInHindsight(later []*journal.Entry) {
 	// Update the related cases first. Skip any that has no history, as when it is unreadable or Link was not called.
 	for _, ref := range h.Case.Sources() {
@@ -198,12 +199,9 @@ func (h *History) CorrectInHindsight(later []*journal.Entry) {
 		h.noteRecomputed(e)
 		h.noteRuling(e)
 
-		// After a calendar correction, e may withdraw an earlier entry that recorded a timer as overdue. Mark that
-		// entry as no longer valid (Refuted) if the timer had stopped by h.Until. Running timers are handled after this
-		// loop.
-		//
-		// Retracts is the withdrawn entry's sequence number, or 0 if there is none. That entry may be too recent to be
-		// in this history.
+		// A calendar correction can retract an earlier entry that recorded a timer as overdue. If this history includes
+		// that entry, mark it as no longer valid (Refuted). Timers that were still running at h.Until are handled after
+		// this loop instead.
 		retracted := e.Deadline.Retracts
 		isInHistory := 0 < retracted && retracted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)

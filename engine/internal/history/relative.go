@@ -44,8 +44,8 @@ type Loader func(cases []journal.CaseRef) ([]Journal, error)
 // are the case's child cases, and any voided (cancelled) case that it replaces. No other case may affect its due dates
 // or its assessment. Each related history ends at the same time as the history that refers to it.
 //
-// Link then links the related cases in turn, and calls load once for each level of depth. It returns only errors from
-// load. If a related history cannot be built, it is left nil, so that one damaged case does not hide the others.
+// Link works recursively, and calls the [Loader] once for each level of depth. It returns only the Loader's errors. If
+// a related history cannot be built, it is left nil, so that one damaged case does not hide the others.
 func Link(load Loader, histories ...*History) error {
 	for level := histories; len(level) > 0; {
 		journals, err := loadRelatives(load, level)
@@ -128,9 +128,9 @@ func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) 
 		// case is absent or unreadable.
 		isOpenedLater := len(journal.Entries) > 0 && journal.Entries[0].At.After(h.Until)
 		isMissing := journal.IsAbsent || isOpenedLater
-		// A missing child case of another district may simply be in another database, so the wait for it counts as a
-		// wait for an outside agency. A child in the same district should be here, so its absence leaves the wait
-		// unexplained.
+		// A missing child case of another district may simply be in another database. Mark it, so that the time spent
+		// waiting for it is attributed to an outside agency. A child in the same district ought to be here, so it is
+		// not marked.
 		isElsewhere := isMissing && ref.District != h.Case.District
 		relative := Relative{Number: journal.Number, IsElsewhere: isElsewhere, journal: journal}
 
@@ -167,8 +167,8 @@ func (j *Journal) historyUntil(until time.Time) *History {
 }
 
 // canLinkTo reports whether another case can be linked to h as a relative, such as a child case. It takes that case's
-// journal entries. The case must have been opened by h.Until, and linking it must not create a cycle. Only forged
-// journals can form a cycle, but an audit has to read those too.
+// journal entries. That case's opening time must be no later than h.Until, and linking it must not create a cycle. Only
+// forged journals can form a cycle, but an audit has to read those too.
 func (h *History) canLinkTo(entries []journal.Entry) bool {
 	if len(entries) == 0 || entries[0].Opening == nil || entries[0].At.After(h.Until) {
 		return false
@@ -178,8 +178,8 @@ func (h *History) canLinkTo(entries []journal.Entry) bool {
 	return id != h.Case.ID && !slices.Contains(h.ancestors, id)
 }
 
-// noteRuling updates h.Rulings if e records or revokes a ruling, which is a unit head's decision to excuse a period of
-// delay or charge it to a unit.
+// noteRuling updates h.Rulings if e records or revokes a ruling. In a ruling, the head of a unit excuses a delay or
+// blames it on a unit.
 func (h *History) noteRuling(e *journal.Entry) {
 	switch {
 	case e.Ruling == nil:
@@ -190,9 +190,9 @@ func (h *History) noteRuling(e *journal.Entry) {
 	}
 }
 
-// WithRuling returns a copy of the history as it would be if the given ruling were made at h.Until. A ruling is a unit
-// head's decision to excuse a period of delay or charge it to a unit, or to revoke an earlier ruling. Use the copy to
-// preview the effect.
+// WithRuling returns a copy of the history as it would be if the given ruling were made at h.Until. In a ruling, the
+// head of a unit excuses a delay, blames it on a unit, or revokes an earlier ruling. Use the copy to preview the
+// effect.
 //
 // The copy shares everything except Rulings with h, so do not append to it.
 func (h *History) WithRuling(ruling *journal.Ruling) *History {
@@ -235,8 +235,7 @@ func (h *History) DistrictAt(at time.Time) string {
 }
 
 // UnitOfOfficer returns the ID of the unit in which an officer worked at the given time, or "" if there is none. If the
-// officer belonged to several units, it returns the unit named by the preferred parameter if that is among them, and
-// otherwise the first.
+// officer belonged to several units, it chooses the given preferred unit if possible, and otherwise the first.
 func (h *History) UnitOfOfficer(officer string, at time.Time, preferred string) (unit string) {
 	if officer == "" || h.ConfigLog.Organisation() == nil {
 		return ""

@@ -16,8 +16,11 @@ var retiredDetectors = []string{
 var retiredPlaceholders = regexp.MustCompile(`\{(receiver|hub|steps)\}`)
 
 // WithoutRetired returns a copy of an indicator set (the rules that detect problems in cases) without the parts that
-// are no longer supported. It drops indicators with a retired detector, and the parameters of detectors whose
-// thresholds are now fixed. It replaces a message that uses a retired placeholder.
+// are no longer supported:
+//
+//   - It drops indicators whose detection algorithm has been removed.
+//   - It drops thresholds that are no longer configurable.
+//   - It replaces messages that use an obsolete placeholder, such as {hub}.
 //
 // It also returns a diagnostic for each such part. Treat the diagnostics as errors if the set comes from a new file.
 // Ignore them for a set that is already stored, because configuration logs keep their indicator sets forever.

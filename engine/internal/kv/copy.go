@@ -65,9 +65,9 @@ func (snapshot Snapshot) CopyTo(ctx context.Context, s store.Items) error {
 	return nil
 }
 
-// Clear atomically deletes all of a district's items, apart from those in the except table. It is called when a backup
-// is restored over an existing district, before the backup's items are copied. The exception lets the restore keep the
-// child cases that are waiting to be opened.
+// Clear atomically deletes all of a district's items, except those in the given table. It is called when a backup is
+// restored over an existing district, before the backup's items are copied. The restore uses the exception to keep
+// pending requests to open child cases.
 func Clear(ctx context.Context, s store.Items, district string, except Table) error {
 	items, err := s.Items(ctx, "", "") // the store cannot list all kinds of item for just one district
 	if err != nil {

@@ -38,11 +38,13 @@ const (
 type Eraser func() (found bool, err error)
 
 // EraseOfficer erases an officer's personal data from the items of the given districts, according to each table's
-// [ErasureRule]. It reports whether there was anything to erase: a name in the [Name] table, or data that an eraser
-// found. It does not delete the name itself. The caller does that last, so that an interrupted erasure can be repeated.
+// [ErasureRule]. It leaves the officer's item in the [Name] table, which the caller deletes last so that an interrupted
+// erasure can be repeated.
 //
-// Tables with the rule [OfficerInValue] have personal data inside values that this package cannot interpret. The
-// erasers map must supply a function to clean each such table. If one is missing, the error is store.ErrInvalid.
+// Tables with the rule [OfficerInValue] have personal data inside values that this package cannot interpret. The caller
+// must supply an [Eraser] for each such table. If one is missing, the error is store.ErrInvalid.
+//
+// The result is true if the officer has a stored name, or if an Eraser found any data.
 func EraseOfficer(
 	ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser,
 ) (found bool, err error) {

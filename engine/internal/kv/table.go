@@ -135,9 +135,9 @@ func Write(ctx context.Context, s store.Items, district string, items ...store.I
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
 
-		// For personal data, ask the store to purge leftover copies of the old value. Purging is slow and waits for
-		// readers, so skip it for items about a case, which are replaced all day. EraseCase sets the flag for those
-		// items when the case's data is erased.
+		// For personal data, set IsErasure, so that the store purges leftover copies of the old value. Purging is slow
+		// and waits for readers, so skip it for items about a case, which change often. EraseCase purges those when the
+		// case's data is erased.
 		if table.erasureRule != Nobody && table.erasureRule != CaseByPrefix {
 			items[i].IsErasure = true
 		}

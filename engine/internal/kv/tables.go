@@ -31,8 +31,8 @@ var (
 	// Child holds the requests for child cases that must wait because the district does not run their procedure yet.
 	// Each is stored under the child case's ID.
 	Child = declare(store.DeferredChildKind, ToAudit, Nobody)
-	// Successor links a case to the case that continues it in another district. The name is the earlier case's ID, and
-	// the value is the later case's store.Key.
+	// Successor links a case to the case that continues it in another district. It holds the later case's store.Key
+	// under the earlier case's ID.
 	Successor = declare("successor", ToBackup, Nobody)
 	// Keys marks a district in which callers identify cases by keys of their own choosing. Its only item has the empty
 	// name, and is written before the first such case is opened.
@@ -49,8 +49,9 @@ var (
 	Damage = declare("damage", Never, Nobody)
 )
 
-// The tables that releases up to 0.6.0 used to infer links between cases. Nothing reads them, and upgrading a database
-// deletes their items. They stay declared so that restoring an old backup or database does not bring the items back.
+// These tables are obsolete. Up to release 0.6.0, they held data for inferring links between cases. Nothing reads them
+// now, and upgrading a database deletes their items. They stay declared so that restoring an old backup or database
+// does not bring the items back.
 var (
 	_ = declare("voided", Never, Nobody)
 	_ = declare("pointer", Never, Nobody)
@@ -59,16 +60,16 @@ var (
 
 // The tables for subscriptions and webhooks, which deliver journal entries to handlers and to other systems.
 var (
-	// Parked holds the cases that a subscription has failed to handle and will retry, under "SUBSCRIPTION CASE WRITER".
-	// WRITER is a unique ID that keeps writers from overwriting each other's items. An item named only "SUBSCRIPTION"
-	// holds the latest request to retry that subscription's cases.
+	// Parked holds the cases that a subscription has failed to handle and will retry. Keys have the form "SUBSCRIPTION
+	// CASE WRITER", where WRITER is a unique ID that keeps writers from overwriting each other's items. The key
+	// "SUBSCRIPTION" alone holds the latest request to retry that subscription's cases.
 	Parked = declare("parked", ToBackup, Nobody)
 	// DeadLetter records deliveries that their destination has permanently rejected. Under "SUBSCRIPTION CASE" it holds
 	// the case's earliest rejected entry. Under an officer's ID it holds the address at which that officer's
 	// notifications were rejected.
 	DeadLetter = declare("dead-letter", ToBackup, OfficerByID)
-	// Rejecter lists the subscriptions that have had a dead letter in the district, one item under each subscription's
-	// name. With this list, the dead letters of a case can be read by name, without a scan.
+	// Rejecter has an item named after each subscription that has had a delivery permanently rejected in the district.
+	// These names are needed to look up a case in DeadLetter without scanning that table.
 	Rejecter = declare("rejecter", ToBackup, Nobody)
 	// Webhook holds each webhook with its secret, under the webhook's ID.
 	Webhook = declare("webhook", ToBackup, Nobody)
@@ -115,11 +116,12 @@ var (
 var (
 	// Clock holds the last time that the engine accepted as correct, under the empty name.
 	Clock = declare("clock", ToBackup, Nobody)
-	// Restore holds markers about backups and restores:
+	// Restore holds markers about backups and restores. Each restore begins a new epoch (generation of the database).
 	//
-	//   - The item with the empty name marks the store as a backup. It holds the epoch (generation of the database)
-	//     that each district must begin after a restore. Every backup writes this item anew.
-	//   - The item "inheritable" records that an epoch has begun, which a new district may have to join.
+	//   - The item with the empty name marks the store as a backup, and holds the epoch to begin when it is restored.
+	//     Every backup writes this item anew.
+	//   - The item "inheritable" records that an epoch has begun. A district created afterwards may have to start in
+	//     that epoch too.
 	//   - The item "lineage" lists the districts in a partial backup.
 	Restore = declare("restore", Never, Nobody)
 	// AttachmentMark holds the names of marker files, which engines use to check that they share one storage for

@@ -44,8 +44,8 @@ func (c *Candidate) Label() i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string { return withID(in(c.Title)) })
 }
 
-// hasName reports whether folded matches the candidate's ID, title or an alias. The caller must already have normalised
-// the text with [i18n.Fold].
+// hasName reports whether the given text matches the candidate's ID, title or an alias. The caller must already have
+// normalised the text with [i18n.Fold].
 func (c *Candidate) hasName(folded string) bool {
 	return folded != "" && slices.ContainsFunc(c.names(), func(n string) bool { return i18n.Fold(n) == folded })
 }
@@ -53,14 +53,14 @@ func (c *Candidate) hasName(folded string) bool {
 // Candidates is a list in which to look up a name. The zero value is an empty list.
 type Candidates []Candidate
 
-// Add adds a candidate that can be found by its ID, its title or any of its aliases. Set gone if the candidate no
+// Add adds a candidate that can be found by its ID, its title or any of its aliases. Pass true for a candidate that no
 // longer exists, such as a removed unit; an existing candidate with the same name then takes precedence. The same ID
 // may be added more than once.
 func (all *Candidates) Add(id string, gone bool, title i18n.Text, aliases ...string) {
 	*all = append(*all, Candidate{ID: id, Title: title, aliases: aliases, gone: gone})
 }
 
-// AddStates adds each state of a procedure as a candidate. Set gone if these states are no longer current, so that a
+// AddStates adds each state of a procedure as a candidate. Pass true if these states are no longer current, so that a
 // current state with the same name takes precedence.
 func (all *Candidates) AddStates(m *procedure.Machine, gone bool) {
 	for _, s := range m.States {

@@ -120,8 +120,8 @@ func (n *Node) Over(overlay *overlay.Overlay, isPast bool) *Node {
 	return derived
 }
 
-// ForCopy returns a node for the store that a backup or a restore writes to. The new node looks up procedures through
-// n.Machines, and so in the source store. All its other components are its own.
+// ForCopy returns a node for the destination store of a backup or a restore. The new node shares n.Machines, so it
+// reads procedures from the source store. All its other components are its own.
 func (n *Node) ForCopy(to store.Store) *Node {
 	target := &Node{
 		Config:   Config{Store: to, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true},
@@ -132,8 +132,8 @@ func (n *Node) ForCopy(to store.Store) *Node {
 }
 
 // NewProjector returns a projector, which brings cases up to date for a query by running their due timers and
-// undelivered messages in memory. The node must come from [Node.Over]. The until parameter is the time that the node's
-// overlay shows, and isPast says whether that time is in the past.
+// undelivered messages in memory. The node must come from [Node.Over], and so shows the store at a fixed time. Pass
+// that time, and set isPast if it is in the past.
 func NewProjector(n *Node, until time.Time, isPast bool) *overlay.Projector {
 	config := overlay.Config{
 		Store:      n.Store,
@@ -149,8 +149,8 @@ func NewProjector(n *Node, until time.Time, isPast bool) *overlay.Projector {
 // build creates and connects the node's components. It keeps Machines, Directory and ConfigLogs if they are already
 // set, so that they can be shared with another node.
 //
-// The below parameter is nil, unless n is a temporary node for a single query. It is then the main node's Cases, whose
-// cached journals the query reuses. [Node.Over] builds such a node for every query, so build must stay cheap.
+// Pass nil for an ordinary node. [Node.Over] builds a temporary node for every query, so build must stay cheap. For
+// such a node, pass the main node's Cases, so that the query can reuse the cached journals.
 func (n *Node) build(below *txn.Cases) {
 	// A query's temporary node treats an undelivered message between cases as having arrived when it was sent.
 	instantDelivery := below != nil

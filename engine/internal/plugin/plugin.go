@@ -24,30 +24,30 @@ type Hooks struct {
 	// Scan reloads the plugin's event subscriptions, such as webhooks, which another engine on the same store may have
 	// changed. It is called whenever a change is announced, and also at regular intervals.
 	Scan func(ctx context.Context) error
-	// Appended is called after records have been added to a district's configuration log. The by argument is their
+	// Appended is called after records have been added to a district's configuration log. The last argument is their
 	// author.
 	Appended func(ctx context.Context, before, after *configlog.State, by string) error
-	// Renaming is called before officers' names are changed. The names argument holds the store items with the new
-	// names. Renaming may return further items, such as a security alert, to be stored together with the names. It may
-	// be called more than once for the same change.
+	// Renaming is called before officers' names are changed, with the store items that hold the new names. It may
+	// return further items, such as a security alert, to be stored together with them. It may be called more than once
+	// for the same change.
 	Renaming func(
 		ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 	) ([]store.Item, error)
 	// Wake tells the plugin that it may have new work in a district. It is called after the items from Renaming have
 	// been stored, and after an administrator approves a restored database.
 	Wake func(district string)
-	// BeforeEraseOfficer is called before an officer's personal data is erased. The by argument is the person who
+	// BeforeEraseOfficer is called before an officer's personal data is erased. The last argument is the person who
 	// erases it. An error prevents the erasure.
 	BeforeEraseOfficer func(ctx context.Context, district, officer, by string) error
-	// Reset is called when somebody has issued an invitation link that can replace an officer's password. The
-	// invitation argument is the link's id, not its secret, and by is the issuer.
+	// Reset is called when somebody has issued an invitation link that can replace an officer's password. The last two
+	// arguments are the link's id (not its secret) and the person who issued it.
 	Reset func(ctx context.Context, district, officer, invitation, by string) error
 	// NotificationStatus reports whether the applicant has been notified of the current status of a case. It returns
 	// nil if there is nothing to report. The case's journal is already loaded.
 	NotificationStatus func(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error)
-	// Alerts returns warnings about anything in the plugin that has stalled or can expire, across all districts. The
-	// now argument is the engine's time. A server calls Alerts every few seconds, so it should need only one read of
-	// the store. On an error, it also returns the alerts that it could read.
+	// Alerts returns warnings about anything in the plugin that has stalled or can expire, across all districts. It is
+	// given the engine's current time. A server calls Alerts every few seconds, so it should need only one read of the
+	// store. On an error, it also returns the alerts that it could read.
 	Alerts func(ctx context.Context, now time.Time) ([]adminview.Alert, error)
 	// Resends returns how many messages the plugin is waiting to send to the applicants of a district's own cases.
 	// Sending is paused after a database restore, and an administrator sees this number before approving the restored
@@ -88,7 +88,7 @@ func (l List) Scan(ctx context.Context) (err error) {
 	return err
 }
 
-// Appended tells each plugin that records were added to a district's configuration log. The by argument is the author
+// Appended tells each plugin that records were added to a district's configuration log. The last argument is the author
 // of the records. Appended stops at the first error.
 func (l List) Appended(ctx context.Context, before, after *configlog.State, by string) error {
 	for _, hooks := range l {
@@ -102,9 +102,9 @@ func (l List) Appended(ctx context.Context, before, after *configlog.State, by s
 	return nil
 }
 
-// Renaming tells each plugin that officers' names are about to change, and returns the items that the plugins want
-// stored with the new names. The names argument holds the store items with those names, and by is the author of the
-// change. Renaming stops at the first error.
+// Renaming tells each plugin that officers' names are about to change, and who is changing them. The given store items
+// hold the new names. Renaming returns any further items that the plugins want stored with them, and stops at the first
+// error.
 func (l List) Renaming(
 	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 ) (all []store.Item, err error) {
@@ -130,8 +130,8 @@ func (l List) Wake(district string) {
 	}
 }
 
-// BeforeEraseOfficer tells each plugin that an officer's personal data is about to be erased. The by argument is the
-// person who erases it. If any plugin returns an error, the erasure must not go ahead.
+// BeforeEraseOfficer tells each plugin that an officer's personal data is about to be erased, and by whom. If any
+// plugin returns an error, the erasure must not go ahead.
 func (l List) BeforeEraseOfficer(ctx context.Context, district, officer, by string) error {
 	for _, hooks := range l {
 		if hooks.BeforeEraseOfficer == nil {
@@ -144,8 +144,8 @@ func (l List) BeforeEraseOfficer(ctx context.Context, district, officer, by stri
 	return nil
 }
 
-// Reset tells each plugin that somebody has issued an invitation link that can replace an officer's password. The
-// invitation argument is the link's id, and by is the issuer. Reset stops at the first error.
+// Reset tells each plugin that somebody has issued an invitation link that can replace an officer's password. The last
+// two arguments are the link's id and the person who issued it. Reset stops at the first error.
 func (l List) Reset(ctx context.Context, district, officer, invitation, by string) error {
 	for _, hooks := range l {
 		if hooks.Reset == nil {

@@ -57,11 +57,10 @@ func (c *Case) AskTitle() string {
 	}
 }
 
-// AskReason returns the explanation that the office gave the applicant in its latest request for documents or formal
-// notice. Such an entry lists the missing documents in Lacks, or issues a printed request or notice. The reasons given
-// for other transitions are internal, and are never returned.
+// AskReason returns the explanation that the office gave the applicant when it last asked for documents or sent a
+// formal notice. It looks back only as far as the transition into the case's current state, and returns "" if it finds
+// nothing. The reasons given for other transitions are internal, and are never returned.
 //
-// AskReason looks back only to the entry that began the current state, and returns "" if there is no such explanation.
 // c.Private must be loaded.
 func (c *Case) AskReason() string {
 	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
@@ -139,8 +138,12 @@ func (c *Case) IsTakenUp() bool {
 }
 
 // StandingReason returns the explanation to show the applicant with the current status of the case, or "" if there is
-// none. For a refused case, this is the reason for the refusal. For any other ended case, it is the reason in the
-// closing notice. For a case on which the office still owes work, it is the reason in the latest apology for delay.
+// none. The explanation comes from:
+//
+//   - the refusal, if the application was refused
+//   - the closing notice, if the case ended in another way
+//   - the latest apology for delay, if the office still has work to do
+//
 // c.Private must be loaded.
 func (c *Case) StandingReason() string {
 	if refusal := c.refusal(); refusal != nil {
@@ -212,9 +215,8 @@ func budgetForApplicants(budget procedure.Budget) i18n.Text {
 		return budget.Reason
 	}
 
-	// The last limit, here called ordinary, is the default. A cut-off (the time of day after which a case counts as the
-	// next day's) adds a clause to the text. Leave that clause out of an alternative if the default limit has the same
-	// cut-off.
+	// The last limit is the default. A limit's text may end with a cut-off: the time of day after which a case counts
+	// as the next day's. Avoid repeating the default's cut-off in the other limits.
 	ordinary := budget.Limits[len(budget.Limits)-1]
 	var limits []i18n.Text // limits[0] is the default limit, without its cut-off
 	for _, guarded := range slices.Backward(budget.Limits) {

@@ -27,7 +27,7 @@ func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 	case attribution.OfficerParty:
 		doc.Title = d.OfficerAt(p.Officer, at) + " (" + d.UnitTitleAt(p.Unit, at) + ")"
 	case attribution.UnitParty:
-		// Unit is "" for the front desk of another district, which is charged with time that it did not record.
+		// An empty Unit stands for the front desk of another district that received the case.
 		doc.Title = d.tr("The desk that received the case")
 		if p.Unit != "" {
 			doc.Title = d.UnitTitleAt(p.Unit, at)
@@ -69,12 +69,11 @@ func (c *Case) party(p attribution.Party, at time.Time) view.Party {
 }
 
 // breakdownWriter converts a time breakdown (who had a case when, and who caused any delay) to its display form. The
-// breakdown in the shown field belongs either to the embedded Case or to one of its requests (child cases sent to other
-// offices).
+// breakdown belongs either to the embedded Case or to one of its requests (child cases sent to other offices).
 type breakdownWriter struct {
 	*Case
 	shown *attribution.Breakdown
-	// request is the request to which shown belongs, or nil if shown is the case's own breakdown.
+	// The request whose breakdown is being converted, or nil for the case's own breakdown.
 	request *attribution.Request
 	// hidesOfficers is true if officers must not be named. Their time is then shown as their unit's.
 	hidesOfficers bool
@@ -96,8 +95,8 @@ func (c *Case) showsStepsOf(request *attribution.Request) bool {
 }
 
 // requestBreakdown returns the display form of the time breakdown of a request (a child case sent to another office).
-// It returns nil if the request could not be read. It also returns nil if only the request is confidential, because the
-// readers of c may have no right to see it.
+// It returns nil if the request could not be read. It also returns nil if the request is confidential and c is not,
+// because the readers of c may have no right to see it.
 func (c *Case) requestBreakdown(request *attribution.Request) *view.TimeBreakdown {
 	if !c.showsStepsOf(request) {
 		return nil
@@ -149,7 +148,7 @@ func (w breakdownWriter) span(span *attribution.Span) view.Span {
 }
 
 // row converts one row of a time breakdown to its display form. A row gives the time that the case spent in one step or
-// wait, and who is charged for any overrun (time over budget).
+// wait, and who is blamed for any overrun (time over budget).
 func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 	doc := view.BreakdownRow{
 		Step:           orNull(row.Step),
@@ -206,8 +205,8 @@ func (w breakdownWriter) shares() []view.Share {
 	return shares
 }
 
-// charge converts an amount of delay charged to a party to its display form. It uses the party's name as of the end of
-// the time breakdown, so that a renamed party has the same name in every row.
+// charge returns the display form of one party's share of a delay. It uses the name that the party had at the end of
+// the period shown, so that a renamed party has the same name in every row.
 func (w breakdownWriter) charge(charge attribution.Charge) view.Charge {
 	end := w.Now
 	if spans := w.shown.Spans; len(spans) > 0 {
@@ -221,9 +220,9 @@ func (w breakdownWriter) charge(charge attribution.Charge) view.Charge {
 	return view.Charge{Party: party, Seconds: seconds(charge.Time)}
 }
 
-// needsDistrictName reports whether a party's title must be followed by the title of its district. That is needed if
-// the case was handled both before and after a merger of districts. The former district and its successor are charged
-// separately, and their units often have the same titles.
+// needsDistrictName reports whether a report of who delayed the case must show the district of the given party, such as
+// a unit. That is needed if the case was handled both before and after a merger of districts. The old and new districts
+// are listed separately, and their units often have the same titles.
 //
 // It returns false for a party that was involved only through a child case.
 func (w breakdownWriter) needsDistrictName(p attribution.Party) bool {

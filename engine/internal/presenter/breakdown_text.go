@@ -108,8 +108,8 @@ func (w breakdownWriter) spanText(span *attribution.Span, party string) string {
 	return party + ": " + w.reasonText(span)
 }
 
-// reasonText returns a phrase, such as "its officer was on leave", that explains why a span of a case's time is
-// attributed to a unit or excused, instead of being attributed to an officer.
+// reasonText returns a phrase that explains why no individual officer is held responsible for a period of a case's
+// time. An example is "the unit's officer was on leave".
 func (d *District) reasonText(span *attribution.Span) string {
 	switch span.Reason {
 	case attribution.Ruled:
@@ -127,8 +127,9 @@ func (d *District) reasonText(span *attribution.Span) string {
 	return d.tr("no officer held the case")
 }
 
-// rowNote explains the rules by which the overrun (time over budget) in one row of a time breakdown was calculated and
-// divided, so that a reader can check the figures. It returns "" if the row has no overrun or needs no explanation.
+// rowNote returns a note for one row of a case's time breakdown. The note explains how the row's overrun (time over
+// budget) was calculated and shared out, so that a reader can check the figures. It is "" if the row has no overrun or
+// needs no explanation.
 func (w breakdownWriter) rowNote(row *attribution.Row) string {
 	if row.Overrun == 0 {
 		return ""
@@ -141,9 +142,8 @@ func (w breakdownWriter) rowNote(row *attribution.Row) string {
 		sentences = w.howPartiesDivide(row)
 	}
 
-	// The case is late, but this row's overrun may have happened while the missed time limit was not running. Omit this
-	// note for a request (a child case sent to another office), because all of a request's overrun counts in its
-	// parent.
+	// If the case is late, but the limit that it missed was not running during this step, say so. Skip this when
+	// showing a child case's breakdown within its parent's, because all of the child's overrun counts in the parent.
 	if w.request == nil && w.shown.IsLate() && !w.shown.CountsTowardsLateness(row) {
 		sentences = append(sentences,
 			w.tr("This overrun does not count towards anyone's share of the delay, because the time limit that the case missed was not running during this step."))
@@ -168,15 +168,14 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 	return sentences
 }
 
-// howPartiesDivide returns sentences that explain how the overrun (time over budget) of a step was divided among the
-// parties that had the case. There is one sentence for each rule that affected the division.
+// howPartiesDivide returns sentences that explain how the blame for a step's overrun (time over budget) was divided
+// among the parties that had the case. There is one sentence for each rule that affected the division.
 //
-// The parties' time in the step falls into three groups. Each group absorbs as much of the overrun as it can, in this
-// order:
+// The overrun is attributed to these periods in order, each taking at most its own length:
 //
-//   - unusable: nobody was available to do the work, or a unit head has excused the time or charged it to a unit;
-//   - passed: other time before the case was last forwarded or released within the step;
-//   - kept: the rest.
+//   - periods when nobody was available, or for which a unit head has decided who, if anyone, is to blame
+//   - the time before the case was last forwarded or released within the step
+//   - the remaining time in the step
 func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []string) {
 	unusable, passed, kept := row.Weights()
 	if len(unusable) > 0 && len(passed)+len(kept) > 0 {
@@ -196,11 +195,11 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	return sentences
 }
 
-// why returns a phrase, such as "answered later than allowed", that explains why a party is charged with part of an
-// overrun (time over budget).
+// why returns a phrase, such as "answered later than allowed", that explains why a party is blamed for part of a case's
+// delay.
 //
-// The row is the line of the time breakdown that has the overrun. Its Step is "" for time outside any step, as before
-// an application was entered.
+// The given row describes the step that took too long. Its Step is "" for time outside any step, such as the time
+// before an application was entered.
 func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) string {
 	party := charge.Party
 	switch {
@@ -221,11 +220,11 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 	return w.whyUnit(row, party)
 }
 
-// whyRequest explains a charge for a delay that arose in a request (a child case sent to another office). The text
-// names the request. The wait parameter is the row of the parent's time breakdown that covers its wait for requests.
+// whyRequest explains that a party delayed the case through a request (a child case sent to another office), as in
+// "through request NUMBER". The given row describes the time that the case spent waiting for its requests.
 //
-// A request can continue after the parent has stopped waiting. The same party can then be charged more in the request's
-// own time breakdown than in the parent's. The text then gives both figures, because reports use the request's figure.
+// The case may stop waiting before a request ends, so the party may have delayed the request by more than it delayed
+// the case. The text then gives both delays, because reports show the request's delay.
 func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Charge) string {
 	number := charge.Party.Request
 	for _, request := range wait.Requests {
@@ -239,10 +238,12 @@ func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Ch
 	return w.tr("through request %s", number)
 }
 
-// whyOfficer explains why an officer is charged for a step's overrun (time over budget).
+// whyOfficer explains why an officer is blamed for a step that exceeded its time budget.
 //
-// A case can be passed from one holder to another within a step. The text gives the officer's time before the last such
-// handover (passed). It also gives the rest of the officer's time (kept), if that alone exceeded the step's budget.
+// A case can change hands within a step, so the text has up to two parts:
+//
+//   - how long the officer held the case before the step's last handover;
+//   - any other time for which the officer held it, if that alone exceeded the budget.
 func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Party) string {
 	var held []string
 	passed, kept := row.TimeOf(officer)
@@ -255,11 +256,11 @@ func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Pa
 	return strings.Join(held, "; ")
 }
 
-// whyUnit explains why part of a step's overrun (time over budget) is charged to a unit. It lists the causes, such as
-// the time during which no officer held the case.
+// whyUnit explains why the given party, normally a unit, is blamed for part of a step's overrun (time over budget). It
+// lists the causes, such as the time during which no officer held the case.
 //
-// The party is either that unit, or the special party that stands for excused time. For the latter, the text explains
-// why the time was excused.
+// Time for which nobody is blamed (excused time) is assigned to a special party. For that party, the text explains why
+// the time was excused.
 func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) string {
 	var held []*attribution.Span
 	var reasons []string
@@ -269,8 +270,8 @@ func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) 
 		case span.Party.WithoutOfficer() != party || span.Time == 0:
 			// Skip a span that is another party's, or has no working time and so explains no overrun.
 		case span.Reason == attribution.Held:
-			// Time that an officer held the case has no reason text. The unit may still be charged because several
-			// visits or officers added up, which is checked below.
+			// An officer had the case. Collect these spans to check below whether several visits to the step, or
+			// several officers, added up to the overrun.
 			held = append(held, span)
 		default:
 			reason := w.reasonText(span)
@@ -305,9 +306,8 @@ func visitsOf(spans []*attribution.Span) []*attribution.StateVisit {
 // notes returns the sentences shown below the table of a time breakdown. They say, for example, which time limits were
 // missed, and why the parties' shares do not add up to the delay.
 func (w breakdownWriter) notes() (notes []string) {
-	// A unit head can rule that a delay is excused, or charge it to a unit. If this case replaces a voided case, such
-	// rulings may be in the voided case's journal, so mention them here. A child case shows them on its own page
-	// instead.
+	// This case may replace one that was voided (entered by mistake). Mention any decisions by a unit head on who was
+	// to blame for delay in the voided case. Skip this when showing a child case's breakdown within its parent's.
 	if w.request == nil {
 		notes = w.rulingsOfVoidedCase()
 	}

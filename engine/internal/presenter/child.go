@@ -36,7 +36,8 @@ func (c *Case) Child(i int) view.Child {
 		Silent:          child.IsSilent,
 		ObjectionStands: c.File.Objects(child),
 	}
-	// All opinions that the procedure does not prescribe share one title, so add the unit that was asked.
+	// Officers can ask for opinions beyond those that the procedure prescribes. Such requests all have the same title,
+	// so add the unit that was asked.
 	if child.IsAdvisory() {
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
@@ -54,8 +55,8 @@ func (c *Case) Child(i int) view.Child {
 
 	day := c.dayOf(child.EndedAt)
 	doc.Objection = c.tr("objected on %s, and the objection stands", day)
-	// Name the objecting unit if possible. Unit is "" if the request did not specify a unit, and this district's
-	// configuration lacks the titles of other districts' units.
+	// Name the objecting unit if the request specified one. Skip a unit of another district, because its title is not
+	// in this district's configuration.
 	if child.Unit != "" && child.District == c.File.District {
 		unit := c.UnitTitleAt(child.Unit, child.EndedAt)
 		doc.Objection = c.tr("%s objected on %s, and the objection stands", unit, day)
@@ -66,9 +67,10 @@ func (c *Case) Child(i int) view.Child {
 // adviserTitle returns the title of the unit that is asked for its opinion in a child case. For a unit in another
 // district, it adds the district's title, as in "Fire police, Department of Public Security".
 //
-// It falls back to child.Name, which has the form "district:unit", if the other district's titles are not loaded. It
-// also does so if the asking unit records the answer on the adviser's behalf, because child.Unit is then the asking
-// unit.
+// It falls back to child.Name, which has the form "district:unit", in two situations:
+//
+//   - The other district's titles are not loaded.
+//   - The unit that asked will enter the answer itself, so child.Unit does not identify the adviser.
 func (c *Case) adviserTitle(child *casefile.Child) string {
 	if child.AtDesk != "" {
 		return child.Name
@@ -160,12 +162,11 @@ func (c *Case) dayOf(at time.Time) string {
 	return c.Calendar().Zone().FormatDate(c.Calendar().DateOf(at))
 }
 
-// childTitle returns the display title of a child case, or "" if the child's procedure is not published. The name
-// parameter is the parent's name for the child.
+// childTitle returns the display title of a child case, given the name under which the parent's procedure declares the
+// child. It returns "" if the child's procedure is not published.
 //
-// The title is normally that of the child's procedure. But one procedure can offer several services, with a boolean
-// field for each. The parent selects a service by setting its field to true (PassesTrue), and that field's title is
-// then used instead. The built-in field IsPart selects no service, and is ignored.
+// The title is normally that of the child's procedure. But a procedure can offer several services, with a boolean field
+// for each. If the parent selects a service by setting its field to true, that field's title is used instead.
 func (c *Case) childTitle(name, procedureName string) string {
 	labels := c.childLabels(procedureName)
 	choosesPart := func(p procedure.Pair) bool { return p.From == procedure.PassesTrue && p.To != procedure.IsPart }

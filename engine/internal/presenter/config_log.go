@@ -22,11 +22,11 @@ import (
 )
 
 // ConfigLogHistory describes the changes to a district's configuration for administrators, with titles in place of ids.
-// The changes must be in log order. The other parameters supply the titles:
+// The changes must be in log order. The remaining arguments supply the titles. They are, in order:
 //
-//   - runs: the procedures that the district runs;
-//   - published: the titles of other procedures, by name;
-//   - elsewhere: the titles of other districts and their units, by id; see [Elsewhere].
+//   - the procedures that the district runs
+//   - the titles of other procedures, by name
+//   - the titles of other districts and their units, by id; see [Elsewhere]
 //
 // Both maps must be non-nil, and are modified.
 func (d *District) ConfigLogHistory(
@@ -124,13 +124,13 @@ type changeDescriber struct {
 	roles, procedures map[string]string              // current titles, by name
 	names             map[int64]configlog.NameChange // changes to officers' names, by position in the log
 
-	// at is the time of the change being described.
+	// The time of the change being described.
 	at time.Time
 	// calendarParts holds the parts of the message for the latest calendar change. The history page shows each part on
 	// its own line.
 	calendarParts []string
-	// addition is the short form of the latest message, which the history page shows instead. It is the message without
-	// its suffix "; before: none", or "" if there is no such suffix.
+	// If the latest change added a new setting, this is its message without the suffix "; before: none". The history
+	// page shows this shorter form. It is "" for other changes.
 	addition string
 }
 
@@ -165,8 +165,9 @@ func (d *District) newChangeDescriber(
 		describer.procedures[m.Name] = m.Title.In(d.Lang)
 	}
 
-	// A change may mention a unit before the record that defines it, so start each unit with its first title. The unit
-	// method updates the title as it reaches later records. An empty body means that the unit was dissolved.
+	// A change may mention a unit before the record that defines it, so start each unit with its first title.
+	// [changeDescriber.unit] updates the title as it reaches later records. An empty body means that the unit was
+	// dissolved.
 	for _, change := range changes {
 		definesUnit := change.Kind == string(organisation.UnitFact) && change.Body != ""
 		if !definesUnit || describer.units[change.Key] != "" {
@@ -297,12 +298,12 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 	case organisation.TighteningFact:
 		return describeAs(change, r.tightening)
 	case organisation.ContinuesFact:
-		// This fact is never removed by loading a district file, which keeps existing mergers, so removal needs no
-		// message.
+		// This district has taken over another in a merger. Loading a district file never removes a merger, so removal
+		// needs no message.
 		return r.Tr("successor of ") + titleOf(r.units, change.Key), nil
 	case organisation.ContinuedByFact:
-		// This fact is removed if the successor district merges in turn. The district then becomes part of the newest
-		// one.
+		// This district has merged into another. The setting is removed if that other district later merges into a
+		// third.
 		return r.Tr("now part of ") + titleOf(r.units, change.Key) + textIf(isRemoved, r.Tr(": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", change.Position, change.Kind)
@@ -326,7 +327,7 @@ func (r *changeDescriber) list(_ string, old, now *configlog.List) string {
 }
 
 // credential describes the issue of an API token or a password link, saying who got it and when it expires. The
-// recipient is a service if the record names one, and otherwise an officer. The what parameter is the display name of
+// recipient is a service if the record names one, and otherwise an officer. The first argument is the display name of
 // the token or link.
 func (r *changeDescriber) credential(what string, credential *configlog.Credential) string {
 	whom := r.officer(credential.Officer)
@@ -369,7 +370,7 @@ func (r *changeDescriber) omission(_ string, _, omission *configlog.Omission) st
 // lines returns a change's message in the short form that the history page shows; see
 // [adminview.ConfigLogChange.Lines]. It returns nil if the change is not worth showing.
 //
-// The message must come from the latest call to [changeDescriber.describe], because lines also uses state that this
+// Call it straight after [changeDescriber.describe] has returned the message, because it uses state that the earlier
 // call leaves in r.
 func (r *changeDescriber) lines(ch *configlog.Change, message string) (lines []string) {
 	switch {
@@ -428,8 +429,8 @@ func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	return what + ": " + now + was
 }
 
-// added returns the message for a setting that had no value before, by appending "; before: none" to the given text.
-// The history page shows a shorter message without that suffix, so the original text is saved in r.addition.
+// added returns the message for a setting that had no value before, by appending "; before: none" to the given text. It
+// also saves the text without that suffix in r.addition, for the history page.
 func (r *changeDescriber) added(text string) string {
 	r.addition = text
 	return text + r.Tr("; before: none")
@@ -473,9 +474,9 @@ func (r *changeDescriber) adoption(key string, _, a *configlog.Adoption) string 
 	return what + r.Tr(": follows the catalogue, and no longer the district's file")
 }
 
-// tightening describes a change to a time limit that a district has shortened as its own target. The key consists of
-// the procedure's name, a slash, and the name of the timer or state. The old or the new value is nil if the district
-// has no shorter limit, so that the procedure's limit applies.
+// tightening describes how one of a district's own time limits has changed. A district may set itself a shorter limit
+// than the procedure requires. The key is "PROCEDURE/NAME", where NAME is a timer or state. The other arguments are the
+// limits before and after the change; nil means that the procedure's limit applies.
 func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
 	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
@@ -575,11 +576,11 @@ func Renamed(before, after *Names, officers []string) []i18n.Text {
 	return changes
 }
 
-// schedule describes a record that adds or removes scheduled configuration changes. It gives only their dates, as in "a
-// change is scheduled for DATE".
+// schedule returns the display text for a log record in which configuration changes were scheduled, or removed from the
+// schedule. It gives only their dates, as in "a change is scheduled for DATE".
 //
-// A change's date comes from the id that follows the slash in its key. An empty Digest means that the change is no
-// longer pending.
+// The last argument is a map with one entry per change. The date is read from the part of the key after the slash. An
+// empty Digest means that the change is no longer pending.
 func (r *changeDescriber) schedule(_ string, _, changes *configlog.Schedule) string {
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(*changes)) {

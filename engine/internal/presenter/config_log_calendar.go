@@ -57,12 +57,15 @@ func (r *changeDescriber) changedHours(old, now *calendar.Data) string {
 	return r.nowAndBefore(what, r.hours(old.Sessions), hours)
 }
 
-// changedDays lists the differences between the days of two calendars. It covers closures, days off that are worked in
-// exchange for another day, and which years have only provisional holidays.
+// changedDays describes how two calendars differ in:
+//
+//   - closures, such as holidays
+//   - make-up working days (days off that are worked in exchange for another day)
+//   - the years whose holidays are still provisional
 func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 	parts := r.closures(r.Tr("closed "), closuresNotIn(now.Closures, old.Closures))
 
-	// Do not report a day as reopened if another closure now covers the whole day, as a closure without Hours does.
+	// Do not report a day as reopened if it is still closed all day. A closure with no Hours lasts all day.
 	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(removed calendar.Closure) bool {
 		return slices.ContainsFunc(now.Closures, func(c calendar.Closure) bool {
 			return c.Date == removed.Date && len(c.Hours) == 0

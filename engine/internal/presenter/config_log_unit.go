@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// unit describes a configuration change that adds, modifies or dissolves a unit. The old parameter is nil for a new
-// unit, and the now parameter is nil for a dissolved unit. It also updates the title in r.units, so that later messages
-// use the title that the unit had at their time.
+// unit describes a configuration change that adds, modifies or dissolves a unit, given the unit before and after the
+// change. The former is nil for a new unit, and the latter for a dissolved unit. It also updates r.units, so that
+// messages about later changes use the new title.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
 		return r.Tr("existing::unit ") + titleOf(r.units, id) + r.Tr(" dissolved")
@@ -29,8 +29,9 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		return oldTitle + r.Tr(": wording changed")
 	}
 
-	// If r.addition is set, it holds the last part without its suffix "; before: none". The history page shows
-	// r.addition in place of the whole message, so prefix it with the title and the earlier parts.
+	// If the message ends in "; before: none", the history page can show a shorter form without that ending, which is
+	// kept in r.addition. So far r.addition covers only the last difference, so prepend the title and the other
+	// differences.
 	if r.addition != "" {
 		earlier := slices.Clone(parts[:len(parts)-1])
 		r.addition = oldTitle + ": " + strings.Join(append(earlier, r.addition), "; ")
@@ -81,9 +82,8 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 
 	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
 		parts = append(parts, staff...)
-		// r.addition must be either empty or the last part without its suffix "; before: none"; see
-		// [changeDescriber.unit]. It may be left over from an earlier part, so clear it. At worst, the history page
-		// then shows that suffix.
+		// If r.addition is set, the history page uses it as a short form of the last difference. It may no longer match
+		// the last difference, so clear it. The page then shows the full message.
 		r.addition = ""
 	}
 	return parts

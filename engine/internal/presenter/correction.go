@@ -103,8 +103,8 @@ func (c *Case) extensionChange(corrected journal.CorrectedExtension) view.ValueC
 	return change
 }
 
-// readable formats a field value for display. A personal value is stored outside the journal, so readable looks it up
-// in c.Private, and returns "" if it is not there.
+// readable formats a field value for display. A personal value is stored outside the journal, so it is looked up in
+// c.Private. The result is "" if it is not there.
 func (c *Case) readable(d *journal.FieldValue) string {
 	if d.Commitment.IsZero() {
 		return c.value(d)
@@ -159,7 +159,7 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 }
 
 // pending describes the correction that is waiting for a unit head's confirmation, or returns nil if there is none. The
-// journal parameter must hold all the case's entries in display form.
+// argument must be the result of [Case.Journal].
 func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 	pending := c.File.Pending
 	if pending == nil {
@@ -188,8 +188,8 @@ func (c *Case) confirmers(at time.Time) string {
 // final full stop. There are three reasons for a warning:
 //
 //   - The district has moved to another system, so an open case may be out of date.
-//   - An officer has stated that the application arrived earlier than it was entered, and that date selected the case's
-//     procedure version. No unit head has confirmed the date.
+//   - An officer backdated the receipt of the application, so the case follows the procedure version of that earlier
+//     date. No unit head has confirmed the date.
 //   - The case has acted on a child case's answer, and that answer was later withdrawn.
 func (c *Case) Caveat() string {
 	file := c.File
@@ -210,9 +210,8 @@ func (c *Case) Caveat() string {
 	heads := c.confirmers(c.Now)
 	anyHead := c.tr("a head") // fallback if no relevant request is pending, or nobody can confirm it
 
-	// The case may have its procedure version only because of an earlier time of receipt that no head has confirmed.
-	// Tell the reader what can still be done: a head can answer a pending request, and an open case can be entered
-	// again.
+	// Warn if the procedure version depends on an unconfirmed time of receipt. Also say what can still be done: a head
+	// can confirm the time if asked, or an open case can be cancelled and entered again.
 	if file.HasVersionOfStatedReceipt(c.ConfigLog.Timeline) {
 		switch {
 		case pending.Event == journal.EventReceivedEarlier:
@@ -233,7 +232,8 @@ func (c *Case) Caveat() string {
 		}
 	}
 	if len(children) > 0 {
-		// Name the heads only if the pending request is about a reopened child.
+		// Name the heads who can confirm the case's pending correction, but only if that correction concerns a reopened
+		// child.
 		decider := cmp.Or(textIf(pending.Child != "", heads), anyHead)
 		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether the case goes back to wait for a new answer",
 			strings.Join(children, ", "), decider)

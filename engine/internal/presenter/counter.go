@@ -24,8 +24,8 @@ func (c *Case) Queue() view.Queue {
 //
 // PreviewDue returns nil if there would be no due date, or if the procedure would refuse the command.
 func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
-	// Skip the checks for missing inputs and for roles, because the form may be incomplete and one actor tries both
-	// transitions.
+	// Skip the check for missing inputs, because the form may be incomplete. Skip the check of roles, because the
+	// preview has the same person open the case and accept it.
 	const waived = decider.WaiveNeeds | decider.WaiveBy
 	try := func(before *casefile.Case, cmd *decider.Command) (*casefile.Case, error) {
 		var decision decider.Decision

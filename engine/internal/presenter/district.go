@@ -50,9 +50,9 @@ type District struct {
 	UnitTitleOf func(district, unit string, at time.Time) i18n.Text
 }
 
-// WithReceiver returns a copy of d that can also name the officers of a second district, the receiver. It is needed
-// when an applicant has handed in an application for d at the receiver's front desk. The case's journal then identifies
-// those officers as "district:id", and the copy shows them as "Name (District title)".
+// WithReceiver returns a copy of d that can also name the officers of another district. It is needed when an applicant
+// has handed in an application for d at that other district's front desk. The case's journal then identifies those
+// officers as "district:id", and the copy shows them as "Name (District title)".
 func (d *District) WithReceiver(receiver *District) *District {
 	next := *d
 	next.Receiver = receiver
@@ -63,9 +63,10 @@ func (d *District) WithReceiver(receiver *District) *District {
 	}
 	maps.Copy(next.Names.Officers, d.Names.Officers)
 
-	// Use both lists: the current officers include those without a name, and Names includes those who have left. A
-	// journal gives an officer's district as it was at the time, so also cover the districts that have since merged
-	// into the receiver.
+	// Collect ids from both the organisation and the name list, because some current officers have no name and some
+	// named officers have left.
+	//
+	// Old entries may use the id of a district that has since merged into the other district, so cover those ids too.
 	org := receiver.Organisation()
 	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
 	lineage := append([]string{receiver.ConfigLog.District}, org.Continues()...)
@@ -112,9 +113,8 @@ func (d *District) Assignee(h journal.Assignee) view.Assignee {
 	return d.assigneeAt(h, d.present())
 }
 
-// Document returns the display form of the district: its units, officers, leave and procedures. The runs parameter
-// lists the procedures that the district runs. The caller fills in some remaining fields, such as Planned and
-// Elsewhere.
+// Document returns the display form of the district: its units, officers, leave and procedures. The argument lists the
+// procedures that the district runs. The caller fills in some remaining fields, such as [view.District.Planned].
 func (d *District) Document(runs []*source.Summary) view.District {
 	org := d.Organisation()
 	doc := view.District{

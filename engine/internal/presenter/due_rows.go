@@ -42,9 +42,9 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 	return rows
 }
 
-// bindingTimers returns the active timers that currently set a deadline, earliest due date first. The step parameter is
-// the current step's timer, which is considered along with the case's own timers. Paused timers are left out, except
-// for a case timer that had already expired.
+// bindingTimers returns the active timers that currently set a deadline, earliest due date first. It considers the
+// case's overall timers and the given timer of the current step. Paused timers are left out, except for an overall
+// timer that had already expired.
 func (c *Case) bindingTimers(step *sla.Timer) (timers []*sla.Timer) {
 	if step.Active && !step.Paused() {
 		timers = append(timers, step)

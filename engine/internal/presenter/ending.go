@@ -109,9 +109,9 @@ func (c *Case) signerTitle(e *history.Entry) string {
 // issues the decision can reuse it. It returns "" if there is no such reason, or if the reason is not loaded in
 // c.Private.
 //
-// One officer proposes the decision, and another may then sign it. So proposedReason looks at the last two transitions
-// in the given entries, starting with the later one. It stops at a transition that no officer made, or that asked the
-// applicant for missing documents (Lacks).
+// One officer proposes the decision, and another may then sign it. So proposedReason searches the last two transitions
+// in the given entries, latest first. It gives up at a transition that was not made by an officer, or that asked the
+// applicant for missing documents.
 func (c *Case) proposedReason(entries []journal.Entry) string {
 	transitions := slices.DeleteFunc(journal.WithoutTakenBack(entries), func(e journal.Entry) bool {
 		return e.Kind != journal.Moved
@@ -160,7 +160,7 @@ func (c *Case) reasonForApplicant(e *journal.Entry) string {
 // entered in those steps; see [Case.reasonForApplicant]. The text tells the officer whether the applicant will read
 // this one.
 func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
-	// To is "" for a branch that stays in its state, or that rejects the transition.
+	// A branch has no target state if it stays in its state or rejects the transition.
 	leadsTo := func(transition *procedure.Transition, isWanted func(*procedure.State) bool) bool {
 		return slices.ContainsFunc(transition.Branches, func(branch procedure.Branch) bool {
 			return branch.To != "" && isWanted(c.Machine.State(branch.To))

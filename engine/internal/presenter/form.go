@@ -18,7 +18,7 @@ import (
 )
 
 // form builds the input form for an action (option) that a user can perform on the case, with titles and help texts.
-// The needs parameter only sets the order of the fields. Fields that it does not list come last.
+// The second argument only sets the order of the fields. Fields that it does not list come last.
 func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	position := func(field decider.Field) int {
 		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
@@ -29,7 +29,8 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
-		// Transition is nil for a built-in command, whose reason is never part of a refusal.
+		// If the form asks for a reason, tell the user whether the applicant will read it. This does not apply to
+		// built-in commands, which have no Transition.
 		if field.Name == procedure.NeedReason && option.Transition != nil {
 			field.Help = cmp.Or(c.refusalReasonHelp(option.Transition), c.noticeReasonHelp(option.Transition))
 		}
@@ -47,9 +48,9 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 			field.Help = c.tr("You can request a supplement once more, but only about the documents that the applicant has just sent online.")
 		}
 
-		// NeedLacks is the field for choosing the documents to request from the applicant. requestFields lets the
-		// officer also describe other documents in free text. Skip that when rejecting a wrong document (EventHandBack)
-		// or repeating a request, because both concern documents that the case already has.
+		// When an officer chooses which documents to request from the applicant, also offer a free-text field for other
+		// documents. Omit it when rejecting a wrong document or repeating a request, because both concern documents
+		// that the case already has.
 		if field.Name == procedure.NeedLacks && option.Event != journal.EventHandBack && !option.IsRepeat {
 			form = append(form, c.requestFields(field)...)
 		} else {
@@ -72,9 +73,9 @@ func (c *Case) requireAddressForPost(form view.Form) {
 
 // requestFields returns the form fields that an officer uses to ask the applicant for missing documents.
 //
-// The argument is a field for choosing among the documents that the procedure declares. requestFields adds a second
-// field for describing other documents in free text, except in the form for opening a case with documents missing. If
-// there are no documents to choose from, the free-text field replaces the first.
+// The argument is a field for choosing among the documents that the procedure declares. The result normally holds that
+// field, and a free-text field for other documents. If there is nothing to choose from, it holds only the free-text
+// field. The form for opening an incomplete case gets no free-text field.
 func (c *Case) requestFields(lacks view.FormField) []view.FormField {
 	// When opening a case, an officer may mark only declared documents as missing.
 	if !c.File.Started() && decider.MayOpenIncomplete(c.Machine) {
@@ -117,8 +118,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		field.Choices = append(field.Choices, view.Choice{Value: choice.Value, Title: title})
 	}
 
-	// asked.Type is set only for a data value. Any input that is not listed here, such as the next unit, stays a
-	// string.
+	// Only the case's data fields and similar values have a Type, so recognise the other inputs by name or kind. Any
+	// input that is not listed here stays a string.
 	switch {
 	case asked.Type != "":
 		c.describeValue(&field, asked.Declared)
@@ -136,8 +137,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		field.Type = view.TypeInteger
 	}
 
-	// Show the amount owed to whoever records a payment. A case that is not yet opened has no state, and so no fee to
-	// pay.
+	// If the field records a payment, show the fee in its help text. A case that is not yet opened has no state, and so
+	// no fee to pay.
 	if field.Name == procedure.FeePaid && c.File.Started() {
 		if fee, written := c.FeeToPay(); fee != nil {
 			field.Help = strings.TrimSpace(c.tr("The fee due is %s.", written) + " " + field.Help)
@@ -177,8 +178,8 @@ func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	return title
 }
 
-// describeValue sets the JSON type, help text and limits of a form field, based on field.ValueType. The declared
-// parameter is the procedure's declaration of the field, or nil for a value that the engine itself asks for.
+// describeValue sets the JSON type, help text and limits of a form field, based on field.ValueType. The second argument
+// is the procedure's declaration of the field, or nil for a value that the engine itself asks for.
 func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 	if declared != nil {
 		field.Help = declared.Help.In(c.Lang)
@@ -292,12 +293,12 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	if declared != nil {
 		field.Help = declared.Help.In(c.Lang)
 	} else {
-		// The title of an undeclared document is the text with which an officer asked for it. That text is personal
-		// data, so package decider could not supply it.
+		// An officer can request a document that the procedure does not declare, by describing it in free text. That
+		// text is the title. It is stored as personal data, so it must be looked up here.
 		field.Title = c.DocumentTitle(field.Name)
 	}
 
-	// Signed is the document that holds the result or the refusal. Tell the officer why it needs a file.
+	// If the applicant wants to download the signed decision, tell the officer to attach its file.
 	isOnline := c.Recipient != nil && c.Recipient.MayDownload && c.Recipient.ResultBy == procedure.ResultOnline
 	if field.Name == procedure.Signed && isOnline {
 		expected := c.tr("The applicant wants the result online, so attach its file.")
@@ -325,18 +326,17 @@ func FileTypeNames(document *procedure.Document) i18n.Text {
 	return i18n.T("%s or %s", strings.Join(names[:last], ", "), names[last])
 }
 
-// describeExtension adds hints to a form field in which an officer enters how much to extend a time limit. It states
-// the maximum, field.Max, in words.
+// describeExtension adds hints to a form field in which an officer enters how much to extend a time limit. One hint
+// states the longest extension allowed (field.Max).
 //
-// A form can also correct an earlier extension. The second argument is then the length of that extension, which is
-// shown too. Otherwise it is zero.
+// If the form corrects an earlier extension, pass the length of that extension as the second argument, so that it is
+// shown too. Otherwise pass zero.
 func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) {
 	if granted != (calendar.Limit{}) {
 		field.Granted = granted.Text().In(c.Lang)
 	}
 
-	// Officers must type the extension in a form that the parser understands, so show the untranslated text after the
-	// translation.
+	// Show the untranslated maximum after its translation, as an example of the syntax that the officer must type.
 	most := field.Max
 	if c.Lang.Known() != i18n.EN {
 		limit, _ := calendar.ParseLimit(most) // the engine formatted it, so it always parses

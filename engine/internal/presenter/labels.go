@@ -64,8 +64,8 @@ func NewLabels(machine *procedure.Machine) *Labels {
 	return labels
 }
 
-// Or returns a copy of l in which missing titles of states, events and roles are filled in from an earlier version of
-// the procedure. The old journal entries of a migrated case may use names that the current version no longer has.
+// Or returns a copy of l that falls back on an earlier procedure version for the titles of states, events and roles. It
+// is needed for a migrated case, whose old journal entries may use names that the current version no longer has.
 //
 // Timers, fields and documents need no such fallback, because a migration must keep all those that the case uses.
 func (l *Labels) Or(earlier *Labels) *Labels {

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// IsLooping reports whether the cases in g are open and have been caught in a loop, as when two units pass a case back
-// and forth. The group comes from stored case summaries, so no journal has to be read.
+// IsLooping reports whether the cases of a group are open and have been caught in a loop, as when two units pass a case
+// back and forth. It uses only data from stored case summaries, and reads no journal.
 func IsLooping(g store.Group) bool {
 	return g.Outcome == "" && slices.ContainsFunc(strings.Fields(g.Found), finding.IsLoop)
 }

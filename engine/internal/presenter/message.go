@@ -12,9 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Message returns a few sentences that tell the applicant the status of their case and what they have to do. It is the
-// headline of the applicant's pages and notifications. A notification may reach the wrong person, so the message never
-// includes an officer's reason or anybody's name.
+// Message returns a few sentences that tell the applicant the status of their case and what they have to do. It also
+// says if the office has withdrawn an earlier decision.
+//
+// The message is the headline of the applicant's pages and notifications. A notification may reach the wrong person, so
+// the message never includes an officer's reason or anybody's name.
 //
 // The caller must first load c.History, c.Parts, c.Private and c.DescendantHasResultFile.
 func (c *Case) Message() string {
@@ -71,8 +73,8 @@ func (c *Case) statusMessage() string {
 		sentences = append(sentences, c.tr("We apologise for the delay."))
 	}
 
-	// Promised is nil if no running timer has a due date. While the case waits for the applicant, the date depends on
-	// them, so give it only together with an apology.
+	// Give the due date, if there is one. While the case waits for the applicant, that date depends on when they
+	// respond, so give it only as part of an apology.
 	if progress.Promised != nil && (isApologetic || !isWaiting) {
 		sentences = append(sentences, c.promiseMessage(&progress))
 	}
@@ -98,8 +100,8 @@ func (c *Case) isPausedForOtherOffice() bool {
 func (c *Case) endingMessage() string {
 	message := c.tr("The case is closed: %s.", c.Summary().StateTitle)
 
-	// If the final entry issues the result, the result counts as handed over, although the applicant may not have been
-	// there.
+	// A case can end in the same entry that issues its result. The applicant may not have been present then, and so may
+	// still lack the result.
 	ending := c.History.FinalEntry()
 	endsWithResult := ending != nil && slices.Contains(ending.Issued, procedure.Result)
 
@@ -193,7 +195,7 @@ func (c *Case) addressMessage() string {
 }
 
 // reissueMessage returns a warning for the applicant if the office has withdrawn its first decision in order to issue a
-// new one. The applicant may already have downloaded the old decision. Otherwise the result is "".
+// new one, and otherwise "". The warning is needed because the applicant may already have downloaded the old decision.
 func (c *Case) reissueMessage() string {
 	isReissue := func(e journal.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
 	return textIf(slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), isReissue),
@@ -323,8 +325,8 @@ func (c *Case) WantsResultOnline() bool {
 	return !c.Machine.Confidential && c.Values()[procedure.ResultBy] == procedure.ResultOnline
 }
 
-// isDeliveredOnline reports whether the applicant has chosen to download the result, and the office has attached a file
-// of its decision to this case or to a descendant case.
+// isDeliveredOnline reports whether the applicant has chosen to download the result, and there is a result file to
+// download. The file may be attached to this case or to a descendant case.
 func (c *Case) isDeliveredOnline() bool {
 	return c.WantsResultOnline() && (c.HasResultFile() || c.DescendantHasResultFile)
 }

@@ -78,11 +78,12 @@ func (c *Case) openingNotice() *string {
 	return notice
 }
 
-// withReceiptNotice extends the warning that is shown after opening a case, if the application already had a case that
-// was cancelled. The added text says whether the applicant can still use the old receipt. It also warns if the old time
-// limits do not carry over.
+// withReceiptNotice adds advice for an officer who has just opened c after an earlier case was cancelled. The advice
+// says whether the applicant can still use the earlier case's receipt. It also warns if that case's time limits do not
+// carry over.
 //
-// For any other case, it returns its argument unchanged. A nil notice means that there is no warning yet.
+// The argument is the message to append to, and may be nil. It is returned unchanged if c does not follow a cancelled
+// case.
 func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Predecessor.Outcome != procedure.Cancelled {
 		return notice
@@ -127,7 +128,8 @@ func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	return extendNotice(notice, text.In(c.Lang))
 }
 
-// extendNotice returns notice with sentence appended, or only sentence if notice is nil. It does not modify *notice.
+// extendNotice appends a sentence to a warning, which may be nil, and returns the combined text. It does not modify
+// *notice.
 func extendNotice(notice *string, sentence string) *string {
 	if notice == nil {
 		return &sentence

@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// office converts an outside office that is doing a step of the case into its API form. It returns nil for the zero
-// Office. If a child case was sent to the office for that work, pass it as request so that the result links to it.
-// Otherwise pass nil.
+// office returns the API form of an outside office that is doing a step of the case, or nil for the zero Office. The
+// second argument is the child case that was sent to the office for that work, or nil if there is none. The result
+// links to that child.
 func (c *Case) office(at journal.Office, request *casefile.Child) *view.Office {
 	if at.IsZero() {
 		return nil
@@ -32,8 +32,8 @@ func (c *Case) office(at journal.Office, request *casefile.Child) *view.Office {
 	return doc
 }
 
-// stepsRequestOf returns the child case that entry opened so that another office can do some of this case's steps. It
-// returns nil if the entry opened no such case.
+// stepsRequestOf returns the child case that the given entry opened to delegate some of this case's steps to another
+// office. It returns nil if the entry opened no such case.
 func (c *Case) stepsRequestOf(entry *journal.Entry) *casefile.Child {
 	for i := range entry.ChildRequests {
 		if made := &entry.ChildRequests[i]; made.IsSteps {
@@ -89,10 +89,10 @@ func (c *Case) PartyTitleAt(id string, at time.Time) string {
 
 // officeLabel returns the display name of an outside office that does a step of procedure m.
 //
-// If the procedure names a role or an agency, the result is its title. A procedure can instead let a field choose the
-// office, such as "Ward where the land lies". officeLabel then returns the chosen district's title, which it looks up
-// in the case's history. If h is nil or lacks that title, the result is the field's title followed by the district's
-// ID.
+// If the procedure identifies the office by a role or an agency, the result is that role's or agency's title. Otherwise
+// a field of the case, such as "Ward where the land lies", holds the office's district. The result is then that
+// district's title, taken from the case's history. If h is nil or lacks that title, the result is "FIELD TITLE
+// (DISTRICT ID)".
 func (d *District) officeLabel(office journal.Office, m *procedure.Machine, h *history.History) string {
 	title := office.Title(m).In(d.Lang)
 	// The title of a role or an agency is enough to identify the office. District is "" if the field names no district.

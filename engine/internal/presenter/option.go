@@ -13,10 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Options prepares the actions that a user can perform on the case for display, each with its input form.
+// Options returns the display data for each action that a user can perform on the case, including its input form.
 //
-// It also sorts them. Transitions that advance the case come first, then the other transitions, and then built-in
-// commands. Within each group, transitions keep the order of the procedure's file.
+// Transitions that advance the case come first, then the other transitions, and then built-in commands. Within each
+// group, transitions keep the order of the procedure's file.
 func (c *Case) Options(options []decider.Option) []view.Option {
 	transitions := c.Definition.Everywhere
 	states := c.Definition.States
@@ -45,8 +45,8 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 		}
 
 		doc := c.option(&option, needs)
-		// If the first transition of a step issues a refusal, an earlier step has presumably proposed that refusal. So
-		// prefill the form with the proposed reason. Any other refusal needs a reason of its own.
+		// If the transition listed first for this step issues a refusal, an earlier step has presumably proposed that
+		// refusal. So prefill the form with the proposed reason. Any other refusal needs a reason of its own.
 		if option.Transition != nil && i == 0 && issuesRefusal(option.Transition) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
@@ -105,7 +105,8 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	if o.Transition != nil { // nil for a built-in command
 		c.classify(&doc, o.Transition)
 	}
-	// The form's lists of officers and rulings are built from History, so omit them if History is not loaded.
+	// In a ruling, a unit head decides who, if anyone, is to blame for a delay. The form's choices come from c.History,
+	// so omit them if that is not loaded.
 	if decider.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
 		c.addRulingChoices(&doc)
 	}
@@ -150,8 +151,8 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), transition, branch)
 	}
 
-	// Pages warn the user if Ends is set, so keep it only if the transition is certain to end the case without a
-	// result. Recording who collected the decision needs no warning either, because the decision was made earlier.
+	// Pages warn the user if doc.Ends is set, so keep it only if the transition is certain to end the case without a
+	// result. A transition that merely hands an earlier decision to the applicant needs no warning either.
 	handsOver := needs(procedure.CollectedBy)
 	if canSucceed || handsOver {
 		doc.Ends = nil
@@ -172,8 +173,8 @@ func issuesRefusal(transition *procedure.Transition) bool {
 // Examples are the title of a role and "the applicant".
 func (c *Case) actorTitle(option *decider.Option, by string) string {
 	switch role := c.Machine.Role(by); {
-	// By lists roles only for a transition or for resuming a suspended case. For any other built-in command it names
-	// one of the actors below, even if the procedure has a role of the same name, such as "head".
+	// Treat the name as a role only for a transition or for resuming a suspended case. Other built-in commands use the
+	// fixed names below, even if the procedure has a role of the same name, such as "head".
 	case role != nil && (option.Transition != nil || option.Event == journal.EventResume):
 		return role.Title.In(c.Lang)
 	case by == procedure.ByApplicant:
@@ -196,8 +197,8 @@ func (c *Case) actorTitle(option *decider.Option, by string) string {
 		return c.tr("the head of a unit that held the case, or a higher head")
 	case by == decider.ByHead:
 		return c.tr("the head of the assigned unit")
-	// The only remaining value means the assignee. Name the officer instead of the unit if the case is locked to that
-	// officer, because colleagues cannot work on it. Do the same for a release, which concerns that officer.
+	// Any other value means whoever the case is assigned to. Name the officer instead of the unit if only that officer
+	// may work on the case, or if the action releases the case from that officer.
 	case c.File.Assignee.IsLocked(), option.Event == journal.EventRelease:
 		return c.tr("the assignee: ") + c.officer(c.File.Assignee.Officer)
 	}

@@ -118,11 +118,10 @@ func pausedSince(e *history.Entry, timer string) time.Time {
 	return t.Pauses[len(t.Pauses)-1].From
 }
 
-// describePostponement returns a line for display that says when and why the case's due date was postponed, by how
-// much, and who can confirm the cause.
+// describePostponement returns a line for display that says when and why the case's due date was postponed, and by how
+// much. The line also says who vouches for the reason, such as the applicant.
 //
-// A case that ends without a decision also gets a Postponement, with IsAll set. No date was moved then, so the result
-// is "".
+// It returns "" if delay.IsAll is set. That flag means that no date really changed: the case ended without a decision.
 func (c *Case) describePostponement(delay history.Postponement) string {
 	if delay.IsAll {
 		return ""
@@ -140,7 +139,8 @@ func (c *Case) describePostponement(delay history.Postponement) string {
 	return c.tr("%s, %s: due date postponed by %s of working time, %s.", at, cause.title, amount, attester)
 }
 
-// postponement describes, for display, the event that postponed a case's legal due date.
+// postponement describes, for display, the event that postponed a case's legal due date. The event may have happened in
+// an earlier case for the same application.
 type postponement struct {
 	at     time.Time // zero if all that is known is that it happened in an earlier case
 	title  i18n.Text // a label for the event in a list
@@ -159,8 +159,8 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 		return postponementAfter(c.EarlierCases[len(c.EarlierCases)-1], e.At)
 	}
 
-	// Find what the case waited for. If the postponement has no new due date (To) yet, entry e began the wait. If it
-	// has one, e ended the wait, so look at the case as it was before e.
+	// Find what the case waited for. If the new due date is not known yet, entry e began the wait. Otherwise e ended
+	// the wait, so look at the case as it was before e.
 	wait := procedure.WaitsFor(e.Wait)
 	if e.Before != nil && !delay.To.IsZero() {
 		wait = e.Before.Wait
@@ -172,12 +172,12 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 	return postponement{at: e.At, title: title, reason: reason}
 }
 
-// inheritedPostponement explains a postponement of the due date that happened before this case was opened. An
-// application has earlier cases if it was transferred or filed again. The argument is the date to which the due date
-// was postponed.
+// inheritedPostponement explains a postponement that happened before this case was opened. That is possible because an
+// application gets a new case each time it is transferred or filed again. The argument is the due date after the
+// postponement.
 //
-// This case's journal has the date, but not the cause. If an earlier case started with that due date, the cause is the
-// transfer or refiling that opened it. Otherwise the result has only a generic reason.
+// If one of the earlier cases started with that due date, the cause is the transfer or refiling that opened it.
+// Otherwise the cause is unknown, and the result gives a generic reason.
 func (c *Case) inheritedPostponement(to time.Time) postponement {
 	for i := 1; i < len(c.EarlierCases); i++ {
 		if slices.ContainsFunc(c.EarlierCases[i].FirstDues, to.Equal) {
@@ -187,9 +187,9 @@ func (c *Case) inheritedPostponement(to time.Time) postponement {
 	return postponement{reason: i18n.T("an earlier case was given more time")}
 }
 
-// postponementAfter describes a postponement of the due date that was caused by a transfer or by filing the application
-// again. Either opens a new case, in which the time limit starts afresh. The arguments are the case that had ended, and
-// the time at which the new case began.
+// postponementAfter describes how a due date was postponed when a case was transferred or its application was filed
+// again. Either action opens a new case, whose time limit can start afresh. The arguments are the old case and the time
+// at which the new case began.
 func postponementAfter(earlier ChainCase, at time.Time) postponement {
 	if earlier.Outcome == procedure.Transferred {
 		return postponement{at, i18n.T("Transfer from %s", earlier.DistrictTitle), i18n.T("the case was transferred")}

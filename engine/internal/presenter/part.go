@@ -19,15 +19,15 @@ import (
 // [Case.Parts]. A Part is always open, and its History is loaded.
 type Part struct {
 	*Case
-	// Child is the ID of the top-level case's direct child that leads to this part. It is the part's own ID if the part
-	// is a direct child.
+	// Child is the ID of the first case on the path from the top-level case down to this part. For a child it is the
+	// part's own ID, and for a grandchild it is the ID of the part's parent.
 	Child string
 }
 
 // MayNeedApplicant reports whether an open case lacks documents, or is waiting for the applicant to act.
 //
 // It is a cheap first check that needs no history. If it returns true, load the history and call [Case.NeedsApplicant],
-// which excludes a result that only awaits collection.
+// which rules out cases where the applicant has only to collect the result.
 func MayNeedApplicant(f *casefile.Case) bool {
 	awaitsApplicant := f.Wait == procedure.WaitsForApplicant && !f.Supplied
 	return !f.Ended() && (len(f.Lacks) > 0 || awaitsApplicant)
@@ -74,8 +74,8 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	slip.Procedure = root.Machine.Title.In(c.Lang)
 	slip.Desk = root.desk()
 
-	// Always drop the child's values, even if the root's cannot be read, because they would be taken for the root's.
-	// Keep the child's applicant and contact details where the root has none, so that the slip still has an addressee.
+	// The child's field values would look like the root's, so drop them even if the root cannot be read. Keep the
+	// child's applicant and contact details as a fallback, so that the slip has an addressee.
 	slip.Values = nil
 	if root.IsReadable {
 		address, phone, resultBy := root.contact()
@@ -86,16 +86,15 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 		slip.Values = root.entered()
 	}
 
-	// A request for documents keeps its own due date, by which the applicant must answer. It shows when the application
-	// was received, so take that time from the root. A receipt, by contrast, keeps the time of what it acknowledges.
+	// A request for documents shows when the application was received, so take that time from the root. Its due date is
+	// the applicant's deadline for answering, and stays unchanged.
 	if slip.Kind == view.SlipSupplement {
 		slip.Received = root.slipTime(root.History.Calendar, root.firstReceived())
 		return
 	}
 
-	// A child case cannot change the date that the applicant was promised, so show the root's due date at the time of
-	// issue. That is the date just before the root's next entry or, if there is no such entry, the current date of the
-	// root's timers.
+	// Other slips show when the result is due. A child case cannot change that date, so take it from the root as it was
+	// when the slip was issued.
 	rootThen := root.History.Case
 	for i := range root.History.Entries {
 		if e := &root.History.Entries[i]; e.At.After(issued) {

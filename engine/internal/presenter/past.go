@@ -36,8 +36,8 @@ func (d *District) OfficerAt(officer string, at time.Time) string {
 	return cmp.Or(d.NameAt(officer, at), officer)
 }
 
-// present returns a time just after the last record in d.ConfigLog, for looking up current names. In a query about the
-// past, the log ends at the query's time, so the lookup gives the names of that time although d.Names has today's.
+// present returns the time to use for looking up current names: just after the last record in d.ConfigLog. In a query
+// about the past, the log is cut off at the requested time, so the lookup gives the names of that time.
 func (d *District) present() time.Time { return d.ConfigLog.At.Add(calendar.Tick) }
 
 // officer returns the current name of an officer, or the ID if the name is unknown.

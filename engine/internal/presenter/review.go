@@ -14,7 +14,8 @@ type Review struct {
 	// Found lists the findings that arose in the period. If the period is the current one and the case is unresolved,
 	// Found also includes earlier findings.
 	Found []finding.Finding
-	// Open lists the findings in Found that need an explanation and have none. Unanswered counts them by family.
+	// Open lists the findings in Found that need an explanation and have none. Unanswered counts them by kind of
+	// problem.
 	Open       []finding.Finding
 	Unanswered map[finding.Family]int
 	// Blamed lists the units that passed the buck in the period. The report leaves them out when it names the units
@@ -65,9 +66,10 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	return review, nil
 }
 
-// foundUntil returns the findings (suspicious patterns) that the case had at the end of a reporting period. It uses
-// hindsight, as [finding.Survey] does: later calendar corrections apply, and so do later decisions to excuse a delay.
-// It also drops findings that have since been refuted.
+// foundUntil returns the findings (suspicious patterns) that the case had at the end of a reporting period.
+//
+// Like [finding.Survey], it takes into account what has happened since, such as a corrected calendar or a decision to
+// excuse a delay.
 func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	// The period has not ended, so the case's current findings apply.
 	if !end.Before(c.Now) {
@@ -89,7 +91,8 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
 	found := finding.Find(c.ConfigLog, past)
-	// A voided case's replacement takes over its time, so drop findings such as lateness from the voided case.
+	// If the case was voided and replaced, its time counts towards the replacement. So drop findings such as lateness
+	// here.
 	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)
 	}

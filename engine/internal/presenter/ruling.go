@@ -14,7 +14,7 @@ import (
 )
 
 // rulingAction returns the display text for a journal entry that records or revokes a ruling. A ruling is a unit head's
-// decision to excuse a period of delay or charge it to a unit. entry.Ruling must not be nil.
+// decision to excuse a delay or to blame a unit for it. entry.Ruling must not be nil.
 func (c *Case) rulingAction(entry *journal.Entry) string {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {
@@ -32,9 +32,11 @@ func (c *Case) rulingAction(entry *journal.Entry) string {
 	return c.tr("Ruling: %s is excused", period)
 }
 
-// rulingsOfVoidedCase returns a note for each ruling (a head's decision to excuse or reassign a delay) that this case
-// inherited from a voided case that it replaces. Such rulings affect this case's time breakdown, but readers cannot
-// find them in its journal.
+// rulingsOfVoidedCase returns a note for each ruling that this case has inherited. A ruling is a head's decision on
+// who, if anyone, is to blame for a delay.
+//
+// A case that replaces a voided case inherits its rulings. They affect the new case's time breakdown, but readers
+// cannot find them in its journal.
 func (c *Case) rulingsOfVoidedCase() []string {
 	var inherited []*journal.Entry
 	for _, span := range c.Breakdown().Spans {
@@ -51,25 +53,24 @@ func (c *Case) rulingsOfVoidedCase() []string {
 	})
 }
 
-// RulingPreview shows how a proposed ruling would change the overrun (time beyond a step's budget) that is charged to
-// each party. A ruling is a head's decision to excuse a delay or charge it to a unit, or to revoke such a decision.
-// c.History must be loaded.
+// RulingPreview shows how a proposed ruling would change the amount of delay that is blamed on each party. In a ruling,
+// the head of a unit excuses a delay, blames it on a unit, or revokes an earlier ruling. c.History must be loaded.
 func (c *Case) RulingPreview(ruling *journal.Ruling) *view.Preview {
 	return c.changeOfCharges(chargesOf(c.Breakdown()), chargesOf(c.Breakdown().After(ruling)))
 }
 
-// RulingEffects lists how a recorded ruling changed the delay that is charged to each unit or officer. A ruling is a
-// head's decision to excuse a delay or charge it to a unit. The argument is the ruling's journal entry. c.History must
-// be loaded.
+// RulingEffects lists how a recorded ruling changed each unit's or officer's share of the blame for delay. In a ruling,
+// a unit's head decides that nobody is to blame for a delay, or that a particular unit is. The argument is the ruling's
+// journal entry. c.History must be loaded.
 //
 // For a ruling that is only proposed, use [Case.RulingPreview].
 func (c *Case) RulingEffects(entry *journal.Entry) []view.Effect {
 	return c.changeOfCharges(chargesOf(c.Breakdown().Without(entry)), chargesOf(c.Breakdown())).Effects
 }
 
-// changeOfCharges compares the delay that is charged to each party, such as an officer or a unit, before and after a
-// head's ruling. The preview has an "old → new" line for each party whose time differs, or a single line that says that
-// nothing changes.
+// changeOfCharges previews a ruling, in which a unit head decides who is to blame for a delay. The arguments give each
+// party's share of the delay before and after the ruling. The result has an "old → new" line for each share that
+// changes, or a single line saying that none does.
 func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview {
 	doc := &view.Preview{Dues: []view.MovedDue{}, Confirmers: []view.Person{}}
 	isListed := map[attribution.Party]bool{}
@@ -111,9 +112,9 @@ func timeOf(charges attribution.Charges, party attribution.Party) time.Duration 
 	return 0
 }
 
-// addRulingChoices fills in the selection fields of the form for a ruling, which is a head's decision to excuse a delay
-// or charge it to a unit. The choices are the officers who have held the case, and the earlier rulings that are still
-// in force. c.History must be loaded.
+// addRulingChoices fills in the selection fields of the form for a ruling. In a ruling, the head of a unit excuses a
+// delay or blames it on a unit. One field lists the officers who have held the case, and another lists the rulings that
+// are still in force. c.History must be loaded.
 func (c *Case) addRulingChoices(doc *view.Option) {
 	for i := range doc.Form {
 		switch field := &doc.Form[i]; field.Name {
@@ -131,8 +132,8 @@ func (c *Case) addRulingChoices(doc *view.Option) {
 // holdingOfficers returns the officers who have held the case, as choices for a form, in the order in which they first
 // held it. It omits an officer who held the case for no time at all.
 //
-// A head's ruling can charge an officer's time to somebody else, so holdingOfficers reads Span.Unruled, which ignores
-// rulings.
+// A head can rule that somebody else is to blame for an officer's delay. holdingOfficers reads Span.Unruled, which
+// ignores such rulings.
 func (c *Case) holdingOfficers() (choices []view.Choice) {
 	isListed := map[string]bool{}
 	for _, span := range c.Breakdown().Spans {
@@ -145,11 +146,11 @@ func (c *Case) holdingOfficers() (choices []view.Choice) {
 	return choices
 }
 
-// OfferRulings marks the rulings that an officer may make or revoke, so that a page can offer those actions. A ruling
-// is a head's decision to excuse a delay or charge it to a unit.
+// OfferRulings adds to doc the rulings that an officer may make or revoke, so that a page can offer those actions. In a
+// ruling, a unit's head decides that nobody is to blame for a delay, or that a particular unit is.
 //
-// It fills in doc.Revocable, and suggests a ruling for each step on which the officer may rule. The doc parameter must
-// be this case's own time breakdown, and not that of a child case.
+// It fills in doc.Revocable, and suggests a ruling for each step on which the officer may rule. The breakdown in doc
+// must be this case's own, and not that of a child case.
 func (c *Case) OfferRulings(doc *view.TimeBreakdown, officer string) {
 	own := c.Breakdown()
 	for _, seq := range doc.Rulings {
@@ -173,13 +174,15 @@ func (c *Case) OfferRulings(doc *view.TimeBreakdown, officer string) {
 // localMinute is the layout of a date and time in a form field.
 const localMinute = "2006-01-02T15:04"
 
-// proposeRuling returns suggested values for the form in which a head excuses a delay (a ruling). The suggestion is a
-// period within one step (row) of the case's time breakdown. The author is the head who would make the ruling. The
-// result is nil if the author may not rule on any part of the step.
+// proposeRuling returns default values for the form on which a unit head excuses a delay. The author parameter is that
+// head, and row is one step of the case's time breakdown. It proposes the first of these periods that the head is
+// allowed to excuse:
 //
-// The first choice is the whole step, limited to the officer who held the case longest (HeldBy). That is not possible
-// if other steps lie in between, or if the author does not supervise every unit involved. The second choice is the
-// longest single interval (span) on which the author may rule.
+//   - The whole step, counting only the time of the officer who held the case longest. This is skipped if it would also
+//     excuse time in another step.
+//   - A single interval of the step, longest first.
+//
+// The result is nil if there is no such period.
 func proposeRuling(a *attribution.Breakdown, row *attribution.Row, author string) *journal.Ruling {
 	var proposals []journal.Ruling
 	longestFirst := func(x, y *attribution.Span) int { return cmp.Compare(y.Time, x.Time) }
@@ -211,8 +214,8 @@ func proposeRuling(a *attribution.Breakdown, row *attribution.Row, author string
 	return nil
 }
 
-// coversOtherRow reports whether a ruling (a decision to excuse or reassign a period of delay) would affect working
-// time outside the given row. Each row is one step of a case's time breakdown.
+// coversOtherRow reports whether a ruling would affect working time outside the given row. A ruling decides who, if
+// anybody, is to blame for a period of delay. Each row is one step of a case's time breakdown.
 func coversOtherRow(a *attribution.Breakdown, row *attribution.Row, ruling *journal.Ruling) bool {
 	isCovered := func(span *attribution.Span) bool { return span.Time > 0 && span.IsCoveredBy(ruling) }
 	return slices.ContainsFunc(a.Rows, func(other *attribution.Row) bool {
@@ -220,11 +223,11 @@ func coversOtherRow(a *attribution.Breakdown, row *attribution.Row, ruling *jour
 	})
 }
 
-// longestAssignee returns the ID of the officer who held the case for the most working time during one step (row) of
-// its time breakdown. It returns "" if no officer held the case during working time.
+// longestAssignee returns the ID of the officer who held the case for the most working time during the given step. It
+// returns "" if no officer held the case during working time.
 //
-// A head's ruling can charge an officer's time to somebody else, so longestAssignee reads Span.Unruled, which ignores
-// rulings.
+// A unit head can later shift the blame for a delay away from the officer who held the case. longestAssignee reads
+// Span.Unruled, which ignores such decisions.
 func longestAssignee(row *attribution.Row) (longest string) {
 	held := map[string]time.Duration{}
 	for _, span := range row.Spans {

@@ -48,8 +48,8 @@ func (c *Case) LogbookRow() view.SlipCase {
 		}
 		row.Notes = []string{ending}
 	} else if c.Ending().IsRefusal {
-		// The case stays open until the refusal is collected. Without this note, the date in Decided would look like
-		// that of a result.
+		// The case stays open until the refusal is collected. Without this note, the decision date would suggest that
+		// the application was granted.
 		row.Notes = []string{c.tr("Refused")}
 	}
 

@@ -84,7 +84,8 @@ func (c *Case) makeNotice(slip *view.Slip, e *journal.Entry) {
 	slip.Values = c.fields(c.enteredDates(e))
 	slip.Reason = c.noticeReason(e)
 
-	// On any other notice, the applicant could mistake the result's due date for the day on which to come or to pay.
+	// Hide the result's due date unless it was extended, because the applicant could mistake it for the day on which to
+	// come or to pay.
 	extendsResult := func(change sla.Change) bool { return change.Kind == sla.Extend && change.Timer != sla.StepTimer }
 	if !slices.ContainsFunc(e.TimerChanges, extendsResult) {
 		slip.Due = ""

@@ -23,9 +23,8 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	hist := c.History
 	handed := c.caseAtSeq(to.Seq - 1)
 	due := hist.DueOf(&handed.StepTimer)
-	// The step's due date may have been corrected or extended since the handover. Use the new date if the handover
-	// missed either date. If it met both, keep the old date, so that a later extension cannot turn "On time" into
-	// "Early".
+	// The step's due date may have been corrected or extended since the handover. Use the new date, unless the handover
+	// met both dates: a later extension must not turn "On time" into "Early".
 	if corrected := c.correctedStepDue(to.Seq - 1); isPast(due, to.At) || isPast(corrected, to.At) {
 		due = corrected
 	}
@@ -64,11 +63,9 @@ func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 	return !isOpening && isAtWork(c.caseAtSeq(period.Seq)) && isPast(c.correctedStepDue(period.Seq), period.At)
 }
 
-// keptBeyondBudget reports whether a unit kept the case for longer than the step's full time budget, counted from when
-// the case reached the unit. It is used to judge a unit that got the case when the step was already late.
-//
-// The budget is the step's time limit, without any deduction for earlier visits to the step (Balance.Whole). If the
-// limit runs until a date (Until), the budget is the working time from the step's start to its due date.
+// keptBeyondBudget reports whether a unit kept the case too long, given that the step was already late when the case
+// reached it. The unit is allowed the step's full time limit again, counted from the case's arrival. If that limit is a
+// date, the unit is allowed the working time from the step's start to that date.
 //
 // The first argument is the period for which this unit had the case, and the second is the next unit's period.
 func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
@@ -108,9 +105,8 @@ func (c *Case) correctedStepDue(seq int64) time.Time {
 	return c.History.DueOf(&step)
 }
 
-// lastOfVisit returns the sequence number of the last journal entry after which the case was still in the same visit as
-// after entry seq. A visit lasts from when a case enters a state until it leaves. The latest parameter is an upper
-// bound on the result.
+// lastOfVisit finds where a visit (one stay of the case in a state) ends. Starting at journal entry seq, it returns the
+// sequence number of the last entry before the case left that state. The second argument caps the result.
 //
 // The step timer starts afresh in each visit, so its Run number identifies the visit.
 func (c *Case) lastOfVisit(seq, latest int64) int64 {

@@ -9,14 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// IsSupplement reports whether files that are uploaded for the named document should be added to its existing files,
-// instead of replacing them. The file parameter is the state of the case.
+// IsSupplement reports whether an upload should be added to the named document's existing files, instead of replacing
+// them. That requires all of the following:
 //
-// Files are added only while the case is waiting for the applicant, or has just received the requested documents
-// (Supplied). The document must also be the applicant's: part of the application, sent by the applicant, or requested
-// from them (Lacks). The office's own documents, such as a draft, are replaced.
-//
-// The transition is nil for a built-in command, such as a correction, which always replaces.
+//   - The case is waiting for the applicant, or has just received the requested documents.
+//   - The document is the applicant's: part of the application, sent by them, or requested from them.
+//   - The transition is not nil. It is nil for a built-in command, such as a correction.
 func IsSupplement(m *procedure.Machine, file *casefile.Case, transition *procedure.Transition, document string) bool {
 	isAwaited := file.Wait == procedure.WaitsForApplicant || file.Supplied
 	if transition == nil || !isAwaited {

@@ -59,8 +59,10 @@ func (b *timelineBuilder) addChain() {
 }
 
 // markTransfersBack sets Returned on each timeline segment that begins with a transfer back to a district that had the
-// application before. For example, on the route from district A to B and back to A, it marks the second stay in A. The
-// timeline must begin with one segment for each earlier case, as added by addChain.
+// application before. For example, on the route from district A to B and back to A, it marks the second stay in A.
+//
+// Each transfer opens a new case. The timeline must begin with one segment for each of the application's earlier cases,
+// as added by addChain.
 func (b *timelineBuilder) markTransfersBack() {
 	for i, earlier := range b.c.EarlierCases {
 		if earlier.Outcome != procedure.Transferred || i+1 == len(b.Segments) {

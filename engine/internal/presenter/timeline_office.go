@@ -7,15 +7,15 @@ import (
 )
 
 // addStayAtOffice draws a stay in the timeline chart. A stay is a period during which another office was doing steps of
-// the case. The before parameter is the period that was drawn last, or nil.
+// the case. The first argument is the period that was drawn last, or nil.
 //
 // If the reader may see that office's steps, each step is drawn in the lane (chart row) of the unit that did it.
 // Otherwise the stay is a single bar in a lane for the whole office.
 func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {
-		// Skip a request (the child case in which the office works) if it is unreadable, or if it is confidential and
-		// this case is not. Skip every request if staff details are hidden, because the steps would reveal overruns.
+		// Each request is a child case in which the office worked. Draw its steps only if the reader may see them. If
+		// staff details are hidden, the steps are too, because they would reveal delays.
 		if b.c.showsStepsOf(request) && !b.hidesStaff {
 			segments = append(segments, b.officeSteps(request, stay)...)
 		}
@@ -32,16 +32,16 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 		segment.Entry = stay.Entry
 		b.Lanes[segment.Lane].Used += b.c.History.Calendar.Between(segment.From, segment.To)
 
-		// appendSegment merges adjacent segments that look alike, but separate visits to a state must stay apart. These
-		// segments all belong to one visit, so only the first segment can begin a new visit.
+		// Let appendSegment merge this segment into the previous one, unless the case entered a state in between (a new
+		// visit). That can happen only before the first segment.
 		isSameVisit := i > 0 || (before != nil && before.Visit == stay.Visit)
 		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
 	}
 }
 
-// officeSteps returns timeline bars for the steps that another office did for the case. The request parameter is the
-// child case in which that office worked, and its Breakdown must not be nil. The stay parameter is the period to draw,
-// and the bars are clipped to it.
+// officeSteps returns timeline bars for the steps that another office did for the case. The first argument is the child
+// case in which that office worked, and its Breakdown must not be nil. The second is the period to draw, and the bars
+// are clipped to it.
 func (b *timelineBuilder) officeSteps(
 	request *attribution.Request, stay *attribution.Span,
 ) (segments []view.TimelineSegment) {
@@ -49,8 +49,8 @@ func (b *timelineBuilder) officeSteps(
 		step := &request.Breakdown.Spans[i]
 		from := calendar.Later(step.From, stay.From)
 		to := calendar.Earliest(step.To, stay.To)
-		// Skip time outside the period. Also skip time when the request was in no step, as between a wrong answer and
-		// the reopening of the request.
+		// Skip time outside the period. Also skip time when the child case was in no step, as between its ending and a
+		// reopening.
 		if !from.Before(to) || step.Visit == nil {
 			continue
 		}
@@ -61,9 +61,8 @@ func (b *timelineBuilder) officeSteps(
 		lane := b.laneOf(laneKey{party: unit, isAsked: true}, to)
 		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
 
-		// Mark when the step went over its time limit, unless that happened after this segment. The row holds the
-		// step's totals in the request's time breakdown. Its OverAt is zero if the step was on time. Time in which the
-		// request was suspended belongs to no row.
+		// Mark when the step exceeded its time limit, unless that was after this segment. RowOf returns the step's
+		// totals, or nil while the request was suspended.
 		if row := request.Breakdown.RowOf(step); row != nil && row.OverAt.Before(to) {
 			segment.OverAt = row.OverAt
 		}

@@ -104,7 +104,8 @@ func (c *Case) ApplicantField() string {
 }
 
 // ApplicantNumberField returns the name of the field that holds the applicant's personal identification number, or ""
-// if there is no such field. By convention, this is the first personal field of that type on the application form.
+// if there is no such field. By convention, this is the first field on the application form that has the type
+// [procedure.PersonalNumber] and is marked as personal data.
 func (c *Case) ApplicantNumberField() string {
 	return record.FirstPersonal(c.Definition, c.Machine, procedure.PersonalNumber)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// addChain adds links to the other cases of the same application to a case's response. An application gets a new case
+// addChain fills in the links from a case to the other cases of the same application. An application gets a new case
 // whenever it is transferred or filed again. The links lead to the earlier cases and, if this case was transferred, to
 // the next one.
 //
@@ -99,9 +99,8 @@ func (c reader) districtsWithCopies(ctx context.Context, file *casefile.Case, er
 	own := record.CaseKey(file.District, file.ID)
 	pending := transferPartners(file)
 
-	// Search in two ways. ApplicationAt lists the application's cases, including replacements of voided cases, but
-	// stops before a case that cannot be read. The loop below follows the transfers from case to case. If ApplicationAt
-	// fails, that loop alone is used.
+	// Also start from the cases that ApplicationAt lists, which include replacements of voided cases. That list may be
+	// incomplete or fail to load, so the loop below still follows each case's transfers.
 	application, _ := c.ApplicationAt(ctx, own)
 	for _, other := range application.Cases {
 		pending = append(pending, journal.CaseRef{District: other.District, Case: other.ID})
@@ -141,7 +140,8 @@ func transferPartners(file *casefile.Case) (partners []journal.CaseRef) {
 }
 
 // readCopy checks whether personal data that was erased from one case still exists in another case of the same
-// application. It takes the key of that other case, and the journal entry of the erasure.
+// application. Such copies arise when an application is transferred. The arguments are the key of that other case, and
+// the journal entry of the erasure.
 //
 // It returns the other case, and whether that case holds a copy. If the case cannot be read, readCopy returns nil and
 // true, because a copy cannot be ruled out.
@@ -159,9 +159,8 @@ func (c reader) readCopy(ctx context.Context, key store.Key, erasure *journal.En
 	}
 
 	return loaded.Case, slices.ContainsFunc(erasure.Documents, func(erased journal.Document) bool {
-		// A transfer copies each value with its salted hash (Commitment), but a later correction changes the hash. So
-		// match by the value's name too. The exception is the reason written with an entry, which a transfer does not
-		// copy.
+		// Match by name as well as by hash (Commitment), because the copy may have been corrected since the transfer.
+		// Do not match officers' written reasons (NeedReason) by name, because a transfer does not copy them.
 		hasName := slices.ContainsFunc(private, func(p store.PrivateValue) bool { return p.Name == erased.Name })
 		return record.Find(private, erased.Commitment) != nil || (hasName && erased.Name != procedure.NeedReason)
 	})

@@ -19,9 +19,8 @@ func (c reader) hideStaffing(ctx context.Context, doc *view.CaseDetail, describe
 		return nil
 	}
 
-	// Remove the time breakdown and the full timeline, because they show leave and vacant posts. Remove the pending
-	// correction, because it names the heads who may confirm it. Clear IsDeferred along with Vacant, because it only
-	// says why a child is vacant.
+	// The time breakdown, the full timeline and the children's Vacant and IsDeferred flags reveal leave or vacant
+	// posts. A pending correction names the heads who may confirm it.
 	doc.Breakdown = nil
 	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
 	doc.Pending = nil

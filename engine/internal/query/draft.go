@@ -165,9 +165,9 @@ func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[st
 		return nil, err
 	}
 
-	// Drafts are stored by officer id, and the same id may mean another person in an unrelated district. The permission
-	// check above should already exclude such callers, so this is only a safeguard. The server's operator is exempt,
-	// because its drafts use the empty id, which no officer has.
+	// As a safeguard, require the caller to belong to the case's district. Drafts are stored by officer id, and two
+	// districts may use the same id for different people. The server's operator is exempt, because no officer shares
+	// its empty id.
 	belongs, err := call.Rights.BelongsTo(ctx, key.District)
 	if err != nil {
 		return nil, err

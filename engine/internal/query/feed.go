@@ -38,8 +38,8 @@ func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit in
 		return nil, errs.New(errs.ErrInvalid, "the number of entries to read (limit) must be at least 1")
 	}
 
-	// Read the current epoch (the generation of the database) before the entries. Otherwise, if a restore happened
-	// between the two reads, entries that it lost would be labelled with the new epoch.
+	// Each event's ID includes the database's epoch, which changes at every restore. Read the epoch before the entries.
+	// Otherwise a restore in between could give the new epoch to entries that no longer exist.
 	state, err := call.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return nil, err

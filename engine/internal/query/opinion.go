@@ -102,8 +102,8 @@ func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry
 	return nil
 }
 
-// putsQuestion reports whether an entry that asks another office for its opinion has a question that this office may
-// read. The question is the reason that an officer wrote with the entry.
+// putsQuestion reports whether a journal entry that requests another office's opinion includes a question to show to
+// that office. The officer writes the question in the entry's Reason.
 //
 // Entries from before edition 6 of the engine's rules are excluded. The forms of that time did not warn officers that
 // another office would read the text.
@@ -162,9 +162,9 @@ func isAnswer(outcome procedure.Outcome) bool {
 	return outcome == procedure.Done || outcome == procedure.Refused
 }
 
-// opinionAnsweredIn finds the child case that holds the files of another office's opinion. The parent's journal records
-// the arrival of each opinion in an entry. The entry parameter is the sequence number of such an entry as text, like
-// the "5" in the file name "report@5".
+// opinionAnsweredIn returns the child case in which another office gave an opinion, given the parent's journal entry
+// that recorded the answer. The last argument is that entry's sequence number as text, such as the "5" in the file name
+// "report@5".
 //
 // The result is nil if that entry records no opinion, or if the caller may not open the opinion's files.
 func (c reader) opinionAnsweredIn(parent *presenter.Case, entry string) *casefile.Child {
@@ -178,8 +178,8 @@ func (c reader) opinionAnsweredIn(parent *presenter.Case, entry string) *casefil
 }
 
 // openAnswerFile opens a file that another office attached when it gave its opinion on a case. The office answers in a
-// child case, which the caller passes in. The fileRef parameter names the file: "report" is the first file of that
-// document, and "report.2" is the second.
+// child case, which the caller passes in. For a document named "report", fileRef is "report" for the first file and
+// "report.2" for the second.
 func (c reader) openAnswerFile(
 	ctx context.Context, child *casefile.Child, fileRef string,
 ) (*upload.AttachmentFile, error) {
@@ -217,11 +217,11 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 	return answer, errmap.Wrap(err)
 }
 
-// isTransitionInput reports whether the named document can be submitted with some transition of a procedure, other
-// than the opening.
+// isTransitionInput reports whether the named document can be submitted with some transition of a procedure, other than
+// the opening.
 //
-// When an office is asked for an opinion, the request's own documents arrive with the opening. The office attaches its
-// answer in a later transition. So this test picks out the documents of the answer.
+// It identifies the documents that an office attaches to its opinion. Asking for an opinion opens a case at that
+// office. The asker's documents arrive with the opening, and the office's own with a later transition.
 func isTransitionInput(m *procedure.Machine, document string) bool {
 	for _, state := range m.States {
 		for _, transition := range state.Transitions {

@@ -8,9 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rulingEffects reports how a ruling changed the delay charged to each party. A ruling is a head's decision to excuse a
-// delay or charge it to a unit. The result is nil if entry neither makes nor revokes a ruling. It is also nil if the
-// journal cannot be read, because the entry is already committed and the command must not appear to have failed.
+// rulingEffects reports how a ruling changed each party's share of a case's delay. In a ruling, a unit head decides
+// who, if anyone, is to blame for a delay.
+//
+// The result is nil if the entry neither makes nor revokes a ruling. It is also nil if the journal cannot be read,
+// because the entry is already committed and the command must not appear to have failed.
 func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry *journal.Entry) []view.Effect {
 	if entry.Ruling == nil {
 		return nil
@@ -25,8 +27,8 @@ func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry 
 	return current.RulingEffects(entry)
 }
 
-// isPossibleRuling reports whether option is the built-in action of making a ruling, and the caller may take it now. A
-// ruling is a head's decision to excuse a delay or charge it to a unit.
+// isPossibleRuling reports whether the given option is the built-in action of making a ruling, and the caller may take
+// it now. In a ruling, a unit's head decides which unit, if any, is to blame for a delay.
 func isPossibleRuling(option view.Option) bool {
 	return option.Event == journal.EventRule && option.Builtin && option.Possible
 }

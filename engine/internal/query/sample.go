@@ -40,8 +40,8 @@ func withCheckpointedBounds(s view.Sampling) *view.Sampling {
 // checkSample validates a query that asks for a random sample of cases. An auditor must be able to reproduce the
 // sample, so checkSample returns ErrInvalid for options that would prevent this, such as a missing seed.
 //
-// A sample can be limited to a fixed first part of each district's log (UpTo). It may then filter on changing data,
-// such as a case's state, only if the query is about a past time (c.IsPast).
+// A sample that is pinned to a log position (UpTo) must not filter on data that can still change, such as a case's
+// state. A query about a past time is exempt.
 func (c reader) checkSample(query *view.Query) error {
 	if query.Report.Sample.Size < 1 || query.Report.Sample.Seed == "" {
 		return errs.New(errs.ErrInvalid, "to draw a random sample of cases, give both a size and a seed")
@@ -120,7 +120,8 @@ func (c reader) draw(ctx context.Context, district string, query *view.Query) ([
 		return nil, nil, err
 	}
 
-	// Cases in different districts can have the same number, and so the same rank. Break such ties by district.
+	// A candidate's rank is a hash of the seed and the case number. Cases in different districts can have the same
+	// number, so break ties by district.
 	slices.SortFunc(candidates, func(a, b candidate) int {
 		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
 	})
@@ -206,8 +207,8 @@ func (c reader) checkpointedCandidates(
 	return candidates, nil
 }
 
-// checkpointedCases reads the first size entries of a district's log, and returns how many of them belong to each case.
-// The log parameter is the district's name.
+// checkpointedCases reads the first entries of a district's log, and returns how many of them belong to each case. It
+// takes the district's name and the number of entries to read.
 //
 // A checkpoint is a hash of the log that was saved earlier. If one of the given checkpoints covers exactly these
 // entries, checkpointedCases verifies them against it. It returns ErrConflict if a hash differs, or if the log has too
@@ -223,8 +224,7 @@ func (c reader) checkpointedCases(
 
 	agrees := tree.N == size
 	for _, checkpointed := range checkpoints {
-		// Skip a checkpoint of another district or size, because its hash is not comparable. Sizes can differ if the
-		// query has several checkpoints of one district; the last of them sets the bound.
+		// Skip a checkpoint of another district or log length, because its hash is not comparable.
 		if checkpointed.District != log || checkpointed.Log.N != size {
 			continue
 		}

@@ -36,8 +36,8 @@ func Damaged(ctx context.Context, s store.Store, district string, ids []uuid.UUI
 // AllDamaged returns the ids of all the cases in a district that have missing or altered journal entries. It is
 // expensive, because it reads every journal.
 func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUID, error) {
-	// Read the log's length before the rows. Otherwise, entries written in between would look as if their case had lost
-	// its row.
+	// Each case has one database row, and the rows are compared with the log's length below. Read the length first.
+	// Otherwise entries written in between would suggest that a row is missing.
 	heads, err := s.Districts(ctx, district)
 	if err != nil {
 		return nil, err

@@ -25,9 +25,10 @@ const (
 // their words in reverse order.
 const reversedWordsEdition = 7
 
-// IsSearchable reports whether a field's values are added to the search index. That is so if the procedure declares the
-// field as searchable. The field that holds the result's reference number, such as a permit number, needs no
-// declaration unless it is personal data.
+// IsSearchable reports whether a field's values are added to the search index. Two kinds of field are indexed:
+//
+//   - those that the procedure declares as searchable
+//   - the number of the issued document, such as a permit number, if it is not personal data
 func IsSearchable(field procedure.Field) bool {
 	return field.Search || (field.Name == procedure.ResultNumber && !field.Personal)
 }
@@ -43,8 +44,8 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 		}
 
 		value := data[i].Input().Text
-		// Lists filter by the exact value of a field that is declared searchable. The result number needs no
-		// declaration, and gets its own record so that commands can detect a duplicate number.
+		// Index the exact value, so that lists can filter by it. The number of the document that the case issues, such
+		// as a permit, gets a separate record that is used to detect duplicates.
 		if field.Search {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldExactMark + name,
@@ -64,8 +65,8 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 				Value: words[0].Value,
 			})
 		}
-		// Index the words in reverse too, so that a value can be found by its ending: "Sao Khuê" finds "Hộ kinh doanh
-		// Sao Khuê".
+		// The index is searched by prefix, so also store the words in reverse order. A value can then be found by its
+		// ending: "Sao Khuê" finds "Hộ kinh doanh Sao Khuê".
 		if field.Search && len(words) > 1 {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldReversedMark + name,
@@ -136,17 +137,22 @@ func originSearchValues(origin journal.Origin) []store.PrivateValue {
 }
 
 // FirstNumberSearchText returns the search index key that finds a case by its application's original case number, for
-// example after a transfer. Only the last ten digits (the date and the serial number) are used, because people often
-// omit the office's code. The key begins with a control character, so that ordinary text searches cannot match it.
+// example after a transfer.
+//
+// A case number is normally an office's code followed by ten digits: a date and a serial number. Only the last ten
+// digits or letters are used, because people often omit the code. The key begins with a control character, so that
+// ordinary text searches cannot match it.
 func FirstNumberSearchText(number string) string {
 	const dayAndCountLength = len("2612010001")
 	folded := i18n.Fold(number)
 	return "\x05" + folded[max(0, len(folded)-dayAndCountLength):] + "\x00"
 }
 
-// FirstKeySearchText returns the search index text that finds a case by its application's original key, for example
-// after a transfer. A key is a client's own reference for a case. It is hashed, because it may be too long for the
-// index. The text begins with a control character, so that ordinary text searches cannot match it.
+// FirstKeySearchText returns the text under which a case is indexed by its first key. That key is the client's own
+// reference, given when the application was first filed. It still finds the case after a transfer, for example.
+//
+// The key is hashed, because it may be too long for the index. The text begins with a control character, so that
+// ordinary text searches cannot match it.
 func FirstKeySearchText(key string) string {
 	return "\x06" + deriveID("first key", norm.NFC.String(key)).String()
 }

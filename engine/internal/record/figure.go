@@ -11,12 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// OriginalDueStep marks a special line in a case's stored statistics. An ordinary line (store.Figure) has a state's
-// name, or "", in its Step field. The special line has this prefix there instead. Its Party field holds the case's
-// encoded [Days], the dates on which the case counts in each statistic.
+// OriginalDueStep is the prefix that marks a special store.Figure (a line of a case's stored statistics). Ordinary
+// figures record delays, but this one records dates. It gives two fields a different meaning:
 //
-// Once the case is late or resolved, a status is appended to the prefix, as in "promise:kept". It says whether the case
-// met its original due date, the first date that the applicant was given.
+//   - Step starts with OriginalDueStep. Once the case is late or resolved, a suffix says whether the case met its
+//     original due date, as in "promise:kept".
+//   - Party holds the encoded [Days], which say on what dates the case counts in each statistic.
 const OriginalDueStep = "promise:"
 
 // MayHaveOriginalDue is a quick filter for listing cases by whether they met their original due date (the earliest date
@@ -50,7 +50,8 @@ func figuresOf(a *attribution.Breakdown) (list []store.Figure) {
 	return list
 }
 
-// Amounts converts stored delay statistics to the form that reports calculate with. The stored Overrun is in seconds.
+// Amounts converts stored delay statistics to the type used for calculations in reports. The stored Overrun is in
+// seconds.
 func Amounts(stored store.Amounts) attribution.Amounts {
 	return attribution.Amounts{
 		Count:   stored.Count,
@@ -61,8 +62,7 @@ func Amounts(stored store.Amounts) attribution.Amounts {
 	}
 }
 
-// partySeparator separates the fields in the text that [encodeParty] returns: kind, district, unit, and the agency's
-// Vietnamese and English names. Officers and requests are not stored, because statistics do not distinguish them.
+// partySeparator separates the fields, such as the district and the unit, in the text that [encodeParty] returns.
 const partySeparator = "\t"
 
 // encodeParty encodes the party to which a line of delay statistics refers, such as a unit or an outside agency, as a
@@ -75,8 +75,8 @@ func encodeParty(p attribution.Party) string {
 	return strings.TrimRight(strings.Join(fields, partySeparator), partySeparator)
 }
 
-// Party decodes who used the time in a line of stored delay statistics, such as a unit or an outside agency. The
-// argument is the Party field of a store.Figure.
+// Party decodes the Party field of a store.Figure, which is one row of stored delay statistics. The result says whose
+// time the row measures, such as a unit's or an outside agency's.
 func Party(stored string) attribution.Party {
 	var fields [5]string
 	copy(fields[:], strings.Split(stored, partySeparator))

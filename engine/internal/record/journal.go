@@ -188,9 +188,9 @@ func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
 	return i18n.Text{}
 }
 
-// decodeRecord decodes a stored journal entry and verifies its place in the hash chain. The seq parameter is the
-// expected sequence number, and head is the hash of the previous entry. The why result describes the problem, and is
-// zero if the record is valid.
+// decodeRecord decodes a stored journal entry and verifies its place in the hash chain. It takes the expected sequence
+// number and the hash of the previous entry. The second result describes any problem, and is zero if the record is
+// valid.
 func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry, why i18n.Text) {
 	if rec.Seq != seq {
 		return journal.Entry{}, canonical.Missing
@@ -210,11 +210,11 @@ func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry,
 }
 
 // isNewsOfRelative reports whether an entry only records a message from a parent or child case, such as that a child
-// has ended. Such an entry does not change the case's [ETag] (its version tag), because it does not make a user's
-// command out of date.
+// has ended. Such an entry does not change the case's [ETag] (its version tag), for two reasons:
 //
-// The entry's hash would also be unreliable in an ETag. A query can show a provisional entry before the message is
-// delivered. The stored entry then has the time of delivery, and so may have a different hash.
+//   - It does not make a user's command out of date.
+//   - Its hash is not stable. A query may show the entry before the message is delivered, and delivery may then store
+//     it with another time.
 func isNewsOfRelative(e *journal.Entry) bool {
 	return e.Kind == journal.ChildEnded || e.Kind == journal.ChildReopened || e.Kind == journal.Notified
 }

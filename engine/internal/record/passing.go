@@ -22,7 +22,8 @@ type Passing struct {
 // nobody is blamed.
 type ExplanationStatus string
 
-// The values of [ExplanationStatus]. Explained means that a head has accepted the explanation.
+// The values of [ExplanationStatus]. Suspected buck-passing counts as Explained once a head has accepted an explanation
+// for it.
 const (
 	Unexplained ExplanationStatus = "open"
 	Explained   ExplanationStatus = "explained"

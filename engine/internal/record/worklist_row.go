@@ -14,9 +14,11 @@ import (
 // without loading the case. It is stored as JSON in the case's summary. It depends only on the journal and the
 // procedure, so neither the passing of time nor a change of staff makes it stale.
 //
-// Role is the role that must act next, and Queue is the front desk queue that has the case. If the case is a request
-// for an opinion, Askers lists the officers who asked and so may not answer. IsOverdue means that the applicant's due
-// date was missed.
+//   - Role is the role that must act next.
+//   - Queue is the front desk queue that has the case.
+//   - Askers is set if the case is a request for an opinion. It lists the officers who asked, who may not answer their
+//     own request.
+//   - IsOverdue means that the due date given to the applicant was missed.
 type WorklistRow struct {
 	Role       string    `json:"role,omitzero"`
 	IsUnlocked bool      `json:"unlocked,omitzero"` // colleagues may take over from the assigned officer
@@ -35,9 +37,9 @@ type WorklistRow struct {
 	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
 }
 
-// WorklistRowOf decodes the [WorklistRow] in a case's summary, which lets lists of pending work count and sort the case
-// without loading it. It returns false if the row is missing or malformed, or if the summary's version is too old to
-// trust. The caller must then load the case itself.
+// WorklistRowOf decodes the [WorklistRow] in a case's summary. The row is used to count and sort pending cases without
+// loading them. WorklistRowOf returns false if the row is missing or malformed, or if the summary's version is too old
+// to trust. The caller must then load the case itself.
 func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
 	outline := new(WorklistRow)
 	err := json.Unmarshal([]byte(summary.WorklistRow), outline)
@@ -137,9 +139,8 @@ func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
 		return queueSupplements
 	}
 
-	// The case is waiting for the applicant, either to bring something or to collect the result. Treat it as a
-	// supplement if some transition continues the case and no transition completes it. Otherwise there is something to
-	// collect, which may be a refusal.
+	// The applicant must either bring something or collect a result or refusal. Assume the former if some transition
+	// leads to another open state, and none ends the case as Done.
 	continues := func(transition *procedure.Transition) bool { return machine.NextOpenState(transition) != nil }
 	completes := func(transition *procedure.Transition) bool {
 		return slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool {

@@ -20,23 +20,22 @@ import (
 // of comparing it with the store.
 type heldCheckpoint struct {
 	checkpoint.Kept
-	// lostLog is nonzero if a database restore lost journal entries that the checkpoint covers. It is the position of
-	// the restore's record in the configuration log. lostConfigLog is the same for lost configuration records.
+	// If a database restore lost journal entries that the checkpoint covers, lostLog identifies that restore by its
+	// position in the configuration log. Otherwise it is 0. lostConfigLog does the same for a restore that lost
+	// configuration records.
 	lostLog, lostConfigLog int64
-	// survived is the number of covered journal entries that no restore has lost, according to the restores' own
-	// records.
+	// survived is how many of the journal entries covered by the checkpoint remain after all recorded restores.
 	survived int64
 	// logMatches is true if the district's log begins with the entries that the checkpoint covers. auditLog sets it.
 	logMatches bool
 }
 
-// catchUpWithCheckpoints sets a.now, the time at which the audit judges whether the district's cases are overdue. It is
-// the later of two times: the store's time, and the time when the auditor received the district's newest checkpoint (a
-// signed hash of its logs).
+// catchUpWithCheckpoints sets a.now, the time at which the audit judges whether the district's cases are overdue. That
+// is the store's time or, if later, the time when the auditor received the district's newest checkpoint (a signed hash
+// of its logs).
 //
-// An idle district could otherwise submit an old copy of its database, in which its cases were not yet overdue. The
-// copy would still match the newest checkpoint. Other districts' checkpoints are not used, because they cannot show
-// that this district has been idle.
+// The store's time alone is not safe. A district could submit an old copy of its database, from before its cases became
+// overdue. If it had recorded nothing since, that copy would still match every checkpoint.
 func (a *audit) catchUpWithCheckpoints(checkpoints []checkpoint.Kept) {
 	a.now = a.dated
 	for _, kept := range checkpoints {
@@ -46,7 +45,7 @@ func (a *audit) catchUpWithCheckpoints(checkpoints []checkpoint.Kept) {
 }
 
 // readCheckpoints loads the current district's checkpoints (signed hashes of its logs that the auditor saved) into
-// a.checkpoints. It also advances a.now to the receipt of the newest checkpoint, if that is later. It does nothing if
+// a.checkpoints. If the newest checkpoint was received after a.now, it advances a.now to that time. It does nothing if
 // the audit has no archive of checkpoints.
 func (a *audit) readCheckpoints() error {
 	if a.archive == nil {
@@ -70,9 +69,8 @@ func (a *audit) readCheckpoints() error {
 func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 	held := heldCheckpoint{Kept: kept, survived: kept.Log.N}
 
-	// An epoch begins at each restore or relocation of the database. own is the index of the epoch in which the
-	// checkpoint was made. It is -1 if the checkpoint is older than the first epoch, or if the configuration log lacks
-	// its epoch. All epochs are then candidates.
+	// An epoch begins at each restore or relocation of the database. Examine the epochs after the one in which the
+	// checkpoint was made, or all epochs if that one is not found.
 	epochs := a.state.Epochs()
 	own := slices.IndexFunc(epochs, func(epoch configlog.Epoch) bool { return epoch.ID == kept.Epoch })
 
@@ -90,7 +88,8 @@ func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 			held.lostLog = epoch.Record
 			held.survived = min(held.survived, epoch.Position)
 		}
-		// If the restore's own record is at a position that the checkpoint covers, the original record there was lost.
+		// A restore appends a record of itself to the configuration log. If the checkpoint already covers that
+		// position, the record that used to be there was lost.
 		if kept.ConfigLog.N >= epoch.Record {
 			held.lostConfigLog = epoch.Record
 		}
@@ -126,8 +125,9 @@ func (r *rootChecker) add(leaf *record.Leaf) {
 	}
 }
 
-// compare verifies the checkpoints that cover exactly the entries added so far. It sets logMatches in each to whether
-// the root hashes agree, and removes it from r.pending.
+// compare verifies each pending checkpoint (a saved size and hash of the log) whose size equals the current size of
+// r.tree. It records in the checkpoint's logMatches field whether the root hashes agree, and removes the checkpoint
+// from r.pending.
 func (r *rootChecker) compare() {
 	for len(r.pending) > 0 && r.pending[0].Log.N == r.tree.Size() {
 		reached := r.pending[0]
@@ -179,8 +179,10 @@ func (a *audit) checkpointedLog() *checkpointedTree {
 // checkpointedConfigLog prepares the district's configuration log for auditTree, which compares it with the checkpoints
 // (signed hashes) that the auditor saved.
 //
-// A checkpoint matches if its hash equals the Merkle root of the records that it covers. Each restore or relocation of
-// the database begins a new epoch, and the checkpoint must also name the last epoch in those records.
+// A checkpoint covers the first N records of the log. It matches if:
+//
+//   - Its hash equals the Merkle root of those records.
+//   - It names the last epoch that they record. A new epoch is recorded whenever the database is restored or relocated.
 func (a *audit) checkpointedConfigLog() *checkpointedTree {
 	var tree merkle.Tree
 	epoch := ""
@@ -243,7 +245,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 		size, matches, isLost := tree.read(held)
 		switch {
 		case isLost:
-			// noteLosses reports it.
+			// A restore explains the mismatch, and noteLosses reports the loss.
 		case !matches:
 			firstBad = cmp.Or(firstBad, held)
 			lastBad = held
@@ -258,7 +260,8 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 		return nil
 	}
 
-	// Use min so that the range cannot start after its end if the bad checkpoint covers no more than the last good one.
+	// Report the positions between the last good checkpoint and the first bad one. The bad one may cover no additional
+	// entries, so use min to keep the range from running backwards.
 	checkpointed, _, _ := tree.read(firstBad)
 	hasShrunk := checkpointed > tree.size
 	what := i18n.T("%v was changed somewhere from position %d to %d", tree.name, min(intact+1, checkpointed), checkpointed)
@@ -267,7 +270,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 	}
 	d := a.checkpointDiscrepancy(a.discrepancy("", 0, what), firstBad, lastBad, nextGood)
 
-	// The auditor may simply have used the wrong checkpoints, so mention those possibilities in the message.
+	// A different signing key may only mean that the auditor used the wrong checkpoints, so say so in the message.
 	if a.hasOtherKey() {
 		d.Message = i18n.T("%v; however, the checkpoints may belong to another database, because they are signed with a different key", d.Message)
 	}
@@ -282,11 +285,11 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 }
 
 // checkpointDiscrepancy adds to d the evidence that a log was tampered with, and returns d. It takes three of the
-// auditor's saved checkpoints (signed hashes of the log):
+// auditor's saved checkpoints (signed hashes of the log), in this order:
 //
-//   - disagrees is the checkpoint that contradicts the log.
-//   - after is the last checkpoint that is known to precede the tampering.
-//   - before is the first checkpoint that is known to follow it, or nil if there is none.
+//   - the checkpoint that contradicts the log;
+//   - the last checkpoint that is known to precede the tampering;
+//   - the first checkpoint that is known to follow it, or nil if there is none.
 func (a *audit) checkpointDiscrepancy(
 	d *auditview.Discrepancy, disagrees, after, before *heldCheckpoint,
 ) *auditview.Discrepancy {
@@ -332,8 +335,7 @@ func (a *audit) addCover() {
 		previous = held
 	}
 
-	// If the district has no valid checkpoint, just list its name. The figures below describe the limits of a proof,
-	// and here there is no proof.
+	// If the district has no valid checkpoint, none of its history is proved, so just list its name.
 	if previous == nil {
 		a.cover.Uncheckpointed = append(a.cover.Uncheckpointed, a.district.Name)
 		return
@@ -377,9 +379,11 @@ func (a *audit) unchecked(restore configlog.Epoch) int64 {
 	return max(0, restore.Position-checked)
 }
 
-// auditCheckpointedDistricts detects deleted districts. Every district for which the auditor saved a checkpoint must be
-// in the audited list. An audit copy (a backup made for an auditor) may deliberately hold only some districts, so there
-// a missing district is only a finding, not a discrepancy.
+// auditCheckpointedDistricts detects deleted districts. It fails the audit if the auditor has a checkpoint (a saved
+// hash of the logs) for a district that is not in the given list.
+//
+// A backup made for an auditor may deliberately hold only some districts. There, a missing district is reported but
+// does not fail the audit.
 func (a *audit) auditCheckpointedDistricts(audited []store.District) error {
 	if a.archive == nil {
 		return nil

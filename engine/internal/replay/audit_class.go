@@ -17,9 +17,9 @@ import (
 // checks the classes that an entry took from a parent case or from another district. The classes of the case's own
 // district need no check here, because replaying the entry reads them from the configuration log.
 
-// classTolerance is how far the time of an entry may be from the time when another district had the classes (categories
-// such as "remote") that the entry records. The classes are read before the decision, and the commit does not notice if
-// they change in between.
+// classTolerance is used to audit an entry that records another district's classes (categories such as "remote"). The
+// audit accepts the classes if the district had them within this interval before or after the entry. A command reads
+// the classes shortly before it writes its entry, and they may change in between.
 const classTolerance = time.Minute
 
 // auditClasses verifies the classes that an entry records. A class is a category of districts, such as "remote". It can
@@ -43,9 +43,9 @@ func (ca *caseAudit) auditClasses(entry *journal.Entry) error {
 	return ca.classesDiffer(entry, place.Timeline.At(entry.At).Classes())
 }
 
-// auditRequestClasses verifies the first entry of a request, which is a child case that asks another office for work. A
-// request inherits its parent's classes: categories of districts, such as "remote", that can select a longer time
-// limit. The entry must record exactly the classes that the parent sent.
+// auditRequestClasses verifies that the first entry of a request records exactly the classes that its parent passed on.
+// A request is a child case that asks another office for work. A class is a category of districts, such as "remote",
+// that may have longer time limits.
 func (ca *caseAudit) auditRequestClasses(entry *journal.Entry) error {
 	// If the request records no class and its procedure declares none, no time limit can be affected.
 	if len(entry.Classes) == 0 && len(ca.m.Classes) == 0 {
@@ -74,11 +74,11 @@ func (ca *caseAudit) classesDiffer(entry *journal.Entry, want []string) error {
 	)
 }
 
-// mayHaveHadClasses reports whether a journal entry can be right about another district's classes. A class is a
-// category of districts, such as "remote", that can select a longer time limit.
+// mayHaveHadClasses reports whether a district may have had exactly the given classes at the given time, give or take
+// classTolerance. A class is a label, such as "remote", that can select a longer time limit. The audit uses this to
+// check the classes that a journal entry records for another district.
 //
-// The district must have had exactly those classes at some moment within classTolerance of the entry's time. The result
-// is also true if a later database restore may have lost the evidence.
+// The result is also true if a later database restore may have lost the evidence.
 func mayHaveHadClasses(district *configlog.State, classes []string, at time.Time) bool {
 	isLaterLoss := func(epoch configlog.Epoch) bool { return epoch.Cause.IsLoss() && epoch.At.After(at) }
 	if slices.ContainsFunc(district.Epochs(), isLaterLoss) {

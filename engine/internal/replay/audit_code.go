@@ -40,8 +40,7 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 		}
 	}
 
-	// Take the moment when a procedure first got a code. The procedure is a copy of every other procedure whose latest
-	// version then had that code.
+	// Treat a procedure as a copy of each procedure that was already using the same code when this one first got it.
 	copies := map[string][]procedureCopy{}
 	for _, code := range slices.Sorted(maps.Keys(namesByCode)) {
 		for _, name := range namesByCode[code] {
@@ -62,9 +61,8 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 	return copies
 }
 
-// adoptedBefore returns the procedure version that a district had most recently adopted when it made another adoption,
-// which is the second argument. Only strictly earlier adoptions count, and the result is nil if there is none. The
-// adoptions must be sorted by time.
+// adoptedBefore returns the last procedure version in the list that was adopted (put in force) strictly before the
+// given adoption, or nil if there is none. The list must be sorted by time.
 func adoptedBefore(adoptions []adoption, later adoption) *procedure.Machine {
 	for _, earlier := range slices.Backward(adoptions) {
 		if earlier.record.At.Before(later.record.At) {

@@ -32,17 +32,17 @@ func (ca *caseAudit) auditFollowing() error {
 	return nil
 }
 
-// isRefutedByParent checks an entry of this child case which claims that the parent suspended, resumed or extended the
-// child's time limit. It reports whether the parent's journal disproves the claim. The result is false if the parent's
-// entry may be missing for an innocent reason, such as a database restore.
+// isRefutedByParent reports whether the parent case's journal disproves the given entry of a child case. The entry
+// claims that the parent suspended, resumed or extended the child's time limit. The result is false if the parent's
+// matching entry may be missing for an innocent reason, such as a database restore.
 func (ca *caseAudit) isRefutedByParent(recorded *journal.Entry) (bool, error) {
 	parent := ca.c.Parent
 	rows, err := ca.Rows([]store.Key{record.CaseKey(parent.District, parent.Case)})
 	if err != nil {
 		return false, ca.attribute(err, parent.Case, 1)
 	}
-	// Child.Seq is the sequence number of the parent's entry that sent the change. A parent's journal that is shorter
-	// or absent disproves the change, unless there is a reason for this store to lack the entry.
+	// Child.Seq is the sequence number of the parent's entry that made the change. If the parent has no such entry, the
+	// claim is false, unless the entry may be missing for an innocent reason.
 	if rows[0].Seq < recorded.Child.Seq {
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
@@ -55,8 +55,8 @@ func (ca *caseAudit) isRefutedByParent(recorded *journal.Entry) (bool, error) {
 	case sent == nil: // missing or undecodable; the parent's own audit reports that
 		return false, nil
 	case sent.At.After(recorded.At):
-		// This entry is too late to have sent the change. But it may have reused the sequence number of the real entry,
-		// if a restore lost that.
+		// The parent's entry is later than the child's, so it cannot have caused the change. But a restore may have
+		// lost the real entry, whose sequence number was then reused.
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
 	return !sendsChange(sent, ca.c.ID, recorded), nil

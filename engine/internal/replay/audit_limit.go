@@ -88,13 +88,16 @@ func (a *audit) newLimitChanges() limitChanges {
 	return changes
 }
 
-// describeAdoption describes a record that put a version in force. later are the records that follow it. If the record
-// only copies the adoption of another district, such as the province, the text names that district, because the
-// district that made the copy chose neither the version nor the time.
+// describeAdoption returns the audit message for rec, a configuration record that put a procedure version in force. The
+// second argument holds the records that follow rec in the log.
+//
+// Such a record may have been copied automatically from another district, such as the province. The message then names
+// that district, because it chose the version and the time.
 func describeAdoption(rec *configlog.Record, later []configlog.Record) i18n.Text {
 	text := i18n.T("put version %s of «%s» in force", rec.Body, rec.Key)
 
-	// Copied records end with a record of CopyKind, which has the same instant and names their source.
+	// A batch of copied records is followed by a CopyKind record, which has the same timestamp and names the source
+	// district.
 	for i := range later {
 		next := &later[i]
 		if !next.At.Equal(rec.At) {
@@ -139,12 +142,12 @@ func isAdoption(rec *configlog.Record) bool {
 	return rec.Kind == string(organisation.ProcedureFact) && rec.Body != ""
 }
 
-// referenceCalendar returns the calendar with which an audit compares a district's first calendar, to find added days
-// off. A district derives its calendar from a shared one, such as the national calendar. The result is the auditor's
-// own copy of that shared calendar.
+// referenceCalendar returns a baseline that lets an audit find the days off that a district has added. The argument is
+// the district's first calendar, which is derived from a shared one, such as the national calendar. The baseline is the
+// auditor's own copy of that shared calendar.
 //
-// If the auditor has no such copy, the result is the national calendar for a district in Viet Nam. For any other
-// district it is the argument itself, so that no difference is found.
+// If the auditor has no such copy, a district in Viet Nam is compared with the national calendar. For any other
+// district, the argument is returned, so that no difference is found.
 func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 	name, _, _ := strings.Cut(first.Name(), "+")
 	reference := a.SharedCalendar(name)
@@ -154,8 +157,8 @@ func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 	return cmp.Or(reference, first)
 }
 
-// changedDates compares two calendars. It returns, in order, the working days of the old calendar that the new calendar
-// closes or gives different hours. It ignores dates before the new calendar begins.
+// changedDates compares an old and a new calendar. It returns, in order, the former working days that are now closed or
+// have different hours. It ignores dates before the new calendar begins.
 //
 // Two settings affect every working day: the time zone, and whether a due date on a closed day rolls forward. If either
 // differs, every working day counts as changed.
@@ -203,8 +206,8 @@ func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 // applyTo repeats this calendar change on another calendar. It returns a copy of cal with the closures and office hours
 // that the change introduced. It returns an error if the result is not a valid calendar.
 func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, error) {
-	// Take only the closures on this change's dates. c.after also has the closures of earlier changes, including the
-	// change that the caller is undoing.
+	// Take only the closures on this change's dates. c.after also has the closures of all earlier changes, and the
+	// caller wants a calendar without one of those changes.
 	var overrides calendar.Overrides
 	for _, closure := range c.after.Data().Closures {
 		if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
@@ -231,12 +234,11 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	return configlog.HoursChange{From: configlog.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 
-// describeDates returns the audit message for a calendar that closed the office, wholly or partly, on some dates. The
-// dates must be sorted and not empty. The today parameter is the date on which the calendar was recorded. If any date
-// is earlier, the message points out that the closure was recorded in retrospect.
+// describeDates returns the audit message for a calendar change that closed the office, wholly or partly, on the given
+// dates. The dates must be sorted and not empty. The second argument is the day on which the change was recorded. If
+// any closure is earlier than that day, the message adds "retroactively".
 //
-// Set isFirst for a district's first calendar. Past dates are then not pointed out, because the district had no cases
-// yet.
+// Set isFirst for a district's first calendar. That word is then omitted, because the district had no cases yet.
 func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zone, isFirst bool) i18n.Text {
 	if i, _ := slices.BinarySearch(dates, today); isFirst && i < len(dates) {
 		dates = dates[i:] // drop past dates, when the district had no cases

@@ -8,12 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
-// noteLosses reports the database restores that provably lost history. The proof is a checkpoint, a hash of the
-// district's logs that the auditor saved. Each such restore becomes an [auditview.Loss] in the audit's result.
+// noteLosses adds an [auditview.Loss] to the audit's result for each restore from backup that provably lost history.
+// The proof is a checkpoint: a hash of the district's logs, saved earlier by the auditor.
 //
-// A Loss fails the audit until the auditor acknowledges it by entering its Code. noteLosses derives the Code from the
-// hash of the restore's configuration record. It does not use the restore's ID, because the operator could reuse that
-// for a later restore.
+// A Loss fails the audit until the auditor acknowledges it by entering its Code. Each restore adds a record to the
+// configuration log, and the Code is derived from that record's hash. The restore's ID would not be safe, because the
+// operator could reuse it for a later restore.
 func (a *audit) noteLosses() {
 	for _, epoch := range a.state.Epochs() {
 		lostEntries := a.checkpointedAndLost(epoch)

@@ -45,8 +45,8 @@ func (a *audit) noteFirstDiscrepancy(discrepancy *auditview.Discrepancy) {
 // noteOmitted counts the district's cases that are missing from the audit's statistics because they are damaged, and
 // adds the count to a.verdict.Omitted. It is called if the district has a discrepancy.
 //
-// A case whose row is lost was never audited, so noteOmitted also counts how many cases the district's log says were
-// opened.
+// The audit never sees a case whose database row is lost. To include such cases, noteOmitted counts the case openings
+// in the district's log.
 func (a *audit) noteOmitted() error {
 	var opened int64
 	for rec, err := range a.Log(a.district.Name, 0) {

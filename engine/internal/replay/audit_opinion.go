@@ -14,9 +14,9 @@ import (
 
 // auditRequest checks that a child case was properly requested. It takes the case's first entry.
 //
-// If the parent is in another district, this district must have agreed to accept cases from there. Within one district,
-// a child that asks another office for its opinion, or to carry out some of the parent's steps, must match a request in
-// the parent's journal.
+// If the parent is in another district, this district must have agreed to accept cases from there. Otherwise the
+// parent's journal must hold a matching request. The latter check applies only to children in which another office
+// gives an opinion or carries out some of the parent's steps.
 //
 // Only a request for an opinion may have the fields Askers and AtDesk, so auditRequest also checks that other cases
 // lack them.
@@ -25,8 +25,8 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	if !ca.m.IsOpinion() && len(opening.Askers) > 0 {
 		return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
 	}
-	// AtDesk marks an opinion that the parent's own front desk enters on behalf of the other office. The opinion's time
-	// is then charged to no unit, so a false AtDesk would hide an office's lateness.
+	// AtDesk means that the asking office enters the opinion itself, on behalf of the office that it asked. No unit is
+	// then charged for the time taken, so a forged AtDesk would hide an office's lateness.
 	isFromElsewhere := opening.Parent.Case != "" && opening.Parent.District != opening.District
 	if opening.AtDesk != "" && (isFromElsewhere || !ca.m.IsOpinion()) {
 		return ca.discrepancy(entry.Seq, canonical.Differs("at_desk", string(opening.AtDesk), ""))
@@ -55,11 +55,12 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 		return ca.discrepancy(entry.Seq, canonical.Differs("unit", opening.AskedUnit, request.Unit))
 	}
 
-	// Askers are the officers who asked for an opinion, and so may not give it. The child copies them from the parent's
-	// request. It keeps an asker from another district ("district:id") only if that district has merged with this one.
+	// Askers are the officers who asked for the opinion, and so may not give it. The child must list the same officers
+	// as the parent's request. It omits officers of other districts ("district:id"), unless those districts have merged
+	// with this one.
 	//
-	// If this district was itself absorbed, its own configuration log does not list all the merged districts. The
-	// expected askers are then unknown, so accept a difference.
+	// If this district was absorbed in a merger, it does not know which other districts took part. The expected list is
+	// then unknown, so accept a difference.
 	org := ca.state.Timeline.At(entry.At)
 	isOfOtherDistrict := func(asker string) bool { return strings.Contains(asker, ":") }
 	mayHaveMerged := org.ContinuedBy() != "" && slices.ContainsFunc(request.Askers, isOfOtherDistrict)
@@ -71,17 +72,18 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	return nil
 }
 
-// askersDiffer returns the message for a case whose first entry has the wrong list of Askers.
+// askersDiffer returns the audit message for a case whose first entry has the wrong list of Askers, the officers who
+// asked for an opinion.
 func askersDiffer(got, want []string) i18n.Text {
 	return canonical.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
 }
 
-// auditConsent verifies a child case whose parent is in another district. When the child was opened, this district must
-// have agreed to accept cases from the parent's district. A district agrees by joining the same province, by listing
-// the sender in its Answers, or by merging with the sender.
+// auditConsent verifies a child case whose parent is in another district (the sender). When the child was opened, its
+// district must have agreed to accept cases from the sender. A district agrees by joining the same province, by listing
+// the sender in its Answers setting, or by merging with the sender.
 //
-// If the configuration of the parent's district is unavailable, auditConsent checks only that this district had some
-// province, list or merger.
+// If the sender's configuration is unavailable, it is enough that the child's district belonged to any province, listed
+// any sender, or had been part of any merger.
 func (ca *caseAudit) auditConsent(entry *journal.Entry) error {
 	org := ca.state.Timeline.At(entry.At)
 	sender := entry.Opening.Parent.District
@@ -97,9 +99,10 @@ func (ca *caseAudit) auditConsent(entry *journal.Entry) error {
 	return nil
 }
 
-// lineageAt returns the configuration that shows which districts were merged with the given district at the given time.
-// That is the district's own configuration or, if another district had absorbed it, the absorbing district's. It
-// returns nil if the configuration is not in this store, or if a later restore may have lost some of its records.
+// lineageAt returns the configuration in which to look up a district's mergers. Normally that is the district's own. If
+// another district had absorbed it by the given time, the result is that district's configuration.
+//
+// It returns nil if the configuration is not in this store, or if a later restore may have lost some of its records.
 func (a *audit) lineageAt(district string, at time.Time) *configlog.State {
 	isIntact := func(state *configlog.State) bool {
 		return state != nil && state.LossBefore(configlog.EndOfLog).At.Before(at)

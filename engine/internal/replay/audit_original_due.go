@@ -18,13 +18,14 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// noteOriginalDue adds the case to the audit's statistics on meeting the original due date, which is the first date
-// given to the applicant. It also adds the case to the statistics on buck-passing (sending a case on instead of working
-// on it). A voided (cancelled) case is included, so that voiding cannot hide lateness. Both statistics omit
-// confidential cases.
+// noteOriginalDue adds the case to these parts of the audit's report, where they apply:
 //
-// The case is also listed for the report if it is on time only because of postponements that nobody outside the office
-// confirmed. noteOriginalDue does nothing for a case that was received outside the audit's period.
+//   - The statistics on meeting the original due date, which is the first date given to the applicant.
+//   - The statistics on buck-passing (sending a case on instead of working on it).
+//   - The list of cases that are on time only because of postponements that nobody outside the office confirmed.
+//
+// The statistics omit confidential cases. They include voided (cancelled) cases, so that voiding cannot hide lateness.
+// If the audit is limited to a period, a case received outside it is ignored.
 func (ca *caseAudit) noteOriginalDue() {
 	if !ca.isOfPeriod() {
 		return
@@ -61,8 +62,8 @@ func (ca *caseAudit) noteOriginalDue() {
 // count. If the voided case was already late, it counts, so that a replacement with a longer time limit cannot hide the
 // lateness. Otherwise the replacement counts.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
-	// This is an old paper case that was entered when already overdue, and then voided. It is handled on paper again,
-	// so its due date is tracked there. uncountingActs reports the void.
+	// Leave out a case that began on paper, was entered when already overdue, and was then voided without a
+	// replacement. Its due date is tracked on paper again. uncountingActs reports the voiding.
 	isReplaced := ca.replacement != finding.NotReplaced
 	if !isReplaced && ca.c.WentBackToPaper(ca.history.Calendar) {
 		return true
@@ -133,9 +134,9 @@ func (ca *caseAudit) isOfPeriod() bool {
 	return !isValid || (first <= received && received <= last)
 }
 
-// reportOriginalDues adds a finding to the audit's result that lists the cases which are on time only because the
-// office says so. For example, a case missed the due date that the applicant was first given. The office had postponed
-// that date, but nobody else confirmed the postponement. No finding is added if the district has no such cases.
+// reportOriginalDues adds an audit finding about cases that count as on time only because the office says so. For
+// example, a case missed its original due date, and nobody else has confirmed the office's postponement of that date.
+// No finding is added if the district has no such cases.
 func (a *audit) reportOriginalDues() {
 	all := &a.unconfirmed
 	if all.count == 0 {
@@ -152,8 +153,8 @@ func (a *audit) reportOriginalDues() {
 	a.reportTally(auditview.CheckOriginalDue, all, message)
 }
 
-// cutOffMinutes is the length of the suspicious period after a daily cut-off time, from which applications count as
-// received on the next day. An application entered in this period may have been held back deliberately.
+// cutOffMinutes is the length of the suspicious period just after a daily cut-off time. An application that misses the
+// cut-off counts as received on the next day, so one entered in this period may have been held back deliberately.
 const cutOffMinutes = 30
 
 // cutOffActs detects an application that an officer may have held back to gain a day. An application entered after the
@@ -191,9 +192,9 @@ func (ca *caseAudit) cutOffActs() []act {
 	return nil
 }
 
-// continuingActs detects an office that may have granted an application before finishing the work, and then opened a
-// new case to get a new time limit. The sign is that this case is linked to a recently granted case of the same
-// procedure. If so, continuingActs returns this case's opening, for the audit to report.
+// continuingActs checks whether the case being audited continues a recently granted case of the same procedure. If so,
+// it returns the opening of the audited case as an act to report. The office may have granted the earlier case before
+// finishing the work, and then opened this one to get a new time limit.
 func (ca *caseAudit) continuingActs() []act {
 	opening := &ca.entries[0]
 	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {

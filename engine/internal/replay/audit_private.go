@@ -20,8 +20,8 @@ import (
 // A value that does not match its commitment is a discrepancy. A value that is missing without explanation is saved in
 // ca.lostValue, and reported at the end of the audit.
 func (ca *caseAudit) auditPrivate() error {
-	// Being an audit copy (a backup without personal data) excuses every missing value, so a store that has values must
-	// not claim to be one.
+	// An audit copy is a backup without personal data, so its missing values are not reported. A store that has
+	// personal values must therefore not claim to be an audit copy.
 	values := ca.stored.Private
 	if ca.isAuditCopy && len(values) > 0 {
 		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy must contain no personal data, but this copy contains some"))
@@ -33,8 +33,8 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 
-		// Erasure deletes the row, but treat a row without its salt or content as absent too, and leave it to
-		// auditAbsent. A row that no entry records is a discrepancy even if it is empty.
+		// Treat a row that lacks its salt or content as missing; auditAbsent looks for the reason. A row that the
+		// journal does not mention is a discrepancy, even if it is empty.
 		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
 		isErased := len(value.Salt) == 0 || len(value.Value) == 0
 		if isRecorded && isErased {
@@ -67,8 +67,8 @@ func matchesCommitment(commitment journal.Commitment, salt, value []byte) bool {
 	return len(salt) == len(record.Salt(nil)) && record.Commitment(salt, value) == commitment
 }
 
-// auditAbsent finds the personal values whose salted hashes are in the case's journal, but which are not stored. The
-// present parameter holds the hashes of the stored values. It counts the missing values by cause in ca.absent, and
+// auditAbsent finds the personal values that the case's journal refers to, but that are not stored. The argument holds
+// the salted hashes of the values that are stored. auditAbsent counts the missing values by cause in ca.absent, and
 // saves the first unexplained one in ca.lostValue.
 func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 	isChild := ca.c.Parent.Case != ""
@@ -94,7 +94,7 @@ func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 	return nil
 }
 
-// absence is the reason why a personal value that a case's journal refers to is not stored.
+// absence says why a personal value is missing from the store, although a case's journal refers to it.
 type absence int
 
 const (
@@ -108,9 +108,9 @@ const (
 // explainAbsence determines why a personal value of the case is not stored, for example because it was erased. The
 // value is identified by its salted hash in the journal.
 //
-// The value may have come from a parent or child case that had already erased it. Only the sender's journal then
-// records the erasure, so explainAbsence traces the value back through its senders. Erasures in any other case do not
-// count, or a child could excuse a loss in its parent or a sibling.
+// The value may have been sent by a parent or child case that had already erased it. The erasure is then recorded only
+// in the sender's journal, so explainAbsence traces the value back from sender to sender. It ignores cases outside that
+// chain, because otherwise a child's erasure could cover up a loss in its parent or a sibling.
 func (ca *caseAudit) explainAbsence(value journal.Commitment) (absence, error) {
 	if erasureOf(ca.entries, value) != nil {
 		return valueErased, nil
@@ -161,8 +161,8 @@ func erasureOf(entries []journal.Entry, value journal.Commitment) *journal.Entry
 // journal and the value's salted hash. It returns the sender, and the entry that brought the value. The entry is nil if
 // no parent or child sent the value.
 //
-// The audit uses it to look for the erasure of a missing value in the sender's journal. A transfer between districts is
-// ignored, because it never passes on the hash of an erased value.
+// When a value is missing, the audit uses senderOf to check whether the sender had erased it. A transfer between
+// districts is ignored, because it never passes on the hash of an erased value.
 func senderOf(entries []journal.Entry, value journal.Commitment) (journal.CaseRef, *journal.Entry) {
 	var parent journal.CaseRef
 	children := map[string]journal.CaseRef{}
@@ -223,12 +223,12 @@ func (ca *caseAudit) readableJournal(relative journal.CaseRef) ([]journal.Entry,
 	return entries, nil
 }
 
-// auditAttachment checks that the uploaded files of a document have not changed since they were submitted. A document
-// is stored as a personal value that lists its files and their hashes. The commitment is the salted hash of that value
-// in the journal. Personal values that are not documents are ignored.
+// auditAttachment checks that the uploaded files of a document have not changed since they were submitted. The list of
+// those files is stored outside the journal, as a personal value. The arguments are that value and the salted hash that
+// the journal recorded for it. Personal values that are not documents are ignored.
 //
-// A changed file is a discrepancy. A missing file is passed to auditGoneFile. An intact document is counted in
-// ca.intactFiles.
+// A changed file is reported as a discrepancy. A missing file is passed to auditGoneFile. An intact document is counted
+// in ca.intactFiles.
 func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment journal.Commitment) error {
 	inEntry, isDocument := ca.attachments[commitment]
 	if !isDocument {
@@ -319,7 +319,7 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 // have. It derives them from the journal and the given personal values. One of the keys is the handle, a keyed hash of
 // the applicant's identity.
 func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.PrivateValue {
-	// An audit copy stores no personal values and no search keys, not even the keys of public fields.
+	// A copy of the database made for auditors has no personal values and no search keys, not even for public fields.
 	var derived []store.PrivateValue
 	if !ca.isAuditCopy {
 		derived = ca.fieldValues
@@ -380,9 +380,9 @@ func (ca *caseAudit) noteMissing() {
 	}
 }
 
-// reportMissing adds findings to the audit's result for evidence that the district lacks: personal values, uploaded
-// files, and the display texts of procedures. These gaps are not discrepancies, because relocating or restoring a
-// database can also cause them. A missing file still keeps the result from being OK.
+// reportMissing adds findings to the audit's result about missing personal values, uploaded files and display texts of
+// procedures. These gaps do not count as discrepancies, because relocating or restoring a database can also cause them.
+// A missing file still keeps the result from being OK.
 func (a *audit) reportMissing() {
 	if values := &a.untraced; values.count > 0 {
 		message := i18n.T("missing items of personal data that came from another office's cases, which this audit cannot read (ask that office whether it erased the data before sending): %d%s",
@@ -404,8 +404,10 @@ func (a *audit) reportMissing() {
 }
 
 // auditMissingValues returns the discrepancy for the first personal value that is missing without a recorded erasure,
-// or nil if there is none. It runs at the end of the audit, so that the case, whose journal is valid, still counts in
-// the audit's statistics and in its hash of the audited history.
+// or nil if there is none.
+//
+// Such a loss is reported only at the end of the audit. The affected case has a valid journal, so it should still be
+// included in the audit's statistics and in the hash of the audited history.
 func (a *audit) auditMissingValues() error {
 	if a.firstLostValue == nil {
 		return nil

@@ -18,9 +18,9 @@ import (
 // refilingActs detects an application that may have been filed again without a link to its earlier case. An office
 // could refile to get more time, or to get rid of another office's objection.
 //
-// When a case is opened, the engine records which existing cases resemble it. refilingActs examines those cases in
-// their current state. It returns one item for the audit's report (an act) for each case whose refiling would have
-// brought such a gain. No officer is named, because an honest refiling looks the same.
+// When this case was opened, the engine recorded which existing cases resembled it. refilingActs checks whether the
+// office would have gained by refiling any of them, and returns an item for the audit's report for each such case. No
+// officer is named, because an honest refiling looks the same.
 func (ca *caseAudit) refilingActs() ([]act, error) {
 	if ca.c.IsDuplicate() { // voided as a duplicate, so its due date was never used
 		return nil, nil
@@ -53,9 +53,9 @@ func (ca *caseAudit) refilingActs() ([]act, error) {
 	return acts, nil
 }
 
-// rowsOfSimilar returns the rows of the cases that resembled this case when it was opened. It looks up each ID in the
-// case's district, and in every district that was merged into it. There is one row per ID and district, which is zero
-// if the case is not there.
+// rowsOfSimilar returns the rows of the cases that resembled this case when it was opened. The opening entry lists
+// their IDs. Each ID is looked up in this case's district, and in every district that was merged into it. Each lookup
+// gives one row, or the zero Row if it finds nothing.
 func (ca *caseAudit) rowsOfSimilar() ([]store.Row, error) {
 	ids := ca.entries[0].Opening.Similar
 	if len(ids) == 0 {
@@ -75,9 +75,9 @@ func (ca *caseAudit) rowsOfSimilar() ([]store.Row, error) {
 	return rows, err
 }
 
-// gainsByRepeating reports whether the office would have gained by ending a similar case without granting it, and
-// entering the application again as this case. The office gains if it gets more time, or gets rid of another office's
-// objection.
+// gainsByRepeating reports whether the office had something to gain by entering the same application twice. The
+// argument describes an earlier case that resembles the one being audited. The office gains if it ended the earlier
+// case without granting it, and so got more time or got rid of another office's objection.
 //
 // For example, a case is due on Friday 6 March and is withdrawn on the 5th. If the new case is finished on the 6th, the
 // office has gained nothing. If the new case is still unfinished on Monday the 9th, the office has gained time.

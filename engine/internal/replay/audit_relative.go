@@ -56,8 +56,8 @@ func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 		return err
 	}
 
-	// Do not set ca.earlier for a namesake, a case that only had the same applicant's name. It may be another person's
-	// case, whose objections bypassingActs must not read.
+	// If Follows is empty, the two cases merely have applicants with the same name. Leave ca.earlier unset then, or a
+	// later check (bypassingActs) might take evidence from another person's case.
 	if opening.Follows != "" {
 		ca.earlier = past.Case()
 	}
@@ -119,9 +119,9 @@ func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.Predecesso
 	return past, nil
 }
 
-// feedPredecessor reconstructs an earlier state of another case, for example the case that the audited case repeats. It
-// replays that case's journal into the builder, up to and including entry number seq. If the district has no case with
-// the given ID, it leaves the builder unchanged and returns nil.
+// feedPredecessor reconstructs the past state of a related case, such as an earlier application for the same thing or
+// the audited case's parent. It replays that case's journal into the builder, up to and including entry number seq. If
+// the district has no case with the given ID, it leaves the builder unchanged and returns nil.
 func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
 	row, err := ca.rowOfRelative(journal.CaseRef{Case: id, District: district}, 1)
 	if err != nil {
@@ -155,9 +155,11 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 	return nil
 }
 
-// auditGivenLimit checks that a child case was opened with the time limit that its parent requested, and that a case
-// without a parent was given no such limit. The replay takes the limit from the case's first entry, and so would not
-// notice a forged limit. The check is skipped if the store lacks the parent's request.
+// auditGivenLimit checks the time limit that a parent case may give to a child. The limit in the child's first entry
+// must match the parent's request, and a case without a parent must have none. Replaying the journal would not expose a
+// forged limit, because the replay trusts that entry.
+//
+// The check is skipped if the store lacks the parent's request.
 func (ca *caseAudit) auditGivenLimit(entry *journal.Entry) error {
 	opening := entry.Opening
 
@@ -175,8 +177,8 @@ func (ca *caseAudit) auditGivenLimit(entry *journal.Entry) error {
 		if err != nil {
 			return err
 		}
-		// A restore of the parent's district may have lost the request. If both cases are in one district, auditRequest
-		// reports an opinion or steps that were never requested.
+		// The request may have been lost when the parent's district was restored from a backup. Leave it to
+		// auditRequest to decide whether a missing request is an error.
 		if request == nil {
 			return nil
 		}
@@ -245,9 +247,9 @@ func (ca *caseAudit) rowOfRelative(relative journal.CaseRef, seq int64) (*store.
 	return &rows[0], nil
 }
 
-// auditSilence checks how this case recorded the endings of its child cases. A child ends in silence if the office that
-// was asked does not answer in time. The two journals must agree on whether that happened. A child is skipped if its
-// final entry is not available, as when it is in another database.
+// auditSilence checks that this case and each of its ended child cases agree on whether the child ended in silence,
+// meaning that the office that was asked did not answer in time. A child is skipped if its final entry is not
+// available, as when it is in another database.
 func (ca *caseAudit) auditSilence() error {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
@@ -262,8 +264,9 @@ func (ca *caseAudit) auditSilence() error {
 		if ending == nil {
 			continue
 		}
-		// Also compare Followed, the number of the parent's suspensions, resumptions and extensions that had reached
-		// the child. An office's silence does not count if the child had missed one of those.
+		// When a parent is suspended, resumed or extended, it sends the change to the child. The Followed field counts
+		// the changes that arrived. Compare these counts too, because a child is not treated as late if a change had
+		// not reached it.
 		if ending.IsSilence != entry.IsSilence || ending.Child.Followed != entry.Child.Followed {
 			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether the child case ended because no answer came in time"))
 		}
@@ -298,8 +301,8 @@ func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *journal.Entry) 
 	return ending, nil
 }
 
-// entryOfRelative returns entry number seq from the journal of the parent or child case that row identifies. It returns
-// nil if that entry is missing or cannot be decoded.
+// entryOfRelative returns entry number seq from the journal of a parent or child case, given that case's database row.
+// It returns nil if the entry is missing or cannot be decoded.
 func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*journal.Entry, error) {
 	for rec, err := range ca.Journal(record.KeyOf(row)) {
 		if err != nil {

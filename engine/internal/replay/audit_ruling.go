@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// checkRuling repeats the engine's permission check for a ruling, which is a unit head's decision to excuse a delay or
-// charge it to a unit. Call it before replaying the ruling's entry, because the check depends on who had held the case
-// until then.
+// checkRuling repeats the engine's permission check for a ruling, which is a unit head's decision about who, if anyone,
+// is to blame for a delay. Call it before replaying the ruling's entry, because the check depends on who had held the
+// case until then.
 //
 // If the ruling was not allowed, checkRuling sets input.Refusal, which makes the replay fail. Otherwise it adds the
 // ruling to ca.rulings for the audit's report.
@@ -29,8 +29,8 @@ func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInpu
 		return ca.attribute(err, ca.id, entry.Seq)
 	}
 
-	// Time spent waiting for another district is attributed to an outside body if that district is not in the database.
-	// No journal records whether it was there at the time, so accept the ruling if either assumption allows it.
+	// The blame for time spent waiting on another district depends on whether that district was then in the same
+	// database. No journal records this, so try both assumptions, and accept the ruling if either allows it.
 	var before *attribution.Breakdown
 	for _, isElsewhere := range []bool{false, true} {
 		setElsewhere(past, isElsewhere)
@@ -48,16 +48,16 @@ func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInpu
 	return nil
 }
 
-// checkedRuling identifies a journal entry with a valid ruling (a unit head's decision to excuse a delay or charge it
-// to a unit), or with the revocation of a ruling.
+// checkedRuling identifies a journal entry that makes a valid ruling or revokes one. In a ruling, a unit's head decides
+// who, if anyone, is to blame for a delay.
 type checkedRuling struct {
 	seq   int64
 	isOwn bool // the ruling concerns the time of its author or of their unit
 }
 
 // rulingActs returns the case's rulings and their revocations, for the audit to report. A ruling is a unit head's
-// decision to excuse a delay or charge it to a unit. Call rulingActs after the whole journal has been replayed, because
-// a later entry may erase a ruling's reason.
+// decision about which unit, if any, is to blame for a delay. Call rulingActs after the whole journal has been
+// replayed, because a later entry may erase a ruling's reason.
 func (ca *caseAudit) rulingActs() []act {
 	var acts []act
 	for _, ruling := range ca.rulings {
@@ -77,11 +77,11 @@ func (ca *caseAudit) rulingActs() []act {
 	return acts
 }
 
-// overrunMovedBy returns how much delay a ruling shifted between parties. The entry parameter holds the ruling (a unit
-// head's decision to excuse or reassign a delay) or its revocation.
+// overrunMovedBy returns how much delay a ruling shifted between parties. A ruling is a unit head's decision on who, if
+// anybody, is to blame for a delay. The given journal entry makes or revokes the ruling.
 //
-// It compares the delay charged to each party with and without the entry. For example, if an officer would be charged 5
-// hours without the ruling and is charged 2 with it, the result is 3 hours.
+// It compares the delay blamed on each party with and without the entry. For example, if an officer would be blamed for
+// 5 hours without the ruling and is blamed for 2 with it, the result is 3 hours.
 func (ca *caseAudit) overrunMovedBy(entry *journal.Entry) (moved time.Duration) {
 	charged := map[attribution.Party]time.Duration{}
 	for _, row := range ca.breakdown.Rows {
@@ -100,12 +100,12 @@ func (ca *caseAudit) overrunMovedBy(entry *journal.Entry) (moved time.Duration) 
 	return moved
 }
 
-// setElsewhere changes a case's history to assume that other districts are in another database (if isElsewhere is
-// true), or in this one. It sets the IsElsewhere field of each child case that was sent to another district. If the
-// case replaces a voided case, that case's children are changed too.
+// setElsewhere sets the IsElsewhere flag on each of h's child cases that was sent to another district. The flag says
+// whether that district is kept in a different database. If h's case replaces a voided case, the voided case's children
+// are changed too.
 //
-// The assumption affects who is charged with a delay. No journal records which was true at the time, so checkRuling
-// tries both.
+// The flag affects who is blamed for a delay. No journal records its value at the time, so checkRuling tries both
+// values.
 func setElsewhere(h *history.History, isElsewhere bool) {
 	for _, id := range slices.Sorted(maps.Keys(h.Relatives)) {
 		relative := h.Relatives[id]
@@ -121,9 +121,11 @@ func setElsewhere(h *history.History, isElsewhere bool) {
 	}
 }
 
-// describeRuling returns the audit message for a ruling: a unit head's decision to excuse a period, to charge it to a
-// unit, or to revoke an earlier ruling. The message includes the entry's sequence number, so that a case's rulings are
-// not merged into one line of the report.
+// describeRuling returns the audit message for a ruling, which is a unit head's decision about who is to blame for a
+// delay. A ruling excuses the delay, blames a unit for it, or revokes an earlier ruling.
+//
+// The message includes the entry's sequence number, so that a case's rulings are not merged into one line of the
+// report.
 func (ca *caseAudit) describeRuling(entry *journal.Entry) i18n.Text {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {

@@ -66,9 +66,12 @@ func (a *audit) newTimeline() timeline {
 	return times
 }
 
-// passFences advances t to the entry at the given log position. It removes the checkpoints and restores that precede
-// the entry from t.fences. The latest checkpoint is kept in t.checkpoint, and the time of the latest restore in
-// t.epoch.
+// passFences updates t when the audit reaches the given position in the district's log. A fence is a point in the log
+// whose time is known, from an auditor's checkpoint or from a database restore. Later commands must not be dated before
+// it.
+//
+// passFences removes the fences before the position from t.fences. It keeps the latest checkpoint in t.checkpoint, and
+// the time of the latest restore in t.epoch.
 func (t *timeline) passFences(position int64) {
 	for len(t.fences) > 0 && t.fences[0].position < position {
 		passed := t.fences[0]
@@ -150,12 +153,12 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	return failed(auditview.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
-// brokenCheckpointOver returns the oldest broken checkpoint whose surviving entries include the given log position, or
-// nil if there is none. A checkpoint is a signed hash of the log. It is broken if a database restore lost its last
-// entries, so that the hash cannot be verified.
+// brokenCheckpointOver helps to detect forged entries after a database restore. An auditor keeps checkpoints, which are
+// signed hashes of the log. A checkpoint is broken if the restore lost some of its entries. The result is the oldest
+// broken checkpoint whose surviving entries include the given log position, or nil.
 //
-// The surviving entries must still have existed when the auditor received the checkpoint. The caller reports an entry
-// with a later date as forged.
+// The hash of a broken checkpoint cannot be verified, but its entries cannot be newer than the checkpoint itself. The
+// caller therefore reports an entry as forged if the entry is dated after the auditor received the checkpoint.
 func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 	for _, s := range a.times.broken {
 		if position <= s.survived {
@@ -165,12 +168,12 @@ func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 	return nil
 }
 
-// backdated completes d to report a backdated journal entry or configuration record, and returns d as an error. The
-// entry claims the given date. The evidence against it is a checkpoint (a signed hash of the logs) that the auditor
-// received after that date, but that lacks the entry.
+// backdated fills in d to report a backdated journal entry or configuration record, and returns d as an error. The
+// entry bears the given date, yet it is missing from the given checkpoint (a signed hash of the logs), which the
+// auditor received after that date.
 //
-// The covers function reports whether a checkpoint includes the entry. It lets the message say between which two
-// checkpoints the entry was really written.
+// The callback reports whether a checkpoint includes the entry. It lets the message name the two checkpoints between
+// which the entry was really written.
 func (a *audit) backdated(
 	d *auditview.Discrepancy, dated time.Time, lacking *heldCheckpoint, covers func(*heldCheckpoint) bool,
 ) error {
@@ -187,12 +190,11 @@ func (a *audit) backdated(
 	return failed(auditview.CheckCheckpointTime, a.checkpointDiscrepancy(d, lacking, lacking, covering))
 }
 
-// auditTimes returns a discrepancy if a command or a configuration record of the district is wrongly dated. noteTime
-// has already checked the commands, so auditTimes returns its result if there is one. Otherwise it checks the
-// configuration records.
+// auditTimes returns a discrepancy if a command or a configuration record of the district is wrongly dated. It first
+// reports any such command that noteTime has found. If there is none, it checks the configuration records.
 //
 // A checkpoint (a signed hash of the logs) covers every record that existed when the auditor received it. So a record
-// is backdated if a checkpoint lacks it, although the checkpoint was received after the record's date.
+// dated Monday is backdated if it is missing from a checkpoint received on Tuesday.
 func (a *audit) auditTimes() error {
 	if a.times.first != nil {
 		return a.times.first

@@ -74,7 +74,8 @@ type tolerance struct {
 	// statistics, because time inherited from a replaced case can count towards any step.
 	forRequest, forReplaced bool
 
-	// isForeign is true if the cause is in another district. The audit report then lists the case as unconfirmed.
+	// isForeign is true if the differences are caused by another district's cases. The audit report then lists the
+	// audited case as unconfirmed.
 	isForeign bool
 }
 
@@ -134,9 +135,9 @@ func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolera
 		}
 	}
 
-	// A case inherits the time of a case that it replaces, so a change there can affect the findings even if the case
-	// is on time. Child cases only shift the blame for lateness, so they matter only if the case has missed a time
-	// limit.
+	// If this case replaces an earlier one, it inherits the time already used. A change to the earlier case can
+	// therefore affect the findings (detected problems) even if this case is on time. Child cases only shift the blame
+	// for lateness, so they matter only if this case has missed a time limit.
 	if changed.forReplaced || (changed.forRequest && past.Case.HasMissedLimit()) {
 		changed.indicators = ca.breakdownIndicators()
 	}
@@ -155,12 +156,14 @@ func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolera
 }
 
 // blindSpots lists the ways in which a server may have been unable to read other districts when it wrote a case's
-// summary. The audit tries each in turn, to see whether it explains an unexpected summary. The list has each district
-// alone, and then all of them together.
+// summary. The audit tries each in turn, to see whether it explains an unexpected summary.
 //
-// There are two possible causes. The districts may not have been in the database yet. That is always possible, because
-// no journal records when a district was added. Or reading them may have failed. The engine then schedules an early
-// refresh of the summary, so this cause is listed only if isDue says that a refresh is due soon.
+// For each district alone, and then for all of them together, it lists up to two causes:
+//
+//   - The districts were not yet in the database. This is always listed, because no journal records when a district was
+//     added.
+//   - Reading them failed. A failure makes the engine schedule an early refresh of the summary, so this is listed only
+//     if a refresh is due soon (isDue).
 func blindSpots(districts []string, isDue bool) (all []blindSpot) {
 	groups := slices.Collect(slices.Chunk(districts, 1))
 	if len(districts) > 1 {
@@ -227,9 +230,8 @@ func (r *relative) hasChangedSince(at, now time.Time) bool {
 		seenUntil = calendar.Later(seenUntil, r.asked.EndedAt)
 	}
 
-	// Ignore new rulings (a head's decisions to excuse or reassign a delay), unless r is a voided case whose time the
-	// audited case inherits. If r is a child case, only its total overrun affects the audited case, and no ruling
-	// changes that total.
+	// A ruling is a unit head's decision on who is to blame for a delay. New rulings matter only if the audited case
+	// replaces r, and so inherits its time. A child case contributes only its total overrun, which no ruling changes.
 	heedsRulings := r.isReplaced
 	return slices.ContainsFunc(r.history.Entries, func(e history.Entry) bool {
 		return e.At.After(seenUntil) && (heedsRulings || e.Kind != journal.Ruled)
@@ -257,12 +259,12 @@ func (ca *caseAudit) breakdownIndicators() (ids []string) {
 	return ids
 }
 
-// withoutFindings prepares a stored case summary (got) for comparison with a recomputed one (want). The findings
-// (suspected problems) of the indicators in l.indicators are allowed to differ, so it returns a copy of the stored
+// withoutFindings prepares a stored case summary for comparison with a recomputed one, which is the second argument.
+// The findings (suspected problems) listed in l.indicators are allowed to differ, so it returns a copy of the stored
 // summary without them. The recomputed summary must already omit them.
 //
-// The removed findings may have added people to AwaitsAnswerFrom, the list of those who must respond. So extra people
-// in the stored list are dropped too, provided that it has everybody in the recomputed list.
+// A removed finding may also have added people to AwaitsAnswerFrom, the list of those who must respond. So if any
+// finding is removed, the copy takes that list from the recomputed summary, provided that this adds nobody.
 func (l *tolerance) withoutFindings(got store.Summary, want *store.Summary) store.Summary {
 	found := strings.Fields(got.Found)
 	others := slices.DeleteFunc(slices.Clone(found), func(id string) bool { return slices.Contains(l.indicators, id) })
@@ -280,7 +282,7 @@ func (l *tolerance) withoutFindings(got store.Summary, want *store.Summary) stor
 }
 
 // admitsFigures reports whether the statistics in a stored case summary (got) match those in a recomputed summary
-// (want), apart from the differences that l allows. The past parameter is the history from which want was computed.
+// (want), apart from the differences that l allows. The history must be the one from which the summary was recomputed.
 func (l *tolerance) admitsFigures(got, want store.Summary, past *history.History) bool {
 	if l.forReplaced {
 		return true

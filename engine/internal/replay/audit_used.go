@@ -120,9 +120,9 @@ func (u *usedProcedures) addJournal(source Source, key store.Key) (*casefile.Cas
 	return folded, nil
 }
 
-// addRules adds to u.names every procedure that has a stored version with the given rules hash. A journal entry gives
-// both a procedure's name and this hash. The name alone is not enough, because a forged entry may pair it with another
-// procedure's hash.
+// addRules marks as used every procedure that has a stored version with the given rules hash. A journal entry
+// identifies its procedure by both name and hash. The audit must look up both, because in a forged entry they may refer
+// to different procedures.
 func (u *usedProcedures) addRules(rulesHash string) {
 	if rulesHash == "" {
 		return

@@ -35,11 +35,11 @@ func (ca *caseAudit) newWhatIf() *whatIf {
 }
 
 // decisiveActs returns the acts (interventions such as calendar changes) that saved the case from counting as late. The
-// versions parameter holds the acts that chose the case's procedure version. They are alternatives to each other, so at
-// most one of them is returned. The others parameter holds the remaining acts.
+// candidates are passed in two lists: first the acts that determined the case's procedure version, and then all the
+// rest. The result has at most one act from the first list.
 //
-// Each act is tried alone first. If no single act made a difference, decisiveActs returns a group of acts that did so
-// together, or nil if it finds no such group.
+// It tests each act by checking how the case would have fared without it. If no single act made a difference, it
+// returns a group of acts that did so together, or nil if it finds no such group.
 func (w *whatIf) decisiveActs(versions, others []act) []act {
 	var decisive []act
 	for _, other := range others {
@@ -56,13 +56,13 @@ func (w *whatIf) decisiveActs(versions, others []act) []act {
 			break
 		}
 	}
-	// If others is empty, there is nothing to combine, because each version has already been tried alone.
+	// A group can include only one choice of version, so without other acts there is no group to try.
 	if len(decisive) > 0 || len(others) == 0 {
 		return decisive
 	}
 
 	// Undoing any single act made no difference. But if two acts were each enough to save the case, only undoing both
-	// shows it. So undo all of others together, and then also each version act in turn.
+	// shows it. So undo the whole second list at once: first alone, and then together with each choice of version.
 	if len(others) > 1 && w.isWorseWithout(others...) {
 		return others
 	}
@@ -96,9 +96,11 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	runs, err := decider.WhatIf(assumptions, w.state, w.history.Case, w.entries, w.now)
 	w.err = cmp.Or(w.err, err)
 
-	// Rate the case twice: as it is (actual), and without the acts (supposed). The case is late if any run of a timer
-	// for the whole case was late. If the procedure has no such timer, any late step makes the case late. Otherwise
-	// only the current step of an open case matters, and that step's run comes last.
+	// Rate the case twice: as it is (actual), and without the acts (supposed).
+	//
+	//   - If the procedure has no time limit for the whole case, any late step makes the case late.
+	//   - If it has one, missing that limit makes the case late. An open case also gets a rating for its current step,
+	//     which comes last in this loop and overwrites the earlier steps.
 	var actual, supposed, actualStep, supposedStep result
 	for _, run := range runs {
 		switch {

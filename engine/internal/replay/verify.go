@@ -46,8 +46,8 @@ const incompatibleFormat = "motcua-proof-1"
 // Verify checks a proof that a case's journal is covered by a checkpoint (a signed hash of the district's logs). The
 // file holds an [auditview.CaseProof] as JSON. The checks are specified in cmd/motcua/docs/reference/proofs.md.
 //
-// If checkpoints is not nil, the proof's checkpoint must also be in that archive, and must not contradict an earlier
-// checkpoint there.
+// The archive of checkpoints may be nil. If one is given, the proof's checkpoint must be in it, and must not contradict
+// an earlier checkpoint there.
 //
 // An invalid proof gives a result whose OK is false, and a nil error. An error means that the file is not a proof in
 // the current format, or that the archive cannot be read.
@@ -115,8 +115,9 @@ func (v *verifier) checkWitness(kept []checkpoint.Kept) error {
 	}
 	v.doc.Received = &kept[i].Received
 
-	// Note whether the case may have been rewritten in a database restore, which begins a new epoch. That is possible
-	// if a checkpoint from another epoch came earlier, and already reached the log position of the case's first entry.
+	// Note whether the case may have been rewritten in a database restore. That is possible if the auditor has a
+	// checkpoint from before the restore (from another epoch), and the log had by then reached the position of the
+	// case's first entry.
 	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(earlier checkpoint.Kept) bool {
 		return earlier.Epoch != v.checkpoint.Epoch && earlier.Log.N >= v.proof.Entries[0].Position
 	})
@@ -282,9 +283,11 @@ func (v *verifier) checkTexts() error {
 	return nil
 }
 
-// checkRecords verifies the calendars and units that the proof quotes from the district's configuration log, and loads
-// them into v.configLog. The proof's checkpoint (a signed Merkle tree hash of the district's logs) must cover each
-// record. The proof must also include every calendar that its journal entries refer to.
+// checkRecords verifies the configuration records in v.proof, a file which proves that a case's journal is genuine. The
+// records describe calendars and units, and are loaded into v.configLog.
+//
+// The proof's checkpoint (a signed Merkle tree hash of the district's logs) must cover each record. The proof must also
+// include every calendar that its journal entries refer to.
 func (v *verifier) checkRecords() error {
 	notCovered := func(position int64) error {
 		return i18n.NewError("configuration log, record %d: the checkpoint does not cover this calendar or unit", position)

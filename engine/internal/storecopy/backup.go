@@ -70,9 +70,9 @@ func Backup(
 		return c.result, nil, err
 	}
 
-	// Mark the copy as a backup. The first engine that writes to it then records the restore, which begins a new epoch
-	// (generation of the database). The districts of a relocation instead stay closed until they are restored. An audit
-	// copy needs no mark, because it is read-only.
+	// Mark the copy as a backup, so that the first engine to write to it records that the database was restored. For a
+	// relocation, the districts instead stay closed until the copy is explicitly restored. An audit copy needs no mark,
+	// because it is read-only.
 	if !opts.ForAudit {
 		pending := configlog.Epoch{Cause: cause, Since: c.result.At}
 		if err := epoch.WriteRestoreItem(ctx, to, pending); err != nil {
@@ -138,8 +138,8 @@ func (c *copier) names() []string { return slices.Sorted(maps.Keys(c.logs)) }
 // node: a store with the engine components that work on it.
 type copier struct {
 	from, to *node.Node
-	// live is the node of the database in use: from in a backup, and to in a restore. It is asked whether a case still
-	// needs an uploaded file, because it also has the districts that are not being copied.
+	// live is the database in use: the source of a backup, or the destination of a restore. It is asked whether any
+	// case still needs an uploaded file, because it also has the districts that are not being copied.
 	live *node.Node
 
 	districts []string            // the districts to copy, or nil for all
@@ -148,8 +148,9 @@ type copier struct {
 	logs      map[string]*copiedLog
 	// erased holds the entries copied so far that record an erasure of personal data.
 	erased []erasure
-	// items holds the source's key-value items. They are read after the cursors of background jobs, because a job
-	// writes its items before it advances its cursor.
+	// items holds the source's key-value items. A background job writes items and then records its progress in a
+	// cursor. The cursors must therefore be read first, or the copy could lack the items of work that is marked as
+	// done.
 	items   kv.Snapshot
 	missing map[journal.Commitment]bool // uploaded files that neither the source nor the destination has
 	// isCalledOff is true if the restore cancels a relocation: a district returns in the state in which it left,
@@ -173,7 +174,7 @@ type copiedLog struct {
 	epoch   time.Time // the time of the last copied epoch record, which marks a restore or a similar break
 }
 
-// copiedCase tracks the progress of copying one case. The seq and at fields describe the last entry copied.
+// copiedCase tracks the progress of copying one case, including the sequence number and time of the last entry copied.
 type copiedCase struct {
 	seq int64
 	at  time.Time
@@ -249,7 +250,8 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 
-	// Read the definitions after the ends of the logs, so that they include every version that a copied entry uses.
+	// Copy the definitions only now that the logs' end positions are fixed. They then include every procedure version
+	// that a copied entry uses.
 	if err := c.copyDefinitions(ctx); err != nil {
 		return false, err
 	}
@@ -277,8 +279,8 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	return c.hasErasureAfter(ctx, ends)
 }
 
-// hasErasureAfter reports whether the source has recorded an erasure of personal data after the log positions in ends,
-// which has one element for each district.
+// hasErasureAfter reports whether the source database has recorded an erasure of personal data after the given log
+// positions. There is one position for each district.
 func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bool, error) {
 	for _, end := range ends {
 		for rec, err := range c.from.Store.Log(ctx, end.Name, end.Log) {
@@ -315,13 +317,13 @@ func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64)
 
 		log.sum.configLog.Write(rec.Bytes)
 		records = append(records, rec)
-		// An epoch record marks a restore or relocation. Remember the time of the last one for prepareChange, because a
-		// store refuses a change that does not state it.
+		// An epoch record marks a restore or relocation. Remember its time for prepareChange, because a store accepts a
+		// change only if the change carries the time of the latest epoch.
 		if rec.Kind == store.EpochKind {
 			log.epoch = rec.At
 		}
 	}
-	// There may be no new records since an earlier call of copyToEnd, or since a returning district was relocated.
+	// The destination may already have every record, for example from an earlier call of copyToEnd.
 	if len(records) == 0 {
 		return nil
 	}
@@ -343,8 +345,9 @@ func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64)
 	return c.to.Store.SetSecret(ctx, log.Name, secret)
 }
 
-// finish runs after the logs have been copied, and completes the copy and c.result. It writes the case summaries, the
-// cursors of background work and the key-value items, and repeats any erasures of personal data.
+// finish completes a copy of a store after the logs have been copied. It writes the case summaries, the cursors of
+// background work and the key-value items. It also erases any personal data that was erased in the source, and fills in
+// c.result.
 func (c *copier) finish(ctx context.Context) error {
 	for _, log := range c.logs {
 		c.result.Districts++
@@ -385,7 +388,8 @@ func (c *copier) finish(ctx context.Context) error {
 // A copy for auditors also gets a checkpoint (a signed hash of the logs), and the result of the source's integrity
 // check.
 func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
-	// An audit copy has no secret to sign with, and cannot inspect the source's tables, so do both for it now.
+	// An audit copy lacks the district's signing key and the source's tables, so sign the checkpoint and run the
+	// integrity check now.
 	if c.options.ForAudit {
 		if err := cmp.Or(c.checkpointCopy(ctx, log.District), c.copyDamage(ctx, log.Name)); err != nil {
 			return err
@@ -395,14 +399,13 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// Copy the cursors, so that background work continues where it stopped:
+	// Copy these cursors, so that background work continues where it stopped:
 	//
 	//   - DeliveryCursor tells queries which messages between cases have been delivered.
 	//   - CorrectionCursor tells the audit which configuration changes have reached the cases.
 	//   - Each event subscription has a position in the log. An audit copy delivers no events, so it omits these.
 	//
-	// copySummaries has handled the cursors for summaries. A subscription's second cursor, which tracks announcements
-	// of restores, is not needed: without it, the subscription uses its position in the log.
+	// copySummaries has handled the cursors for summaries.
 	for reader, position := range log.cursors {
 		isOfEngine := reader == store.DeliveryCursor || reader == store.CorrectionCursor
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit
@@ -438,8 +441,9 @@ func (c *copier) repeatErasures(ctx context.Context) error {
 	return nil
 }
 
-// moveCursor advances the destination's cursor for the named reader (a background job) to the given position. The
-// cursor may already exist, if the district is returning to a database that it once left.
+// moveCursor advances a cursor in the database that is being copied to. The cursor records how far the named reader, a
+// background job, has got in the district. It may already exist, if the district is returning to a database that it
+// once left.
 func (c *copier) moveCursor(ctx context.Context, district, reader string, to int64) error {
 	at := cursor.New(c.to.Store, district, reader)
 	if err := at.Load(ctx); err != nil {
@@ -448,9 +452,9 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 	return at.MoveTo(ctx, to)
 }
 
-// copyDamage runs the source store's integrity check for a district, and saves any corruption that it finds in a copy
-// for auditors. The check covers derived data, such as totals. The copy computes that data afresh, so the auditor would
-// otherwise never see the corruption.
+// copyDamage is used when a store is copied for an auditor. It checks the integrity of a district in the source store,
+// and writes a report of any corruption to the copy. The check covers derived data, such as totals. The copy computes
+// that data afresh, so the auditor would otherwise never see the corruption.
 func (c *copier) copyDamage(ctx context.Context, district string) error {
 	err := CheckDistrict(ctx, c.from.Store, district)
 	if damage, ok := errors.AsType[*store.CorruptError](err); ok {
@@ -459,12 +463,12 @@ func (c *copier) copyDamage(ctx context.Context, district string) error {
 	return err
 }
 
-// copySummaries gives the copy a district's case summaries, the rows from which lists and reports are answered. It
-// copies each summary that matches the copied journal, and recomputes the others. It also sets the cursors that record
+// copySummaries copies a district's case summaries (cached rows for lists and reports) to the destination store. A
+// summary that does not match the copied journal is recomputed instead. copySummaries also sets the cursors that record
 // how far the summaries are up to date.
 //
-// A copy for auditors must not hide errors, so it gets even wrong summaries and cursors unchanged. Its summaries are
-// recomputed only if the source updated them during the copy.
+// A copy for auditors must not hide errors, so it gets the summaries and cursors unchanged, even if they are wrong. In
+// such a copy, a summary is recomputed only if the source updated it during the copying.
 func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	toRebuild, err := c.copyStoredSummaries(ctx, log)
 	if err != nil {
@@ -496,8 +500,8 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	return c.moveCursor(ctx, log.Name, store.SummaryCursor, summarised)
 }
 
-// copyStoredSummaries copies those of a district's case summaries (the rows from which lists and reports are answered)
-// that summaryFits accepts. It returns the cases whose summaries must be recomputed instead.
+// copyStoredSummaries copies a district's case summaries, which are used for lists and reports. It skips any summary
+// that summaryFits rejects, and returns the cases whose summaries must be recomputed.
 func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toRebuild map[uuid.UUID]bool, err error) {
 	// Start with every copied case, so that summaries that the source lacks are computed too. Do not do so for an audit
 	// copy, which must not repair anything. Skip a case if none of its entries was copied (seq is 0).
@@ -537,7 +541,8 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 			}
 		}
 
-		// Passing 0 and 0 leaves the cursor unchanged. copySummaries moves it after all summaries are stored.
+		// Passing 0 and 0 leaves unchanged the cursor that says how much of the log has been summarised. copySummaries
+		// moves that cursor after all summaries are stored.
 		if err := c.to.Store.Summarise(ctx, log.Name, store.SummaryCursor, 0, 0, kept); err != nil {
 			return nil, err
 		}
@@ -547,9 +552,9 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 	}
 }
 
-// summaryFits reports whether a case's stored summary (its row for lists and reports) can be copied unchanged. The
-// source stays in use, so a summary may be older or newer than the copied journal, which ends at entry number
-// copiedSeq.
+// summaryFits reports whether a case's stored summary (its row for lists and reports) can be copied unchanged into a
+// backup. The database stays in use during the backup, so a summary may be older or newer than the copied journal,
+// which ends at entry number copiedSeq.
 //
 // An ordinary backup takes a summary only if it reflects exactly the copied entries, and is not dated after the copy. A
 // copy for auditors also takes outdated and wrong summaries, so that the auditor can see them.
@@ -608,9 +613,9 @@ func (c *copier) rebuildSummaries(
 	return failure == nil, nil
 }
 
-// checkpointCopy stores a checkpoint (a signed hash of the district's logs) in a copy for auditors. The copy cannot
-// sign one later, because it lacks the district's secret key. The district argument gives the log positions up to which
-// the checkpoint extends.
+// checkpointCopy is called when a district is copied for auditors. It adds a checkpoint (a signed hash of the
+// district's logs) to the copy. This cannot be done later, because the copy lacks the district's secret key. The
+// district argument gives the log positions up to which the checkpoint extends.
 func (c *copier) checkpointCopy(ctx context.Context, district store.District) error {
 	// If the source is itself an audit copy, it cannot sign either, so pass on the checkpoint that it holds.
 	inherited, err := kv.Checkpoint.Bytes(ctx, c.from.Store, district.Name, "")

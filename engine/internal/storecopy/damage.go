@@ -101,7 +101,7 @@ func soundEntry(rec store.Record) *journal.Entry {
 // does not advance the destination's clock.
 var unknownTime = time.Unix(1, 0).UTC()
 
-// placeholder is written to a copy in place of a journal entry whose bytes are lost.
+// placeholder replaces the lost bytes of a journal entry when a damaged store is copied.
 const placeholder = "lost"
 
 // records yields the journal entries to copy from a district's log, starting after the given position.
@@ -219,8 +219,8 @@ func (g *gapFiller) findLost(ctx context.Context) error {
 		}
 	}
 
-	// If a case has lost its last entry, no later entry limits the position. Order such entries by the time in the
-	// case's row.
+	// Sort by the log position of the next surviving entry in the same case. Entries lost from the end of a journal
+	// have none, so order those by the time in the case's row.
 	slices.SortStableFunc(g.lost, func(a, b lostEntry) int {
 		return cmp.Or(
 			cmp.Compare(a.before, b.before),
@@ -231,12 +231,12 @@ func (g *gapFiller) findLost(ctx context.Context) error {
 	return nil
 }
 
-// numberOfLostRow recovers the public number of a case whose database row is lost. It returns the zero Number if it
-// cannot. The number matters because the destination numbers the copied cases by counting them, and a gap would shift
-// all later numbers.
+// numberOfLostRow recovers the public number of a case whose database row is lost, while copying one store to another.
+// It returns the zero Number if it cannot. The destination store numbers cases consecutively, so leaving out one number
+// would shift all later ones.
 //
-// The source's index of numbers may still know the case. Numbers are consecutive, so numberOfLostRow looks up the
-// unused neighbours of the numbers in use.
+// The source store may still be able to look up the case by number, so numberOfLostRow tries the likely numbers. For
+// example, if there are rows for 1, 2 and 4, it tries 3 and 5.
 func (c *copier) numberOfLostRow(ctx context.Context, district string, id uuid.UUID) (store.Number, error) {
 	isUsed := map[store.Number]bool{}
 	for row, err := range store.All(ctx, c.from.Store, store.Query{District: district}) {

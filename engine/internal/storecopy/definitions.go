@@ -14,12 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// districtDefinitions selects the procedure definitions that a copy of c.districts needs, from all those in the source.
-// It selects the versions that the districts have adopted, the versions of cases that other districts sent them, and
-// the procedures of their child cases.
+// districtDefinitions selects the procedure definitions that must be copied along with c.districts:
 //
-// It omits a definition if the destination already has the same rules, even with different wording. Otherwise an
-// arriving district would reword the procedures of the districts that are already there.
+//   - the versions that these districts have adopted;
+//   - the versions used by cases that other districts sent to them;
+//   - the procedures of their child cases.
+//
+// It omits a definition if the destination database already has the same rules, even with different wording. Otherwise
+// the copy would change the wording for the districts that are already there.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) ([]store.Definition, error) {
 	isNeeded := map[catalogue.Version]bool{}
 	for _, district := range c.districts {
@@ -96,9 +98,9 @@ func admitsRequests(r configlog.Record) bool {
 	}
 }
 
-// addAskingVersions adds to the set the procedure versions of cases that other districts may have sent to this
-// district, as requests for work or by a transfer. Such a case uses the sender's version, which this district need not
-// have adopted. Finding those versions is slow, because it means reading the district's whole log of entries.
+// addAskingVersions finds the procedure versions used by requests for work and by transferred cases, and adds them to
+// the given set. Such a case may come from another district. It uses the sender's version, which this district need not
+// have adopted. The search is slow, because it reads the district's whole log of entries.
 func addAskingVersions(ctx context.Context, s store.Store, district string, versions map[catalogue.Version]bool) error {
 	for rec, err := range s.Log(ctx, district, 0) {
 		if err != nil {
@@ -117,7 +119,8 @@ func addAskingVersions(ctx context.Context, s store.Store, district string, vers
 			continue
 		}
 
-		// A request's procedure has a name such as "permit--fire_police". For an ordinary procedure, request is "".
+		// A request for work has a procedure name such as "permit--fire_police", which splits into the sender's
+		// procedure and the request's name. For an ordinary procedure, the second part is "".
 		if asking, request := procedure.SplitRequest(opening.Procedure); request != "" || entry.OpensSuccessor() {
 			versions[catalogue.Version{Name: asking, Number: opening.Version}] = true
 		}

@@ -20,9 +20,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// copyLog copies a district's journal entries, with their uploaded files, from log position after+1 to position
-// log.Log. It groups consecutive entries of a case into one write, and commits up to copyPage writes at a time. The
-// total parameter is the number of entries in all districts, and is used only to report progress.
+// copyLog copies a district's journal entries, with their uploaded files. It starts after the given log position, and
+// stops after position log.Log. It groups consecutive entries of a case into one write, and commits up to copyPage
+// writes at a time. The last argument is the number of entries in all districts, and is used only to report progress.
 func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64) error {
 	var batch []copiedChange
 	for rec, err := range c.records(ctx, log, after) {
@@ -48,7 +48,7 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 			continue
 		}
 
-		// This entry begins a new change, so the changes in the batch are complete and can be committed.
+		// This entry begins a new write, so those already in the batch are complete and can be committed.
 		if len(batch) == copyPage {
 			if err := c.commit(ctx, log, batch, total); err != nil {
 				return err
@@ -194,9 +194,11 @@ func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 // seq returns the sequence number of the change's last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit writes a batch of case changes to the destination, updates the counts in c.result, and reports progress out of
-// total entries. The destination assigns log positions and case numbers itself. If they differ from those in the
-// source, commit returns a [*store.CorruptError].
+// commit writes a batch of case changes to the destination, updates the counts in c.result, and reports progress. The
+// last argument is the number of entries in the whole copy.
+//
+// The destination assigns log positions and case numbers itself. If they differ from those in the source, commit
+// returns a [*store.CorruptError].
 func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChange, total int64) error {
 	if len(batch) == 0 { // the log had no entries left to copy
 		return nil
@@ -305,7 +307,8 @@ func (c *copier) prepareChange(
 // just after that change. If the case has more entries to be copied, the row will soon be overwritten, so only its
 // essential fields are set.
 func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedChange) ([]store.Row, error) {
-	// The source's row is needed for the number of a new case, and for any change that may be the last of its case.
+	// Read a case's row from the source store only when necessary: for its first change, which needs the case number,
+	// and for a change that may be its last.
 	rows := make([]store.Row, len(batch))
 	var keys []store.Key
 	var indexInBatch []int // for each key, the index of its change
@@ -344,11 +347,12 @@ func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedCh
 	return rows, nil
 }
 
-// rebuildRow recomputes the database row that a case had just after the given change. It is needed when the case's
-// current row in the source (original) does not match the copied entries.
+// rebuildRow recomputes the database row that a case had just after the given change. It is needed while a store is
+// being copied, if the case's row in the source store does not match the copied journal entries. The last argument is
+// that row.
 //
-// The usual reason is that the case has gained entries during the copy. If the source's row is instead outdated or
-// lost, rebuildRow also marks the case as damaged.
+// Usually the case has simply gained entries during the copy. If the source's row is instead outdated or lost,
+// rebuildRow also marks the case as damaged.
 func (c *copier) rebuildRow(
 	ctx context.Context, log *copiedLog, change *copiedChange, original *store.Row,
 ) (store.Row, error) {

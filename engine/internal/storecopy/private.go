@@ -12,8 +12,8 @@ import (
 )
 
 // expectedValue describes a personal value, such as an applicant's name, that a case should have in storage. Personal
-// values are stored outside the journal, which holds only a commitment (a salted hash) to each. A copy uses the
-// commitments to detect lost values.
+// values are stored outside the journal, which holds only a salted hash of each, called a commitment. When a store is
+// copied, the commitments reveal any values that have been lost.
 type expectedValue struct {
 	commitment journal.Commitment
 	actor      string // who supplied the value
@@ -29,8 +29,9 @@ func expectedValues(entry *journal.Entry) (values []expectedValue) {
 	}
 
 	actor := entry.Actor
-	// If a value came from another case, wasSentErased later asks whether that case had already erased it. A transfer
-	// never sends an erased value, so record the applicant as the supplier, which skips that question.
+	// A value that came from another case may have been erased before it was sent, so wasSentErased may allow it to be
+	// missing. A transfer between districts never sends erased values. Treat a transfer's values as coming from the
+	// applicant, so that this exception does not apply.
 	if entry.OpensSuccessor() {
 		actor = journal.Applicant
 	}
@@ -67,8 +68,8 @@ func (c *copiedCase) noteAbsent(expected []expectedValue, stored []store.Private
 	}
 }
 
-// noteErasure removes from c.absent the personal values that entry records as erased, because those values are missing
-// for a good reason.
+// noteErasure checks whether the given entry erased any personal values. If so, it removes them from c.absent, because
+// they are missing for a good reason.
 func (c *copiedCase) noteErasure(entry *journal.Entry) {
 	c.absent = slices.DeleteFunc(c.absent, func(value expectedValue) bool { return value.isErasedBy(entry) })
 }
@@ -99,8 +100,9 @@ func (c *copier) findLostValues(ctx context.Context) error {
 	return nil
 }
 
-// wasSentErased reports whether a case may lack a personal value because it never really received it. A parent or child
-// case may have erased the value before passing it on, and the receiving case's journal would not record that erasure.
+// wasSentErased reports whether a personal value that is missing from a case may have been erased in another case.
+// Parent and child cases pass values to each other. If the sender had already erased the value, the receiver lacks it
+// too, although the receiver's journal shows no erasure.
 //
 // It reads the source store, because the sender's district may not be part of the copy.
 func (c *copier) wasSentErased(ctx context.Context, key store.Key, value expectedValue) (bool, error) {
@@ -129,9 +131,9 @@ func (c *copier) isAbsentFromParent(ctx context.Context, key store.Key, value ex
 	return !slices.ContainsFunc(stored, value.matches), nil
 }
 
-// wasErasedInDescendant looks for an explanation of a missing personal value that a case got with a child case's
-// answer. It reports whether a child of the given case, or a deeper descendant, had already erased the value when the
-// answer arrived.
+// wasErasedInDescendant checks whether an erasure explains why a personal value is missing from a case. The value
+// should have come with a child case's answer. The result is true if a child, or a deeper descendant, had already
+// erased the value when that answer arrived.
 func (c *copier) wasErasedInDescendant(ctx context.Context, key store.Key, value expectedValue) (bool, error) {
 	loaded, err := c.from.Cases.ReadCase(ctx, key)
 	if err != nil {

@@ -35,10 +35,10 @@ func (e *TiedError) List() string { return strings.Join(e.cases, ", ") }
 const lineageItem = "lineage"
 
 // checkSeparable returns a [*TiedError] if the districts being restored share unfinished work with districts that are
-// not being restored. The owner parameter is the destination's node.
+// not being restored. The given node belongs to the destination store.
 //
-// If c.districts is nil, the whole backup is being restored. A backup of selected districts lists them in its
-// lineageItem, and those are checked. A backup of a whole store leaves no district out, so it passes.
+// The districts being restored are c.districts or, if that is nil, all those in the backup. Restoring every district of
+// a full backup always passes, because none is left out.
 func (c *copier) checkSeparable(ctx context.Context, owner *node.Node) error {
 	if c.districts != nil {
 		return checkUntied(ctx, c.districts, c.from, owner)
@@ -57,11 +57,11 @@ func (c *copier) checkSeparable(ctx context.Context, owner *node.Node) error {
 // checkUntied returns a [*TiedError] if the given districts share unfinished work with any other district. Such work is
 // an open request to another office, an undelivered answer, or an incomplete transfer of a case.
 //
-// The first node holds the given districts, and the second holds the rest. For a restore, these are the backup and the
-// destination. When the districts are about to leave a database, both are that database's node.
+// The given districts are read through the first Node, and all others through the second. For a restore, pass the
+// backup and the destination. If the districts are about to leave a database, pass that database's Node twice.
 func checkUntied(ctx context.Context, districts []string, own, others *node.Node) error {
-	// If all the districts are already closed, they passed this check when they were closed, and have accepted no
-	// request since.
+	// Skip the check if all the districts are already marked as having left the database. They passed it when they
+	// left, and have accepted no request since.
 	isOpen := func(district string) bool { return !own.ConfigLogs.HasLeft(ctx, district) }
 	if !slices.ContainsFunc(districts, isOpen) {
 		return nil
@@ -97,8 +97,8 @@ func checkUntied(ctx context.Context, districts []string, own, others *node.Node
 	return &TiedError{cases: slices.Compact(found.cases)}
 }
 
-// ties collects the cases that prevent some districts from being relocated or restored without the others. A tie is
-// unfinished work that links a district in this set with a district outside it, such as an unanswered request. Damaged
+// ties collects the cases that prevent a set of districts from being relocated or restored on its own. A tie is
+// unfinished work that links a district in the set with a district outside it, such as an unanswered request. Damaged
 // cases are skipped.
 type ties struct {
 	districts   []string
@@ -106,16 +106,17 @@ type ties struct {
 	cases       []string
 }
 
-// add notes a case that one district (asking) has sent to another (asked). The case blocks a relocation or restore of
-// t.districts only if exactly one of the two is in that list. Otherwise add does nothing.
+// add records a case that blocks relocating or restoring t.districts, because it links them to an outside district. The
+// last two arguments are the districts that sent and received the case. If both or neither are in t.districts, add does
+// nothing.
 func (t *ties) add(number store.Number, asking, asked string) {
 	if slices.Contains(t.districts, asking) != slices.Contains(t.districts, asked) {
 		t.cases = append(t.cases, fmt.Sprintf("%s (%s → %s)", number, asking, asked))
 	}
 }
 
-// addParentOf adds a child case to the cases that block a relocation or restore, if the operation would separate the
-// child from its parent. It does nothing for a case without a parent.
+// addParentOf checks whether relocating or restoring districts would separate a child case from its parent. If so, it
+// records the child as blocking the operation. It does nothing for a case without a parent.
 func (t *ties) addParentOf(child *txn.LoadedCase) {
 	if parent := child.Case.Parent; parent.Case != "" {
 		t.add(child.Number, parent.District, child.Case.District)
@@ -149,12 +150,12 @@ func (t *ties) addOpenRequests(ctx context.Context, n *node.Node, district strin
 }
 
 // addUndeliveredAnswers finds a district's ended cases that block a relocation or restore because their last message
-// may not have been delivered yet. The message is a child case's answer to its parent, or the transfer of a case. The n
-// parameter gives access to the store that holds the district.
+// may not have been delivered yet. The message is a child case's answer to its parent, or the transfer of a case. The
+// district must be in n.Store.
 //
-// A message counts as undelivered if the delivery job's cursor has not reached the entry that ended the case. The
-// cursor can lag behind the deliveries, so this test applies only if the receiving district is not in the same store.
-// Otherwise checkUntied examines the receiving case itself.
+// A background job reads the district's log and delivers these messages. Any message beyond the job's saved cursor is
+// assumed to be undelivered. Messages to a district in the same store are skipped, because checkUntied can see directly
+// whether they arrived.
 func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district string) error {
 	delivered, err := n.Store.Cursor(ctx, district, store.DeliveryCursor)
 	if err != nil {
@@ -195,12 +196,12 @@ func (t *ties) sourceOf(district string) *node.Node {
 	return t.others
 }
 
-// addOrphans finds a district's ended child cases that block a restore because their parents would no longer know of
-// them. This happens if only one of the two districts is restored, and the parent's data dates from before it opened
-// the child.
+// addOrphans finds the ended child cases in a district that a restore would orphan. This happens if parent and child
+// are in different districts, only one district is restored, and the parent's data dates from before it opened the
+// child.
 //
-// The child's answer would never be delivered. If the parent sent its request again, the old child could be mistaken
-// for the new child.
+// An orphan blocks the restore, because its answer would never be delivered. Also, if the parent sent its request
+// again, the old child could be mistaken for the new one.
 func (t *ties) addOrphans(ctx context.Context, n *node.Node, district string) error {
 	if t.own == t.others || n != t.sourceOf(district) {
 		return nil
@@ -220,9 +221,9 @@ func (t *ties) addOrphans(ctx context.Context, n *node.Node, district string) er
 	return nil
 }
 
-// addIfOrphan adds a child case to the cases that block a restore, if the restore would orphan it. That happens if only
-// one of the two districts is restored, and the parent is then missing or has no record of the child. The key
-// identifies the child in the given node's store.
+// addIfOrphan adds a child case to the cases that block a restore, if the restore would orphan it. A child and its
+// parent can be in different districts. If only one of those is restored, the parent may then be missing or have no
+// record of the child. The key identifies the child in the given node's store.
 func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) error {
 	request, err := n.Cases.ReadCase(ctx, key)
 	if err != nil {
@@ -242,8 +243,8 @@ func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) err
 		return nil
 	}
 
-	// A missing parent would also orphan the child. If the application were filed again with the same key, the new
-	// parent would get the same ID, and the old child could be mistaken for its own.
+	// A missing parent blocks the restore too. If its application were filed again, the new case could get the same ID
+	// and seem to own this child, because IDs can be derived from a key that the caller chooses.
 	parent, err := asking.Cases.ReadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	isMissing := errors.Is(err, store.ErrNotFound)
 	if err != nil && !isMissing {

@@ -33,8 +33,8 @@ type logSum struct{ configLog, log hash.Hash }
 
 func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
 
-// chain extends the running checksum of a copy by one district. It takes the checksum of the preceding districts, and
-// returns a hash of that checksum, the district's name, and the district's two logs.
+// chain adds one district to the running checksum that verifies a copy of a store. It takes the checksum of the
+// preceding districts, and hashes it together with this district's name, configuration log and journal entries.
 func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
 	data := append(before[:], district...)
 	data = s.configLog.Sum(data)
@@ -43,7 +43,7 @@ func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]by
 }
 
 // read adds a district's configuration log and journal entries to the checksum s. It reads from the start of each log
-// to the position given in end, and ignores anything later.
+// up to positions end.ConfigLog and end.Log.
 func (s logSum) read(ctx context.Context, from store.Store, end store.District) error {
 	for rec, err := range from.ConfigLog(ctx, end.Name, 0) {
 		if err != nil {
@@ -67,9 +67,9 @@ func (s logSum) read(ctx context.Context, from store.Store, end store.District) 
 	return nil
 }
 
-// Verify reads the logs of the named districts back from the copy s, and returns [ErrDiffers] if their checksum is not
-// copied.Sum. Without names, it reads all districts. There is one checksum for the whole copy, so the districts must be
-// exactly those that were copied.
+// Verify checks a copy of a store by reading the named districts' logs back from it. It returns [ErrDiffers] unless
+// their checksum matches the one in the given backup result. Without names, it reads all districts. There is one
+// checksum for the whole copy, so the districts must be exactly those that were copied.
 func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names ...string) error {
 	districts, err := s.Districts(ctx, names...)
 	if err != nil {

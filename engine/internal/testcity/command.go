@@ -101,8 +101,8 @@ func (c *City) OpenWithContact(contact string) string {
 	return opened.Case
 }
 
-// MustDo sends an event to the case with the given ID on behalf of actor, and fails the test on any error. The at
-// parameter dates the command; the zero time means the engine's current time.
+// MustDo sends an event to the case with the given ID on behalf of actor, and fails the test on any error. The command
+// is dated with the given time, or with the engine's current time if that is zero.
 func (c *City) MustDo(id, event, actor string, at time.Time) engine.Result {
 	c.T.Helper()
 	a, err := c.Do(c.T.Context(), id, engine.Command{Event: event, Actor: actor, At: at})
@@ -200,7 +200,8 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 	}
 }
 
-// Together calls do in n goroutines that start at once, and returns the result and the error of each call.
+// Together calls do(i) for each i from 0 to n-1, in goroutines that all start at once. It returns the result and the
+// error of each call.
 func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []error) {
 	results := make([]engine.Result, n)
 	errs := make([]error, n)

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Ward is the configuration file of the test district "ward", which runs the procedure "permit". The officer An heads
-// the desk, Binh works at the desk, and Chi signs the permits.
+// Ward is the configuration file of the test district "ward", which runs the procedure "permit". Its officers are named
+// An (head of the desk), Binh (who works at the desk) and Chi (who signs the permits).
 const Ward = `
 language: 1
 district: ward
@@ -84,7 +84,7 @@ var OtherWard = strings.NewReplacer(
 ).Replace(StaffedWard)
 
 // WardWithMail is a variant of the test district [Ward] for tests of notifications. The officers have names and email
-// addresses, and the desk has contact details. Chi's unit is above the desk in the hierarchy.
+// addresses. The front desk has contact details, and is subordinate to the unit "office".
 var WardWithMail = strings.NewReplacer(
 	"head: an,", "head: an, parent: office, phone: 0900 000 100, address: 12 phố Chợ,", "calendar:", "title: Phường An Hòa | An Hoa ward\ncalendar:",
 	"an: [desk]", "an: {name: Nguyễn An, email: an@ward.example, roles: [desk]}",
@@ -118,9 +118,9 @@ func (c *City) Load(text string) admin.DistrictEffect {
 	return loaded
 }
 
-// LoadReopening is like [City.Load], but can also cancel a closure (a day on which the offices are closed) by omitting
-// it from the text. The engine allows that only in a file that was exported from the current configuration.
-// LoadReopening therefore appends the "base:" line of a fresh export to the text.
+// LoadReopening loads a district file like [City.Load], but lets the file cancel a closure (a day on which the offices
+// are closed) by omitting it. The engine allows that only in a file that was exported from the current configuration,
+// which it recognises by a "base:" line. LoadReopening therefore copies that line from a fresh export.
 func (c *City) LoadReopening(text string) admin.DistrictEffect {
 	c.T.Helper()
 	district := source.District("", []byte(text)).District

@@ -60,8 +60,8 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 // CheckBreakdown fails the test if a case's time breakdown (who used how much time) is inconsistent. The breakdown
 // divides the case's life into spans, and each span must begin where the previous one ends.
 //
-// It also has a row of totals for each step, and the rows must add up to the spans. Spans with the reason "waiting", as
-// during a suspension, belong to no row and are left out.
+// The breakdown also gives the time used in each step. These times must add up to the total length of the spans. Spans
+// with the reason "waiting", as during a suspension, are not counted.
 func (c *City) CheckBreakdown(v *view.CaseDetail) {
 	c.T.Helper()
 

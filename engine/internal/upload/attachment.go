@@ -111,8 +111,8 @@ type AttachmentFile struct {
 // Parse decodes the value that a command gives for a document: a comma-separated list of the IDs of uploaded files. The
 // value "on_paper" gives an empty list. ok is false if any ID is malformed.
 //
-// An ID is the file's salt and SHA-256 digest, optionally followed by a dot and the file's name. Both parts are in
-// unpadded base64url.
+// An ID has the form SECRET or SECRET.NAME, with each part in unpadded base64url. SECRET is the file's salt followed by
+// its SHA-256 digest, and NAME is the file's name.
 func Parse(text string) (files []record.File, ok bool) {
 	if text == onPaper {
 		return []record.File{}, true

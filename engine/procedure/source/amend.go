@@ -22,9 +22,9 @@ const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 type Amendment struct {
 	// File is the YAML text of the new version.
 	File []byte
-	// IsChanged reports whether the procedure needs a new version. That is so if the update changes the file's content,
-	// or if the imported steps differ from the previous import. Changes to the name, the version number, the legal
-	// sources or the table quoted in the file do not count.
+	// IsChanged reports whether the procedure needs a new version, because the update changes the file's content or the
+	// imported steps differ from the previous import. Changes to metadata alone, such as the version number or the
+	// legal sources, do not count.
 	IsChanged bool
 	// Lost tells the user which manual edits the update has discarded. It also lists any waiting steps that the update
 	// has removed, such as a wait for the applicant.
@@ -55,21 +55,19 @@ type AmendedStep struct {
 // lists a procedure's steps. The result gets the specified version number. Amend performs a three-way merge of these
 // YAML files:
 //
-//   - published is the current file, which may have been edited by hand;
-//   - base is the file generated from the previous annex;
-//   - draft is the file generated from the new annex.
+//   - published: the current file, which may have been edited by hand;
+//   - base: the file generated from the previous annex;
+//   - draft: the file generated from the new annex.
 //
-// If base and draft differ in a key, the key gets the draft's value. Other keys keep their published values and
-// comments. A manual edit is therefore lost only if the annex changes the same key, or removes something that the edit
-// refers to. The legal decision, its dates and the file's copy of the annex always come from the draft.
+// Only keys that differ between the base and the draft are updated. A manual edit is therefore lost only if the annex
+// changes the same key, or removes something that the edit refers to. The legal decision, its dates and the file's copy
+// of the annex always come from the draft.
 //
 // The procedure and its surviving steps keep their published names, so that open cases can migrate to the new version.
-// A new step does not reuse a removed step's name. Only the step that hands over the result does, because it is
-// recognised by the name "collect".
 //
-// Pass a nil base if the published file was written by hand. The draft then overrides most of the keys that it has, and
-// steps that it lacks are removed. If the published file is an explicit state machine instead of a list of steps, all
-// its states and rules are discarded. The documents and fields for opening a case are kept.
+// Pass a nil base if the published file was written by hand. The draft's values then generally win, and steps that are
+// not in the draft are removed. If the published file is an explicit state machine instead of a list of steps, all its
+// states and rules are discarded. The documents and fields for opening a case are kept.
 //
 // If the published file cannot be parsed, or the draft is not a list of steps, Amend returns the draft unchanged, with
 // nil Steps.
@@ -96,8 +94,8 @@ func Amend(published, base, draft []byte, version int) Amendment {
 		merge.lose(i18n.T("all steps and rules of the version that was written by hand, including any step for payment and any rule on who may file"))
 	}
 
-	// Without the key "needs", opening a case requires every item that no step asks for. Write that list out, because
-	// otherwise the draft's new optional items would become required.
+	// The key "needs" lists the documents and fields for opening a case. If the file omits it, the draft's new optional
+	// items would be required by default, so write the list out.
 	for _, need := range next.get("needs").texts() {
 		if name, isOptional := strings.CutSuffix(need, "?"); isOptional && !declares(file, name) {
 			spellOutNeeds(file, published)
@@ -127,10 +125,10 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	}
 }
 
-// amendedSteps builds [Amendment.Steps], which tells the caller what became of each imported step. The steps parameter
-// is the YAML map of steps in the updated procedure file.
+// amendedSteps builds [Amendment.Steps] after imported steps have been merged into an existing procedure file. The
+// result says what became of each imported step. The first argument is the YAML map of steps in the updated file.
 //
-// The merge may have renamed imported steps. The step that was imported as draftNames[i] is now called names[i].
+// Merging may rename steps. The step that was imported as draftNames[i] is now called names[i].
 func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedStep {
 	amended := map[string]AmendedStep{}
 	for i, name := range names {
@@ -170,12 +168,11 @@ func comparableContent(root *node) string {
 	return rest.inline()
 }
 
-// assumeBase invents a base for the three-way merge in [Amend], for use when the procedure has no previous import. The
-// file parameter is the published procedure file, and draft is the newly imported file.
+// assumeBase invents a base (common ancestor) for the three-way merge in [Amend], for use when the procedure has no
+// previous import. Its arguments are the published procedure file and the newly imported draft.
 //
-// The merge lets the draft override a published value that equals the base, and treats other values as manual edits. So
-// the result copies the published values of the keys that the draft also has. It omits most other keys, which the merge
-// then preserves.
+// The result is roughly the published file, reduced to the keys that the draft also has. The merge then sees those keys
+// as unedited, and gives them the draft's values. It sees the other keys as manual additions, and keeps them.
 //
 // Call [nameAsPublished] first, so that corresponding steps have the same names.
 func assumeBase(file, draft *node) *node {
@@ -186,15 +183,14 @@ func assumeBase(file, draft *node) *node {
 	if containsCodes(file.get("code").String(), draft.get("code").texts()) {
 		base.put("code", draft.get("code"))
 	}
-	// The draft may add inputs for opening a case, but must not remove or replace any. The merge removes only inputs
-	// that the base lists, so clear the base's "needs". It replaces only fields that differ between the base and the
-	// draft, so give the base the draft's fields.
+	// The draft may add inputs for opening a case, but must not remove or replace any. With no "needs" in the base, the
+	// merge sees no input as removed. With the draft's fields in the base, it sees no field as changed.
 	base.put("needs", nil)
 	for _, field := range base.get("data").entries() {
 		base.get("data").put(field.key.text, draft.get("data").get(field.key.text))
 	}
-	// Copy the legal section, so that amendLegal drops the "unverified" notes. They concern the decision that is being
-	// replaced.
+	// The "legal" section may have "unverified" notes about the procedure's old legal basis. amendLegal drops them only
+	// if the base has them too.
 	base.put("legal", file.get("legal"))
 
 	steps := &node{kind: mapNode}
@@ -205,12 +201,13 @@ func assumeBase(file, draft *node) *node {
 	return base
 }
 
-// assumeStep guesses what a published step looked like before any manual edits. A three-way merge needs that earlier
-// version, called the base, but a procedure with no previous import has none; see [assumeBase]. The row parameter is
-// the newly imported version of the step, or nil if the import removes the step.
+// assumeStep guesses what a published step looked like before any manual edits. Importing a new version of a procedure
+// does a three-way merge, whose base is normally the previous import. If there was none, the guess serves as the base;
+// see [assumeBase]. The second argument is the newly imported version of the step, or nil if the import removes the
+// step.
 //
-// The result is a copy of some of the step's keys. The merge may replace or remove those keys silently. It treats the
-// other keys as manual edits, and warns if it discards them.
+// The result is a copy of the step without the YAML keys that seem to have been edited by hand. The merge silently
+// replaces keys that are in the result, but warns the user if it discards any other key.
 func assumeStep(step, row *node) *node {
 	base := keysSharedWith(step, row)
 
@@ -222,8 +219,7 @@ func assumeStep(step, row *node) *node {
 	if row == nil || !isSameText(step, row, "duty") {
 		base.put("title", step.get("title"))
 	}
-	// The step will be removed, and keys that are missing from its base will be reported as lost edits. The time limit
-	// comes from the imported table, so it needs no report.
+	// The import removes this step. Count its time limit as imported, so that the limit is not reported as a lost edit.
 	if row == nil {
 		base.put("within", step.get("within"))
 		return base
@@ -235,8 +231,8 @@ func assumeStep(step, row *node) *node {
 		base.put("pauses", step.get("pauses"))
 	}
 
-	// The key "written" quotes the imported table's text for who does the step. Assume that a step without that key was
-	// made by hand. Leave its separation of duties (not_by) out of the base, so that replacing it is reported.
+	// An imported step normally has the key "written", which quotes the table's text for who does the step. Without
+	// that key, assume that the step's separation of duties (not_by) was set by hand.
 	if !step.hasKey("written") {
 		base.put("not_by", nil)
 	}
@@ -292,8 +288,8 @@ func keepOpening(long *node) *node {
 		short.put(key, long.get(key))
 	}
 
-	// Keep the documents and fields that open.needs names. Drop a field that only a parent case sets, because no form
-	// asks for it and the rules that read it are discarded.
+	// Keep the documents and fields listed under the key "open.needs". Drop any field that is set only by a parent
+	// case: no form asks for it, and the rules that read it are discarded.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}

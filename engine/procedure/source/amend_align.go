@@ -12,9 +12,12 @@ import (
 // and the new import (draft). Steps cannot be matched by name. An import generates names from the rows of its table,
 // whereas a published step keeps the name from its first version.
 
-// nameAsPublished gives corresponding steps the same name in three versions of a procedure file, so that [Amend] can
-// merge them by name. The file parameter is the published version. The base and draft parameters are the previous
-// import and the new import of the official table of steps. The base may be nil.
+// nameAsPublished gives corresponding steps the same name in three versions of a procedure, so that [Amend] can merge
+// them by name. The parameters are:
+//
+//   - base: the previous import of the official table of steps, or nil;
+//   - draft: the new import;
+//   - file: the published version.
 //
 // Steps are matched by their content. The imported steps are then renamed in place to use the published names.
 func nameAsPublished(base, draft, file *node) {
@@ -29,13 +32,12 @@ func nameAsPublished(base, draft, file *node) {
 	former := base.get("steps").pairs
 	renameSteps(former, published, alignRows(published, former, editSimilarity))
 
-	// Find the earlier version of each step of the draft. The candidates, in known, are the steps of the previous
-	// import, and then the steps that were added to the published file by hand. continued[i] is the index in known of
-	// the match for rows[i], or -1.
+	// Find the earlier version of each step of the draft. Look first in the previous import, and then among the steps
+	// that were added by hand. The match for rows[i] is known[continued[i]]; an index of -1 means no match.
 	known := slices.Clone(former)
 	continued := alignRows(former, rows, rowSimilarity)
 	for _, step := range published {
-		// A step from the previous import is already in known.
+		// Steps from the previous import were handled above.
 		if base.get("steps").hasKey(step.key.text) {
 			continue
 		}
@@ -71,8 +73,8 @@ func translateNotBy(rows []pair, file *node) {
 // renameSteps gives newly imported steps (rows) the names of their earlier versions (old), in place. It also updates
 // the references between the rows.
 //
-// Element i of the continued parameter is the index of the old step that matches rows[i], or -1 if the row is new; see
-// [alignRows]. A new step gets a numeric suffix if an old step already has its name.
+// The earlier version of rows[i] is old[continued[i]]. An index of -1 marks a new step, which gets a numeric suffix if
+// an old step already has its name.
 func renameSteps(rows, old []pair, continued []int) {
 	oldSteps := &node{pairs: old}
 	newSteps := &node{pairs: rows}
@@ -214,8 +216,8 @@ func rowSimilarity(old, row pair) int {
 	// values would compare as equal.
 	sameActor := old.value.hasKey("written") && isSame("written")
 	sameOwner := isSame("owner") && isSame("at") && isSame("waits_for")
-	// One of the two is enough. Somebody may have corrected the owner by hand, or the table may now describe the same
-	// owner in other words.
+	// Accept a match on either the table's text or the owner. Somebody may have corrected the owner by hand, or the
+	// table may now describe the same owner in other words.
 	sameRole := sameActor || sameOwner
 
 	// An equal time limit and shared words only break ties.
@@ -230,8 +232,8 @@ func rowSimilarity(old, row pair) int {
 	return 0
 }
 
-// editSimilarity scores how likely it is that two steps are the same step, before and after manual editing. The row
-// parameter is a step as it was imported from an official table. The step parameter is a step of the published file.
+// editSimilarity scores how likely it is that one step is a hand-edited version of another. The first argument is a
+// step of the published procedure file. The second is a step as it was imported from an official table.
 //
 // The score is that of [rowSimilarity], plus a bonus if the names are equal. A score of 0 means that the steps must not
 // be matched.
@@ -241,9 +243,9 @@ func editSimilarity(step, row pair) int {
 		return similarity + likeInName
 	}
 
-	// The key "written" quotes the imported table's text for who does the step, and the editor never removes it. If
-	// only the imported step has that key, the published step was added by hand. The same role is then not enough for a
-	// match.
+	// The key "written" quotes the imported table, and the editor never removes it. So if only the imported step has
+	// that key, assume that the published step was added by hand. Match the two only if they describe the same work;
+	// sharing a role is not enough.
 	isAddedByHand := row.value.hasKey("written") && !step.value.hasKey("written")
 	if isAddedByHand && similarity < likeInDuty {
 		return 0

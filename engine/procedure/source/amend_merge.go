@@ -56,18 +56,21 @@ func (m *merger) mergeFile(file, base, draft *node) {
 	m.dropUndeclaredClasses(file)
 	amendLegal(file, base, draft)
 
-	// Remove the key and add it again to move it to the end. It holds the imported table, which is long and is not
-	// edited by hand.
+	// Move the file's copy of the imported table to the end, because it is long and is not edited by hand.
 	file.put(annexKey, nil)
 	file.put(annexKey, draft.get(annexKey))
 }
 
 // mergeKeys performs a recursive three-way merge of YAML maps, to update a procedure that is imported from an official
-// table. The base parameter is the previous import, and draft is the new import. The file parameter is the published
-// map, which may have manual edits and is modified in place.
+// table. The arguments are:
+//
+//   - file: the published map, which may have manual edits and is modified in place
+//   - base: the previous import
+//   - draft: the new import
+//   - skipped: top-level keys to leave alone
 //
 // A key that differs between the two imports gets the new value, even if that overwrites a manual edit. The result
-// describes each overwritten edit as "key: value". The skipped parameter lists top-level keys to leave alone.
+// describes each overwritten edit as "key: value".
 func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 	for _, key := range unionOf(keysOf(draft), keysOf(base)) {
 		former := base.get(key)
@@ -90,8 +93,8 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 			continue
 		}
 
-		// An import gives a document only a title. Replace just the title, to keep any help text and limits that were
-		// added by hand.
+		// The import gives only a title for each of the procedure's documents. The published value may be a map, with
+		// help text and limits that were added by hand, so replace only its title.
 		if title := present.get("title"); title != nil && next != nil && next.kind == textNode {
 			isEdited := !isSameValue(title, cmp.Or(former.get("title"), former))
 			if isEdited && !isSameValue(title, next) {
@@ -149,9 +152,10 @@ func keysOf(n *node) (keys []string) {
 	return keys
 }
 
-// unionOf merges two ordered lists of names, and keeps the order of first. A name that occurs only in second is
-// inserted before its successor in second, or at the end if it has no successor. For example, [a x c] and [a b c d]
-// yield [a x b c d].
+// unionOf merges two ordered lists of names. For example, [a x c] and [a b c d] yield [a x b c d].
+//
+// The first list keeps its order. A name that is only in the second list goes just before the name that follows it
+// there, or at the end if none does.
 func unionOf(first, second []string) []string {
 	union := slices.Clone(first)
 	follower := len(union)
@@ -165,8 +169,8 @@ func unionOf(first, second []string) []string {
 	return union
 }
 
-// putLike sets a key of the YAML map n, or removes the key if value is nil. Unlike put, it places a new key according
-// to the order of another map, model.
+// putLike sets a key of the YAML map n, or removes the key if value is nil. Unlike put, it uses another map as a model
+// for where to insert a new key.
 //
 // For example, suppose that the model has the keys a, b and c, and n has a and c. A new key b is then inserted before
 // c. If n has none of the model's later keys, the new key goes at the end.
@@ -193,8 +197,8 @@ func (n *node) putLike(model *node, key string, value *node) {
 // The base parameter is the previous import, and draft is the new import. Only the items that were added or removed
 // between them are changed, because the file may also list items that no import supplies.
 func mergeOpeningNeeds(file, base, draft *node) {
-	// Without this key, the opening already requests every item that no step asks for, including any that the draft
-	// adds.
+	// There is no list to update. By default, opening a case requires every document and field that no step asks for,
+	// including new ones.
 	if !file.hasKey("needs") {
 		return
 	}
@@ -326,7 +330,7 @@ func (m *merger) mergeDecision(steps *node, present, former, next string) {
 //   - manual edits of the step;
 //   - separation-of-duties rules (not_by) of other steps that refer to the step.
 //
-// The former parameter is the same step in the previous import. The steps parameter holds the remaining steps.
+// The arguments are the removed step, the same step as it was last imported, and the remaining steps.
 func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	switch {
 	// Always report a removed waiting step. Its time may not count towards the procedure's total, so the loss is easy
@@ -334,8 +338,8 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	case dropped.value.hasKey("waits_for"):
 		m.lose(i18n.T("the waiting step «%v», which is not in the imported annex", dutyOf(dropped.value)))
 
-	// With no previous import, the merge also removes steps that somebody added by hand. Those lack the key "written",
-	// in which an import quotes the table's text for who does the step.
+	// The step seems to have been added by hand, because imported steps normally have the key "written". The merge
+	// removes hand-made steps only when it has no previous import to compare with.
 	case m.isBaseAssumed && !dropped.value.hasKey("written"):
 		m.lose(i18n.T("the step «%v», which the annex does not have", dutyOf(dropped.value)))
 	}
@@ -368,8 +372,7 @@ func (p pair) isEndedBy(event string) bool {
 // fields that only that step used. Otherwise applicants could be asked for them when a case is opened, which is the
 // default for items that no step uses.
 //
-// The root parameter is the whole file, and steps holds its remaining steps. The needs parameter lists the items that
-// the removed step used.
+// The arguments are the whole file, its remaining steps, and the items that the removed step used.
 func dropNeeds(root, steps *node, needs []string) {
 	for _, need := range needs {
 		name := strings.TrimSuffix(need, "?")
@@ -401,10 +404,8 @@ func listsNeed(n *node, name string) bool {
 var declarationSections = []string{"roles", "documents", "data"}
 
 // restoreDeclarations repairs a procedure file after a merge has removed a role, document or field that a step still
-// uses. It puts the missing declarations back.
-//
-// The declared parameter holds the [declarationSections] that were saved before the merge: first the published
-// declarations, then the imported ones. If a name occurs twice, the published declaration is used.
+// uses. It copies the missing declarations from its second argument, which holds the [declarationSections] as saved
+// before the merge. If a name occurs there twice, the first declaration wins.
 func restoreDeclarations(file, declared *node) {
 	steps := file.get("steps")
 	used := roleNamesUsedBy(steps)
@@ -426,11 +427,11 @@ func restoreDeclarations(file, declared *node) {
 	}
 }
 
-// dropUndeclaredClasses removes time limits that a merge has left invalid in a procedure file, and records each removal
-// in m.lost.
+// dropUndeclaredClasses removes the time limits for classes of districts that a procedure file no longer declares, and
+// records each removal in m.lost.
 //
-// The key "within_in" sets a different time limit for a class of districts, such as remote ones. The file must declare
-// that class. If somebody added such a limit by hand and a new import removes the class, the limit must go too.
+// For example, somebody adds a limit for the class "remote" by hand, under the key "within_in". If the procedure is
+// imported again without that class, the limit must go too.
 func (m *merger) dropUndeclaredClasses(file *node) {
 	dropFrom := func(owner *node) (edits []string) {
 		times := cmp.Or(owner.get("within_in"), &node{kind: mapNode})

@@ -56,8 +56,8 @@ type CellExtension struct {
 	Amount calendar.Limit
 }
 
-// ReadCells extracts the values that the web editor shows as form inputs from a procedure file. Texts and time limits
-// are returned in the given language.
+// ReadCells parses a procedure file and returns the values that the web editor shows as form inputs. Texts and time
+// limits are returned in the given language.
 //
 // The file must be in the long form, which lists every state and transition. ReadCells returns nil if the YAML is
 // invalid, or if the file is in the short form (a list of steps). Use [ReadTable] for the short form.
@@ -83,8 +83,8 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 // WriteCells applies edits from the web editor's form to the text of a procedure file, and returns the new text. Each
 // key of values is the Path of a [Cell] from [ReadCells]. Cells that are not in values stay unchanged.
 //
-// An empty value removes the fee, the decision or the decision's date. An empty time limit is written as it is, so that
-// the linter reports it. Changing a bilingual text replaces both languages.
+// An empty value for "fee", "legal.decision" or "legal.from" removes that key from the file. An empty time limit is
+// written as it is, so that the linter reports it. Changing a bilingual text replaces both languages.
 //
 // The result keeps the file's comments but not its spacing. The original text is returned if no value changes, or if
 // ReadCells cannot read the file.

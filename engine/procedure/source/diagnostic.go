@@ -39,11 +39,11 @@ const Generated = "(generated)"
 // has no code, and is formatted as "file: message".
 func (f Diagnostic) In(l i18n.Lang) string { return f.line(f.Text().In(l)) }
 
-// line formats the diagnostic as one line of output, such as "permit.yaml:3:1 title: C05 message". The text parameter
-// is the message, already translated.
+// line formats the diagnostic as one line of output, such as "permit.yaml:3:1 title: C05 message". The argument is the
+// message, already translated.
 //
-// The position and code are omitted for a generated file, which the user cannot open, and for a warning about a whole
-// file, which has no code.
+// For a generated file, the position and code are omitted, because the user cannot open the file. They are also omitted
+// from a warning about a whole file.
 func (f Diagnostic) line(text string) string {
 	if f.File == Generated {
 		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + text)

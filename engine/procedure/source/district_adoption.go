@@ -9,12 +9,13 @@ import (
 )
 
 // UnboundRoles returns the roles that a district must still assign to units before it can run a procedure. The org
-// parameter is the district's organisation. There are two kinds of role:
+// parameter is the district's organisation.
 //
-//   - A role whose officers work on the procedure's cases needs units in this district. It is returned if it has no
-//     unit, or has a unit of another district (written "district:unit").
-//   - A role that only receives child cases is returned if it needs a unit and has none. It is never returned for a
-//     ward (a district that inherits its configuration from a province), which may assign it later.
+// A role whose officers work on the procedure's cases must be staffed locally. It is therefore also returned if it is
+// assigned to a unit of another district.
+//
+// For a ward (a district that inherits its configuration from a province), only roles that need local staff are
+// returned. A ward may assign the rest later.
 func UnboundRoles(org *organisation.View, machine *procedure.Machine) (unbound []string) {
 	isForeign := func(unit string) bool { return strings.Contains(unit, ":") }
 	for _, role := range machine.Roles {

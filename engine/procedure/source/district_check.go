@@ -68,8 +68,8 @@ func (d DistrictFile) Check(
 	check.checkRoleNames()
 
 	// Stop after an error, because the remaining checks could report its consequences. For example, a misspelt role
-	// would also appear as a vacancy. A role without units has no such consequences, so its error does not count. Each
-	// element of check.unbound stands for one of those errors.
+	// would also appear as a vacancy. Carry on if the only errors are roles without units (check.unbound), which cause
+	// no further errors.
 	if check.diagnostics.ErrorCount() != len(check.unbound) {
 		return check.diagnostics.sorted()
 	}
@@ -89,9 +89,9 @@ func (d DistrictFile) Check(
 	return check.diagnostics.sorted()
 }
 
-// newCheck returns the initial state for validating the district file; see [DistrictFile.Check]. The inForce function
-// looks up a district's current configuration. The others parameter lists procedure versions that are not in the file,
-// but whose roles the file may use.
+// newCheck returns the initial state for validating the district file; see [DistrictFile.Check]. The first argument
+// looks up a district's current configuration. The second lists procedure versions that are not in the file, but whose
+// roles the file may use.
 //
 // The file's diagnostics are copied, so that the check does not modify d.
 func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machine) *districtCheck {
@@ -113,7 +113,7 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 		rolesIncomplete: d.isOfMember(),
 	}
 
-	// Every district may use these built-in roles and the ranks, whichever procedures it runs.
+	// Every district may use these built-in roles, and standard ones such as "head", whichever procedures it runs.
 	check.roles = map[string]bool{
 		organisation.Auditor:       true,
 		organisation.Administrator: true,
@@ -191,10 +191,10 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	diag.Code = "C03"
 }
 
-// checkBindings validates how a district file binds (assigns) the roles of one procedure to units. The entry parameter
-// is the file's item for the procedure. An error is recorded if:
+// checkBindings validates one procedure's entry in a district file. The entry binds (assigns) the procedure's roles to
+// units. An error is recorded if:
 //
-//   - the item binds a role that no known version of the procedure has;
+//   - the entry binds a role that no known version of the procedure has;
 //   - a required role has no unit;
 //   - a role works on the district's own cases, but is bound to a unit of another district.
 func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *procedure.Machine) {
@@ -212,8 +212,8 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
 		if units == nil && !machine.MayBeUnbound(role.Name) {
-			// The role has no units. Report that, unless the entry or the role's binding already has a diagnostic,
-			// which may be the cause. If the role has no binding, at equals path.
+			// Report the role as having no units, unless an earlier diagnostic about the procedure's entry or the
+			// role's binding may explain why.
 			bindingHasDiagnostic := at != path && c.hasDiagnostic(at, at)
 			if !entryHasDiagnostic && !bindingHasDiagnostic {
 				c.reportUnbound(path, role.Name)
@@ -273,9 +273,8 @@ func bindableNames(m *procedure.Machine) (names []string) {
 	return names
 }
 
-// checkLocal records an error if a role that works on a procedure's cases is assigned to a unit of another district.
-// The units parameter lists the role's units. The at parameter is the path in the district file at which errors are
-// reported.
+// checkLocal checks the units to which a role is assigned. If the role works on the procedure's cases, a unit of
+// another district is an error. Errors are reported at the given path in the district file.
 func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string, units []string) {
 	for _, unit := range units {
 		isForeign := strings.Contains(unit, ":") // the format is district:unit
@@ -297,9 +296,9 @@ func (f Diagnostic) MissingDistrict() string {
 
 const causeMissingDistrict = "missing district"
 
-// checkAnswers warns about each district under the file's key "answers" that is not loaded. That key lists the other
-// districts that may send requests to this district. An unknown district is not an error, because its file may be
-// loaded next.
+// checkAnswers checks the "answers" key of a district's file, which lists the other districts that may send it
+// requests. It warns about any listed district that has not been loaded. This is not an error, because that district's
+// file may be loaded next.
 func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 	for i, district := range c.file.Answers {
 		if other, _ := inForce(district); other != nil || district == c.file.District {
@@ -339,9 +338,9 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 				continue
 			}
 
-			// A district may take its auditors or administrators from another district. That district need not agree if
-			// the file's author administers both. The author is not known here, so the code that loads the file checks
-			// for agreement in that case.
+			// Normally the other district must consent. For auditors and administrators, it is enough that the file's
+			// author administers both districts. The author is not known here, so those two roles are checked when the
+			// file is loaded.
 			isDelegation := binding.Role == organisation.Auditor || binding.Role == organisation.Administrator
 			consents := c.hasConsentOf(district, other)
 			switch {
@@ -361,9 +360,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 // hasConsentOf reports whether another district accepts work from the district whose file is being checked; see
 // [organisation.View.ConsentsTo]. The district parameter names the other district, and org is its organisation.
 //
-// The result is always true for the file's own district, and for a district that is being merged into it. To decide the
-// other cases, hasConsentOf previews the file on an empty timeline, which gives the organisation that the file alone
-// describes.
+// The result is always true for the file's own district, and for a district that is being merged into it.
 func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bool {
 	if district == c.file.District || slices.Contains(c.file.Continues, district) {
 		return true
@@ -373,12 +370,12 @@ func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bo
 	if err != nil { // such a file cannot be loaded anyway
 		return false
 	}
-	// Consent that was given to a former district passes to its successor. The new file need not repeat earlier
-	// mergers, so try the current configuration as well.
+	// This district may have inherited the consent from a district that it absorbed. The new file need not mention that
+	// merger, so try the current configuration as well.
 	return org.ConsentsTo(c.file.District, own) || org.ConsentsTo(c.file.District, c.current)
 }
 
-// warnOfMissingDistrict warns that a role is assigned to a unit in a district that is not loaded. The at parameter is
+// warnOfMissingDistrict warns that a role is assigned to a unit in a district that is not loaded. The first argument is
 // the path of the assignment in the district file. Each district is reported only once. The file's own district is
 // never reported, because this file will load it.
 func (c *districtCheck) warnOfMissingDistrict(at, district string) {
@@ -392,9 +389,9 @@ func (c *districtCheck) warnOfMissingDistrict(at, district string) {
 	diag.setMissingDistrict(district)
 }
 
-// warnOfMissingUnit warns that a role is assigned to a unit that does not exist in another district. The warning lists
-// the valid units from org, the other district's organisation. The at parameter is the path of the assignment in the
-// district file.
+// warnOfMissingUnit warns that a role is assigned to a unit of another district, but that district has no such unit.
+// The warning lists the valid units from org, the other district's organisation. The first argument is the path of the
+// assignment in the district file.
 func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organisation.View) {
 	var ids []string
 	for _, existing := range org.Units() {
@@ -438,9 +435,9 @@ func indexOfBinding(bindings []organisation.Binding, name string) int {
 	return slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == name })
 }
 
-// checkDependencies warns (C42) if a procedure in the district file and other procedures require each other's results.
-// An applicant who has none of those results can then never get one. The other procedures need not be listed in the
-// file, because another district may run them.
+// checkDependencies warns (C42) if a procedure in the district file has a circular dependency, as when A requires the
+// result of B and B requires the result of A. An applicant who has neither result can then never get one. B need not be
+// listed in the file, because another district may run it.
 func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 	versions := map[string]int{}
 	for _, p := range c.file.Procedures {
@@ -484,10 +481,11 @@ func holds(m *procedure.Machine, role string) bool {
 // checkRoleNames catches misspelt roles in a district file. It records an error if the file gives a unit or officer a
 // role that is not in c.roles, the set of known roles.
 //
-// Two kinds of unknown name are allowed:
+// Two kinds of unknown role are allowed:
 //
-//   - a role that the district already uses, because open cases of a removed procedure may still need it;
-//   - a department or an outside office, because a district may assign it before adopting a procedure that uses it.
+//   - A role that the district already uses. Open cases of a removed procedure may still need it.
+//   - A role that stands for a whole department or an outside office. A district may assign such a role to a unit
+//     before adopting a procedure that uses the role.
 func (c *districtCheck) checkRoleNames() {
 	if c.rolesIncomplete { // any name could be a role of a procedure that is not known here
 		return
@@ -544,12 +542,12 @@ func (c *districtCheck) isRoleInForce(role string) bool {
 	})
 }
 
-// isBody guesses whether an item under "roles" in a district file names a department or agency (a body) instead of a
-// role. That key can hold both. For example, "kinh_te: [economy]" assigns the whole department kinh_te to a unit, and
-// so covers roles such as "head@kinh_te".
+// isBody guesses whether an item in the "roles" section of a district file names a body (a department or agency) rather
+// than a role. The section can list both. For example, "finance: [economy]" assigns all the roles of the body
+// "finance", such as "head@finance", to the unit "economy".
 //
-// The name counts as a body if no officer has it as a role, and the listed units have an officer with a standard rank
-// such as "head".
+// The item's name counts as a body if no officer has it as a role, and the listed units have an officer with a standard
+// rank such as "head".
 func (c *districtCheck) isBody(binding organisation.Binding) bool {
 	hasRank := false
 	for _, unit := range c.file.Units {

@@ -43,11 +43,12 @@ const (
 	inEachUnit
 )
 
-// staffingOf returns how fully a role must be staffed for the procedure to work. A district may assign the role to
+// staffingOf returns how fully a role must be staffed for the procedure to work. A district may give the role to
 // several units.
 //
-// If the role is assigned cases, each of those units needs an officer with the role. If the role only performs
-// transitions, one such unit is enough. Otherwise no officer is needed.
+//   - If cases are assigned to the role, each of those units needs an officer with the role.
+//   - If the role only performs transitions, one of the units needs such an officer.
+//   - Otherwise no officer is needed.
 func staffingOf(m *procedure.Machine, role string) Staffing {
 	holdsCases := func(m *procedure.Machine) bool { return holds(m, role) }
 	switch {
@@ -79,8 +80,8 @@ func (s Staffing) VacantUnits(role string, units []string, find func(string) *or
 	return vacant
 }
 
-// reportVacant records an error, or a warning if isWarning is true, because a unit is assigned a role that none of its
-// officers has. The at parameter is the path of the assignment in the district file.
+// reportVacant reports that a unit is assigned a role that none of its officers has. This is an error, or a warning if
+// isWarning is true. The first argument is the path of the assignment in the district file.
 func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, isWarning bool) {
 	advice := i18n.T("add an officer with this role, or bind another unit")
 	if len(unit.Officers) > 0 {
@@ -147,7 +148,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 // rule may forbid one person to both draft and approve, for example. If the only officer who may approve has also
 // drafted, nobody can approve.
 //
-// The transition and earlier parameters are the titles of the later and the earlier action.
+// The last two arguments are the titles of the actions: in this example, "Approve" and then "Draft".
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
 	diag := c.report(pathOf(p), "only %s may take the transition «%s», but may not do so after taking «%s» in the same case, so such a case would get stuck; give the role to a second officer",
 		c.file.Mention(officer), transition, earlier)
@@ -206,8 +207,8 @@ func (c *districtCheck) officersForTransition(
 // checkSuccessors records an error if a new district file removes a unit without naming a successor (with the key
 // "succeeds"). The unit's open cases would otherwise have no assignee.
 //
-// It is called for the file's own district, and for each district that is merged into it. The district parameter names
-// the district to check, and the before parameter is its current organisation.
+// The arguments are a district's name and its current organisation. That district is either the file's own, or one that
+// is merged into it.
 func (c *districtCheck) checkSuccessors(district string, before *organisation.View) {
 	keptOrSucceeded := map[string]bool{}
 	for _, unit := range c.file.Units {
@@ -275,8 +276,8 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		}
 
 		c.checkSuccessors(name, before)
-		// Compare officer IDs only once, when the districts are first merged. The former district's data can never
-		// change afterwards, so renaming an officer here would cause a clash that nobody could fix.
+		// Compare officer IDs only when the districts are first merged. The former district's records are frozen from
+		// then on, so an officer who later changed their name would permanently look like two people with one ID.
 		if !slices.Contains(alreadyContinued, name) {
 			c.checkSharedIDs(posts, name, before, people)
 			c.checkReusedIDs(at, name, people)
@@ -322,8 +323,8 @@ func (c *districtCheck) checkSharedIDs(
 // that officer's cases and history. It records an error for such an ID in the district file. Two people count as the
 // same if they have the same name or the same login.
 //
-// The district parameter names the district that is being absorbed, and the before parameter holds its officers by ID.
-// The at parameter is the path in the file at which errors are reported.
+// The arguments are the path in the file at which to report errors, the name of the district being absorbed, and that
+// district's officers by ID.
 func (c *districtCheck) checkReusedIDs(at, district string, before map[string]organisation.Person) {
 	people := c.file.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {

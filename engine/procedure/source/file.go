@@ -8,8 +8,8 @@ type File struct {
 	// Beside finds the procedure and calendar files that this file refers to, typically in the same folder. It may be
 	// nil.
 	Beside Lookup
-	// IsNational asks for a check that every state has a status code for Viet Nam's national portal (C44). It matters
-	// only if the server's operator publishes the procedure, because other publishers always get that check. A
+	// IsNational asks for a check that every state has a status code for Viet Nam's national portal (C44). The check is
+	// optional only for the server's operator; for anybody else who publishes, this field is treated as true. A
 	// procedure without Vietnamese text is never checked.
 	IsNational bool
 }

@@ -170,13 +170,14 @@ func hasUnclosedBracket(s string) bool {
 }
 
 // hintFor returns advice to append to a diagnostic from [procedure.Compile], or the zero Text. For a misspelt name, it
-// suggests the closest valid name. For a reference to another procedure, it points out if that procedure's own file has
-// errors. The broken set holds the names of the procedures with such errors.
+// suggests the closest valid name. If the diagnostic refers to another procedure whose own file has errors, the advice
+// says so. The last argument is the set of such procedures, by name.
 func hintFor(d *procedure.Definition, f procedure.Diagnostic, broken map[string]bool) i18n.Text {
 	switch {
 	case f.Code == "C03": // an undeclared name
 		return didYouMean(f.Args[0], candidates(d, f))
-	// Suggest a word only if Args[1] is a list of the valid words, and not a bilingual description.
+	// An invalid value. Args[1] says what was expected, either as a list of words or as a description in the form
+	// "Vietnamese | English". Only a list can supply a suggestion.
 	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "):
 		return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
 	case f.Code == "C34" && f.Cause == "missing" && broken[f.Args[0]]: // the procedure of a child case
@@ -194,8 +195,7 @@ func candidates(def *procedure.Definition, f procedure.Diagnostic) (names []stri
 	keys := strings.Split(f.Path, ".")
 	keys = keys[max(len(keys)-2, 0):] // keep the last two parts, because a list index may follow the key
 
-	// There is no case for the cause "owner". That cause means that the author wrote a value of waits_for, such as
-	// "applicant", in place of a role. The message explains that mistake, so no suggestion is needed.
+	// The cause "owner" is left out on purpose, because its message already says what to write.
 	switch f.Cause {
 	case "state":
 		for _, state := range def.States {
@@ -271,7 +271,7 @@ func nearest(name string, candidates []string) string {
 		}
 
 		distance := i18n.Distance(name, candidate)
-		// Before the first match, bestDistance is too large to suggest, so a candidate at that distance must not win.
+		// A tie needs an earlier match, because the initial bestDistance is itself too large to suggest.
 		winsTie := distance == bestDistance && best != "" && candidate < best
 		if distance < bestDistance || winsTie {
 			best = candidate

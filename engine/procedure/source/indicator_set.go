@@ -8,9 +8,13 @@ import (
 // IndicatorSet parses a YAML file of indicators, the rules that detect problems in cases and compute statistics. Most
 // programs should call report.ReadIndicatorSet instead.
 //
-// The file name is used only in error messages. The check function validates the parsed data, for example each
-// detector's parameters. Other programs can declare it as func(finding.IndicatorSetData) []finding.Diagnostic. If the
-// file is invalid, the error is an *[Error] that lists the problems. The keys are:
+// The file name is used only in error messages. If the file is invalid, the error is an *[Error] that lists the
+// problems.
+//
+// The last argument validates the parsed data, for example each detector's parameters. Outside this module, write its
+// type as func(finding.IndicatorSetData) []finding.Diagnostic.
+//
+// A file looks like this:
 //
 //	language: 1
 //	framework: standard               # the indicator set's name

@@ -33,8 +33,7 @@ type field struct {
 	required bool
 }
 
-// key declares a key of a [mapping] whose absence the decoder does not report. Either the key is optional, or a later
-// check requires it.
+// key declares an optional key of a [mapping]. A later check may still require the key.
 func key(name string, value decoder) field { return field{key: name, value: value} }
 
 // required declares a key of a [mapping] that must be present.
@@ -49,8 +48,10 @@ func (m mapping) keys() []string {
 }
 
 // decode passes the value of each key in the YAML map n to that key's decoder. It records errors for unknown keys (C01)
-// and for missing required keys (C04). A "key" that is really the rest of an unquoted text, cut off by a comma, is
-// reported as that mistake instead.
+// and for missing required keys (C04).
+//
+// In {title: Check, then sign}, YAML reads "then sign" as a key. Such a key is reported as a problem with the unquoted
+// comma, not as unknown.
 func (m mapping) decode(r *reader, n *node, path string) {
 	if !r.isMap(n, path) {
 		return
@@ -77,8 +78,8 @@ func (m mapping) decode(r *reader, n *node, path string) {
 	m.reportMissing(r, path, given)
 }
 
-// reportMissing records an error for each required key that a YAML map lacks. The given parameter lists the keys that
-// the map has, and path is the map's location in the file.
+// reportMissing records an error for each required key that the YAML map at path lacks. The last argument lists the
+// keys that the map has.
 func (m mapping) reportMissing(r *reader, path string, given []string) {
 	for _, f := range m {
 		if f.required && !slices.Contains(given, f.key) {
@@ -140,9 +141,9 @@ func entries[T any, R decoder](list *[]T, item func(x *T, name string) R) decode
 	return entriesUpTo(maxItems, list, item)
 }
 
-// entriesUpTo returns a decoder for a YAML map whose keys are names that the author chooses. The decoder appends one
-// element to list for each key, and ignores further keys once list has limit elements. The item function receives the
-// new element and its key, and returns the decoder that fills in the element.
+// entriesUpTo returns a decoder for a YAML map whose keys are names that the author chooses. For each key, the decoder
+// appends one element to *list. It ignores further keys once the list's length reaches the limit. The callback receives
+// the new element and its key, and returns the decoder that fills in the element.
 func entriesUpTo[T any, R decoder](limit int, list *[]T, item func(x *T, name string) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.entries(n, path, func(name string, v *node, at string) {
@@ -155,8 +156,8 @@ func entriesUpTo[T any, R decoder](limit int, list *[]T, item func(x *T, name st
 	})
 }
 
-// items returns a decoder that appends one element to list for each item of a YAML list. The item function receives the
-// new element, and returns the decoder that fills it in.
+// items returns a decoder that appends each item of a YAML list to the given slice. The callback receives a pointer to
+// a new element, and returns the decoder that fills it in.
 func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.list(n, path, func(v *node, at string) {
@@ -167,7 +168,7 @@ func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	})
 }
 
-// with returns a decoder that calls read and stores the result in x.
+// with returns a decoder that parses a node with the given function and stores the result in x.
 func with[T any](x *T, read func(r *reader, n *node, path string) T) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *x = read(r, n, path) })
 }
@@ -222,8 +223,8 @@ func only(value string, isSet *bool) decoder {
 	})
 }
 
-// textValue returns a decoder that parses a string with v.UnmarshalText. The want parameter describes the valid values
-// for the error message.
+// textValue returns a decoder that parses a string with v.UnmarshalText. The second argument describes the valid
+// values, for use in an error message.
 func textValue(v encoding.TextUnmarshaler, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { r.unmarshal(n, path, want, v) })
 }

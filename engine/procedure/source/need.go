@@ -12,9 +12,8 @@ import (
 type RoleNeed struct {
 	Role  string
 	Title i18n.Text
-	// Office is "" if Role is needed in the case's own district. Otherwise Role is needed in another office that does
-	// work for the case, and Office is the procedure's name for that office. If the office only gives an opinion,
-	// Office equals Role.
+	// Office names the outside office in which Role is needed, if that office does work for the case. It is "" if Role
+	// is needed in the case's own district. For an office that only gives an opinion, Office equals Role.
 	Office   string
 	Staffing Staffing
 	// ApartFrom is set for a separation-of-duties rule. The person who acts in Role must not be the person who acted
@@ -95,8 +94,8 @@ func soleRole(m *procedure.Machine, event string, states ...*procedure.State) *p
 	return m.Role(makers[0])
 }
 
-// titleAtOffice returns the display title of a role in another office that does work for a case. The request parameter
-// is the generated procedure for that work.
+// titleAtOffice returns the display title of a role at another office. When a case asks another office for work, that
+// office follows a generated child procedure, which is the first argument.
 //
 // A standard role such as "signer" gets its generic title, "Signatory". The procedure may have its own title for the
 // role, such as "Chairman of the ward", but that describes the requesting district and not the other office.

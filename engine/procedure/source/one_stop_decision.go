@@ -75,12 +75,12 @@ func (s *shortForm) ownSigner() int {
 }
 
 // signerBefore returns the index of the step in s.steps[:end] that most likely signs documents, or -1 if there is none.
-// It looks at the steps with the leading ranks, "signer" and "head". A leader who acts before any officer may only be
-// assigning the work, so the order of preference is:
+// It goes by the rank of each step's owner. Managers have the rank "signer" or "head", but a manager who acts before
+// any officer may only be assigning the work. The order of preference is therefore:
 //
-//   - the last signer's step, if it follows an officer's step
-//   - the last head's step, if it follows an officer's step
-//   - the last signer's step
+//   - the last step of rank "signer", if it follows an officer's step
+//   - the last step of rank "head", if it follows an officer's step
+//   - the last step of rank "signer"
 func (s *shortForm) signerBefore(end int) int {
 	for _, rank := range []string{procedure.RankSigner, procedure.RankHead} {
 		if i := s.lastOf(rank, end); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
@@ -90,9 +90,8 @@ func (s *shortForm) signerBefore(end int) int {
 	return s.lastOf(procedure.RankSigner, end)
 }
 
-// refuseAsDecided returns the transition with which the deciding step refuses a case directly, without another step
-// proposing the refusal. The refusal follows the same rules as a result. Anybody who may not sign the result may not
-// sign the refusal.
+// refuseAsDecided returns the "refuse" transition for the step that decides the case. Anybody who is barred from
+// approving the case is also barred from refusing it.
 func (x *expansion) refuseAsDecided() procedure.TransitionDef {
 	m := refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
 	// If a clerk stamps and issues the result in a later step, send the refusal to that clerk too.

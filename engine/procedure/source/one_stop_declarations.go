@@ -22,13 +22,13 @@ import (
 // It also sets s.needs, the inputs for opening a case, if the file does not list them.
 func (s *shortForm) addDeclarations() {
 	s.addStandardRoles()
-	// Compute the default list first, because otherwise it would require the documents and fields that are added below.
+	// Set s.needs first, because otherwise the documents and fields added below would become required.
 	if s.needs == nil {
 		s.needs = s.defaultOpeningNeeds()
 	}
 
-	// A published procedure often lists only its steps. The two defaults still let the desk attach the application and
-	// record who filed it.
+	// A published procedure often lists only its steps. Add a default document and a default field, so that the desk
+	// can still attach the application and record who filed it.
 	def := s.def
 	if len(def.Documents) == 0 {
 		def.Documents = []procedure.Document{{
@@ -48,7 +48,7 @@ func (s *shortForm) addDeclarations() {
 		s.needs = withOptional(s.needs, "applicant_name")
 	}
 
-	// The apology that addEverywhere adds needs this field for the new due date.
+	// An apology for delay (see addEverywhere) stores its new due date in this field.
 	def.Data = append(def.Data, procedure.Field{
 		Name:  "promised",
 		Type:  procedure.Date,
@@ -67,9 +67,12 @@ func (s *shortForm) addStandardRoles() {
 	}
 }
 
-// usesRole reports whether the procedure's steps use the given role, which must then be declared. A role is used if it
-// owns a step, or names the other office that does a step. It is also used if it does work inside another office,
-// unless it is a standard rank such as "head", which needs no declaration there.
+// usesRole reports whether the procedure's steps use the given role, which must then be declared. That is so if the
+// role does any of these:
+//
+//   - owns a step
+//   - stands for an outside office that does a step
+//   - owns a step inside such an office, and is not a standard rank such as "head"
 func (s *shortForm) usesRole(role string) bool {
 	ownsRow := func(row procedure.OfficeStepDef) bool { return row.Owner == role && !hasRank(role) }
 	return slices.ContainsFunc(s.steps, func(x step) bool {
@@ -84,8 +87,10 @@ func indexOfNamed(list []procedure.Named, name string) int {
 // defaultOpeningNeeds returns the inputs for opening a case, for a procedure file that does not list them. The inputs
 // are all the documents and fields that no step asks for.
 //
-// An input is required unless the person who opens the case may be unable to give it. A field is therefore optional if
-// only a parent case can set it. In an online procedure, a field is also optional if applicants may not set it.
+// All are required, except fields that the person who opens the case might be unable to fill in:
+//
+//   - fields that can be set only by a parent case;
+//   - in an online procedure, fields that applicants are not allowed to set.
 func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	var needs []procedure.Need
 	for _, document := range s.def.Documents {
@@ -95,7 +100,7 @@ func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	}
 
 	for _, field := range s.def.Data {
-		// The field "online" need not be optional: applicants cannot set it, but the engine sets it for them.
+		// A field named "online" can stay required, because the engine fills it in for the applicant.
 		isBeyondApplicant := !field.MayFill(procedure.ByApplicant) && !field.IsOnline()
 		isOptional := field.By == procedure.ByParent || (s.online && isBeyondApplicant)
 		if !s.stepNeeds(field.Name) {

@@ -78,8 +78,9 @@ func (x *expansion) addRefusal() {
 	}
 }
 
-// addRefusalState adds a state for signing or stamping a refusal. Step i is the step that does the same for a result.
-// The new state gets that step's owner and, unless that step is only a wait, its time limit.
+// addRefusalState adds a state in which a written refusal is signed or stamped. It is modelled on step i, which signs
+// or stamps the normal result. The new state gets that step's owner. It also gets the step's time limit, unless the
+// step is only a wait.
 func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, transitions ...procedure.TransitionDef) {
 	row := &x.steps[i]
 	within := row.state.Within

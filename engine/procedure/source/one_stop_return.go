@@ -70,8 +70,8 @@ func (x *expansion) returnTarget(i int) string {
 	isLeader := row.rank() == procedure.RankHead || row.rank() == procedure.RankSigner
 
 	switch {
-	// Another office returns the case to the officer who prepared it, or else to the nearest step in which the district
-	// works.
+	// If step i is done by another office, the case goes back to the officer who prepared it. Failing that, it goes to
+	// the nearest step that the district's own staff perform.
 	case row.isAtOffice():
 		return cmp.Or(officer, nearest(works))
 	case isOfficers(i) && followsOffice:

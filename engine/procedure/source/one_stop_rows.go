@@ -31,16 +31,16 @@ func (s *shortForm) declaredTitle(name string) i18n.Text {
 // A role without such a title stays undeclared. It may be a spelling mistake, or a predefined role that
 // [shortForm.addStandardRoles] declares later.
 func (s *shortForm) titleRoles() {
-	// Never retitle the front desk from one step's wording, because the desk also owns the generated states, such as
-	// the hand-over of the result. The title argument is zero if the step has no "written" key.
+	// Skip the front desk, because one step's description of it may not suit its other work, such as handing over the
+	// result.
 	declare := func(role string, title i18n.Text) {
 		if role != deskRole && !title.IsZero() && s.declaredTitle(role).IsZero() {
 			s.def.Roles = append(s.def.Roles, procedure.Named{Name: role, Title: title})
 		}
 	}
 
-	// Skip owners such as "head" in steps that another office does. They need no declaration, because the case's own
-	// district does not assign them to a unit.
+	// Skip a step that another office does, if its owner is a standard rank such as "head". That role belongs to the
+	// other office and needs no declaration here.
 	isRankElsewhere := func(row step) bool { return row.isAtOffice() && hasRank(row.state.Owner) }
 	ownSteps := slices.DeleteFunc(slices.Clone(s.steps), isRankElsewhere)
 	for _, row := range ownSteps {
@@ -66,9 +66,9 @@ func hasRank(role string) bool {
 	return procedure.IsRank(rank)
 }
 
-// isTitleOnly reports whether an entry in the procedure file's "roles" section only supplies a title, and is not a
-// role that the procedure uses. For example, "finance" may be listed only to give a title to the department in
-// "head@finance". Likewise, a rank such as "head" may be listed although it acts only inside another office.
+// isTitleOnly reports whether an entry in the procedure file's "roles" section only supplies a title, and is not a role
+// that the procedure uses. For example, "finance" may be listed only to give a title to the department in
+// "head@finance". A role whose steps are all done at another office may also be listed just for its title.
 func (s *shortForm) isTitleOnly(name string) bool {
 	if s.usesRole(name) {
 		return false
@@ -119,8 +119,9 @@ func (s *shortForm) joinOfficeRows() {
 	s.steps = steps
 }
 
-// beginRun starts a run: a single step in which the front desk waits while another office does one or more consecutive
-// steps. The argument is the first of that office's steps. [shortForm.joinRow] adds any further steps to the run.
+// beginRun converts a step that another office does into a step in which the front desk waits for that office's answer.
+// The waiting step is called a run, because [shortForm.joinRow] can extend it to cover the office's following steps
+// too.
 func (s *shortForm) beginRun(row step) step {
 	// Include the standard roles, because the office may be one of them and addStandardRoles has not run yet.
 	declared := procedure.Definition{Roles: slices.Concat(s.def.Roles, standardRoles), Data: s.def.Data}
@@ -135,9 +136,9 @@ func (s *shortForm) beginRun(row step) step {
 	return run
 }
 
-// joinRow extends a run by one more step. A run is a single waiting step that stands for consecutive steps at another
-// office, and the row parameter is that office's next step. joinRow adds the step's time limit to the run's, and merges
-// their inputs and other settings.
+// joinRow combines consecutive steps at another office into a single step that waits for that office. It merges the
+// next step (row) into the combined step so far (run). It adds up their time limits, and combines their inputs and
+// other settings.
 func (s *shortForm) joinRow(run *step, row step) {
 	s.addRequestStep(run, row)
 
@@ -151,15 +152,16 @@ func (s *shortForm) joinRow(run *step, row step) {
 	run.transition.NotBy = appendNew(run.transition.NotBy, row.transition.NotBy)
 	run.issues = appendNew(run.issues, row.issues)
 	run.decides = run.decides || row.decides
-	// Ignore a back_to that points inside the run, because for the parent case the whole run is one state.
+	// backTo names the step to which a case is sent back for rework. Ignore it if the merged step would send cases back
+	// to itself.
 	if row.backTo != run.state.Name {
 		run.backTo = cmp.Or(row.backTo, run.backTo)
 	}
 }
 
-// addRequestStep adds a step to the child case in which another office does its work. The row parameter is that
-// office's step in the procedure file. The run parameter is the step in which the parent case waits for the office; the
-// new step is appended to run.state.Steps.
+// addRequestStep adds a step that another office carries out. Such steps run in a child case, while the parent case
+// waits in a single step of its own. The first argument is that waiting step. The second is the other office's step, as
+// read from the procedure file; it is converted and appended to run.state.Steps.
 func (s *shortForm) addRequestStep(run *step, row step) {
 	// countRowTimes has rewritten the row's time limit as a share of the parent's total, such as "8 of 40 working
 	// hours". Keep only the 8 hours, because the child case works out its own shares. Omit a limit that is not a single
@@ -184,7 +186,8 @@ func (s *shortForm) addRequestStep(run *step, row step) {
 	s.origins["states."+run.state.Name+".steps."+row.state.Name] = "steps." + row.state.Name
 }
 
-// appendNew returns a copy of list, extended by the elements of more that it does not already contain.
+// appendNew returns a copy of the first list with the elements of the second appended. It skips elements that are
+// already present.
 func appendNew(list, more []string) []string {
 	list = slices.Clone(list)
 	for _, name := range more {

@@ -48,9 +48,9 @@ func (s *shortForm) columns() []string {
 	return append(columns, anyClass)
 }
 
-// budgetOf converts times, which holds a time limit for each class of districts, into one list of conditional limits. A
-// case gets the first limit whose condition it meets. For example, the result can mean "10 days if 'remote' in classes,
-// otherwise 5 days". If no class differs from the default, the result is just the default.
+// budgetOf combines the time limits for different classes of districts into one list of conditional limits. A case gets
+// the first limit whose condition it meets. For example, the result can mean "10 days in a remote district, otherwise 5
+// days". If no class differs from the default, the result is just the default.
 func (s *shortForm) budgetOf(times timesByClass) procedure.BudgetDef {
 	usual := times[anyClass]
 	// The list must end with a default limit. There is none if the step states no time, gives a reason for having no
@@ -59,8 +59,9 @@ func (s *shortForm) budgetOf(times timesByClass) procedure.BudgetDef {
 		return usual
 	}
 
-	// If any class differs from the default, list every class that has limits anywhere in the file. A district can be
-	// in two classes, and must get its total and all its step limits from the same class.
+	// A district can be in two classes, and the first that matches must supply all of its limits. So if any class
+	// differs from the default, list every class that has limits anywhere in the file, even one that uses the default
+	// here.
 	columns := s.columns()
 	differs := func(class string) bool { return !slices.Equal(times.in(class).Limits, usual.Limits) }
 	if !slices.ContainsFunc(columns, differs) {
@@ -105,8 +106,8 @@ func (s *shortForm) shareTotal(class string) {
 			continue
 		}
 
-		// A wait that counts towards the total adds to the sum, but gets no entry in minutes, because it must keep its
-		// full length. A wait without a length is treated like any other step.
+		// A wait of fixed length uses up part of the total, but must not shrink. Add it to the sum without giving it a
+		// share.
 		within := row.times.in(class)
 		if row.isWait() && len(within.Limits) > 0 {
 			sum += waitMinutes(within, s.total.in(class))

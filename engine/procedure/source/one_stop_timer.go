@@ -31,11 +31,11 @@ func (x *expansion) addTimer() {
 		timer.WarnAt = defaultWarning(timer.Within.Limits)
 	}
 
-	// x.askers lists the steps that can ask the applicant for missing documents. While the case waits for those
-	// documents, the timer normally stops, and it restarts from zero when the case returns to the step that asked.
+	// Some steps (x.askers) can ask the applicant for missing documents. The timer normally stops until the documents
+	// arrive, and then restarts from zero.
 	//
-	// If that step comes after a wait for the applicant or for a date, the timer pauses instead. The work before that
-	// wait is not repeated, so the case does not need its whole time again.
+	// If the asking step comes after a step that waits for the applicant or for a date, the timer only pauses. The
+	// steps up to that point are not repeated, so the case does not need its whole time again.
 	restarting := []string{x.firstCountedFrom(x.reissuingStep())}
 	for i, asker := range x.askers {
 		if lastStep(x.steps[:asker], (*step).isWait) >= 0 {
@@ -74,14 +74,15 @@ func (x *expansion) firstCountedFrom(name string) string {
 	return ""
 }
 
-// defaultWarning says when a case's timer warns of its due date, for a procedure file without a "warn_at" key. The
-// warning comes one day early, which is the latest time at which an apology for a delay may be sent. There are two
-// exceptions: for a limit in months it comes one month early, and for a limit in hours that is at most a day long it
-// comes halfway through.
+// defaultWarning says when a case's timer warns of its due date, for a procedure file without a "warn_at" key. A timer
+// can have several alternative limits; the list must not be empty. The shortest limit determines the warning:
 //
-// The limits parameter lists the timer's alternative limits, and must not be empty. The shortest determines the
-// warning. There is no warning if that limit is too short, such as "1 day", or if the limits include a date or differ
-// in their units.
+//   - normally one day early, the latest time at which an apology for a delay may be sent
+//   - one month early, for a limit in months
+//   - halfway through, for a limit in hours that is at most a day long
+//
+// The result is nil if that limit is too short, such as "1 day", or if the limits include a date or differ in their
+// units.
 func defaultWarning(limits []procedure.LimitDef) []sla.Warning {
 	byAmount := func(a, b procedure.LimitDef) int { return cmp.Compare(a.Limit.N, b.Limit.N) }
 	shortest := slices.MinFunc(limits, byAmount).Limit

@@ -110,17 +110,17 @@ func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node
 	return splitFrom
 }
 
-// reportCommaSplit records an error for an unquoted text that YAML has split at a comma. For example, {title: Check,
-// then sign} is read as the value "Check" and an extra key "then sign". The base parameter is that value, and p holds
-// the extra key. Nothing is recorded if the value already has an error.
+// reportCommaSplit records an error for an unquoted text that YAML has split at a comma. For example, YAML splits
+// {title: Check, then sign} into the value "Check" (base) and an extra key "then sign" (p.key). Nothing is recorded if
+// the value already has an error.
 func (r *reader) reportCommaSplit(p pair, base *node, at string) {
 	if !base.reported {
 		r.addError("C01", at, excerpt(p.key.text)).Hint = hintComma
 	}
 }
 
-// expected records an error saying that the YAML value n is of the wrong kind. The want parameter describes the right
-// kind, such as "a list". If n has already been rejected as invalid, no second error is recorded.
+// expected adds an error saying that the YAML value n is of the wrong kind. The last argument describes the right kind,
+// such as "a list". If n has already been rejected as invalid, no second error is added.
 func (r *reader) expected(n *node, path, want string) {
 	if n.kind != invalidNode {
 		r.addError("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)
@@ -191,7 +191,8 @@ func (r *reader) name(n *node, path string) string {
 
 // names reads either a single name or a list of names. It records an error for each invalid item.
 func (r *reader) names(n *node, path string) (list []string) {
-	// Report these here, because the message from r.name would suggest that only a single name is allowed.
+	// Reject a map or an empty value here, because the message from r.name would suggest that only a single name is
+	// allowed.
 	if n.kind == mapNode || n.kind == emptyNode {
 		r.expected(n, path, wantSet)
 		return nil
@@ -343,11 +344,9 @@ func (r *reader) checkID(s, path string) {
 	}
 }
 
-// hasDiagnostic reports whether a problem has already been recorded for the YAML key at path, or for anything nested in
-// it. Callers use it to avoid reporting the same mistake twice.
-//
-// The parent parameter is the path of an enclosing key. A problem with that key itself counts too, but a problem with
-// its other children does not.
+// hasDiagnostic reports whether a problem has already been recorded for a YAML key, so that callers do not report the
+// same mistake twice. For example, with parent "a" and path "a.b", a problem at "a", "a.b" or "a.b.c" counts, but one
+// at "a.x" does not.
 func (r *reader) hasDiagnostic(parent, path string) bool {
 	return slices.ContainsFunc(r.diagnostics, func(f Diagnostic) bool {
 		return f.Path == path || f.Path == parent || strings.HasPrefix(f.Path, path+".")
@@ -368,11 +367,11 @@ const (
 )
 
 // KindOf returns the kind of the YAML file b. It only searches for a top-level key such as "district:", so it also
-// works for a file that cannot be parsed. If it finds no key of another kind, it returns [KindProcedure].
+// works for a file that cannot be parsed. The default is [KindProcedure].
 func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
 
-	// Check for a calendar last, because district and mapping files also have the key calendar.
+	// Check for a calendar last, because district and mapping files also have a "calendar:" key.
 	for _, kind := range []Kind{KindDistrict, KindMapping, KindIndicatorSet, KindCalendar} {
 		keyAtMargin := []byte("\n" + kind + ":")
 		if bytes.HasPrefix(b, keyAtMargin[1:]) || bytes.Contains(b, keyAtMargin) {

@@ -63,8 +63,8 @@ func (s *shortForm) checkStepNames(r *reader) {
 		within := row.times[anyClass]
 		hasTime := len(within.Limits) > 0 || within.As != "" || row.times.hasClass()
 		hasWork := row.backTo != "" || row.isAtOffice() || len(row.issues) > 0
-		// The template turns the hand-over into a wait with no limit and with fixed transitions, so it could not honour
-		// these keys. A reason for having no limit is allowed. So is a pause, because the timer has already stopped.
+		// Two settings are harmless on the "collect" step, and are allowed: a reason for having no limit, and a pause
+		// of the case's timer (which has stopped by then anyway).
 		switch {
 		case isHandOver && (hasTime || hasWork):
 			r.addError("C10 reserved", path).Hint = i18n.T("the name collect is reserved for the step in which the applicant collects the result, whose time is not counted")
@@ -80,9 +80,9 @@ func (s *shortForm) checkStepNames(r *reader) {
 	}
 }
 
-// checkStep validates one step of a short-form procedure file, and records its errors in r. The step needs an owner,
-// and may refer only to declared classes of districts and issue only declared documents. Further rules apply to its
-// time limits and to waiting steps.
+// checkStep validates one step of a short-form procedure file, and records its errors in r. The step must have an
+// owner. Any class of districts or issued document that it names must be declared. Further rules apply to its time
+// limits and to waiting steps.
 func (s *shortForm) checkStep(r *reader, row *step) {
 	path := "steps." + row.state.Name
 	if row.state.Owner == "" { // waits and steps at another office already have a default owner

@@ -15,7 +15,7 @@ import (
 // applies defaults, such as making the front desk the owner of a step that waits for the applicant.
 func (s *shortForm) stepDecoder(row *step, name string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
-		// Read waits_for first, because it affects the meaning of within but may come later in the file.
+		// Read the "waits_for" key first, because it affects the meaning of "within" but may come later in the file.
 		row.state.WaitsFor = procedure.WaitsFor(n.get("waits_for").String())
 		row.times = timesByClass{}
 		s.stepKeys(row, name).decode(r, n, path)
@@ -27,8 +27,8 @@ func (s *shortForm) stepDecoder(row *step, name string) decoder {
 		case row.isWait():
 			row.state.Owner = cmp.Or(row.state.Owner, deskRole)
 			row.pauses = row.pauses || !n.hasKey("pauses")
-		// "waits_for: agency" is an alternative to the key at. Convert it, because Compile rejects a state that has
-		// both.
+		// The "at" key names another office that does the step. "waits_for: agency" also means that another office does
+		// it. Convert that to "at", because Compile rejects a state that has both.
 		case row.state.WaitsFor == procedure.WaitsForAgency:
 			row.state.At = cmp.Or(row.state.At, officeOfOwner(row.state.Owner))
 			row.state.WaitsFor = ""
@@ -38,8 +38,8 @@ func (s *shortForm) stepDecoder(row *step, name string) decoder {
 			row.state.Owner = cmp.Or(row.state.Owner, officerRole)
 		}
 
-		// The step that issues a document accepts its file as an input. This also stops the document from being
-		// required when the case is opened.
+		// If the step issues a document, let staff upload its file in this step. Otherwise the file would be required
+		// when the case is opened, which is the default for a document that no step asks for.
 		row.transition.Needs = withOptional(row.transition.Needs, row.issues...)
 	})
 }
@@ -59,8 +59,8 @@ func officeOfOwner(owner string) string {
 	return role
 }
 
-// stepKeys sets row's name, and returns the YAML keys of a step in a short-form procedure file. Decoding the keys fills
-// in row.
+// stepKeys returns the YAML keys that a step may have in a short-form procedure file. Each key has a decoder that
+// stores its value in the given step. stepKeys also sets the step's name.
 func (s *shortForm) stepKeys(row *step, name string) mapping {
 	row.state.Name = name
 	return mapping{
@@ -112,12 +112,12 @@ func (t timesByClass) set(r *reader, class, path string, time procedure.BudgetDe
 	}
 }
 
-// rowTime reads a step's time limit from the YAML value n. The want parameter describes the valid values for the error
-// message, as in [reader.budget].
+// rowTime reads a step's time limit from the YAML value n. If n is invalid, the error message uses the last argument to
+// say what was expected; see [reader.budget].
 //
-// Procedures are copied from official tables, which often omit "làm việc" (working). rowTime therefore treats hours and
-// minutes as working time. It also treats "ngày" (days) as working days if the case's total time is in working time.
-// But in a step that waits for the applicant or for a date, days stay calendar days.
+// Procedures are copied from official tables, which often write "hours" or "days" when they mean working time. rowTime
+// therefore treats hours and minutes as working time. It also treats "ngày" (days) as working days if the time limit of
+// the whole case is in working time. But in a step that waits for the applicant or for a date, days stay calendar days.
 //
 //i18n:keep vocabulary
 func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) procedure.BudgetDef {
@@ -140,8 +140,8 @@ func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) pr
 //i18n:keep vocabulary
 var daysOrWeeks = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 
-// isWorkingTime reports whether the first limit in a is measured in working time, such as working days, and not in
-// calendar time. It returns false if there is no limit.
+// isWorkingTime reports whether a time limit is measured in working time, such as working days, and not in calendar
+// time. Of several alternative limits, it checks only the first. It returns false if there is no limit.
 func isWorkingTime(a procedure.BudgetDef) bool {
 	return len(a.Limits) > 0 && a.Limits[0].Limit.Unit.IsWorkingTime()
 }

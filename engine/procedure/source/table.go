@@ -27,14 +27,14 @@ type Table struct {
 	Documents, Fields []TableItem
 	// Classes lists the classes of districts that may have their own time limits, such as remote districts.
 	Classes []TableClass
-	// Offices lists the choices for [TableStep.Office]: the titles of the file's offices, and of its fields that hold a
-	// district. File ignores Offices.
+	// Offices lists the choices for [TableStep.Office]. They are the titles of the offices that the file declares, and
+	// of any data fields whose value is a district. [Table.File] ignores this field.
 	Offices []string
-	// Roles lists the choices for [TableStep.Who]: the titles of the file's roles and of the predefined roles. File
-	// ignores Roles.
+	// Roles lists the choices for [TableStep.Who]: the titles of the file's roles and of the predefined roles.
+	// [Table.File] ignores this field.
 	Roles []string
-	// Decider says in words who approves or signs the result. It is empty unless exactly one step decides. File ignores
-	// Decider.
+	// Decider says in words who approves or signs the result. It is empty unless exactly one step decides. [Table.File]
+	// ignores this field.
 	Decider string
 
 	// text is the file as it was read, and lang is the language of the cells.
@@ -49,11 +49,11 @@ type TableStep struct {
 	// Who is the title of the role that does the step, and Duty describes the work. Within is the time limit. Within
 	// can also be "as step 2" ("như bước 2") to share the limit of the second step, as numbered when the file was read.
 	Who, Within, Duty string
-	// Note holds the official description of who does the step, followed by the YAML comments above the step. File
-	// ignores Note.
+	// Note holds the official description of who does the step, followed by the YAML comments above the step.
+	// [Table.File] ignores this field.
 	Note string
-	// Decides marks the step that approves or signs the result. Unless exactly one step is marked, File leaves the
-	// file's marks unchanged.
+	// Decides marks the step that approves or signs the result. [Table.File] applies a change to it only if exactly one
+	// step is marked.
 	Decides bool
 	// Office is the title of the other office that does the step, or "" if the district does the step itself.
 	Office string
@@ -123,8 +123,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	return table
 }
 
-// readSteps fills in t.Roles and t.Steps from root, the top-level map of the procedure file. notes holds the file's
-// YAML comments. The comments above a step are appended to the step's Note.
+// readSteps fills in t.Roles and t.Steps from a procedure file. The arguments are the file's top-level map and its YAML
+// comments. The comments above a step are appended to the step's Note.
 func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {
@@ -204,11 +204,11 @@ func (t *Table) decidingStep() int {
 	return i
 }
 
-// fitsTable reports whether the YAML tree root can be edited as a [Table]. It must be a short-form procedure file in
-// which every key has a value, and in which the sections that a Table edits are maps.
+// fitsTable reports whether a procedure file's YAML tree can be edited as a [Table]. The file must be in the short form
+// (a plain list of steps). Every key must have a value, and the sections that a Table edits must be maps.
 func fitsTable(root *node) bool {
-	// Only a short-form file has the key follows. A key without a value may be the tail of a text that YAML split at a
-	// comma, and a cell would show only the first part.
+	// Only the short form has a "follows" key. Reject a key without a value, because it may be the tail of a text that
+	// YAML split at a comma. The table would then show only the start of that text.
 	if !root.hasKey("follows") || root.hasEmptyValue() {
 		return false
 	}
@@ -220,7 +220,7 @@ func fitsTable(root *node) bool {
 		}
 	}
 
-	// Each step, its within_in and each field must be a map too. A role or a document may be just a title.
+	// Each step and each data field must be a map too, and so must a step's "within_in" value.
 	for _, key := range []string{"steps", "data"} {
 		for _, entry := range root.get(key).entries() {
 			times := entry.value.get("within_in")
@@ -255,9 +255,11 @@ func bothLanguages(n *node) i18n.Text {
 // cell returns the text of n in the table's language, or "" if n is nil.
 func (t *Table) cell(n *node) string { return bothLanguages(n).In(t.lang) }
 
-// rolesOf returns the roles that can be chosen as a step's owner in the procedure file root. The declared roles come
-// first. Next come owners such as "head@finance", which are valid without a declaration and use their name as their
-// title. The predefined roles that the file does not declare come last.
+// rolesOf returns the roles that can be chosen as a step's owner, given a parsed procedure file. They are, in order:
+//
+//   - the roles that the file declares;
+//   - roles such as "head@finance" that its steps use, which need no declaration and have their name as their title;
+//   - the predefined roles that the file does not declare.
 func rolesOf(root *node) (roles []procedure.Named) {
 	declared := root.get("roles")
 	for _, p := range declared.entries() {

@@ -12,11 +12,12 @@ import (
 // documents.
 
 // officesOf returns the outside offices that can be chosen to do a step of a procedure. The argument is the procedure
-// file's top-level map.
+// file's top-level map. The file's "roles" section lists both offices and officers' roles, so they are told apart by
+// how the steps use them. The result includes:
 //
-// Offices and roles are declared together in the "roles" section. An entry counts as an office if a step's "at" key
-// names it, or if no step's owner refers to it. Data fields that hold a district count too, so that each case can
-// choose its own office.
+//   - each role that appears in a step's "at" key
+//   - each role that does not appear in any step's "owner" key
+//   - each data field whose value is a district, so that the office can differ from case to case
 func officesOf(root *node) (offices []procedure.Named) {
 	var owners, used []string
 	for _, step := range root.get("steps").entries() {
@@ -26,8 +27,7 @@ func officesOf(root *node) (offices []procedure.Named) {
 		used = append(used, step.value.get("at").String())
 	}
 
-	// An office may also appear in owners, as "tax" does in "head@tax", so check first whether a step is at that
-	// office.
+	// An office may also appear in an "owner" key, as "tax" does in "head@tax", so the "at" key takes precedence.
 	for _, role := range root.get("roles").entries() {
 		name := role.key.text
 		if slices.Contains(used, name) || !slices.Contains(owners, name) {
@@ -44,8 +44,9 @@ func officesOf(root *node) (offices []procedure.Named) {
 	return offices
 }
 
-// readOffices fills in t.Offices, and sets each step's Office to the title of the other office that does the step. An
-// unknown office is shown by its name in the file. Call readOffices after [Table.readSteps].
+// readOffices fills in t.Offices with the titles of the outside offices that the procedure file declares. If an outside
+// office does a step, the step's Office is set to that office's title, or to its name if it is not declared. Call
+// readOffices after [Table.readSteps].
 func (t *Table) readOffices(root *node) {
 	offices := officesOf(root)
 	for _, office := range offices {
@@ -68,7 +69,7 @@ func putOffice(root, step *node, cell string) {
 	office := findRole(officesOf(root), title, step.get("at").String())
 
 	if office == "" && title != "" {
-		// The key at can name a role or a field, so the new name must differ from both.
+		// The "at" key can name a role or a data field, so the new name must not clash with either.
 		roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 		isTaken := func(name string) bool { return roles.hasKey(name) || root.get("data").get(name) != nil }
 		office = nameFor(title, "office", isTaken)
@@ -128,7 +129,7 @@ func (t *Table) putClasses(root *node, rows []pair) {
 
 	for _, class := range removed {
 		declared.put(class.key.text, nil)
-		// the top level and each step; these maps also hold the limits per class
+		// Delete the class's limits from the top level of the file and from each step.
 		for _, owner := range mapsWithNeeds(root) {
 			putClassTime(owner, class.key.text, "")
 		}

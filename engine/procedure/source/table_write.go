@@ -18,12 +18,16 @@ import (
 // but the original spacing is lost.
 //
 // A changed text replaces both languages, unless it is written as "Vietnamese | English". File also removes what an
-// edit makes obsolete, such as references to a removed step, or a role that has lost its last step. A field whose type
-// has changed loses its min, max and pattern.
+// edit makes obsolete, such as references to a removed step. A field whose type has changed loses its min, max and
+// pattern.
 //
-// A step's Who cell may hold a title that no role has. File then calls classify, which suggests a role name for that
-// title or returns "". The suggested role gets the new title if no other step uses it, if it is the front desk, or if
-// it has a form such as "head@finance". Otherwise File declares a new role.
+// [TableStep.Who] holds the title of the role that performs a step. If no role has that title, File calls the given
+// function to suggest a role:
+//
+//   - Normally, the suggested role gets the new title.
+//   - If the suggestion is "", File declares a new role.
+//   - If the suggested role performs another step, File also declares a new role. The exceptions are the front desk and
+//     roles such as "head@finance", which still get the new title.
 func (t *Table) File(classify func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text) // ReadTable has already parsed this text without errors
 	notes := commentsOf(root, r.lines)
@@ -133,15 +137,14 @@ func (n *node) take(name string) pair {
 	return entry
 }
 
-// putSteps writes t.Steps and t.Classes into the YAML tree root. It also deletes references to removed steps, and the
-// declarations of roles that have lost their last step. classify suggests a role for an unknown title, as described at
-// [Table.File].
+// putSteps writes t.Steps and t.Classes into a procedure file's YAML tree. It also deletes references to removed steps,
+// and roles that had steps before the edit but now have none. If a step's owner is not a known role, the given function
+// suggests one; see [Table.File].
 func (t *Table) putSteps(root *node, classify func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	formerOwners := roleNamesUsedBy(old)
 	asRead := slices.Clone(old.pairs)
-	// Work on a copy, and leave the old steps in root until the end, because putOffice uses them to tell offices from
-	// owners.
+	// Work on a copy, because putOffice must still see the old steps in the file.
 	rest := &node{pairs: slices.Clone(old.pairs)}
 	rows := t.takeRows(rest)
 	removed := rest.pairs // takeRows has deleted the steps that are kept
@@ -204,10 +207,11 @@ func (t *Table) canBeHandOver(i int) bool {
 	return isLast && !hasLimit
 }
 
-// putTimeAndDuty writes the time limit and the duty of one table row into the step's YAML map.
+// putTimeAndDuty copies a step's time limit and duty (the description of its work) from an edited table row into the
+// step's YAML map.
 //
-// A limit such as "as step 2" refers to another step by number, but the file must refer to it by name. The asRead
-// parameter supplies the names: it lists the file's steps as they were before the edit.
+// A limit such as "as step 2" refers to another step by number, but the file must refer to it by name. The names come
+// from the last argument, which lists the file's steps as they were before the edit.
 func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
 	within := cells.Within
 	for i, other := range asRead {
@@ -241,8 +245,8 @@ func (t *Table) putDecision(steps *node, rows []pair) {
 	}
 }
 
-// dropUnusedRoles deletes the declarations of the roles that no step uses any longer after an edit. The former
-// parameter lists the roles that were used before the edit. The steps parameter is the YAML map of the steps after the
+// dropUnusedRoles deletes the declarations of roles that had steps before an edit, but now have none. It takes the
+// procedure file's top-level YAML map, the names of the roles in use before the edit, and the map of steps after the
 // edit.
 func dropUnusedRoles(root *node, former []string, steps *node) {
 	for _, role := range former {
@@ -256,8 +260,8 @@ func dropUnusedRoles(root *node, former []string, steps *node) {
 func (s TableStep) isEmpty() bool { return tidy(s.Office+s.Who+s.Within+s.Duty) == "" }
 
 // roleNamesUsedBy returns the names of all the roles that a YAML map of steps may refer to. Each step contributes its
-// owner (such as "head@finance"), the owner's department ("finance"), and the other office that does the step. The
-// result may contain duplicates and empty strings.
+// owner (such as "head@finance"), the owner's department ("finance"), and any office named by its "at" key. The result
+// may contain duplicates and empty strings.
 func roleNamesUsedBy(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
 		role := p.value.get("owner").String()
@@ -267,11 +271,11 @@ func roleNamesUsedBy(steps *node) (roles []string) {
 	return roles
 }
 
-// putOwners sets each step's "owner" key to the role that was typed in the step's Who cell. The rows parameter holds
-// the YAML entry for each element of t.Steps. If no role matches a cell, putOwners declares one, and asks classify to
-// suggest its name.
+// putOwners sets each step's "owner" key in a procedure's YAML to the role that was typed in the table's Who column.
+// The YAML entry for t.Steps[i] is rows[i]. If the text matches no role, it becomes the title of the role that the
+// callback suggests, or of a new role; see [Table.File].
 //
-// Known roles are assigned in a first pass and new roles in a second, because [declareRole] needs to know which roles
+// Known roles are assigned in a first pass and the others in a second, because [declareRole] needs to know which roles
 // are already in use.
 func (t *Table) putOwners(root *node, rows []pair, classify func(string) string) {
 	used := map[string]bool{}
@@ -378,17 +382,20 @@ func (t *Table) putItems(root *node) {
 }
 
 // putSection writes the table's documents or data fields into a procedure file, and returns their names in order. The
-// key is "documents" or "data". A new item's name is generated from its title. The noun parameter, such as "field", is
-// the fallback for a title without a usable word.
+// key is "documents" or "data". A new item is named after its title or, failing that, after the given noun, such as
+// "field".
 //
-// The file's lists of inputs also mention these items, so putSection notes in the changes map how [putNeeds] must
-// update them. A removed item maps to "". An item that is new, or whose IsOptional has changed, maps to its name,
-// followed by "?" if it is optional.
+// putSection also fills in the changes map, which [putNeeds] uses to update the file's lists of inputs. For an item
+// named "photo", the value is:
+//
+//   - "photo" if it is newly required
+//   - "photo?" if it is newly optional
+//   - "" if it was removed
 func (t *Table) putSection(root *node, key, noun string, items []TableItem, changes map[string]string) []string {
 	before := t.items(root, key)
 	section := cmp.Or(root.get(key), &node{kind: mapNode})
 	root.put(key, section) // so that isTaken sees the new items too
-	// Documents and fields share one namespace, because needs names both.
+	// A document and a field cannot have the same name, because a list of inputs can refer to either.
 	isTaken := func(name string) bool { return declares(root, name) }
 
 	var kept []string
@@ -441,8 +448,8 @@ func putItem(section *node, item TableItem, isField bool) {
 	switch {
 	case entry == nil || entry.kind != mapNode: // a new document, or one that is written as just its title
 		putText(section, item.Name, item.Title)
-	// The table shows the name of an item that has no title. Do not turn that name into a title unless the cell was
-	// edited.
+	// When a procedure is edited as a table, an untitled item shows its name in the title cell. Do not save that name
+	// as a title.
 	case entry.get("title") != nil || item.Title != item.Name:
 		putText(entry, "title", item.Title)
 	}
@@ -451,8 +458,8 @@ func putItem(section *node, item TableItem, isField bool) {
 		return
 	}
 
-	// Drop the constraints when the type changes, because the new type may reject or misread them, and the table has no
-	// cells for editing them.
+	// Drop the constraints when the type changes, because the new type may reject or misread them, and the table editor
+	// has no cells for them.
 	typeChanged := putText(entry, "type", item.Type)
 	if typeChanged {
 		for _, limit := range []string{"min", "max", "pattern"} {
@@ -489,8 +496,8 @@ func putNeeds(root *node, all []string, changes map[string]string) {
 		owner.putList("needs", list, true)
 	}
 
-	// If the file has no top-level "needs" list, opening a case requires every item that no step asks for. An explicit
-	// list is then needed only for an optional item. It replaces that default, so it must name the unchanged items too.
+	// Without a top-level "needs" list, opening a case requires every item that no step asks for. So create that list
+	// only if one of those items is optional. A new list must name all of them, even the unchanged ones.
 	opening := root.get("needs").texts()
 	for _, name := range all {
 		need, isChanged := changes[name]

@@ -107,8 +107,8 @@ func (n *node) putList(key string, texts []string, flow bool) {
 	n.put(key, list)
 }
 
-// putFlag sets key to true in the YAML map n if on is true, and otherwise removes key. It changes nothing if the map
-// already has that meaning, so an explicit false is kept.
+// putFlag stores a boolean in the YAML map n. True is written as "key: true", and false by removing the key. An
+// existing "key: false" is kept when false is stored.
 func (n *node) putFlag(key string, on bool) {
 	if on == n.isTrue(key) {
 		return
@@ -162,9 +162,9 @@ func (n *node) isLiteral() bool {
 	return hasLines && n.text == strings.TrimSpace(n.text) && !strings.ContainsFunc(n.text, isInvisible)
 }
 
-// comments holds the comments of a YAML file, indexed by the key or list item that they belong to. The above map has
-// the comments on the lines before a node, and the after map has those that follow a value on its line. Comments at the
-// end of the file are in above[nil].
+// comments holds the comments of a YAML file, indexed by the key or list item that they belong to. For a node n,
+// above[n] holds the comments on the lines before it, and after[n] holds its end-of-line comments. Comments at the end
+// of the file are in above[nil].
 type comments struct{ above, after map[*node][]string }
 
 // commentsOf finds the comments in a YAML file, and attaches each to a key or list item. A comment then stays with its
@@ -198,8 +198,8 @@ func commentsOf(root *node, lines []string) comments {
 	return found
 }
 
-// appendLineStarts appends to starts the keys and list items in the YAML tree n that begin a line when the tree is
-// written out. They are appended in file order. Only these nodes can have comments attached.
+// appendLineStarts appends to the given slice every key and list item of the YAML tree n that begins a line when the
+// tree is written out. They are appended in file order. Only these nodes can have comments attached.
 func appendLineStarts(starts []*node, n *node) []*node {
 	if !n.isBlock() {
 		return starts

@@ -42,8 +42,8 @@ func (z zoneName) copyTo(data *calendar.Data) bool {
 			return true
 		}
 
-		// Advance by at least an hour, or the loop might never end. For a zone with a yearly rule, ZoneBounds ends each
-		// year after 365 days, so on the last day of a leap year its bound is not in the future.
+		// Advance by at least an hour, or the loop might never end. On the last day of a leap year, ZoneBounds can
+		// return an end time that has already passed.
 		at = calendar.Later(nextChange, at.Add(time.Hour))
 		// Record only changes of offset. A bound may change just the zone's abbreviation, or nothing at all.
 		if _, seconds := at.Zone(); seconds != offsetSeconds {

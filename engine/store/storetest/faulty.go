@@ -90,7 +90,7 @@ func (s *Faulty) Asked() []string {
 	return slices.Sorted(maps.Keys(s.asked))
 }
 
-// Fired reports whether a call has been made to fail since the last [Faulty.Inject].
+// Fired reports whether an injected fault has occurred since the last call to [Faulty.Inject].
 func (s *Faulty) Fired() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -144,9 +144,9 @@ func (f Fault) fail(ctx context.Context, op string) error {
 	return fmt.Errorf("%s: %w: %w", op, store.ErrUnavailable, ErrInjected)
 }
 
-// do injects faults into one call of a store method. The op parameter is the method's name, and the function makes the
-// real call. If no fault applies, the function's result is returned. Otherwise the injected error is returned, and the
-// function runs only if Fault.After is set.
+// do wraps one call of a store method, so that a fault can be injected. It takes the method's name, and a callback that
+// calls the real store. If no fault applies, it returns the callback's result. Otherwise it returns the injected error,
+// and runs the callback only if Fault.After is set.
 func do(ctx context.Context, s target, op string, call func() error) error {
 	f, hit := s.enter(op)
 	if !hit {

@@ -24,7 +24,8 @@ func checkHead(t testing.TB, db store.Store) {
 	win(t, db, change("busy", id(3), 0, 7, uuid.Nil))
 	setWake(t, db, "other", 1, 0, hour(10))
 
-	// The cursor "feed" is a decoy. store.District has no field for it, so its value must not appear in the result.
+	// store.District reports the positions of four well-known cursors. Set a fifth, "feed", to check that it is not
+	// mistaken for one of them.
 	cursors := map[string]int64{
 		store.DeliveryCursor: 2, store.SummaryCursor: 3, store.CorrectionCursor: 4, store.RenewalCursor: 9 << 40,
 		"feed": 5,
@@ -34,8 +35,8 @@ func checkHead(t testing.TB, db store.Store) {
 	}
 	ok(t, db.SetCursor(ctx, "other", store.SummaryCursor, 0, 1))
 
-	// Store summaries with different versions (editions) and refresh times. District.NextRenewal must be the earliest
-	// refresh time in the lowest version, so "busy" must report hour 40 from version 7, not hour 5 from version 8.
+	// District.Edition is the lowest version number of any summary, and NextRenewal is the earliest time at which a
+	// summary of that version needs refreshing. So "busy" must report version 7 and hour 40, not hour 5.
 	setRenewal(t, db, "busy", 1, 7, hour(50))
 	setRenewal(t, db, "busy", 2, 7, hour(40))
 	setRenewal(t, db, "busy", 3, 8, hour(5))

@@ -322,13 +322,13 @@ func (c *caller) recentChange() (store.Change, bool) {
 	return c.shared.sent[n-1-c.rnd.Intn(min(n, 2*linearWorkers))], true
 }
 
-// draw returns a random change to commit in the linearizability check. The change is usually new, and is based on the
-// state of the case that this client last saw. One time in five, it is a retry of a recent change.
+// draw returns a random change to commit in the linearizability check. One time in five, it repeats a recent change.
+// Otherwise it builds a new change from this client's latest view of a case.
 //
-// The test uses the field Row.Follows as a label, and gives it a unique value in each new change. A later read then
-// shows which of two competing changes was stored.
+// Each new change is labelled with a unique value in Row.Follows, so that a later read shows which of two competing
+// changes was stored.
 func (c *caller) draw() store.Change {
-	// A change that is sent again imitates a retry, which may race with the first attempt.
+	// Imitate a retry, which may race with the first attempt.
 	if c.rnd.Intn(5) == 0 {
 		if ch, found := c.recentChange(); found {
 			return ch
@@ -359,8 +359,11 @@ type opInput struct {
 	command uuid.UUID
 }
 
-// opOutput is the result of one store call in the linearizability check. A commit sets outcome, a lookup of a command
-// sets entry, and a read of a case sets row. The entry or row is zero if it was not found.
+// opOutput is the result of one store call in the linearizability check. Only one field is used:
+//
+//   - outcome, for a commit
+//   - entry, for a lookup of a command; zero if not found
+//   - row, for a read of a case; zero if not found
 type opOutput struct {
 	outcome store.Outcome
 	entry   store.Record
@@ -375,8 +378,8 @@ type caseState struct {
 	last     *accepted
 }
 
-// accepted is an immutable linked list of the journal entries that accepted commands created, newest first. The model
-// uses it to recognise a repeated command.
+// accepted is an immutable linked list that holds the journal entry of each committed command, newest first. The
+// linearizability check uses it to recognise a repeated command.
 type accepted struct {
 	entry  store.Record
 	before *accepted

@@ -124,9 +124,9 @@ func checkPrivateOfMany(t testing.TB, s store.Store) {
 	same(t, "private values", len(none), 0)
 }
 
-// checkLoadOfCorrupt checks that one corrupt journal entry does not make Load fail. The damaged case must come back
-// with its earlier entries and an error in Damage, and another case must come back intact. The damage parameter is
-// Capabilities.Corrupt.
+// checkLoadOfCorrupt checks that one corrupt journal entry does not make Load fail. It corrupts the entry with the
+// given function, which comes from [Capabilities]. The affected case must come back with its earlier entries and an
+// error in Loaded.Damage. Another case must come back intact.
 func checkLoadOfCorrupt(t *testing.T, s store.Store, damage func(testing.TB, store.Store, string, int64)) {
 	enrol(t, s, "d1")
 	broken := change("d1", id(1), 0, 3, cmd(1))

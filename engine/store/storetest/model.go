@@ -130,19 +130,19 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 
 	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
 	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
-	// About one change in five has not seen the last configuration record (the quotient is 1 for 8 and 9, and otherwise
-	// 0). Some changes get no timer.
+	// About one time in five (a draw of 8 or 9), pretend that the engine has not yet read the latest configuration
+	// record.
 	ch.ConfigLog = int64(len(district.configLog) - rapid.IntRange(0, 9).Draw(rt, "behind the configuration log")/8)
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
 	}
-	// Usually make Since match the stored row. Otherwise keep the default value, which may cause a conflict.
+	// A change conflicts unless ch.Since is the time of the case's last entry. Usually set it correctly.
 	if expect > 0 && rapid.IntRange(0, 9).Draw(rt, "another past") > 0 {
 		ch.Since = district.row(caseID).At
 	}
 
-	// The random choices above can give invalid times. Repair them, because the model recognises only one kind of
-	// malformed change: the NUL in Outcome below.
+	// Repair any invalid times that were drawn above, because the model would not predict that the store rejects them.
+	// The only defect that the model recognises is a NUL in Outcome, which is added below.
 	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) {
 		ch.Since = hour(expect)
 		ch.Row.At = hour(expect + 1)
@@ -176,7 +176,8 @@ func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
 
-	// A change conflicts if its case has changed, or if it missed a configuration record dated before the change.
+	// Report a conflict if the writer's data was stale: either the case has been modified since it was read, or the
+	// writer had not seen a configuration record dated before this write.
 	was := d.row(ch.Row.Case)
 	isStale := was.Seq != ch.Expect || !was.At.Equal(ch.Since)
 	unknownRecords := d.configLog[ch.ConfigLog:]

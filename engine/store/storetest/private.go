@@ -154,7 +154,7 @@ var privateChecks = []Check{
 		win(t, s, many)
 		found("d1", "nguyen", 2, id(6), id(2))
 
-		// An erasure must keep the search values of entries after the given sequence number.
+		// Erasing up to entry 0 must keep the values of entry 1, so the case is still found.
 		_, err := s.Erase(ctx, "d1", id(6), 0)
 		ok(t, err)
 		found("d1", "nguyen", 1, id(6))
@@ -348,8 +348,8 @@ func putAttachment(t *testing.T, attachments store.Attachments, name, text strin
 	}))
 }
 
-// wantAttachment fails the test unless the named file contains text, has Attached equal to isAttached, and was stored
-// within the last minute.
+// wantAttachment fails the test unless the named file has the given content and Attached flag, and was stored within
+// the last minute.
 func wantAttachment(t *testing.T, attachments store.Attachments, name, text string, isAttached bool) {
 	t.Helper()
 	got, err := attachments.Open(ctx, name)

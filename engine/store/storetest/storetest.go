@@ -189,7 +189,7 @@ var clockChecks = []Check{
 // start is the time at which the test districts are created.
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// hour returns the time n hours after start. [change] uses hour(n) as the time of a case's entry number n.
+// hour returns the time n hours after the test districts were created. A sample case's entry number n is dated hour(n).
 func hour(n int64) time.Time { return start.Add(time.Duration(n) * time.Hour) }
 
 var ctx = context.Background()

@@ -13,8 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// summary returns a sample summary of an open case with the id that id(c) returns. It reflects the journal up to the
-// given sequence number.
+// summary returns a sample summary of an open case, as of journal entry seq. The case's ID is derived from c.
 //
 //i18n:keep sample
 func summary(c int, seq int64) store.Summary {
@@ -167,17 +166,19 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 	_, err := db.Summaries(ctx, store.SummaryQuery{District: "d1"}) // a query needs a limit
 	wantError(t, err, store.ErrInvalid)
 
-	// The last argument is the expected number of groups. Every grouping separates open cases from granted cases.
-	// Grouping by procedure doubles that, but all rows have the same Month and Found. Grouping by unit as well splits
-	// only the open cases, which gives 4 open and 2 granted groups.
+	// The last argument is the expected number of groups:
+	//
+	//   - 2: open and granted cases are always counted separately. Month and Found are the same in all rows.
+	//   - 4: the two procedures split each of those groups.
+	//   - 6: the two units split only the open groups, because an ended case has no unit.
 	wantGroups(t, db, store.Grouping{Found: true}, 2)
 	wantGroups(t, db, store.Grouping{Procedure: true}, 4)
 	wantGroups(t, db, store.Grouping{Month: true, Found: true}, 2)
 	wantGroups(t, db, store.Grouping{Procedure: true, Month: true, Unit: true}, 6)
 }
 
-// summaryFilters lists the queries that checkSummaryQueries runs. Each keep function reports whether its query must
-// return a row.
+// summaryFilters lists the queries that checkSummaryQueries runs. Each comes with a function that reports whether a
+// given row belongs in the query's result.
 var summaryFilters = map[string]struct {
 	query store.SummaryQuery
 	keep  func(store.Summary) bool
@@ -312,9 +313,9 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	same(t, "after it is erased", len(paged(t, db, query)), 5)
 }
 
-// summarySearches lists searches by name and case number, for checkSummarySearch. Each keep function reports whether
-// its query must find the i'th sample case. That test gives the cases four names and three number series in rotation,
-// hence i%4 and i%3.
+// summarySearches lists the searches by name and case number that checkSummarySearch tests. Each query is paired with a
+// function that reports whether it must find the i'th sample case. The sample cases cycle through four names and three
+// number series, hence i%4 and i%3.
 var summarySearches = []struct {
 	query store.SummaryQuery
 	keep  func(i int) bool
@@ -416,8 +417,8 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 		if rnd.IntN(3) == 0 {
 			endSummary(&row, oneOf(rnd, "granted", "refused"))
 		}
-		// Every ended case here is resolved, and so are some open cases, as when a result waits to be collected. Make
-		// only some of them late, so that Resolved and ResolvedLate differ in the counts.
+		// A case is resolved once the offices have finished their work, so it may still be open while its result awaits
+		// collection. Mark all ended cases and some open ones as resolved, and about half of those as late.
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
 			row.Resolved = hour(7)
 			row.ResolvedLate = rnd.IntN(2) == 0

@@ -47,14 +47,15 @@ func Of(d calendar.Date) Date {
 		monthStart = newMoonDay(k)
 	}
 
-	// Months are counted from an 11th month, so find the two successive 11th months whose starts enclose monthStart. It
-	// may equal either start. year becomes the Gregorian year in which the later one begins.
+	// Lunar months are numbered from the month of the winter solstice, which is always month 11. Find the starts of two
+	// successive such months, with previous11 <= monthStart <= next11.
 	year := d.Year()
 	if month11(year) < monthStart {
 		year++
 	}
 	previous11, next11 := month11(year-1), month11(year)
-	// A month has 29 or 30 days. The 30th days of one year add up to far less than 29, so the division drops them.
+	// Count the months since previous11. Some have 30 days instead of 29, but a year has too few extra days to change
+	// the quotient.
 	monthsSince := (monthStart - previous11) / 29
 
 	// Twelve months have about 354 days, and thirteen about 384. If there are thirteen, the leap month repeats the
@@ -71,8 +72,8 @@ func Of(d calendar.Date) Date {
 		month -= 12
 	}
 
-	// The months 11 and 12 that follow previous11 end the previous lunar year. The check of monthsSince excludes the
-	// month that begins at next11, which is also numbered 11 but belongs to year.
+	// So far, the year is the one in which next11 falls. Months 11 and 12 just after previous11 belong to the year
+	// before. Checking monthsSince tells them apart from the month 11 that begins at next11.
 	if month >= 11 && monthsSince < 4 {
 		year--
 	}
@@ -105,11 +106,11 @@ func month11(year int) int {
 	return newMoonDay(k - 1)
 }
 
-// leapOffset finds the leap month in a lunar year of thirteen months. The a11 parameter is the Julian day number on
-// which the preceding 11th month begins. The result counts months from there, so 1 means the month right after that
-// 11th month.
+// leapOffset finds the leap month in a lunar year of thirteen months. It is the first month in which the sun's
+// longitude crosses no multiple of 30°.
 //
-// The leap month is the first month in which the sun's longitude crosses no multiple of 30°.
+// The search starts from month 11 (the month of the winter solstice), which begins on Julian day a11. The result is the
+// number of months from there to the leap month, so 1 means the very next month.
 func leapOffset(a11 int) int {
 	k := int(math.Floor((float64(a11)-2415021.076998695)/synodic + 0.5))
 	i, arc := 1, solarTerm(newMoonDay(k+1))

@@ -47,8 +47,10 @@ func (p *Problem) GetStatus() int { return p.Status }
 func (p *Problem) ContentType(string) string { return "application/problem+json" }
 
 // GetHeaders returns the extra headers for this error response, or nil if there are none. Status 401 gets
-// WWW-Authenticate. Retry-After asks the client to wait a minute, either after too many requests or while a database
-// restored from backup awaits an administrator's approval.
+// WWW-Authenticate. Two errors get a Retry-After of one minute:
+//
+//   - The client has sent too many requests.
+//   - The database was restored from a backup, and an administrator has not yet approved its use.
 func (p *Problem) GetHeaders() http.Header {
 	switch {
 	case p.Status == http.StatusUnauthorized:

@@ -105,8 +105,8 @@ func (c *change) reopenDay() error {
 // rest days that are worked in exchange for another day off. The query parameter "year" selects the year, and the
 // submitted lists are stored in c.file.
 //
-// Until a year's official holidays are announced, the calendar that all districts share proposes some. Such a year is
-// called provisional. The form then starts with the proposed holidays, and the submitted lists replace them.
+// A year is provisional until its official holidays are announced. For such a year, the districts' shared calendar has
+// only proposed holidays. The form starts with those, and the submitted lists replace them.
 func (c *change) editYear() error {
 	year, _ := strconv.Atoi(c.R.URL.Query().Get("year"))
 	inForce, err := c.Cal.Year(year)
@@ -119,9 +119,9 @@ func (c *change) editYear() error {
 	// The form has no syntax for hours, so closures for part of a day are neither shown nor replaced.
 	isWholeDayOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 
-	// Prefill the form with the district's own days or, in a provisional year, with all days including the proposed
-	// holidays. Clone the file's lists, because they are edited in place below, while the old days are still needed for
-	// their titles.
+	// Prefill the form with the district's own days off. In a provisional year, include the proposed holidays too.
+	//
+	// Clone the lists, because the originals are edited in place below, and the old titles are still needed then.
 	closed := slices.Clone(file.Closures)
 	worked := slices.Clone(file.Worked)
 	if inForce.Provisional {
@@ -140,7 +140,8 @@ func (c *change) editYear() error {
 
 	c.title = c.Tr("Days off of %d", year)
 	c.lead = c.Tr("The shared calendar already has this year's holidays. List only additional days off.")
-	// For an announced year, the file lists all holidays, not just additions to the shared calendar.
+	// A district that has entered the year's official holidays itself must list them all. Other districts list only
+	// their additions to the shared calendar.
 	if slices.Contains(file.Announced, year) {
 		c.lead = c.Tr("Make these days off match the official announcement. Office hours do not change.")
 	}
@@ -194,7 +195,7 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 // line has a date or a date range and then a title, such as "14/02 - 18/02 Lunar New Year". If a line is invalid,
 // readClosures records an error on the input, and the result is incomplete.
 //
-// The known parameter lists the existing closures. A line with the same title as a known closure keeps that closure's
+// The third argument lists the existing closures. A line with the same title as one of them keeps that closure's
 // translation and legal basis, which the form does not show.
 func readClosures(in *forms.Input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
 	var list []calendar.Closure
@@ -204,7 +205,7 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 			continue
 		}
 
-		// A single date is a period of one day. For an unparsable line, words is empty, so hasTitle is false.
+		// A single date is a period of one day. An unparsable line yields no title, and so is refused below.
 		from, to, words := readDays(line, year, local)
 		to = cmp.Or(to, from)
 		title, hasTitle := i18n.Parse(words)
@@ -236,7 +237,7 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 // c.file.Worked. In a swap, the office works on a rest day and gets another day off in exchange. Each line has the form
 // "20/02 instead of 19/02". An invalid line is recorded as an error on the input.
 //
-// The known parameter lists the existing swaps, so that an unchanged swap keeps its title.
+// The last argument lists the existing swaps, so that an unchanged swap keeps its title.
 func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay) {
 	for line := range strings.Lines(in.Value()) {
 		line = strings.TrimSpace(line)
@@ -251,9 +252,8 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 			swap = known[i] // keep the existing title
 		}
 
-		// Check that the second date is a day off. It qualifies if the file lists it as a closure. It also qualifies if
-		// it is a Monday to Friday without office hours, such as a public holiday. An unlisted Saturday or Sunday does
-		// not qualify, because a line with its dates reversed would then be accepted.
+		// The second date must be either a closure in c.file, or a weekday holiday. An ordinary Saturday or Sunday does
+		// not count, because a line with its two dates reversed would then be accepted.
 		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
@@ -268,8 +268,8 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 	}
 }
 
-// typedDay is the pattern for a typed date, such as "2027-02-14", "14/2" or "14.2.2027". Its second group captures a
-// trailing year, and its first group captures the rest.
+// typedDay is the pattern for a typed date, such as "2027-02-14", "14/2" or "14.2.2027". It has two groups, which for
+// the last example capture "14.2" and ".2027". The second is empty unless the date ends with a year.
 const typedDay = `(\d{4}-\d{2}-\d{2}|\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?`
 
 // typedDays returns the pattern for a line in a list of days off. The line has a date, optionally a separator and a
@@ -297,9 +297,8 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 		return 0, 0, ""
 	}
 
-	// First try the text as it was typed, because it may be a complete date. Then try it with the default year
-	// appended. Keep itsYear in the second attempt, so that the attempt fails if a year was typed. Otherwise the
-	// invalid "29/02/2027" could be read as 29 February of the default year.
+	// Try the date as typed, and then with the default year appended. An invalid date that has its own year, such as
+	// "29/02/2027", fails both attempts, and so is never moved to another year.
 	parse := func(day, itsYear string) (calendar.Date, bool) {
 		if d, ok := local.ParseDate(day + itsYear); ok {
 			return d, true
@@ -325,9 +324,9 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	return first, second, words
 }
 
-// strayDate matches a holiday's title that begins with another date, such as "và 05/02 Tết" ("and 05/02 Tết"). Such a
-// line is rejected, because the extra date would not become a day off. A later date, as in "Quốc khánh 2/9", is part of
-// the name and does not match.
+// strayDate detects an extra date at the start of a holiday's title. For example, the line "04/02 and 05/02 Tết" would
+// be parsed as one day off with the title "and 05/02 Tết", so it must be rejected. A date further into the title, as in
+// "Quốc khánh 2/9", does not match.
 //
 //i18n:keep vocabulary
 var strayDate = regexp.MustCompile(`^(?i:và|and|&|\+|[-–—]|tới|until)?\s*(\d{1,2}[/.]|\d{4}-\d{2}-)\d`)

@@ -40,8 +40,8 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 // history returns the district's scheduled configuration changes, and one page of its past changes, newest first. The
 // page has at most n rows.
 //
-// The before parameter selects the page, and 0 means the newest page. Any other value is a position in the district's
-// configuration log, and only changes before that position are listed.
+// The second argument is a position in the district's configuration log, and only earlier changes are listed. Pass 0
+// for the newest page.
 func (a *Administration) history(n int, before int64) (history, error) {
 	doc, err := admin.For(a.Client).DistrictHistory(a.Ctx())
 	if err != nil {
@@ -52,11 +52,11 @@ func (a *Administration) history(n int, before int64) (history, error) {
 	mayCancel := a.Can(auth.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(a.Cal.Zone().FormatDate(plan.On), plan.Author(a.Lang), plan.Changes)
-		// Offer to cancel a scheduled change (a plan) only to administrators. A plan without an ID is the scheduled
-		// adoption of a procedure, which CancelPlan does not accept.
+		// Only administrators may cancel a scheduled change (a plan). A plan without an ID adopts a procedure, and
+		// cannot be cancelled here.
 		//
-		// If a province manages the district, the district's administrator may cancel only plans made by the district's
-		// own officers. For such a plan, plan.By is a plain officer ID, and not "district:officer" or "command line".
+		// If a province manages the district, a local administrator may cancel only plans that local officers made. For
+		// anybody else, plan.By contains a colon or a space, as in "district:officer" or "command line".
 		isOwn := !strings.ContainsAny(plan.By, ": ")
 		if mayCancel && plan.ID != "" && (isOwn || !a.managesOnlyStaff()) {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)

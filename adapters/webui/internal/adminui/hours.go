@@ -24,8 +24,7 @@ func (c *change) editHours() error {
 	c.lead += " " + c.Tr("The new hours apply from tomorrow, or from the date that you choose. Earlier days keep their hours.")
 
 	inForce := c.Cal.Data()
-	// Sessions holds the hours of working days. Counter holds the hours in which the counter opens on a weekly rest
-	// day.
+	// Include the hours in which only the public counter is open, such as Saturday morning.
 	yearRound, seasonal := splitSeasons(slices.Concat(inForce.Sessions, inForce.Counter))
 	if len(seasonal) > 0 {
 		c.lead += " " + c.Tr("Seasonal office hours stay as they are. To change them, edit the district file.")

@@ -220,7 +220,7 @@ func (a *Administration) InviteAdministrators() error {
 		return err
 	}
 
-	// Set the header now, because showing progress sends the headers before printSlips runs.
+	// The invitations are secret, so forbid caching. Do it now, because showing progress sends the headers.
 	a.W.Header().Set("Cache-Control", "no-store")
 	report := a.ShowProgress(a.Tr("Invitations"))
 	var all []invitationSlip

@@ -18,11 +18,12 @@ func (a *Administration) managesOnlyStaff() bool {
 }
 
 // isLeftToProvince reports whether a configuration form is closed to the user because the district's province decides
-// that setting. The name is a key of [changes], such as "hours".
+// that setting. The name is a key of [changes], such as "hours". In a district that follows its province's shared
+// configuration:
 //
-// This applies only to a member district, which follows its province's shared configuration (the standard). The
-// district's own administrator may use just the forms in staffChanges. The province's administrator may use all of the
-// district's forms except "year", because a year's holidays are part of the standard.
+//   - the forms in staffChanges are open to the district's own administrator
+//   - "year" is closed to everybody, because holidays are set for the whole province
+//   - the other forms are open only to the province's administrator
 func (a *Administration) isLeftToProvince(name string) bool {
 	if !a.district.IsMember || changes[name] == nil || slices.Contains(staffChanges, name) {
 		return false

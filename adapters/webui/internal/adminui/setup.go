@@ -29,7 +29,7 @@ type setup struct {
 	*change
 	page  setupPage
 	staff []staffMember
-	// link is the secret from the set-up URL, and attempt is an idempotency key. See [signin.Setup].
+	// These fields hold the secret from the set-up URL, and an idempotency key for the submission. See [signin.Setup].
 	link, attempt string
 }
 
@@ -54,8 +54,8 @@ type setupPage struct {
 	Warnings      []string // shown once; pressing Finish again accepts them
 }
 
-// staffMember is a row of the staff list in the set-up form, together with the login, the unit id and the messages that
-// were derived from the row.
+// staffMember is one person in the staff list of the set-up form. It adds a login, a unit id and any validation
+// messages to the row that the user entered.
 type staffMember struct {
 	staffRow
 	Login, Remark string
@@ -69,9 +69,9 @@ type setupUnit struct {
 	Title string
 	Size  int
 	Head  *forms.Input
-	// Likely and Others together list the other units, so that the user can merge this unit into one of them. Likely
-	// holds the probable duplicates: the units whose titles this unit's title seems to abbreviate. Each Value has the
-	// format that mergeUnits reads.
+	// These two lists offer the units into which the user can merge this one. The first holds probable duplicates,
+	// where this unit's title looks like an abbreviation of theirs. The second holds the rest. See [setup.mergeUnits]
+	// for the format of the values.
 	Likely, Others []view.Choice
 }
 
@@ -285,8 +285,10 @@ func (s *setup) mergeUnits(rows []staffRow) {
 	}
 
 	// Update the menus that assign roles. A menu's value is a unit id, optionally followed by a space and an officer
-	// id. Each menu also has a hidden input (forms.WasPrefix) that records what the menu showed. Update that too, or
-	// else an untouched suggestion would look like the user's own choice.
+	// id.
+	//
+	// A hidden input (forms.WasPrefix) holds each menu's previous value. Update that too, or the user would seem to
+	// have changed the menu.
 	for name, values := range s.Posted {
 		isRoleAnswer := strings.HasPrefix(strings.TrimPrefix(name, forms.WasPrefix), "role.")
 		unit, _, _ := strings.Cut(values[0], " ")
@@ -355,9 +357,8 @@ func (s *setup) addMember(row staffRow) {
 	s.staff = append(s.staff, member)
 }
 
-// people returns the staff of one unit as options for a menu, or all the staff if unit is "". The post parameter is a
-// pattern for job titles. The result named likely is the login of the first person who matches it, or "" if nobody
-// does. The menu uses that person as its default.
+// people returns the staff of one unit as options for a menu, or all the staff if unit is "". The second result is the
+// menu's default: the login of the first person whose job title matches the given pattern, or "" if there is none.
 func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice, likely string) {
 	for _, member := range s.staff {
 		if unit != "" && member.unit != unit {
@@ -390,8 +391,8 @@ func (s *setup) askUnits() {
 				continue
 			}
 			merge := view.Choice{Value: unit.ID + " " + other.Title.VI, Title: other.Title.VI}
-			// If this title abbreviates the other title, both probably name the same unit, so suggest merging them. A
-			// merge keeps the other title, so do not suggest it if that title is shorter.
+			// Suggest a merge if this unit's title abbreviates the other's, because they are probably the same unit.
+			// Merge only into a title that is at least as long, so that the full spelling survives.
 			if len(merge.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, merge.Title) {
 				row.Likely = append(row.Likely, merge)
 			} else {
@@ -454,8 +455,8 @@ func (s *setup) askProcedures() error {
 	for _, choice := range ticked.Choices {
 		switch def := catalogue.Shipped()[choice.Value]; {
 		case def != nil && slices.Equal(def.Open.By, []string{procedure.ByParent}):
-			// Only a parent case can start this procedure, so do not list it. tickProcedures selects it with the
-			// parent's procedure.
+			// This procedure is only for child cases, so do not list it. It is selected automatically with any
+			// procedure that opens such cases.
 		case ticked.Has(choice.Value) || slices.Contains(commonProcedures, choice.Value):
 			s.page.Common = append(s.page.Common, choice)
 		default:
@@ -515,11 +516,11 @@ func (s *setup) clearEmptyInputErrors() {
 	}
 }
 
-// finish handles the Finish button of the set-up form: it creates the district and redirects. The administrator
-// parameter is the officer id of the first administrator.
+// finish handles the Finish button of the set-up form. It creates the district, with the given officer as its first
+// administrator, and redirects.
 //
-// It stores nothing and returns a validation error if an input is missing or invalid. It does the same if there is a
-// pasted row, a suggested value or a warning that the user has not seen yet.
+// It stores nothing and returns a validation error if an input is missing or invalid. It does the same if the form has
+// something new for the user to review, such as a warning or staff who were just pasted in.
 func (s *setup) finish(administrator string) error {
 	if err := s.Check(); err != nil {
 		return err
@@ -529,8 +530,8 @@ func (s *setup) finish(administrator string) error {
 		return ui.BadRequest(nil, "nothing is recorded yet: correct the marked cells of the staff list")
 	}
 
-	// The user must see newly pasted rows and new suggestions before they are stored. All suggestions are in select
-	// inputs, and a new suggestion differs from the value that the browser sent.
+	// Show newly pasted staff and the form's own guesses, such as who heads a unit, before storing them. A menu holds a
+	// new guess if its value differs from what the browser sent.
 	hasNewRows := strings.TrimSpace(s.Posted.Get("pasted")) != ""
 	isUnseen := func(in *forms.Input) bool { return in.Kind == "select" && in.Value() != s.Posted.Get(in.Name) }
 	if hasNewRows || slices.ContainsFunc(s.All, isUnseen) {
@@ -540,7 +541,8 @@ func (s *setup) finish(administrator string) error {
 	if err := s.collectWarnings(); err != nil {
 		return err
 	}
-	// The form sends the warnings that it displayed back in "warned", so pressing Finish a second time accepts them.
+	// The "warned" field lists the warnings that the user has already seen, so pressing Finish a second time accepts
+	// them.
 	isNewWarning := func(warning string) bool { return !slices.Contains(s.Posted["warned"], warning) }
 	if slices.ContainsFunc(s.page.Warnings, isNewWarning) {
 		return ui.BadRequest(nil, "nothing is recorded yet: fix the warnings shown, or press Finish again to accept them")

@@ -19,7 +19,7 @@ var rolePatterns = map[string][]string{
 	"one_stop":  {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
 	"reception": {"tiepcongdan", "vanphong|office"},
 	"clerk":     {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
-	// the officer who enters the answers of outside bodies
+	// This entry finds the staff who record answers from bodies outside the district.
 	ui.OutsideUnit:   {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
 	outsideSecond:    {"vanphong|office", leaders},
 	"van_phong":      {"hotich|tuphap|civil|justice", "vanphong|office"},
@@ -47,8 +47,8 @@ func (s *setup) suggest(role neededRole) string {
 	}
 	first := found[0]
 
-	// The form also asks which two officers will enter the answers of outside bodies, such as the land registry. Those
-	// two questions use the pseudo-roles ui.OutsideUnit (the first officer) and outsideSecond.
+	// Two of the "roles" are really extra questions on the form. They ask for a first and a second officer to record
+	// the answers of outside bodies, such as the land registry.
 	switch role.Name {
 	case ui.OutsideUnit:
 		// Entering answers is clerical work, so take the last match, who is rarely a head.
@@ -61,8 +61,8 @@ func (s *setup) suggest(role neededRole) string {
 		return first.post()
 	}
 
-	// Suggest a whole unit if the role needs no particular officer. Also do so if the first two matches are in one
-	// unit, because choosing a unit gives the role to all of its officers.
+	// Suggest the whole unit if the role needs no particular officer, or if the first two matches both work there.
+	// Choosing a unit gives the role to all of its officers.
 	severalInUnit := len(found) > 1 && found[1].unit == first.unit
 	if !role.needsPerson || severalInUnit {
 		return first.unit
@@ -85,7 +85,7 @@ func (s *setup) likelyStaffFor(role string) []staffMember {
 
 	unitOf := func(member staffMember) string { return spelledOut(member.Unit) }
 	postOf := func(member staffMember) string { return member.Post }
-	// Try the role's own name last, because a department such as "kinh_te" is usually named like its unit.
+	// As a last resort, use the role's name as a pattern. For example, "tai_chinh" matches the unit "Phòng Tài chính".
 	ownName := strings.ReplaceAll(role, "_", "")
 	for _, expression := range slices.Concat(rolePatterns[role], []string{ownName}) {
 		pattern := regexp.MustCompile(expression)

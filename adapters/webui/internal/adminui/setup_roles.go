@@ -25,17 +25,17 @@ func (c *change) boundTo(role string) []string {
 	return nil
 }
 
-// neededRole describes a role that the selected procedures use, and what the district must provide for it. Most roles
-// need an officer (needsPerson). A role needs none if it only names the unit to which child cases are sent.
+// neededRole describes a role that the selected procedures use, and what the district must assign to it. Most roles
+// need both a unit and an officer. needsPerson is false if a unit is enough, as for a role that only says where child
+// cases are sent.
 type neededRole struct {
 	procedure.Named
 	procedures  []string // the titles of the procedures that use the role
 	needsPerson bool
-	// needsTwo is true if the role may need a second officer, because the procedure bars one person from making two
-	// particular transitions.
+	// needsTwo is true if the role may need a second officer, as when whoever drafts a result must not approve it.
 	needsTwo bool
-	// needsUnit is false if the role may stay unassigned. Such a role stands for another office, and the front desk can
-	// record that office's answers.
+	// needsUnit is false if the role may stay unassigned, because it stands for an office that may be outside the
+	// district.
 	needsUnit bool
 }
 
@@ -45,9 +45,8 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 	var roles []neededRole
 	for _, definition := range definitions {
 		for _, role := range definition.Roles {
-			// A procedure can send steps to another office. Skip the roles of that office's staff, because its own
-			// district assigns them. Keep the role that stands for the office itself, because the office may be a unit
-			// of this district.
+			// Skip the roles of another office's staff, because that office assigns them. Keep the role that stands for
+			// the office itself, because the office may be a unit of this district.
 			mayBeUnbound := definition.MayBeUnbound(role.Name)
 			if mayBeUnbound && !definition.IsOffice(role.Name) {
 				continue
@@ -73,8 +72,8 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 // staffNeededFor reports whether a district needs an officer in the given role to run a procedure, and whether it needs
 // a second officer.
 //
-// Most roles need an officer. But a role may only name the unit to which child cases are sent. It then needs none,
-// because the child's procedure has its own roles.
+// Most roles need an officer. The exception is a role whose sole purpose is to identify the unit that receives child
+// cases. The child's procedure has its own roles for doing the work.
 //
 // A second officer is assumed to be needed if one of the role's transitions requires a separation of duties (NotBy).
 // For example, whoever drafted a result may be barred from approving it.
@@ -101,8 +100,9 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 	return !onlyReceives, needsTwo
 }
 
-// outsideSecond is the pseudo-role under which the form asks for a second officer to enter the answers of outside
-// bodies.
+// outsideSecond is a pseudo-role on the set-up form, which asks who fills each role. When a body outside the district
+// performs a step, an officer records its answer. Under outsideSecond, the form asks for a second officer who can do
+// so.
 const outsideSecond = "outside_second"
 
 var outsideTitle = i18n.T("Outside bodies")
@@ -128,9 +128,8 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	var ofOutside []neededRole
 	ofBody := map[string][]neededRole{}
 	for _, role := range c.neededRoles(list) {
-		// Roles such as "head@tax" and "officer@tax" belong to one body (department), here "tax". Collect them, because
-		// they share one menu, which is added below. The exception is a role that the file already assigns to a unit
-		// under its full name. That assignment overrides the body's unit, so such a role is handled by itself.
+		// Roles such as "head@tax" and "officer@tax" belong to one body (department), here "tax". Collect them for a
+		// shared menu, which is added below. A role that already has a unit of its own is handled separately.
 		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
 			ofBody[body] = append(ofBody[body], role)
 			continue
@@ -153,8 +152,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		in := c.Choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
 		in.WithHint(c.summariseTitles(role.procedures)).Required()
 
-		// Collect the roles of outside bodies, because they share their officers and fillOutside asks for those
-		// officers once. The answer is empty until the user has chosen.
+		// Leave the roles of outside bodies to fillOutside, which asks once who will record all their answers.
 		if answer := in.Value(); answer == ui.OutsideUnit {
 			ofOutside = append(ofOutside, role)
 		} else if answer != "" {
@@ -193,9 +191,9 @@ func (c *change) askOffice(role neededRole, label string, choices []view.Choice)
 // taskProcedure names the shipped procedure with which a district's leaders give a task to a unit.
 const taskProcedure = "assigned-task"
 
-// fillTaskRoles configures the district for internal tasks, which its leaders give to units with the procedure
-// taskProcedure. Any unit except the leaders' own can then be put in charge of a task, or be asked to help with it. In
-// each of those units, the head gets the rank "head", and the other officers get the rank "officer".
+// fillTaskRoles assigns the roles for the procedure that a district's leaders use to give tasks to units
+// (taskProcedure). Every unit, except the one that the leaders belong to, becomes eligible to take charge of a task or
+// to help with one. On such a task, the unit's head acts as "head" and its other staff act as "officer".
 func (c *change) fillTaskRoles() {
 	var units []string
 	for i := range c.file.Units {
@@ -272,8 +270,8 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {
-		// UnitsOfBody returns the units in which somebody has the rank, or else the body's first unit. The unit is nil
-		// if it is not in this file, as when it belongs to another district.
+		// A body can span several units. Take the first in which somebody holds this role, or else the first of all.
+		// The lookup gives nil if that unit is not in c.file, as when it belongs to another district.
 		unit := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
 		if unit == nil || !role.needsPerson || len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
@@ -312,8 +310,8 @@ func usualRank(unit *organisation.Unit, officer string) string {
 // addRank gives an officer a rank in a unit. A rank is the first part of a department's role, such as "signer" in
 // "signer@tax".
 //
-// The same word can also name a district-wide role. Unlike addRole, addRank does not assign that role to the unit, so
-// the tax department's signer does not become a signer for the whole district.
+// A district-wide role may have the same name as the rank. Calling addRole alone could give that role to the officer's
+// unit, so addRank undoes this side effect.
 func (c *change) addRank(unit, officer, rank string) {
 	bound := slices.Clone(c.boundTo(rank))
 	c.addRole(unit, officer, rank)
@@ -323,9 +321,8 @@ func (c *change) addRank(unit, officer, rank string) {
 // restoreBinding sets the units that perform a district-wide role, such as "signer". If units is nil, the role is left
 // without any.
 //
-// It is used to undo a side effect of [organisation.File.SetPost]. To act as "signer@tax", an officer needs the rank
-// "signer". When SetPost gives that rank, it also assigns the district-wide role "signer" to the officer's unit. But
-// the signer of one department must not sign for the whole district.
+// It undoes a side effect of [organisation.File.SetPost]. Making an officer the signer of one department also gives
+// their unit the district-wide role "signer", which it must not get.
 func (c *change) restoreBinding(rank string, units []string) {
 	c.file.Roles = slices.DeleteFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == rank })
 	if units != nil {

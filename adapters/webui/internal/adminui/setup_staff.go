@@ -49,8 +49,8 @@ var (
 	})
 )
 
-// maxNameLength is the maximum length of a person's name, in runes. It is checked separately, because compiling
-// personName with this bound would take a tenth of the running time of every command.
+// maxNameLength is the maximum length of a person's name, in runes. The limit is not part of the regular expression
+// personName, because it would make that expression slow to compile.
 const maxNameLength = 80
 
 // isPersonName reports whether name looks like a person's name. It must start with a letter, and have only letters,
@@ -82,12 +82,12 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 			continue
 		}
 
-		// A row with only one cell of text is ambiguous:
+		// A row with only one cell of text is the first of these that fits:
 		//
-		//   - If it looks like a unit's title, it starts a section. But a numbered row with text in the name column is
-		//     never a title.
-		//   - If it is unnumbered and not a title, it is probably a note or a signature, and is skipped. But if no row
-		//     has a second cell of text, the paste is a plain list of names.
+		//   - a person, if the row is numbered and the text is in the name column
+		//   - the start of a section, if the text looks like a unit's title
+		//   - a person, if the whole table is a plain list with one text per row
+		//   - a note or a signature, which is skipped
 		row := readRow(cells, columns)
 		hasOneText := len(words) == 1
 		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
@@ -186,8 +186,8 @@ func columnsOf(cells []string) map[string]int {
 	return columns
 }
 
-// readRow converts the cells of one pasted row to a staffRow. The columns map comes from columnsOf, and gives the index
-// of each column. If columns is nil, the order is assumed to be name, unit and job title.
+// readRow converts the cells of one pasted row to a staffRow. The map, which comes from columnsOf, gives the index of
+// each column. If it is nil, the order is assumed to be name, unit and job title.
 func readRow(cells []string, columns map[string]int) (row staffRow) {
 	// An e-mail address is recognised in any column.
 	if i := slices.IndexFunc(cells, func(cell string) bool { return strings.Contains(cell, "@") }); i >= 0 {

@@ -48,9 +48,8 @@ func ShowSample(req *ui.Request) error {
 	params := req.R.URL.Query()
 	size, _ := strconv.Atoi(params.Get("sample")) // invalid text gives 0, which the engine rejects
 	sample := view.Sampling{Seed: params.Get("seed"), Size: min(size, maxSample)}
-	// The optional parameter "entries" is a length of the district's log. The sample then ignores later entries, so
-	// that new activity cannot change it. An auditor takes the length from a checkpoint, which is a signed hash of that
-	// log.
+	// With "entries=500", only the first 500 entries of the district's log count, so later activity cannot change the
+	// sample. An auditor copies the number from a signed checkpoint of that log.
 	if entries := params.Get("entries"); entries != "" {
 		if sample.UpTo, err = view.ParsePositions(district + ":" + entries); err != nil {
 			return err

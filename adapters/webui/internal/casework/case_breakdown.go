@@ -14,8 +14,8 @@ import (
 )
 
 // breakdownTable is the data for the template "caseBreakdown". The table shows how much time each step of a case used.
-// Shares says how much delay each party caused. Rulings lists the decisions by which a unit's head excused a delay or
-// charged it to a unit.
+// Shares says how much delay each party caused. Rulings lists decisions by unit heads about who, if anyone, is to blame
+// for a delay.
 type breakdownTable struct {
 	Rows []breakdownRow
 	// Waiting is the row for waiting time that counts against nobody, or nil if there was none.
@@ -130,9 +130,9 @@ func spanLines(req *ui.Request, step *view.BreakdownRow, zone calendar.Zone) (li
 	return lines
 }
 
-// offerRulings adds the links for rulings to the table of where a case's time went. A ruling is a head's decision to
-// excuse a delay or to charge it to a unit. Each row on which the user may rule gets a link to a prefilled form. Each
-// existing ruling that the user may revoke gets a link to do so.
+// offerRulings adds links to t, the table that shows where a case's time went. The links let a unit head make or revoke
+// a ruling, which is a decision to excuse a delay or to blame a unit for it. Only links that the user is allowed to use
+// are added.
 func (t *breakdownTable) offerRulings(c *view.CaseDetail) {
 	for i, step := range c.Breakdown.Steps {
 		if step.Ruling == nil {

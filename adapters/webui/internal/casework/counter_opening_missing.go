@@ -31,16 +31,15 @@ var errMissingAndEarlier = &errs.Error{
 	Message: i18n.T("missing documents cannot be requested while an earlier time of receipt is entered; clear that field and request the documents, then correct the time of receipt on the case's page"),
 }
 
-// askForMissing amends the command that opens a case, so that it also asks the applicant to bring missing documents.
-// The lacks parameter lists their names. The reason to print on the request comes from the posted form.
+// askForMissing amends the command that opens a case, so that it also asks the applicant to bring the named missing
+// documents. The reason to print on that request comes from the posted form.
 //
 // It returns an error for the clerk if no document is missing, or if the time of receipt is backdated.
 func askForMissing(opening *engine.Opening, lacks []string, form url.Values) error {
 	if len(lacks) == 0 {
 		return errNothingMissing
 	}
-	// An opening has only one reason. Backdating needs a reason for the unit's head, and the request needs a different
-	// reason for the applicant.
+	// Backdating and requesting documents each need their own reason, but the command can carry only one.
 	if opening.Received != "" {
 		return errMissingAndEarlier
 	}

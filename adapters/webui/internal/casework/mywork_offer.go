@@ -22,9 +22,8 @@ type bulkOffer struct {
 
 // offerOf returns the actions that the user can apply to c when several cases are selected at once.
 //
-// The user may be standing in for an absent officer, the principal. The second result is that officer's ID, or "" if
-// the user acts in their own name. The first event in offer.Events determines the principal, and events on behalf of
-// anybody else are omitted.
+// The second result is the ID of the absent officer for whom the user would act, or "" if they act for themselves. The
+// first transition offered determines this ID. Transitions that would be made for anyone else are omitted.
 func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 	for i := range c.Next {
 		option := &c.Next[i]
@@ -45,8 +44,10 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 // isBulkEvent reports whether an action can be applied to several cases with one click. Claiming, releasing and the
 // assignee's own transitions qualify, if they need no input.
 //
-// Two kinds of transition are excluded, because the user must consider each case: one that issues a proposed refusal
-// (option.Reason is set), and one that ends the case without a result (option.Ends is set).
+// Two kinds of transition are excluded, because the user must consider each case:
+//
+//   - refusing an application for a reason that was proposed earlier (option.Reason)
+//   - ending the case without a result (option.Ends)
 func isBulkEvent(c *view.Case, option *view.Option) bool {
 	if forms.NeedsInput(option) || option.Reason != "" || len(option.Ends) > 0 {
 		return false
@@ -95,8 +96,8 @@ func commonOffer(cases []*view.ListedCase) bulkOffer {
 	return common
 }
 
-// only narrows the offered bulk actions to the one that the user has chosen. For forwarding, the result has just the
-// destination units. For any other event, it has just the matching element of Events, if there is one.
+// only returns the offered bulk actions, narrowed to the event that the user has chosen. For forwarding, the result has
+// just the destination units. For any other event, it has just the matching element of Events, if there is one.
 func (o bulkOffer) only(event string) bulkOffer {
 	if event == engine.Forward {
 		return bulkOffer{Units: o.Units}

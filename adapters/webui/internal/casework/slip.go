@@ -31,7 +31,8 @@ type slipPage struct {
 	// mistakes are often noticed first.
 	CorrectURL string
 
-	// These fields are for the logbook. On is the day or month that is shown, and Month is the month that contains it.
+	// These fields are for the logbook. On is the day or month to show, such as "2026-10-05", and Month is its month,
+	// such as "2026-10".
 	On, Month, NextURL string
 }
 
@@ -48,8 +49,8 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipLogbook:    i18n.T("Case logbook"),
 }
 
-// atCounterParam is the URL parameter that says that the applicant is waiting at the counter for a slip, so that it is
-// printed at once. Receipts are printed at once without it.
+// atCounterParam is the URL parameter that opens the print dialogue for a slip (a printable form) at once, because the
+// applicant is waiting at the counter. For a receipt, the dialogue opens even without this parameter.
 const atCounterParam = "at-counter"
 
 // ShowSlip serves a printable slip (an official form, such as a receipt) for a case. The URL path names the case and
@@ -79,7 +80,8 @@ func ShowSlip(req *ui.Request) error {
 	}
 	page := slipPage{Layout: req.NewLayout(title.In(req.Lang), ""), Sheet: sheet}
 	page.CaseURL = ui.CaseURL(ref) // use ref, because a child case's slip may show the number of the applicant's case
-	// Assume that the applicant is waiting for a receipt. For any other slip, the URL must say so.
+	// For a receipt, assume that the applicant is waiting at the counter. For any other slip, a URL parameter says
+	// whether they are.
 	page.IsAtCounter = kind == view.SlipReceipt || req.R.URL.Query().Has(atCounterParam)
 
 	if kind == view.SlipReceipt {
@@ -150,7 +152,7 @@ func ShowLogbook(req *ui.Request) error {
 	return req.Render(http.StatusOK, "casework/slip.html", page)
 }
 
-// parseDayOrMonth parses a date or a month, and returns it as a range of days that excludes until. For example,
+// parseDayOrMonth parses a date or a month, and returns it as the half-open range of days [from, until). For example,
 // "2026-10" gives 1 October and 1 November 2026.
 func parseDayOrMonth(req *ui.Request, text string) (from, until calendar.Date, err error) {
 	if day, isDay := req.Cal.Zone().ParseDate(text); isDay {

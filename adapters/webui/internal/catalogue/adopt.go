@@ -178,12 +178,11 @@ func RolloutRejection(req *ui.Request, err error) (int, *ui.Banner) {
 	return status, notice
 }
 
-// RollOut previews an adoption, and carries it out once the user has confirmed. An adoption puts procedures in force in
-// districts. RollOut stores the questions for the user and the adoption's effect in *part, for the page to display.
+// RollOut previews an adoption, which puts procedures in force in districts, and carries it out once the user has
+// confirmed. It stores the effect and any questions for the user in the given [RolloutPart].
 //
-// It makes the change, and sets part.IsDone, only if the posted form is valid and confirms a preview that is still
-// accurate. If the user must first answer a question, such as which unit takes a role, RollOut returns nil without a
-// preview.
+// It makes the change, and sets IsDone, only if the posted form is valid and confirms a preview that is still accurate.
+// If the user must first answer a question, such as which unit takes a role, RollOut returns nil without a preview.
 func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption admin.Adoption) error {
 	effect, err := previewAdoption(req, part, form, &adoption)
 	part.Versions = versionLinks(effect)
@@ -221,12 +220,14 @@ func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption ad
 	return nil
 }
 
-// previewAdoption does a dry run of an adoption, and returns its effect. An adoption puts procedures in force in
-// districts. If the engine refuses it, the effect still describes the problems.
+// previewAdoption does a dry run of an adoption, which puts procedures in force in districts, and returns its effect.
+// If the engine refuses it, the effect still describes the problems.
 //
-// previewAdoption also adds questions to the page: which districts to include, and which units take any unassigned
-// roles. If two procedures have the same national code, it asks whether both should run. It copies the posted answers
-// into *adoption.
+// It also adds these questions to the page, and copies the posted answers into *adoption:
+//
+//   - which districts to include
+//   - which units take any unassigned roles
+//   - whether to run both of two procedures that have the same national code
 func previewAdoption(
 	req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption *admin.Adoption,
 ) (admin.Effect, error) {
@@ -273,8 +274,8 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 		}
 	}
 
-	// Return the district instead of an empty list. With an empty list, the engine would not put a new procedure of the
-	// provincial level in force there.
+	// Name the district explicitly. If the engine were left to choose, it would skip this district for a new procedure
+	// that is meant for provincial offices.
 	if len(choices) == 1 && choices[0].Value == req.User.District {
 		return []string{req.User.District}
 	}
@@ -283,12 +284,12 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 	return part.Where.Values
 }
 
-// askBindings asks which units should perform the roles that have no unit yet (unbound), before a procedure is put in
-// force. It adds one input for each role to part.Bindings, and returns the posted answers as a map from role to unit
-// IDs. The choices come from [standardUnits]. If that has none, askBindings asks nothing.
+// askBindings adds form fields that ask which units should perform a procedure's unassigned roles, before the procedure
+// is put in force. It appends one field per role to part.Bindings, and returns the posted answers as a map from role to
+// unit IDs. It offers the units from [standardUnits], and asks nothing if there are none.
 //
-// A role may stand for another office, such as one that gives opinions. The answer is then optional, and the choices
-// also include the units of the province's departments, which are given by their district IDs.
+// If a role is performed by another office, such as one that gives opinions, the field is optional and also offers the
+// units of provincial departments. Departments are stored as districts, and the last argument lists their IDs.
 func askBindings(
 	req *ui.Request, part *RolloutPart, form *forms.Inputs, unbound []admin.UnboundRole, departments []string,
 ) (map[string][]string, error) {
@@ -325,13 +326,11 @@ func askBindings(
 	return bindings, nil
 }
 
-// standardUnits returns the units that can take a procedure's roles when the user puts the procedure in force. The
-// result depends on the user's district:
+// standardUnits returns the units that can take a procedure's roles when the user puts the procedure in force:
 //
-//   - For a province, it has the standard units that all its wards (local districts) share.
-//   - For any other district, it has the district's own units, provided that the user administers only this district
-//     (isLone).
-//   - Otherwise it is nil, because independent districts have no units in common.
+//   - If the user's district is a province, they are the units that all its wards (local districts) share.
+//   - Otherwise, if the user administers only their own district (isLone), they are that district's units.
+//   - Otherwise there are none, because independent districts have no units in common.
 func standardUnits(req *ui.Request, isLone bool) (units []view.Choice, err error) {
 	exported, err := admin.For(req.Client).DistrictFile(req.Ctx())
 	if err != nil {
@@ -377,8 +376,8 @@ func addOutcome(req *ui.Request, part *RolloutPart, adoption *admin.Adoption, ef
 
 	var inForce admin.Effect // excludes scheduled changes, because cases can migrate only to a version in force
 	for _, district := range effect.Districts {
-		// Count the districts whose versions change, and those whose details are hidden (IsOnlyNamed). This leaves out
-		// a province, which only stores its wards' configuration.
+		// Count a district if its procedure versions change, or if its details are hidden (IsOnlyNamed) so that we
+		// cannot tell. This leaves out a province, which only stores the configuration of its districts.
 		if len(district.Versions) > 0 || district.IsOnlyNamed {
 			part.Wards++
 		}

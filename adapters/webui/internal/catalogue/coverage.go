@@ -92,9 +92,9 @@ func ShowCoverage(req *ui.Request) error {
 	return req.Render(http.StatusOK, "catalogue/coverage.html", page)
 }
 
-// hasCommonCatalogue reports whether the page can state that some procedures are identical in all of a province's wards
-// (local districts). That needs at least two wards and one common procedure. The statement is also withheld if some
-// district might differ: one that cannot be read, lags behind the province's configuration, or manages its own.
+// hasCommonCatalogue reports whether some procedures are known to be identical in all of a province's wards (local
+// districts). It returns false if there are fewer than two wards. It also returns false if any district is unreadable,
+// has an outdated copy of the province's configuration, or is configured independently.
 func hasCommonCatalogue(doc *admin.Coverage) bool {
 	leavesDoubt := func(e admin.Exception) bool {
 		return e.Kind == admin.ExceptionBehind || e.Kind == admin.ExceptionIndependent

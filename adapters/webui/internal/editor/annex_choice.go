@@ -27,12 +27,15 @@ type worksheetView struct {
 	offices, divisions map[string]string
 }
 
-// maxAnnexNames is the maximum number of offices, and of divisions, in a drop-down list. The limit keeps the page
-// small, because the lists are repeated for everybody who performs a step.
+// maxAnnexNames is the maximum number of offices, and of divisions, in a drop-down list on the import page. It keeps
+// the page small, because the page repeats these lists many times.
 const maxAnnexNames = 40
 
-// Choices that the import page's drop-down lists always offer, whatever the imported document contains. They are the
-// front desk as a role, the commune as an office, and time limits for remote communes as a column's meaning.
+// Choices that the import page's drop-down lists always offer, whatever the imported document contains:
+//
+//   - annexDesk is the front desk, in the list of roles.
+//   - annexCommune is the commune (a local district), in the list of offices.
+//   - remoteTime says that a table's column holds the time limits for remote communes.
 const (
 	annexDesk    = "one_stop"
 	annexCommune = "commune"
@@ -70,11 +73,11 @@ func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *w
 	return v
 }
 
-// addTitle adds an office or a division to the choices of a drop-down list. The map goes from names, such as "kinh_te",
-// to titles, such as "Kinh tế". addTitle looks for the title in a text from the imported document (written). If it
-// finds none, the title stays "" until a later call does.
+// addTitle adds an office or a division to a map from names to display titles. It recovers the title from the given
+// text of the imported document. For example, the name "kinh_te" and the text "Phòng Kinh tế" give "Kinh tế". If
+// nothing matches, the title is "", and a later call may fill it in.
 //
-// An existing title is never replaced, and no name is added once the map has maxAnnexNames entries.
+// A non-empty title is never replaced, and no name is added once the map has maxAnnexNames entries.
 func addTitle(titles map[string]string, name, written string) {
 	title, isKnown := titles[name]
 	hasRoom := isKnown || len(titles) < maxAnnexNames
@@ -175,8 +178,8 @@ func (v *worksheetView) meaningTitle(meaning string) string {
 	return v.tr("Limit for «%s»", strings.TrimPrefix(meaning, annex.MeansTime+":"))
 }
 
-// field returns a text input that sets one field in all the given worksheet rows. The field parameter is one of the
-// annexField constants.
+// field returns a text input that edits the same value in all the given worksheet rows. The first argument, one of the
+// annexField constants, says which value.
 func (v *worksheetView) field(field string, rows []int, label, value string) *forms.Input {
 	return v.textInput(field+"."+joinRows(rows...), label, value)
 }
@@ -246,11 +249,11 @@ func (v *worksheetView) kindList(rows []int, label string) *forms.Input {
 	return asList(in, kinds, func(kind string) string { return titles[annex.Kind(kind)] })
 }
 
-// officeList returns the drop-down list with which the user chooses which office performs the given rows of an imported
-// table.
+// officeList returns a drop-down list for choosing the office that performs the given rows of an imported table.
 //
-// A step's text may name who performs it (its actor), such as "Chair of the commune". For such a step, the empty choice
-// means the office that was chosen for that actor. For any other row, it means the office that runs the procedure.
+// The list begins with a default choice, whose value is "". It normally means the office that runs the procedure. But
+// if the step says who performs it, such as "Chair of the commune", the default is the office that was chosen for that
+// person.
 func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 	row := &v.rows[rows[0]]
 	offices := append([]string{""}, slices.Sorted(maps.Keys(v.offices))...)
@@ -268,9 +271,8 @@ func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 	row := &v.rows[rows[0]]
 	var roles []string
-	// An actor is the document's text for who performs a step. The worksheet has an extra row for each actor, which
-	// gives the actor a role. The empty choice makes a step inherit that role, so the actor's own row has no empty
-	// choice.
+	// A step can inherit its role from a KindActor row, which maps a text such as "Chair of the commune" to a role. The
+	// empty choice means "inherit", so do not offer it on the KindActor row itself.
 	if row.Kind != annex.KindActor {
 		roles = append(roles, "")
 	}

@@ -29,7 +29,8 @@ import (
 const (
 	annexFieldAt   = "at"
 	annexFieldCell = "cell"
-	// This input chooses the step that signs the result. ROWS is the current choice, and the value is the new one.
+	// This input chooses the step that signs the procedure's result. For example, posting decides.3=5 changes that step
+	// from row 3 to row 5.
 	annexFieldDecides = "decides"
 	annexFieldIssues  = "issues"
 	annexFieldKind    = "kind"
@@ -84,7 +85,7 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 	if err := p.readRows(ctx, rows, options); err != nil {
 		return draft.formerFocus(posted), err
 	}
-	// If any rows were unchecked, import once more, so that the report lists their questions as open.
+	// A changed time limit may need the user's approval again. If so, import once more, so that the report asks for it.
 	if reopenChangedTimes(before, p.Report) {
 		if err := p.readRows(ctx, p.Report.Worksheet.Rows, options); err != nil {
 			p.Report = before // undo the first readRows
@@ -92,8 +93,8 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 		}
 	}
 
-	// The importer inserts a row for each new actor after the existing actor rows. This moves the document's rows down,
-	// so adjust the focus to match.
+	// The worksheet starts with one row for each actor (whoever performs a step). If the importer has added actors, the
+	// later rows have moved down, so move the focus with them.
 	actorRows := countActorRows(rows)
 	shift := countActorRows(p.Report.Worksheet.Rows) - actorRows
 	for _, index := range []*int{&focus.row, &focus.edited} {
@@ -174,8 +175,8 @@ func countActorRows(rows []annex.Row) (count int) {
 type correction struct {
 	shown []annex.Row // the rows as the user saw them; never modified
 	rows  []annex.Row // the rows with the changes so far, at the same indexes
-	// decidesInstead records where the user has moved the mark for the step that signs the result. It maps the old rows
-	// to the new rows, each written as in "3-7". See moveDecision.
+	// decidesInstead records that the user chose a different step to sign a procedure's result. For example, {"3": "5"}
+	// means row 5 instead of row 3. See moveDecision.
 	decidesInstead map[string]string
 }
 
@@ -197,8 +198,8 @@ func joinRows(indexes ...int) string {
 	return strings.Join(texts, "-")
 }
 
-// indexes parses a list of worksheet row indexes such as "3-7", as written by joinRows. It skips any part that is not a
-// number or is out of range.
+// indexes parses a hyphen-separated list of worksheet row indexes, as written by joinRows. For example, "3-7" gives
+// just 3 and 7. It skips any part that is not a number or is out of range.
 func (c *correction) indexes(joined string) (indexes []int) {
 	for text := range strings.SplitSeq(joined, "-") {
 		index, err := strconv.Atoi(text)
@@ -222,9 +223,11 @@ func (c *correction) index(value string) (index int, ok bool) {
 	return indexes[0], true
 }
 
-// apply updates c.rows from the posted form. It first applies the inputs that edit rows, in alphabetical order of their
-// names. It then handles the buttons "confirm" and "reopen", which mark the rows of one of the importer's questions as
-// accepted or not accepted.
+// apply updates c.rows, the rows of an imported table, from the posted form. It first applies the inputs that edit
+// rows, in alphabetical order of their names.
+//
+// It then handles two buttons for rows that the user was asked to check: "confirm" marks them as checked, and "reopen"
+// clears that mark.
 func (c *correction) apply(posted url.Values) {
 	for _, name := range slices.Sorted(maps.Keys(posted)) {
 		field, place, _ := strings.Cut(name, ".")
@@ -242,7 +245,7 @@ func (c *correction) apply(posted url.Values) {
 }
 
 // applyInput applies one posted input to the worksheet. An input is named FIELD.ROWS or cell.ROWS.COLUMN. For example,
-// "owner.3-7" sets the role in rows 3 and 7. The field, joined and column parameters hold FIELD, ROWS and COLUMN.
+// "owner.3-7" sets the role in rows 3 and 7. The first three arguments are the parts of that name.
 //
 // A value that the user left unchanged is ignored. The page can have two inputs for the same cell, and the untouched
 // input must not undo the edited one.
@@ -288,8 +291,8 @@ const maxAnnexColumns = 64
 // setCell stores a posted value in row.Cells, and extends the row if necessary. The column index is given as decimal
 // text, and an invalid index is ignored.
 //
-// The shown parameter is the row as the form displayed it. If the user left the displayed value unchanged, setCell does
-// nothing.
+// The second argument is the same row as it appeared on the form. If the user left the displayed value unchanged,
+// setCell does nothing.
 func setCell(row, shown *annex.Row, columnText, value string) {
 	column, err := strconv.Atoi(columnText)
 	if err != nil {
@@ -377,12 +380,14 @@ func (c *correction) moveDecision(from, to string) {
 	c.decidesInstead[from] = to
 }
 
-// confirm handles the button with which the user answers a question that the importer asked about some rows. It marks
-// those rows as accepted (IsChecked). The joined parameter lists their indexes, as in "3-7". If the user answered by
-// choosing another step to sign the result, that step's rows are marked instead.
+// confirm handles the button with which the user answers the importer's question about some rows. It sets IsChecked on
+// those rows, so that the importer stops asking. The parameter lists the row indexes, as in "3-7".
 //
-// If the same form also corrects a row, that row is not marked. The correction already settles the question, and the
-// mark would silently accept any new question about the row.
+// A row that the user also edited is skipped. The edit already answers the question, and IsChecked would hide any new
+// question about the row.
+//
+// One question asks which step signs the procedure's result. If the user chose a different step, confirm applies to
+// that step's rows instead.
 func (c *correction) confirm(joined string) {
 	if instead, isMoved := c.decidesInstead[joined]; isMoved {
 		joined = instead
@@ -394,8 +399,8 @@ func (c *correction) confirm(joined string) {
 		hasOtherMarks := row.Kind != shown.Kind || row.At != shown.At || row.Owner != shown.Owner
 		hasLostDecision := shown.Decides && !row.Decides
 		isCorrected := hasOtherMarks || hasLostDecision || !slices.Equal(row.Cells, shown.Cells)
-		// A row that describes a table's columns always needs the mark. The importer keeps asking about a second column
-		// of time limits until the row is accepted.
+		// Set IsChecked on a KindColumns row (the meanings of a table's columns) even if it was edited. Otherwise the
+		// importer would keep asking for as long as a second column of time limits is in use.
 		needsCheck := row.Kind == annex.KindColumns
 		if needsCheck || !isCorrected {
 			row.IsChecked = true
@@ -404,10 +409,10 @@ func (c *correction) confirm(joined string) {
 }
 
 // acceptsStepWithoutActor reports whether the user has accepted an imported step without saying who performs it. The
-// open parameter lists the importer's unanswered questions from before the form was posted.
+// argument lists the importer's questions that were unanswered before the form was posted.
 //
-// The importer asks who performs a step if the document names nobody. The page suggests no role for such a step, so
-// accepting it unchanged would accept a role that the user has not seen. The caller rejects such a form.
+// The importer asks who performs a step if the imported document names nobody. The page shows no role for such a step,
+// so by leaving it unchanged the user would accept a role without seeing it. The caller rejects such a form.
 func (c *correction) acceptsStepWithoutActor(open []annex.Question) bool {
 	isCheckedStep := func(i int) bool { return c.rows[i].Kind == annex.KindStep && c.rows[i].IsChecked }
 	return slices.ContainsFunc(open, func(question annex.Question) bool {
@@ -415,9 +420,14 @@ func (c *correction) acceptsStepWithoutActor(open []annex.Question) bool {
 	})
 }
 
-// focus returns which rows the import page should show after the posted form has been applied. The page shows one part
-// of the worksheet at a time, and the form value "part" or "open" selects that part. The user can also edit one row:
-// the row named by "edit", or the row that "add" has just inserted.
+// focus returns which rows the import page should show after the posted form has been applied. It reads these form
+// values, each of which is a row index:
+//
+//   - "part" or "open" shows the part of the worksheet that contains the row.
+//   - "edit" opens the row for editing.
+//   - "add" means that a new row was inserted below this one, and opens the new row for editing.
+//
+// It ignores "part" if the form has "confirm", which is the user's answer to a question from the importer.
 func (c *correction) focus(posted url.Values) (focus annexFocus) {
 	if !posted.Has("confirm") { // after an answer, let the page move on to a procedure that still has questions
 		focus.row, focus.hasRow = c.index(posted.Get("part"))

@@ -26,7 +26,7 @@ type annexQuestion struct {
 	// IsOfActor reports whether the question is about who performs a step. The page shows those rows on a separate tab.
 	IsOfActor bool
 	// IsYesOrNo marks the question of whether a table amends a published procedure. Its button reads "Yes" instead of
-	// "Keep as it stands".
+	// "Accept unchanged".
 	IsYesOrNo bool
 }
 
@@ -52,8 +52,8 @@ func (v *worksheetView) answeredQuestions() (questions []annexQuestion) {
 	return questions
 }
 
-// question prepares one of the importer's questions for display. It adds where the question arises in the imported
-// document, such as "Line 4, 9 · 2 procedures". The caller sets Controls or Answer.
+// question prepares one of the importer's questions for display. The result includes the question's location in the
+// imported document, such as "Line 4, 9 · 2 procedures". The caller sets the Controls or Answer field.
 func (v *worksheetView) question(question *annex.Question) annexQuestion {
 	const mostLines = 5
 	var lines []string
@@ -77,8 +77,8 @@ func (v *worksheetView) question(question *annex.Question) annexQuestion {
 		shown.Where = v.tr("Line %s", strings.Join(lines, ", ")) + " · " + shown.Where
 	}
 
-	// The table does not show actor rows, or the rows that hold the meanings of columns. Link a question about such a
-	// row to the first affected procedure instead.
+	// The question links to a row of the table on the page. That table hides KindActor and KindColumns rows, so for
+	// those, link to the first affected procedure instead.
 	kind := v.rows[shown.Row].Kind
 	shown.IsOfActor = kind == annex.KindActor
 	if shown.IsOfActor || kind == annex.KindColumns {
@@ -169,8 +169,8 @@ func (v *worksheetView) decidingList(question *annex.Question) *forms.Input {
 			continue
 		}
 
-		// The value of a choice lists the step's row in each procedure. For the current deciding step, these are the
-		// question's own rows.
+		// A choice's value lists the worksheet rows that hold the step, one per procedure: "3-7" means rows 3 and 7.
+		// For the step that is currently selected, question.Rows already holds those rows.
 		rows := question.Rows
 		if !step.Decides {
 			rows = v.sameSteps(step.Row, question.Procedures[1:])
@@ -209,7 +209,7 @@ func (v *worksheetView) sameSteps(row int, procedures []int) []int {
 }
 
 // answer returns the text that shows how the user answered one of the importer's questions, such as the chosen role or
-// "Kept as it stands".
+// "Accepted unchanged".
 func (v *worksheetView) answer(question *annex.Question) string {
 	row := &v.rows[question.Rows[0]]
 	switch {
@@ -247,8 +247,8 @@ type annexActor struct {
 	Editor       *rowEditor   // nil unless the user is editing this row
 }
 
-// actors returns a row for each distinct text that names who performs a step in the imported document. Each row has
-// drop-down lists for choosing the matching office and role.
+// actors returns a row for each distinct actor in the imported document. An actor is the document's wording for who
+// performs a step. Each row has drop-down lists for choosing the matching office and role.
 func (v *worksheetView) actors() (actors []annexActor) {
 	for _, actor := range v.report.Actors {
 		rows := []int{actor.Row}

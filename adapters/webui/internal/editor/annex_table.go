@@ -43,7 +43,8 @@ type annexRow struct {
 // rowEditor holds the form inputs for editing one row of an imported table of procedure steps.
 type rowEditor struct {
 	Row int
-	// Cells edit the imported text. Marks edit how the row is interpreted, such as its role and office.
+	// Cells holds the inputs for the imported text. Marks holds the inputs for how the row is interpreted, such as its
+	// role and office.
 	Cells, Marks []*forms.Input
 	// Above is the index of the row after which the user can insert a new row. It is -1 if no row can be inserted.
 	Above       int
@@ -57,8 +58,8 @@ type worksheetPart struct {
 	procedure  *annex.Procedure // the procedure built from these rows, or nil
 }
 
-// maxPartRows is the most imported rows that the page shows at a time, which limits the number of form inputs. Without
-// the limit, a document with no recognised titles would be shown all at once.
+// maxPartRows is the maximum number of imported rows that the page shows at a time, which limits the number of form
+// inputs. A document is normally divided at its titles, but it may have none that are recognised.
 const maxPartRows = 100
 
 // parts divides the rows of the imported document into the parts that the page shows one at a time. A part is usually
@@ -86,8 +87,7 @@ func (v *worksheetView) parts() []worksheetPart {
 // beginsPart reports whether row i of an imported document starts a new part. The import page shows one part at a time.
 // A new part starts at a title, at a different procedure, or when the current part is full.
 //
-// The above parameter is the part that holds the previous row. The procedure parameter is the procedure to which row i
-// belongs, or nil.
+// The caller passes the part that holds row i-1, and the procedure to which row i belongs (nil if none).
 func (v *worksheetView) beginsPart(i int, above *worksheetPart, procedure *annex.Procedure) bool {
 	isOfAnother := procedure != nil && above.procedure != nil && procedure != above.procedure
 	// Keep consecutive titles in one part, such as the title of a procedure and the title of its first variant.
@@ -115,8 +115,8 @@ func (v *worksheetView) chosenPart(parts []worksheetPart) worksheetPart {
 	return parts[0]
 }
 
-// partList returns the drop-down list for switching between the parts of the imported document, with chosen selected.
-// The value of each option is the index of the part's first row.
+// partList returns the drop-down list for switching between the parts of the imported document. The second argument is
+// the part to preselect. The value of each option is the index of the part's first row.
 func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *forms.Input {
 	var values []string
 	titles := map[string]string{}
@@ -177,8 +177,8 @@ func (v *worksheetView) table() *annexTable {
 		row := v.row(i, classes)
 		// If the submitted form was refused, keep the user's selection, even though the worksheet does not have it.
 		row.Decides = joinRows(i) == deciding
-		// Only a step gets a radio button, because an alternative row is merged into its step. In a part without a
-		// procedure, table.Decides is "" and no row gets a button.
+		// The radio buttons choose the deciding step, so only steps get one. KindAlternative rows do not, because the
+		// importer merges them into a step. If the part has no procedure, table.Decides is "" and there are no buttons.
 		row.MayDecide = row.Kind == annex.KindStep && table.Decides != ""
 		table.Rows = append(table.Rows, row)
 	}
@@ -197,8 +197,9 @@ func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []st
 		return nil
 	}
 
-	// A document repeats its headings for each table or page, so let one correction apply to all the copies. Copies
-	// have the same Key, which is a hash of the original words. Skip a copy whose columns have different meanings.
+	// A document repeats its headings for each table or page. Find the copies of this heading, so that one correction
+	// applies to all of them. Copies have the same Key (a hash of the original words) and the same column meanings. The
+	// meanings are stored in the row after each heading, hence the +1.
 	alike := []int{heading + 1}
 	for i, row := range v.rows {
 		isRepeated := i != heading && row.Kind == annex.KindHeading && row.Key == v.rows[heading].Key
@@ -264,9 +265,12 @@ func (v *worksheetView) editor(i int) *rowEditor {
 	}
 
 	heading := v.report.Readings[i].Heading
-	// The user may remove only rows that are not in the document. A row that the user added has Line 0. A waiting
-	// period that the importer inserted has a line number, but no Key (a hash of the row's original words). Test Key
-	// only below a row of column headings, because no row has a Key until such a row is recognised.
+	// The user may remove only rows that did not come from the document:
+	//
+	//   - rows that the user added, which have Line 0
+	//   - rows that the importer added, which have no Key (a hash of the original text)
+	//
+	// The second test needs a heading, because no row has a Key until the importer has recognised column headings.
 	isInserted := row.Key == "" && heading >= 0
 	editor := &rowEditor{Row: i, Above: i, IsRemovable: row.Line == 0 || isInserted}
 

@@ -117,8 +117,8 @@ func conditionsInWords(req *ui.Request, versions []*view.Procedure) map[string]s
 // sense without seeing the YAML.
 func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 	for _, input := range slices.Concat([]*cellInput{f.Version, f.Fee, f.Decision, f.From}, f.Timers, f.States) {
-		// A time limit and its extension must have compatible units. The linter reports a mismatch at the extension,
-		// but the form lets the user change only the limit.
+		// A procedure may allow a time limit to be extended, by an amount in a compatible unit. If the units clash, the
+		// linter blames the extension. The form has no input for that, so show the error on the limit.
 		extension, hasOtherUnit := input.extensionInOtherUnit(diag.Path)
 		if hasOtherUnit {
 			diag.Message = req.Tr(
@@ -148,9 +148,9 @@ func (in *cellInput) contains(path string) bool {
 	return isInside || isOfList
 }
 
-// extensionInOtherUnit detects a clash of units between this input's time limit and an extension, which is extra time
-// that an officer may add. For example, 5 working days cannot be added to 10 calendar days. It checks the extension at
-// the given YAML path, and returns the extension's amount and true if the units clash.
+// extensionInOtherUnit checks the unit of an extension, which is extra time that an officer may add to this input's
+// time limit. If the extension at the given YAML path has an incompatible unit, it returns the extension's amount and
+// true. For example, 5 working days cannot be added to 10 calendar days.
 func (in *cellInput) extensionInOtherUnit(path string) (amount calendar.Limit, found bool) {
 	limit, err := calendar.ParseLimit(in.Value)
 	if err != nil {

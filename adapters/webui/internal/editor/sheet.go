@@ -19,8 +19,8 @@ type sheetPart struct {
 	// MoreLeftOut is the number of failed rows that did not fit into LeftOut.
 	MoreLeftOut int
 	Questions   forms.DiagnosticList[annex.Question]
-	// IsAccepted reports whether the user has answered all the importer's Questions by pressing "They are all new".
-	// Until then, the procedures concerned are not published.
+	// IsAccepted reports whether the user has pressed "They are all new", which answers all the Questions at once. A
+	// procedure with an unanswered question is not published.
 	IsAccepted bool
 }
 

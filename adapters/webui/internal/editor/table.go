@@ -237,9 +237,8 @@ func applyCells(req *ui.Request, form url.Values) error {
 	table.Classes = cells.classes()
 	table.Steps = cells.steps(table.Classes)
 
-	// Once a new procedure has a real title, derive its name from the title. Keep the placeholder if the title gives no
-	// name, as when it has no Latin letters. There is no need to test for plainPlaceholderName, because the template
-	// with that name is never shown as a table.
+	// Once the author has given a new procedure a title, replace its placeholder name with one derived from the title.
+	// NameOf returns "" if the title has no usable characters.
 	if table.Name == placeholderName && !isPlaceholderTitle(table.Title) {
 		table.Name = cmp.Or(annex.NameOf(table.Title), table.Name)
 	}
@@ -282,8 +281,8 @@ func (c postedCells) items(key string) (items []source.TableItem) {
 	return items
 }
 
-// maxClassColumns limits how many classes of districts are read from a submitted table, because each class adds a cell
-// to every step.
+// maxClassColumns is the maximum number of district classes, such as "remote", that are read from a submitted table of
+// steps. Each class adds a column of time limits to the table.
 const maxClassColumns = 64
 
 // classes returns the classes of districts that the user submitted in the editor's table. A class, such as remote

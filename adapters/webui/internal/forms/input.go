@@ -15,8 +15,8 @@ import (
 // Inputs builds an HTML form and reads the submitted values in the same pass, so one piece of code handles both GET and
 // POST.
 //
-// The form also submits the values that it first showed. An input that the user did not change takes the current stored
-// value, so it does not overwrite somebody else's concurrent change.
+// It also preserves concurrent changes by other users. A hidden field records what each input originally showed. If the
+// user left an input untouched, it takes the latest stored value instead of the submitted one.
 type Inputs struct {
 	Language i18n.Lang
 	Posted   url.Values // the submitted values, or nil if the form is only being shown
@@ -60,8 +60,8 @@ type Input struct {
 	Form *Inputs
 }
 
-// WasPrefix + name is the name of the hidden input that holds the value first shown in a control. Comparing the two
-// submitted values reveals whether the user changed the control.
+// WasPrefix starts the name of a hidden input that holds a form control's initial value. For a control named "title",
+// that input is "was.title". Comparing the two submitted values reveals whether the user changed the control.
 const WasPrefix = "was."
 
 // Add appends an input to the form, and returns it.
@@ -71,8 +71,8 @@ func (f *Inputs) Add(in *Input) *Input {
 	return in
 }
 
-// Ask adds an input for a single value, and returns the input. The kind is an [Input.Kind], such as "text". Pass the
-// value that is stored now as current. The input keeps that value unless the user has submitted a change.
+// Ask adds an input for a single value, and returns the input. The kind is an [Input.Kind], such as "text". The last
+// argument is the stored value, which the input keeps unless the user has submitted a change.
 func (f *Inputs) Ask(name, kind, label, current string) *Input {
 	read := func(name string) string { return strings.TrimSpace(i18n.Normalise(f.Posted.Get(name))) }
 	value := read(name)
@@ -82,8 +82,8 @@ func (f *Inputs) Ask(name, kind, label, current string) *Input {
 	return f.Add(&Input{Name: name, Kind: kind, Label: label, Values: []string{value}, Was: current})
 }
 
-// AskLines adds a text area for a list with one item on each line, and returns the input. The current parameter is the
-// list as it is stored now.
+// AskLines adds a text area for a list with one item on each line, and returns the input. The last argument is the
+// stored list.
 //
 // The input's value merges the user's edits with concurrent changes. For example, if the user added line A while
 // somebody else removed line B, the value has A but not B.
@@ -108,8 +108,8 @@ func (f *Inputs) AskLines(name, label, current string) *Input {
 
 // Choose adds a drop-down list, and returns the input. A submitted value that is not in the list is marked as an error.
 //
-// Pass the value that is stored now as current. The list begins with a choice that means "no value", and the argument
-// named none is its title.
+// The "current" argument is the stored value. The "none" argument is the title of an extra first choice, whose value is
+// empty.
 func (f *Inputs) Choose(name, label, current, none string, choices []view.Choice) *Input {
 	in := f.Ask(name, "select", label, current)
 	in.Choices = append([]view.Choice{{Title: none}}, choices...)
@@ -120,7 +120,7 @@ func (f *Inputs) Choose(name, label, current, none string, choices []view.Choice
 	return in
 }
 
-// Tick adds a group of check boxes, and returns the input. Pass the values that are stored now as current; they must
+// Tick adds a group of check boxes, and returns the input. The "current" argument lists the stored values, which must
 // not contain spaces. The input's Values is that list with the user's changes applied.
 func (f *Inputs) Tick(name, label string, current []string, choices []view.Choice) *Input {
 	in := f.Add(&Input{Name: name, Kind: "ticks", Label: label, Choices: choices, Was: strings.Join(current, " ")})
@@ -138,7 +138,7 @@ func (f *Inputs) Tick(name, label string, current []string, choices []view.Choic
 	return in
 }
 
-// Confirm adds a single check box and reports whether it is ticked. The current parameter is the stored setting, which
+// Confirm adds a single check box and reports whether it is ticked. The last argument is the stored setting, which
 // Confirm returns unless the user has changed the box.
 func (f *Inputs) Confirm(name, label string, current bool) bool {
 	var ticked []string

@@ -44,12 +44,12 @@ func offersRequest(option *view.Option, name string) bool {
 // completeRequestForm adds defaults and instructions to the form for sending, extending or recalling a request to
 // another office. It also hides the "Save draft" button.
 func completeRequestForm(req *ui.Request, form *TransitionForm) {
-	// Disable drafts, because a draft would override the request that the user's link selected.
+	// The link that opens this form can preselect a request. Disable drafts, because a saved draft would override that
+	// choice.
 	form.HasNoDraft = true
 
-	// Some procedures let an officer ask an office for an extra opinion (advice) that the procedure does not declare.
-	// The officer sets a due date only for such a request. So the form has a field for a due date only if the procedure
-	// allows advice.
+	// Some procedures let an officer ask another office for an ad hoc opinion (advice). Detect this by looking for a
+	// due date field, which the AskRequest form has only in those procedures.
 	isDue := func(field Field) bool { return field.Name == ValuePrefix+engine.KeyDue }
 	offersAdvice := form.Event == engine.AskRequest && slices.ContainsFunc(form.Fields, isDue)
 

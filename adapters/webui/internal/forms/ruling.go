@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RulingLine describes a ruling on a case's page. A ruling is a unit head's decision to excuse a delay or to charge it
-// to a unit.
+// RulingLine is a line of a case's page that shows one ruling. A ruling is a unit head's decision to excuse a delay, or
+// to blame a particular unit for it.
 type RulingLine struct {
 	Seq              int64
 	Action, By, When string
@@ -20,7 +20,7 @@ type RulingLine struct {
 }
 
 // RulingLines lists the rulings in case c that have not been revoked, in the order in which they apply. A ruling is a
-// unit head's decision to excuse a delay or to charge it to a unit. The caller sets RevokeURL.
+// unit head's decision to excuse a delay or to blame a unit for it. The caller sets RevokeURL.
 func RulingLines(req *ui.Request, c *view.CaseDetail) (lines []RulingLine) {
 	for _, seq := range c.Breakdown.Rulings {
 		entry := &c.History[seq-1]
@@ -36,8 +36,8 @@ func RulingLines(req *ui.Request, c *view.CaseDetail) (lines []RulingLine) {
 	return lines
 }
 
-// RulingURL returns the URL of a case's page with the form for a ruling (a head's decision about a delay) open. The
-// given values prefill the form.
+// RulingURL returns the URL that opens the ruling form on a case's page. A ruling is a unit head's decision to excuse a
+// delay or to blame a unit for it. The given values prefill the form.
 func RulingURL(number string, given url.Values) string {
 	return ui.CaseURL(number) + "?do=" + engine.Rule + "&" + given.Encode() + "#do"
 }
@@ -46,11 +46,14 @@ func RulingURL(number string, given url.Values) string {
 // for a procedure's own transition with the same name.
 func IsRuling(option *view.Option) bool { return option.Event == engine.Rule && option.Builtin }
 
-// completeRulingForm adjusts the form for a ruling, in which a unit head excuses a delay or charges it to a unit.
-// Naming an officer or a unit is optional, so both fields get a choice that means "none". It also adds a privacy note
-// to the reason, and hides the "Save draft" button.
+// completeRulingForm adjusts the form for a ruling, in which a unit head decides which unit, if any, is to blame for a
+// delay. It makes these changes:
+//
+//   - The optional fields for an officer and a unit each get a choice that means "none".
+//   - The field for the reason gets a note about privacy.
+//   - The "Save draft" button is hidden.
 func completeRulingForm(req *ui.Request, form *TransitionForm) {
-	// Disable drafts, because a draft would override the values that the user's link filled in.
+	// The link that opens this form can prefill it. Disable drafts, because a saved draft would override those values.
 	form.HasNoDraft = true
 
 	for i := range form.Fields {

@@ -25,8 +25,8 @@ func (b *overviewBuilder) districtCharts() []weekChart {
 	return []weekChart{b.receivedChart(), b.lateChart(), overdue, overrun}
 }
 
-// provinceCharts returns the weekly bar charts for the overview of several districts: cases received, on time and late.
-// The report has no weekly figures for overdue cases or overruns across districts.
+// provinceCharts returns three weekly bar charts for the overview of several districts: cases received, cases on time
+// and late cases.
 func (b *overviewBuilder) provinceCharts() []weekChart {
 	onTime := b.chart(b.Tr("On time"), "", func(w report.WeekCount) ui.Figure {
 		return b.count(w.OnTime, view.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})

@@ -10,14 +10,14 @@ import (
 // findingsLine is the summary of findings on a district's overview page. A finding is a suspicious pattern in the
 // journals, such as buck-passing, that somebody should explain.
 type findingsLine struct {
-	// Total counts the unanswered findings. Families has a count for each kind of finding that occurs. Each figure
+	// Total counts the findings that nobody has explained yet, and Families breaks that count down by kind. Each figure
 	// links to the cases.
 	Total    ui.Figure
 	Families []ui.Figure
 	Circling ui.Figure // the cases that are going back and forth between offices
 	StepLate ui.Figure
 
-	// Patterns lists the patterns found across a unit's cases. They belong to no single case, and need no answer.
+	// Patterns lists suspicious trends across many cases of one unit. Nobody is required to explain these.
 	Patterns          []report.UnitPatterns
 	ArePatternsUnread bool
 }

@@ -35,7 +35,8 @@ type officerPage struct {
 	Charts []weekChart
 	Steps  []stepWorkRow
 	Visits []visitRow
-	// the cases in which the officer had the largest overruns; AllCases counts every case with one
+	// Charged lists the cases with the officer's largest overruns. AllCases counts all cases in which the officer had
+	// an overrun.
 	Charged  []chargedRow
 	AllCases ui.Figure
 }
@@ -139,8 +140,8 @@ func (b *officerBuilder) page() officerPage {
 		page.Overrun = b.Tr("%[2]s of overrun in %[1]d {case|cases}", len(log.Charged), overrun)
 	}
 
-	// The reassignment page looks for the officer in the user's own district. Link to it only for that district or a
-	// district merged with it, and only for a head who may see the officer's worklist.
+	// If the user is a unit head who may see the officer's worklist, offer a link for reassigning the officer's cases.
+	// The reassignment page finds only officers of the user's own district, or of a district merged with it.
 	isColleague := !b.IsElsewhere(b.district.District)
 	if log.Pending > 0 && isColleague && b.Leads(log.Officer) {
 		page.ReassignURL = caselist.ReassignURL(log.Officer)
@@ -174,7 +175,8 @@ func (b *officerBuilder) workingDays() (days []calendar.Date) {
 }
 
 // dateline returns the line that gives the report's dates and the officer's attendance, such as "02/03/2026 to
-// 08/03/2026 · present on 4 of 5 working days". Leave for part of a day counts as present. Future days are not counted.
+// 08/03/2026 · present on 4 of 5 working days". An officer who was on leave for only part of a day counts as present.
+// Future days are not counted.
 func (b *officerBuilder) dateline() string {
 	first, last, _ := b.log.Period.Dates() // WorkLog has validated the period
 	zone := b.calendar.Zone()

@@ -65,8 +65,8 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 	return rows
 }
 
-// timeBar returns a bar that compares a duration with the time allowed, both in seconds. A duration equal to the time
-// allowed fills half the chart. If allowed is 0, there is no limit and only Text is set.
+// timeBar returns a bar that compares a duration with a time limit, both in seconds. A duration equal to the limit
+// fills half the chart. A limit of 0 means no limit, and then only Text is set.
 func (b *officerBuilder) timeBar(seconds, allowed int64) timeBar {
 	bar := timeBar{Text: b.Hours(seconds)}
 	if allowed == 0 {

@@ -54,7 +54,7 @@ func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
 		return nil, err
 	}
 
-	// Keep the report's order. Cases that were not queried above are not in found, and get no row.
+	// Keep the report's order, and skip the cases that the query did not return.
 	var rows []overdueRow
 	for _, overdue := range b.doc.AnyOverdue {
 		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
@@ -64,13 +64,13 @@ func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
 	return rows, nil
 }
 
-// overdueRow builds the overview's row for an overdue case. Both parameters describe the same case: c supplies its
-// current details, and overdue says who caused the delay.
+// overdueRow builds the overview's row for an overdue case. Both arguments describe that case: the first has its
+// current details, and the second says who caused the delay.
 func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) overdueRow {
 	listed := caselist.NewRow(b.Request, c)
 	assignee := ui.Deref(c.Assignee)
-	// Name the other office that is doing the step, or else the assigned officer, or else the unit. Other lists show
-	// the user's own name as "Me", but this page is shared with others.
+	// Say who has the case: another office, the assigned officer or the unit, in that order of preference. Never
+	// replace the user's own name with "Me", because this page is shared with others.
 	assigneeName := cmp.Or(ui.Deref(c.AtOffice()).Label, assignee.OfficerLabel(), assignee.UnitTitle, assignee.Unit)
 	switch {
 	case len(overdue.Awaited) > 0:
@@ -100,8 +100,8 @@ func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCa
 // reminder returns the note about reminders for an overdue case. The note says who reminded the assignee and when, or
 // that the case is at an outside office that cannot be reminded. Otherwise the result is "".
 func (b *overviewBuilder) reminder(c *view.ListedCase) string {
-	// Another office may be carrying out the case's current step. If that office is in this district, it works on a
-	// child case, whose assignee can be reminded. Any other office cannot be reminded through the system.
+	// The current step may have been handed to another office. Reminders can reach that office only if it is in this
+	// district.
 	if office := c.AtOffice(); office != nil && ui.Deref(office.District) != b.district.District {
 		return b.Tr("You cannot send a reminder from this page: call or write to the office that has the case.")
 	}
@@ -132,9 +132,12 @@ func (b *overviewBuilder) shareCell(share view.Share) shareCell {
 	return cell
 }
 
-// followUpButton returns the button with which a leader follows up on an overdue case, or nil. It offers the first
-// action that the user can take: read an explanation, assign an unassigned case, or remind the assignee. It does not
-// offer a second reminder on the same day.
+// followUpButton returns the button with which a leader follows up on an overdue case. It offers the first of these
+// actions that the user can take, or returns nil:
+//
+//   - Read an explanation that is waiting for review.
+//   - Assign the case, if no officer has it.
+//   - Remind the assignee, unless a reminder was already sent today.
 func (b *overviewBuilder) followUpButton(c *view.ListedCase) *ui.TransitionButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == journal.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)

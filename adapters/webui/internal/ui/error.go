@@ -87,8 +87,8 @@ func (req *Request) Rejection(err error) (int, *Banner) {
 	return status, &Banner{Text: req.Explain(err), IsError: true}
 }
 
-// Explain returns the message of err as a sentence in the user's language. It leaves out the engine's hint, which is
-// meant for people who write commands and not for users of the web pages.
+// Explain returns the message of err as a sentence in the user's language. Engine errors can also carry a hint on how
+// to correct a command. Explain omits it, because users of the web pages do not write commands.
 func (req *Request) Explain(err error) string { return Sentence(req.ReasonOf(err)) }
 
 // ReasonOf is like [Request.Explain], but does not add a capital letter or a full stop, so the message can be part of a

@@ -41,8 +41,8 @@ func (req *Request) ListPosition() url.Values {
 	return parsePosition(req.R.URL.RawQuery)
 }
 
-// TabURL returns the URL of one page of a tab in the list at path. The from parameter is the offset of the page's first
-// row.
+// TabURL returns the URL of a list of cases with the given tab selected, such as "/?from=50&tab=NAME". The last
+// argument is the offset of the first row to show.
 func TabURL(path, tab string, from int) string {
 	params := url.Values{"tab": {tab}}
 	if from > 0 {

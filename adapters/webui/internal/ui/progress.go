@@ -18,9 +18,10 @@ const (
 	progressTimeout  = time.Hour
 )
 
-// ShowProgress shows a progress bar while a handler does slow work. It returns the function with which the work reports
-// how much is done. Call ShowProgress after reading the form, and again for each further stage. From the first call,
-// the request's context has no deadline and is not cancelled if the user leaves.
+// ShowProgress shows a progress bar while a handler does slow work. Call the returned function to update the bar. Read
+// the form before calling ShowProgress. If the work has several stages, call ShowProgress once for each.
+//
+// ShowProgress replaces the request's context with one that has no deadline and is not cancelled if the user leaves.
 //
 // The handler ends as usual, with a page, a redirect or an error. However, showing a bar sends the HTTP header with
 // status 200, so the handler must not rely on setting a cookie or another header.

@@ -86,8 +86,8 @@ const AboutTwelveDays = 1 << 20
 // NoteDamaged records in req.Damaged that a query had to skip some corrupt cases, so that the page can warn about them.
 // It avoids duplicates, because several queries for one page may skip the same case.
 //
-// A confidential case is reported without its number, so several such cases in one district look identical. If one
-// query reports two of them and another reports three, req.Damaged ends up with three.
+// Equal elements within one call are all kept. They are different confidential cases, which look alike because their
+// case numbers are hidden.
 func (req *Request) NoteDamaged(damaged []view.DamagedCase) {
 	unmatched := slices.Clone(req.Damaged)
 	for _, c := range damaged {

@@ -64,8 +64,8 @@ func ReceivedFor(c *view.Case) string {
 	return c.District
 }
 
-// IsElsewhere reports whether a district is other than the user's own. It returns false for "". After a merger, one
-// district takes over the cases of another, so those two districts count as the same.
+// IsElsewhere reports whether a district is different from the user's own. It returns false for "", and if one of the
+// two districts has taken over the other in a merger.
 func (req *Request) IsElsewhere(district string) bool {
 	home := &req.Home
 	if district == "" || district == home.District {
@@ -74,11 +74,11 @@ func (req *Request) IsElsewhere(district string) bool {
 	return district != home.ContinuedBy && !slices.Contains(home.Continues, district)
 }
 
-// ActorIn returns the ID under which the user appears in a case's journal, for comparison with an entry's actor. For a
-// case of the user's own district, this is the user's officer ID.
+// ActorIn returns the ID under which the user appears in a case's journal, for comparison with an entry's actor. This
+// is normally the user's officer ID.
 //
-// A front desk can also receive a case on behalf of another district, to which the case then belongs. That case's
-// journal names the user as "DISTRICT:OFFICER", where DISTRICT is the user's district.
+// A front desk can also receive a case on behalf of another district. In that district's journal, the ID is prefixed
+// with the user's own district, as in "DISTRICT:OFFICER".
 func (req *Request) ActorIn(c *view.Case) string {
 	if req.IsElsewhere(ReceivedFor(c)) {
 		return req.User.District + ":" + req.User.Officer

@@ -144,10 +144,11 @@ func (s oneCheckpoint) Checkpoints(string) ([]checkpoint.Kept, error) {
 	return []checkpoint.Kept{checkpoint.Kept(s)}, nil
 }
 
-// measureOneAudit audits the whole database rounds times, and returns the median speed and cost. An audit replays and
-// verifies all journal entries. If checkpoints is not nil, the audit also compares the logs with those signed hashes.
+// measureOneAudit audits the whole database the given number of times, and returns the median speed and cost. An audit
+// replays and verifies all journal entries. If checkpoints is not nil, the audit also compares the logs with those
+// signed hashes.
 //
-// Before each audit, measureOneAudit times merely reading and hashing the same entries, as a baseline.
+// As a baseline for each audit, it first measures how long it takes just to read and hash the same entries.
 func measureOneAudit(
 	ctx context.Context, db database, rounds int, checkpoints checkpoint.Archive,
 ) (row AuditRow, err error) {
@@ -237,9 +238,9 @@ func timeAudit(ctx context.Context, st store.Store, checkpoints checkpoint.Archi
 // It grows the log to about opts.Checkpointed entries, takes a first checkpoint, and adds an hour's worth of entries.
 // It then times the next checkpoint, and sets result.Checkpointed and result.CheckpointSeconds.
 func measureCheckpoint(ctx context.Context, opts Options, db database, result *AuditResult) error {
-	// End the log with real entries. A checkpoint and its proof read little more than the last two blocks of 4,096
-	// entries, and the tiny filler entries would make that look too cheap. Use fewer real entries if opts.Audit is
-	// small, to keep a small run short.
+	// Most of the log is tiny dummy entries, but end it with real ones. Creating a checkpoint reads little more than
+	// the last two blocks of 4,096 entries, so dummies there would make it look too cheap. Use fewer real entries if
+	// opts.Audit is small, to keep a small run short.
 	realTail := min(opts.Audit, 10_000)
 	if err := writeFiller(ctx, db, int64(opts.Checkpointed-realTail-hourOfEntries)); err != nil {
 		return err
@@ -306,7 +307,8 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 		position += entries
 	}
 
-	// Move the cursors of event delivery and of summaries past the dummy entries, which they could not decode.
+	// Two background jobs read the log, to deliver events and to update case summaries. Move their cursors past the
+	// dummy entries.
 	for _, reader := range []string{"deliver", "summary"} {
 		from, err := st.Cursor(ctx, auditedWard, reader)
 		if err != nil {

@@ -131,9 +131,10 @@ type Row struct {
 	Rows    *float64 `json:"rows"`
 	WAL     *float64 `json:"wal_bytes"`
 	CPU     *float64 `json:"cpu_us"`
-	// SummaryWAL and SummaryCPU are the costs of updating one summary. In real use, transitions are far apart, so each
-	// transition pays this once. HOT is the fraction of updates to case rows that PostgreSQL made without writing to an
-	// index.
+	// SummaryWAL and SummaryCPU are the costs of updating one case summary. In real use, each transition causes one
+	// such update.
+	//
+	// HOT is the fraction of updates to case rows that PostgreSQL made without writing to an index.
 	SummaryWAL *float64 `json:"summary_wal_bytes"`
 	SummaryCPU *float64 `json:"summary_cpu_us"`
 	HOT        *float64 `json:"hot"`
@@ -300,7 +301,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 			if err := next.measureTransitions(ctx, db, opts.Time); err != nil {
 				return nil, err
 			}
-			// The ceiling writes only to copies of the tables, so it leaves no summaries to update.
+			// The engine must also pay for updating its cached case summaries. The bare database has none to update.
 			if next != baseline {
 				if err := next.measureSummaries(ctx, fix); err != nil {
 					return nil, err
@@ -376,8 +377,8 @@ func (k *contender) summarise(ceiling []sample) Row {
 		updates += round.updates
 		hotUpdates += round.hotUpdates
 	}
-	// Only PostgreSQL reports updates, and only for the real cases table. HOT therefore stays nil for SQLite, and for
-	// the ceiling, which writes to a copy of the table.
+	// HOT is the fraction of updates that wrote to no index. Only PostgreSQL counts updates, and only for the engine's
+	// cases table, so HOT stays nil for SQLite and for the bare database.
 	if updates > 0 {
 		row.HOT = new(float64(hotUpdates) / float64(updates))
 	}

@@ -28,9 +28,10 @@ func (a *average) add(v int) {
 	a.n++
 }
 
-// commit counts one commit that wrote the given number of rows. If the engine made the commit, changes holds what it
-// wrote; otherwise changes is nil. commit keeps samples of those changes, so that the baseline benchmark can imitate
-// them with plain SQL.
+// commit counts one commit that wrote the given number of rows.
+//
+// For a commit by the engine, the caller also passes the changes that were written; otherwise it passes nil. Samples of
+// them are kept, so that a baseline benchmark can write similar rows with plain SQL.
 func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -63,8 +64,8 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	}
 }
 
-// reset sets the counts of commits and rows to zero, ready for a new measurement. It keeps the samples of the engine's
-// rows, because the baseline benchmark still has to imitate them.
+// reset sets the counts of commits and rows to zero, ready for a new measurement. It keeps the sample rows that
+// [writeCounter.typicalTransition] returns.
 func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -176,15 +177,14 @@ func counting(s store.Store) *countingStore {
 	return s.(*countingStore)
 }
 
-// reconnect makes s use the database connections of other, so that an engine can get new connections and keep its
-// caches. Both stores must come from newCountingStore, and s must not be in use.
+// reconnect makes the first store use the database connections of the second, so that an engine can get new connections
+// and keep its caches. Both stores must come from newCountingStore, and the first must not be in use.
 func reconnect(s, other store.Store) { counting(s).Store = counting(other).Store }
 
 // newCountingStore wraps a store so that its commits are counted in t. The wrapper implements [store.WallClock] if the
 // store does.
 //
-// The after parameter is a hook that runs after each commit. The SQLite benchmark uses it to measure the growth of the
-// write-ahead log.
+// The given function runs after each commit. The SQLite benchmark uses it to measure the growth of the write-ahead log.
 func newCountingStore(s store.Store, t *writeCounter, after func()) store.Store {
 	c := &countingStore{Store: s, counter: t, after: after}
 	if _, ok := s.(store.WallClock); ok {

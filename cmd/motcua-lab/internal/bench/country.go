@@ -102,8 +102,8 @@ func (w *client) timeFirstRequest(ctx context.Context, token, path string) (Firs
 	return request, nil
 }
 
-// loadCountry fills db with copies of a sample district. The wards parameter is the number of copies. It returns an API
-// token for an officer of the first copy.
+// loadCountry fills db with the given number of copies of a sample district. It returns an API token for an officer of
+// the first copy.
 func loadCountry(ctx context.Context, db database, wards int, steps *progress) (token string, err error) {
 	sample, err := procedures.District(sampleWard)
 	if err != nil {

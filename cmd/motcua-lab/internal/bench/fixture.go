@@ -152,8 +152,8 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 		return nil, err
 	}
 
-	// Make about one transition per case. This also provides sample rows for the baseline benchmark, which runs before
-	// the engine's benchmark and imitates the engine's rows. Using 256 callers only saves time.
+	// Make about one transition per case. Besides warming the engine up, this provides sample rows for the plain-SQL
+	// baseline to imitate. The 256 concurrent callers are only for speed.
 	for moved := 0; moved < len(fix.cases); {
 		load, err := runLoad(ctx, 256, 0, opts.Time, moveRandomCase(ctx, fix.cases, direct(eng)))
 		if err != nil {
@@ -190,8 +190,8 @@ func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	})
 }
 
-// inParallel calls do for each index from 0 to n-1, with up to 256 calls at a time. After a call fails, it starts no
-// more calls, waits for those in progress, and returns all their errors joined.
+// inParallel calls the given function for each index from 0 to n-1, with up to 256 calls at a time. After a call fails,
+// it starts no more calls, waits for those in progress, and returns all their errors joined.
 func inParallel(n int, do func(i int) error) error {
 	group, failed := errgroup.WithContext(context.Background())
 	group.SetLimit(256)
@@ -244,8 +244,8 @@ func (c *fixture) summarise(ctx context.Context) (l sample, err error) {
 }
 
 // catchUp runs the engine's pending background work, which updates the cached summaries of changed cases, and returns
-// the time taken. A running engine postpones this work for longer than a measurement lasts. Benchmarks must add the
-// time, or they would report a rate that cannot be sustained.
+// the time taken. The engine would otherwise put this work off until after a short benchmark has finished. Benchmarks
+// must count this time too, or they would overstate the sustainable rate.
 func catchUp(ctx context.Context, eng *engine.Engine) (time.Duration, error) {
 	began := time.Now()
 	err := eng.RunOnce(ctx)
@@ -264,7 +264,7 @@ func direct(e *engine.Engine) mover {
 }
 
 // moveRandomCase returns a function for [runLoad] to call repeatedly. Each call makes one transition on a random case
-// that no other goroutine is using. The do parameter sends the command, either directly to the engine or over HTTP.
+// that no other goroutine is using. The given mover sends the command, either directly to the engine or over HTTP.
 func moveRandomCase(ctx context.Context, cases []benchCase, do mover) func(int) error {
 	return func(int) error {
 		k := &cases[rand.IntN(len(cases))]

@@ -111,7 +111,8 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	}
 	l.town.Store = simulatorStore{l.store, &l.overhead} // affects only the simulator; the engine keeps its own store
 
-	// Make passQuarters start one week before the end. It then begins the measurement and sets l.before.
+	// Measure only the last week: passQuarters saves the starting counters in l.before when the simulation passes this
+	// time.
 	l.next = l.town.End().Add(-7 * day)
 
 	// Close the store before reading the counters, because PostgreSQL may not have counted an open session's latest
@@ -143,10 +144,11 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 }
 
 // passQuarters imitates a running server by doing the engine's background work every 15 minutes of simulated time. The
-// simulator calls it before each event, with that event's time, and passQuarters catches up to that time.
+// simulator calls it with the time of its next event. passQuarters advances the clock towards that time in 15-minute
+// steps, and counts the open cases at each step.
 //
-// Only the last week of the simulation is measured, so passQuarters does nothing before then. On its first step, it
-// starts the measurement. On every step, it also samples the number of open cases.
+// Only the last week of the simulation is measured, so there are no steps before that week. The very first step starts
+// the measurement.
 func (l *life) passQuarters(ctx context.Context, event time.Time) error {
 	for ; l.next.Before(event); l.next = l.next.Add(quarter) {
 		err := errors.Join(l.town.Engine.Advance(ctx, l.next), l.town.Engine.RunOnce(ctx))
@@ -178,7 +180,7 @@ func (l *life) begin(ctx context.Context) error {
 	}
 	l.before = &before
 	l.overhead.begin()
-	// Discard the totals of the earlier weeks. Keep l.seqs and l.open, which describe the existing cases.
+	// Discard the totals from before the measurement. Keep l.seqs and l.open, which describe the existing cases.
 	l.opened = 0
 	l.renewals = 0
 

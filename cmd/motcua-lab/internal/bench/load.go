@@ -148,7 +148,7 @@ func (s *loadState) runCaller(ctx context.Context, caller int, act func(caller i
 	return own, nil
 }
 
-// awaitCount blocks until counter is greater than or equal to least, or until ctx ends.
+// awaitCount blocks until the counter reaches the given minimum, or until ctx ends.
 func awaitCount(ctx context.Context, counter *atomic.Int64, least int64) {
 	for ctx.Err() == nil && counter.Load() < least {
 		sleep(ctx, time.Millisecond)

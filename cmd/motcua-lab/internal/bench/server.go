@@ -261,11 +261,11 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// pastSummary returns the summary of a made-up ended case, for filling a large database quickly. A summary is the
-// cached row that lists and reports read; the case itself is never stored. Each value of n gives a different case.
+// pastSummary returns the summary of a made-up ended case, for filling a large database quickly. A summary is a cached
+// row for use in lists and reports; the case itself is never stored. Each value of n gives a different case.
 //
-// The edition parameter identifies the version of the code and the calendar behind a summary. It must be copied from a
-// real summary, or the engine would try to recompute the row.
+// The edition is a cache version. Copy it from a real summary, or the engine would treat the row as stale and try to
+// recompute it.
 //
 // One case in nine was late, and three in seven have findings (suspected misconduct). The cases were opened over the
 // course of a year, and all ended in the past.
@@ -311,10 +311,13 @@ func totalDay(at time.Time) calendar.Date {
 // pastFigures makes up the report statistics of an ended case that had three steps. If isLate is true, the case missed
 // its due date and each step overran by an hour.
 //
-// The result has one figure for each step, and two for the whole case. The "promise:" figure says whether the due date
-// was met, and encodes the case's dates in its Party field.
+// The result has five rows:
 //
-// No figure names a unit, because the figures are later copied to other districts.
+//   - one that says whether the due date was met, with the case's dates packed into its Party field;
+//   - one with the totals for the whole case;
+//   - one for each of the three steps.
+//
+// No row names a unit, because the rows are later copied to other districts.
 func pastFigures(received, ended calendar.Date, isLate bool) store.Figures {
 	ofDays := store.Figure{Step: "promise:kept", Party: fmt.Sprintf("%d %d 0 %[2]d 0", received, ended)}
 	ofCase, ofStep := store.Amounts{Count: 1}, store.Amounts{Count: 1}
@@ -402,7 +405,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 			get("binh", "/api/v1/cases?open=true&order=due&limit=50"),
 		},
 		{"list latest", list(view.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
-		// "0007" matches the end of the case number of each district's seventh case of the day.
+		// Case numbers end in a daily counter, so "0007" finds a district's seventh case of the day.
 		{"find", list(view.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
 		{"mine", list(view.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
 		{"case", readCase, getCase("/api/v1/cases/")},

@@ -62,9 +62,9 @@ func (p *sqliteDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB, e
 	return s, pool, nil
 }
 
-// openRaw opens a single connection to the SQLite file, which bypasses the store. For a fair comparison, it has the
-// same journal, locking and cache settings as the store's own writer. The synchronous parameter is the value of PRAGMA
-// synchronous, such as "FULL" or "OFF".
+// openRaw opens a single connection to the SQLite file, bypassing the store. For a fair comparison, it has the same
+// journal, locking and cache settings as the store's own writer. The argument is the value of PRAGMA synchronous, such
+// as "FULL" or "OFF".
 func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: p.address()}).EscapedPath()+
 		"?_pragma=journal_mode(WAL)&_pragma=synchronous("+synchronous+")"+
@@ -98,9 +98,9 @@ func (p *sqliteDB) measure(_ context.Context, run func() (sample, error)) (sampl
 	return s, err
 }
 
-// newCeiling returns a ceiling, which measures how fast SQLite stores transitions without the engine. It copies the
-// districts' cases and journals to new tables, and the ceiling writes only to those copies. All of the ceiling's
-// goroutines share one connection.
+// newCeiling prepares a benchmark of how fast SQLite stores transitions without the engine. It copies the districts'
+// cases and journals to new tables, and the benchmark writes only to those copies. All of the benchmark's goroutines
+// share one connection.
 func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
 	db, err := p.openRaw("FULL")
 	if err != nil {

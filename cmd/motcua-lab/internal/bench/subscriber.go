@@ -74,9 +74,9 @@ func measureSubscriber(ctx context.Context, opts Options, db database, steps *pr
 	return results, nil
 }
 
-// runSubscribed measures the throughput of a new engine, with the given number of concurrent callers, and returns it in
-// transitions per second. If subscribes is true, the engine also has an event subscription with the given name. The
-// delays result then holds the time that each event took to reach the subscriber; otherwise it is empty.
+// runSubscribed returns the transitions per second that a new engine makes for the given number of concurrent callers.
+// If subscribes is true, the engine also has an event subscription with the given name. The second result then holds
+// the time that each event took to reach the subscriber; otherwise it is empty.
 func runSubscribed(
 	ctx context.Context, opts Options, db database, callers int, name string, subscribes bool,
 ) (rate float64, delays sample, err error) {

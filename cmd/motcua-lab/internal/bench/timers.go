@@ -26,9 +26,11 @@ type TimerResult struct {
 	// Seconds is the time that one engine needed to fire all the timers of the storm.
 	Seconds   float64 `json:"seconds"`
 	PerSecond float64 `json:"per_second"`
-	// These fields give the milliseconds for a sweep (a check for due timers) that finds nothing. EmptyBefore is
-	// measured before the storm, and EmptyAfter after it. EmptyHeld is measured after a second storm, a tenth of the
-	// size, that fired while an old read transaction was open. It is null for SQLite.
+	// These fields give the milliseconds taken to check for due timers when there are none. EmptyBefore is measured
+	// before the storm, and EmptyAfter after it.
+	//
+	// EmptyHeld shows the effect of a long read transaction, such as a slow report. With that transaction open,
+	// Storm/10 more timers fire, and the check is timed again. EmptyHeld is null for SQLite.
 	EmptyBefore float64  `json:"empty_sweep_before_ms"`
 	EmptyAfter  float64  `json:"empty_sweep_after_ms"`
 	EmptyHeld   *float64 `json:"empty_sweep_old_snapshot_ms"`
@@ -173,7 +175,7 @@ func emptySweep(ctx context.Context, s store.Store, districts []string) (float64
 	})
 }
 
-// medianMillis calls do 101 times, and returns the median duration in milliseconds.
+// medianMillis calls the given function 101 times, and returns the median duration in milliseconds.
 func medianMillis(do func() error) (float64, error) {
 	var all []float64
 	for range 101 {

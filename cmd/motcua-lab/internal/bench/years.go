@@ -187,8 +187,8 @@ func compareRequest(ctx context.Context, wards *[2]ward, path string, pairs int)
 // fill creates a district in w's database, and simulates the given number of days of casework. It also sets w.token to
 // an API token for the measured requests.
 //
-// Every history ends on the same date, lastDay, and its cases are numbered backwards from there. A short and a long
-// history therefore end with identical cases.
+// The simulation always ends on lastDay, and a given date gets the same new cases however many days are simulated. A
+// short and a long history therefore end with identical cases, and can be compared.
 func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress) error {
 	st, err := w.db.open(ctx)
 	if err != nil {
@@ -236,8 +236,8 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 // runDay simulates one day of casework. It advances the clock, makes the transitions that are planned for the day,
 // opens the day's new cases, and runs the engine's background work.
 //
-// Days are counted backwards from the end of the simulation, and ago is this day's number. The agenda maps such numbers
-// to planned transitions. runDay adds the future transitions of the new cases to it.
+// Days count down to the end of the simulation: ago == 0 is the last day, and ago == 1 the day before. The transitions
+// planned for the day are in agenda[ago]. runDay adds the new cases' future transitions to that map.
 func (w *ward) runDay(
 	ctx context.Context, eng *engine.Engine, ago, casesPerYear int, agenda map[int][]plannedTransition,
 ) error {
@@ -265,9 +265,8 @@ type plannedTransition struct {
 	event, officer string
 }
 
-// receive opens the nth simulated case, and plans the case's future transitions by adding them to agenda. Days are
-// counted backwards from the end of the simulation: ago is today's number, and the keys of agenda use the same
-// numbering.
+// receive opens the nth simulated case, and adds the case's future transitions to the agenda. The agenda is keyed by
+// the days left in the simulation, so today is agenda[ago] and tomorrow is agenda[ago-1].
 //
 // In one case out of five, the office asks for more documents. One case out of twenty takes twelve days, which is late
 // unless holidays intervene. A transition that falls after the end of the simulation is never made, so the newest cases

@@ -78,8 +78,8 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 	}
 
 	// A caller who uses an API token must not issue tokens or password links, because these could outlive that token.
-	// This covers issuing a token to a service too, because that also requires OpTokenNew. OpTokenService is not denied
-	// here, because it is also needed to list and revoke services' tokens.
+	// OpTokenService stays allowed, for listing and revoking services' tokens. Issuing one also requires OpTokenNew,
+	// and so is denied.
 	issuesCredential := op == auth.OpTokenNew || op == auth.OpPasswordReset
 	if issuesCredential && c.Who.Channel == auth.WithToken {
 		return errs.New(errs.ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")
@@ -171,9 +171,8 @@ func (c *Checker) districtsConcerned(
 		return append(all, home), nil // adding home ensures that the result is not empty
 	}
 
-	// Resetting a password or erasing a login can be used to take over an officer's account. The officer may also be an
-	// auditor or administrator for other districts, so require the permission in those districts too. An empty officer
-	// means the caller's own account, so there is nothing to take over.
+	// Resetting a password or erasing a login can be used to take over another officer's account. That officer may also
+	// audit or administer other districts, so require the permission in those districts too.
 	affectsSignIn := right.Operation == auth.OpPasswordReset || right.Operation == auth.OpDistrictErase
 	if affectsSignIn && officer != "" {
 		delegating, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)
@@ -239,8 +238,9 @@ func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string
 
 	// No district qualifies, so choose the most useful error. First report any unreachable district, because the caller
 	// may have the permission there. Otherwise check the caller's own district, to get an error that names the missing
-	// permission. That check can pass if the query is about a date before the district existed, and the result is then
-	// empty.
+	// permission.
+	//
+	// A query about a date before that district existed can pass both checks, and gets an empty list.
 	if err := c.UnlessMissing(); err != nil {
 		return nil, err
 	}
@@ -261,11 +261,11 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 }
 
 // DistrictsToReport returns the districts that a report should cover, after checking that the caller may see their
-// reports. It differs from [Checker.DistrictsFor] in one situation only: the report is about a date before a merger
-// created the selected district.
+// reports.
 //
-// The result is then the districts that were later merged. For example, if A and B were merged into C in June, a report
-// on C as of May covers A and B.
+// It differs from [Checker.DistrictsFor] only if the selected district was formed by a merger after the report's date.
+// It then returns the original districts. For example, if A and B were merged into C in June, a report on C as of May
+// covers A and B.
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
 	if err != nil {
@@ -285,8 +285,8 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 		return districts, nil
 	}
 
-	// Permissions follow today's mergers, so the check above also covers the predecessors. Sort them, as DistrictsFor
-	// does. Drop any that had already been merged by that date, because they are reported as part of their successor.
+	// Permission in a district extends to the districts merged into it, so no further check is needed. Drop any that
+	// had already merged into another by the report's date, because they are reported as part of that other district.
 	slices.Sort(logs)
 	return c.Districts.LineagesAmong(ctx, logs)
 }

@@ -227,11 +227,12 @@ func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*
 	return shown, nil
 }
 
-// SearchPastHidden searches one district for up to limit cases, not counting the cases that are hidden from the caller.
-// Hidden cases must not use up the limit, because a short result would reveal that they exist.
+// SearchPastHidden runs a search in the given district, and returns cases up to the given limit. Cases that are hidden
+// from the user do not count towards the limit, because a short result would reveal that they exist. The search
+// function may therefore be called several times, with a growing limit.
 //
-// The log parameter is the district's id. The search function may be called several times, with a growing limit. A
-// result of fewer than limit cases may still include hidden cases, so the calling code must filter it.
+// If the first search finds fewer cases than the limit, they are returned unfiltered. The caller must therefore still
+// remove hidden cases.
 func (c *Checker) SearchPastHidden(
 	ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error),
 ) ([]uuid.UUID, error) {
@@ -258,9 +259,8 @@ func (c *Checker) SearchPastHidden(
 	}
 }
 
-// WithoutHiddenAdjustments filters the report of how a configuration change affects cases, for example by reassigning
-// them. It removes the items about cases that are hidden from the caller, such as confidential cases. It modifies the
-// slice.
+// WithoutHiddenAdjustments removes the adjustments to cases that the caller may not see, such as confidential cases. An
+// adjustment is an effect of a configuration change on a case, such as a reassignment. The slice is modified in place.
 func (c *Checker) WithoutHiddenAdjustments(
 	ctx context.Context, moved []scheduler.Adjustment,
 ) ([]scheduler.Adjustment, error) {

@@ -56,9 +56,8 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*conf
 	return reg, nil
 }
 
-// ReceiverFor checks whether one district's front desk may receive applications for another district. The home
-// parameter names the desk's district. The two must be different districts of the same province. A district that was
-// merged counts as its successor.
+// ReceiverFor checks whether the front desk of the first given district may receive applications for the second. They
+// must be different districts of the same province. A district that was merged counts as its successor.
 //
 // ReceiverFor returns the current configuration of the desk's district if the check passes, and nil otherwise.
 func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*configlog.State, error) {
@@ -136,8 +135,8 @@ func (c *Checker) TookIn(ctx context.Context, m *procedure.Machine, f *casefile.
 // IsOnlyDeskIn reports whether the caller has only a front desk's limited access to a district. A desk may receive
 // applications for another district, and may then see those cases but no others there.
 //
-// It returns false if the caller has ordinary access to the district's cases. It also returns false if the current API
-// method gives desks no such access (c.AdmitsDesks).
+// It returns false if the caller has ordinary access to the district's cases. It also returns false if c.AdmitsDesks is
+// unset, which means that the current API method gives desks no such access.
 func (c *Checker) IsOnlyDeskIn(ctx context.Context, district string) (bool, error) {
 	if !c.AdmitsDesks {
 		return false, nil

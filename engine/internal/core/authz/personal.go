@@ -22,16 +22,17 @@ func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile
 	return access > decider.NoAccess, err
 }
 
-// Access returns the grounds on which the caller may read the personal data of a case, or NoAccess. An officer gets
-// MemberAccess if their unit has handled the case. The head of a unit above that unit gets LeaderAccess. A confidential
-// case has stricter rules; see [decider.AccessOf].
+// Access returns the grounds on which the caller may read the personal data of a case, or NoAccess. In an ordinary
+// case, MemberAccess goes to:
 //
-// These callers also get MemberAccess:
+//   - officers of a unit that has handled the case
+//   - officers at the front desk that received the case for another district
+//   - auditors and the server's operator
 //
-//   - the server's operator, unless the case is confidential and [Checker.ActAs] has limited them to one officer's
-//     access;
-//   - officers at the front desk that received the case for another district;
-//   - auditors, unless the case is confidential.
+// A head above a unit that has handled the case gets LeaderAccess.
+//
+// A confidential case has stricter rules; see [decider.AccessOf]. They apply to the operator only while acting for an
+// officer ([Checker.ActAs]).
 func (c *Checker) Access(
 	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
 ) (decider.Access, error) {
@@ -99,13 +100,13 @@ func (c *Checker) accessOf(
 		return decider.NoAccess, err
 	}
 
-	// Another server's clock may be ahead of ours, so never use the organisation as it was before the case's latest
-	// entry.
+	// The case's latest entry may come from a server whose clock is ahead of ours. Check against the staff as of that
+	// entry's time, if it is later.
 	return decider.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
 }
 
-// now returns the current time, for permission checks. A query about the present reuses the time at which it began. A
-// virtual clock is kept in the store, so reading it again would cost a read for each case.
+// now returns the current time, for permission checks. A query about the present reuses the time at which it began.
+// That saves a store read per case when the clock is virtual (simulated), because such a clock is kept in the store.
 func (c *Checker) now(ctx context.Context) (time.Time, error) {
 	if c.IsQuery() && !c.IsPast {
 		return c.At, nil

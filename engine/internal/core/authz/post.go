@@ -50,11 +50,14 @@ func (p *post) isLeftToProvince(op auth.Operation) bool {
 	return isInMember && (op == auth.OpProcedureAdopt || op == auth.OpCaseMigrate)
 }
 
-// allows reports whether the caller has a permission over an officer's data, such as a worklist. The receiver p
-// describes the caller's jobs in that officer's district. If officer is "", the data is the caller's own.
+// allows reports whether the caller has a permission over an officer's data, such as a worklist. An empty officer id
+// means the caller's own data. The receiver describes the caller's jobs in that officer's district.
 //
-// Depending on those jobs, a permission reaches only the caller's own data, that of the officers whom the caller
-// supervises too, or the whole district.
+// Depending on those jobs, a permission covers one of:
+//
+//   - the caller's own data
+//   - the data of the caller and of the officers whom the caller supervises
+//   - the whole district
 func (p *post) allows(right *auth.Right, officer string) bool {
 	reach := p.reach(right)
 	if reach >= auth.ReachDistrict {

@@ -71,9 +71,8 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	return nil
 }
 
-// servicePost returns the jobs, and thus the permissions, that the caller has in a district when the caller is a
-// service (an external program). A service has permissions only in its own district, and in the districts that were
-// merged into it.
+// servicePost returns the permissions that the caller has in a district when the caller is a service (an external
+// program). A service has permissions only in its own district, and in the districts that were merged into it.
 func (c *Checker) servicePost(ctx context.Context, district string) (post, error) {
 	who := c.Who
 	home, org, err := c.Today.Districts.LineageOf(ctx, who.District)
@@ -91,13 +90,13 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{}, nil
 	}
 
-	// Treat a service that acts for no officer as an ordinary officer, with two limits. The isOpen function restricts
-	// its operations, and [Checker.isServed] restricts the cases that it sees.
+	// This service is not acting on an officer's behalf. Give it an ordinary officer's permissions, with two limits.
+	// The isOpen function restricts its operations, and [Checker.isServed] restricts the cases that it sees.
 	if who.IsOutsider() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
 
-	// Leave out the jobs of auditor and administrator, which a service never has, even if its officer does.
+	// This service acts on an officer's behalf. It never inherits the officer's rights as an auditor or administrator.
 	full, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
 	if err != nil {
 		return post{}, err
@@ -111,8 +110,8 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 	return post{Post: working, isOpen: auth.IsOpenToServices}, nil
 }
 
-// isOpenToWorkers reports whether op is available to a worker, an external program that does automated tasks and acts
-// for no officer.
+// isOpenToWorkers reports whether op is available to a worker. A worker is an external program that does automated
+// tasks and does not act on behalf of an officer.
 func isOpenToWorkers(op auth.Operation) bool {
 	switch op {
 	case auth.OpProcedureShow, auth.OpCaseList, auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo:
@@ -147,8 +146,8 @@ func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *case
 	case who.HasTask(file.Task(m)):
 		return true, nil
 	default:
-		// The case stays visible afterwards, so that the service can learn whether its transition succeeded or came too
-		// late.
+		// Keep the case visible after it has moved on from the service's task, so that the service can learn whether
+		// its command succeeded or came too late.
 		return c.hasBeenAtOwnTask(ctx, m, file)
 	}
 }

@@ -17,8 +17,10 @@ import (
 // AddParts fills in root.Parts with the open child cases, at any depth, that need something from the applicant. It does
 // not load their personal data.
 //
-// It skips the children that the applicant may not know of, together with their descendants. These are requests between
-// offices, and confidential children of a case that is not confidential.
+// Two kinds of child case are hidden from the applicant, and are skipped together with their descendants:
+//
+//   - requests from one office to another;
+//   - confidential children of a case that is not confidential.
 func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 	if root.File.Ended() {
 		return nil
@@ -34,8 +36,8 @@ func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 }
 
 // addPartsFrom searches a child case and its descendants for cases that need something from the applicant, and appends
-// them to root.Parts. The via parameter is the id of the direct child of root under which the search began. It is
-// recorded in each part.
+// them to root.Parts. Each is labelled with the last argument, which says through which of the root's direct children
+// it was reached.
 func (r *Reader) addPartsFrom(
 	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
 ) error {
@@ -127,7 +129,7 @@ func (d Descendant) GivesResult() bool {
 // It omits requests between offices, confidential children of a case that is not confidential, and children that cannot
 // be read. The descendants of an omitted child are omitted too.
 func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Descendant, error) {
-	// Search breadth first, using all as the queue.
+	// Search breadth first, using the result slice as the queue.
 	all := []Descendant{{Case: root, IsCurrent: true}}
 	for i := 0; i < len(all); i++ {
 		parent := all[i]

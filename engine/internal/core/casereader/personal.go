@@ -43,8 +43,8 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	key := record.CaseKey(c.File.District, c.File.ID)
 	c.Private, err = store.PrivateOf(ctx, r.Store, key.District, key.Case)
 	c.IsReadable = err == nil
-	// Log the read of an opinion (a child case that asks another office for its view) even if it has no data of its
-	// own. Its reader also sees the question, which is stored in the parent.
+	// An opinion is a child case that asks another office a question. Log a read of it even if it has no personal data
+	// of its own, because the reader also sees the question, which is stored in the parent.
 	if len(c.Private) > 0 || (c.IsReadable && c.Machine.IsOpinion()) {
 		r.logPersonalRead(ctx, key.District, c.File.ID, access)
 	}

@@ -54,8 +54,8 @@ func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
 	}
-	// Prefetch the cases. ProjectCases has not read those that were already up to date, and they may no longer be in
-	// the query's cache.
+	// Prefetch the cases in one batch. ProjectCases, above, brings cases up to date, but does not read those that are
+	// already current.
 	if err := r.LoadWithRelatives(ctx, page); err != nil {
 		return nil, err
 	}
@@ -78,8 +78,8 @@ func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*p
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
 	}
-	// Prefetch the cases. ProjectCases has not read those that were already up to date, and they may no longer be in
-	// the query's cache.
+	// Prefetch the cases in one batch. ProjectCases, above, brings cases up to date, but does not read those that are
+	// already current.
 	if err := r.LoadWithRelatives(ctx, page); err != nil {
 		return nil, err
 	}
@@ -136,8 +136,7 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 // addEntries loads a case's journal into c.Entries, along with the details of its procedure. It redacts references to
 // other cases that the caller must not see; see hideDuplicateOf.
 //
-// It also updates c.File to match the entries. Unless the call is a read-only query, the case may have changed since it
-// was first read.
+// It also updates c.File to match the entries, because the case may have changed since it was first read.
 func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) {
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if err != nil {
@@ -188,9 +187,9 @@ func (r *Reader) hideDuplicateOf(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// AddJournal loads a case's journal into c.Entries, and builds c.History from it. It also loads the related histories
-// on which the case's figures depend. These belong to its requests to other offices, and to any voided (cancelled) case
-// that it replaces.
+// AddJournal loads a case's journal into c.Entries, and builds c.History from it. It also loads the histories of the
+// related cases that affect this case's statistics: its requests to other offices, and any voided (cancelled) case that
+// it replaces.
 //
 // If the case is itself voided, AddJournal records in c.Replacement whether another case has replaced it.
 func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
@@ -300,8 +299,8 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 			doc.Zone, _ = r.Zone(ctx, log.Name) // an unreachable district must not fail the whole response
 		}
 	}
-	// The caller may work at another district's front desk, and so have been skipped above. They still need the zone to
-	// show the times of a case that they received. As above, ignore a failure.
+	// A front-desk officer can receive a case for a district that they may not otherwise see. The loop above then sets
+	// no zone, but one is needed to show that case's times. As above, ignore a failure.
 	if len(doc.Positions) == 0 && district != "" && r.AdmitsDesks {
 		doc.Zone, _ = r.Zone(ctx, district)
 	}

@@ -122,9 +122,9 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 	}
 
 	for _, c := range cases {
-		// A voided case (one entered by mistake) can still count in statistics if it was already late. It does not
-		// count if a replacement case counts in its place. Looking for a replacement costs a read, so do that only if
-		// the case would otherwise count.
+		// A voided case (one entered by mistake) can still count in statistics if it was already late. But if another
+		// case replaced it, that case may count instead. Looking for a replacement costs a read, so look only when it
+		// can matter.
 		if c.File.Voided && c.IsCounted() {
 			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.ConfigLog, c.File)
 			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a corrupt case does not count as a replacement
@@ -173,8 +173,8 @@ func (l *Lister) OpenSince(ctx context.Context, district string, now time.Time) 
 	return since, nil
 }
 
-// eachOpenReceipt calls visit with the time of receipt of each open case in one district, whose id is log. It takes the
-// time from the case's stored summary, or loads the case if the summary is stale.
+// eachOpenReceipt calls visit for each open case in the given district, passing the time at which the case was
+// received. It takes the time from the case's stored summary, or loads the case if the summary is stale.
 func (l *Lister) eachOpenReceipt(ctx context.Context, log string, visit func(time.Time)) error {
 	behind, err := l.Node.Summaries.Unsummarised(ctx, log)
 	if err != nil {

@@ -32,8 +32,8 @@ type builder struct {
 	descending  bool
 	logCount    int               // the number of districts whose cases are merged
 	search      store.SearchTerms // the parsed Query.Text, or else one value from Query.Values
-	// office is set if Query.Text is a case number. It holds the number's office code in normalised form, such as
-	// "h2912" for "H29.12".
+	// office is set if Query.Text is a case number. A case number includes an office's code, such as "H29.12", and this
+	// field holds that code in normalised form: "h2912".
 	office       string
 	successors   []store.Key // if Query.Text is a case number, the cases to which that case was transferred
 	directBudget int         // how many more matches a text search may load up front, before it uses streams
@@ -48,8 +48,8 @@ type builder struct {
 	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
 }
 
-// page runs the query and returns one page of cases. The next result is the cursor for the following page, or "" if
-// this page is the last.
+// page runs the query and returns one page of cases. It also returns the cursor for the following page, or "" if this
+// page is the last.
 func (b *builder) page(ctx context.Context, district string) (page []Item, next string, err error) {
 	err = b.list(ctx, district, func(item Item) bool {
 		// A case beyond the limit is not returned, but shows that there is another page.
@@ -64,8 +64,9 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 		return page, next, err
 	}
 
-	// Sort cases that need a head's follow-up by their most important finding. This is possible only within the page,
-	// because findings are known only after a case is loaded. The cursor was computed above, so it is not affected.
+	// FollowUp lists the cases with findings (detected problems) that a unit's head should look into. Sort them by
+	// their most important finding. Findings are known only for loaded cases, so only this page can be sorted. The
+	// cursor is already set, and is not affected.
 	if b.query.Report.FollowUp {
 		slices.SortStableFunc(page, func(x, y Item) int {
 			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])
@@ -94,8 +95,9 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		}
 	}
 
-	// The store filters and sorts the streams, and starts them after the cursor. Do the same for the loaded cases.
-	// merge applies matchesQuery again, so applying it here only saves sorting.
+	// Cases come from store queries (b.streams) and from memory (b.loaded). The store filters and sorts its results,
+	// and skips earlier pages. Do the same for b.loaded. b.merge applies matchesQuery again, so applying it here only
+	// saves sorting.
 	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
 		isOnEarlierPage := b.after != nil && !b.follows(*b.after, item.position)
 		return isOnEarlierPage || !matchesQuery(b.query, &item.View.Case)
@@ -115,9 +117,9 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	if err != nil {
 		return err
 	}
-	// PassedIn lists the cases in which the given district passed the buck. It may have done so in another district's
-	// case, so search all districts. If Charged narrows the list to one unit, do not widen the search, because reports
-	// count only a unit's buck-passing in its own district's cases.
+	// PassedIn selects the cases in which the given district passed the buck. These may belong to other districts, so
+	// search all districts. The exception is a query about one unit (Charged): for a unit, reports count only the cases
+	// of its own district.
 	if b.query.Report.PassedIn != "" && district != "" && b.query.Report.Charged == "" {
 		b.passers = logs
 		logs, err = b.LogsInScope(ctx, b.Source, "")
@@ -131,8 +133,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	}
 	b.logCount = len(logs)
 
-	// A desk inherits the cases that were received by districts merged into its own. Use today's mergers even in a
-	// query about the past, as the permission checks do.
+	// TakenInBy selects the cases that one district's front desk received. Include the desks of districts that were
+	// merged into that district. Use today's mergers even in a query about the past, as the permission checks do.
 	if b.query.Report.TakenInBy != "" {
 		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.Report.TakenInBy)
 		if err != nil {
@@ -150,8 +152,7 @@ func (b *builder) collect(ctx context.Context, district string) error {
 		}
 	}
 
-	// If an officer's worklist (Mine) is empty, check that the officer exists. A worklist has a stream for each of the
-	// officer's units, so any stream already proves that.
+	// Mine selects one officer's work. If nothing was found, the officer may not exist, so check that.
 	foundNothing := len(b.loaded) == 0 && len(b.streams) == 0
 	if b.query.Mine != "" && foundNothing {
 		if err := b.checkOfficerIsListed(ctx, logs); err != nil {
@@ -191,8 +192,9 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 	}
 }
 
-// checkOfficerIsListed returns ErrNotFound unless the officer in Query.Mine exists in one of the districts whose ids
-// are in logs. A failure to read a district is returned only if no other district has the officer.
+// checkOfficerIsListed returns ErrNotFound unless the officer named by Query.Mine exists in one of the given districts.
+// The last argument lists their IDs. A failure to read a district is returned only if no other district has the
+// officer.
 func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error {
 	isListed, err := b.Districts.ListsOfficer(ctx, logs, b.query.Mine)
 	if isListed {
@@ -230,10 +232,10 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 	return nil
 }
 
-// collectFromSummaries is the general way to gather a district's candidate cases. It adds streams that read the stored
-// case summaries (the store's index rows) page by page.
+// collectFromSummaries is the general way to find a district's cases that may match the query. It adds streams to b,
+// which read the stored case summaries (the store's index rows) page by page.
 //
-// The streams could miss some cases, so it loads these directly:
+// The streams could miss the following cases, which are therefore loaded directly:
 //
 //   - Cases whose summaries are out of date.
 //   - Cases whose key is Query.Text. A key is an identifier that a client chose when opening the case.
@@ -253,9 +255,9 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 
 	b.separateEnded(b.addStream(district, setOf(slices.Concat(changed, keyed))))
 
-	// The store applies a text search only to the streams, so the cases with stale summaries must be checked here. If
-	// there are many, one search of the index is cheaper than reading the personal data of each. That happens in a
-	// query about the past, or if no server is writing summaries.
+	// Cases with stale summaries bypass the streams, so they have not been filtered by the search text. There can be
+	// many such cases in a query about the past, or if no server is writing summaries. One search of the index is then
+	// cheaper than reading each case's personal data.
 	needsTextCheck := b.search != store.SearchTerms{}
 	if needsTextCheck && len(changed) > snapshot.PageSize {
 		ids, err := b.searchIDs(ctx, district, math.MaxInt32)

@@ -28,8 +28,9 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 	return b.collectProjected(ctx, district, ids)
 }
 
-// takenInIDs returns the ids of the cases that other districts' front desks received on behalf of one district. The log
-// parameter names that district, whose log stores the cases. The receivers parameter lists the districts of the desks.
+// takenInIDs returns the ids of the cases that other districts' front desks received on behalf of one district. The
+// parameter "log" is the id of the district that owns the cases, and "receivers" lists the districts whose desks
+// received them.
 //
 // If the query asks only for open cases, or for a range of opening times, takenInIDs drops the cases that cannot match.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
@@ -62,8 +63,8 @@ func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string
 	return ids, nil
 }
 
-// keepMatching narrows a list of case ids without loading the cases. It keeps the cases whose stored summaries match
-// filter. It also keeps those whose summaries are out of date, because they may match. It modifies the found slice.
+// keepMatching narrows a list of case ids in place, without loading the cases. It keeps the cases whose stored
+// summaries match the filter. It also keeps those whose summaries are out of date, because they may match.
 func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, found []uuid.UUID) ([]uuid.UUID, error) {
 	changed, err := b.Node.Summaries.Unsummarised(ctx, filter.District)
 	if err != nil {
@@ -81,19 +82,18 @@ func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, f
 	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayMatch[id] }), nil
 }
 
-// asksForTakenIn reports whether a list should include the cases that a district's front desk received for other
-// districts. A plain list omits them, but a search or a worklist, for example, includes them. The logs parameter lists
+// asksForTakenIn reports whether a list should include the cases that a district's front desk received on behalf of
+// other districts. A plain list omits them, but a search or a worklist, for example, includes them. The argument lists
 // the desk's district and the districts that were merged into it.
 func (b *builder) asksForTakenIn(logs []string) bool {
 	query := b.query
-	// These filters list the work of one officer. The caller may see that only in this district, and in another
-	// district the officer's id could mean somebody else.
+	// These filters select one officer's work. Do not apply them to other districts, where the caller has no right to
+	// see that, and where the officer's id could mean somebody else.
 	asksForWorkLog := query.Report.Worker != "" || strings.HasPrefix(query.Report.Charged, officerMark)
 	switch {
 	case !b.AdmitsDesks || query.Report.Sample != nil || asksForWorkLog:
-		// A desk has access to other districts only in API methods that set AdmitsDesks. A random sample stays within
-		// the district, because its response records only this district's state, from which the draw must be
-		// repeatable.
+		// Only API methods that set AdmitsDesks let a desk read other districts' cases. A random sample omits such
+		// cases too: it must be reproducible, and the response records only this district's state for that purpose.
 		return false
 	case query.Report.TakenInBy != "":
 		// If the filter names another district's desk, it only narrows this district's own cases.
@@ -113,8 +113,8 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 // are stored in those other districts, so the ordinary search misses them. It does nothing unless the query covers such
 // cases; see asksForTakenIn.
 //
-// An empty district means the caller's own. The listed parameter names the districts that were already searched, which
-// are skipped.
+// An empty district means the caller's own. The last argument names the districts to skip because they were already
+// searched.
 func (b *builder) collectElsewhere(ctx context.Context, district string, listed []string) error {
 	home := cmp.Or(district, b.Who.District)
 	if home == "" { // the operator is listing all districts, and has no desk

@@ -29,8 +29,8 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 		return nil
 	}
 
-	// The new streams filter with matchesSummary. Tighten that filter, because each case that passes costs a read of
-	// its journal.
+	// collectFromSummaries appends streams of candidate cases to b.streams. Give them a stricter filter than the usual
+	// matchesSummary, because each case that passes costs a read of its journal.
 	firstNew := len(b.streams)
 	if err := b.collectFromSummaries(ctx, district); err != nil {
 		return err
@@ -72,12 +72,10 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 		return true
 	}
 
-	// HeadsOver treated all the findings as one, but each is escalated separately. For example, findings on two sibling
-	// units go to the head of each unit, not to their common superior. So return true if any unit alone would give
-	// different heads.
+	// The check above assumed a single finding that names everybody. There may be several findings, each escalated to
+	// the head of a different unit. So return true if any one unit has different heads from the whole group.
 	//
-	// Also return true for an empty unit name, which means that the summary cannot show who gets the finding. The
-	// finding then names nobody, concerns forwarding, or names somebody without a unit.
+	// Also return true for an empty unit name, which marks a finding whose recipient the summary cannot show.
 	mayGoElsewhere := func(unit string) bool {
 		return unit == "" || !slices.Equal(org.HeadsOver([]string{unit}, nil, now), heads)
 	}

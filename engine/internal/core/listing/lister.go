@@ -58,7 +58,7 @@ func LoadedCases(items []Item) (cases []*presenter.Case) {
 	return cases
 }
 
-// Page returns one page of the cases that match q. The next result is the cursor for the following page, or "" if this
+// Page returns one page of the cases that match q. It also returns the cursor for the following page, or "" if this
 // page is the last.
 func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
 	b := builder{Lister: l, query: q}
@@ -75,7 +75,8 @@ func (l *Lister) PageWithTakenIn(
 	return b.page(ctx, district)
 }
 
-// All calls yield for each case that matches q, in order, until yield returns false. It does not stop at q.Limit.
+// All passes each case that matches q to the callback, in order, until the callback returns false. It does not stop at
+// q.Limit.
 func (l *Lister) All(ctx context.Context, district string, q *view.Query, yield func(Item) bool) error {
 	b := builder{Lister: l, query: q}
 	return b.list(ctx, district, yield)
@@ -112,13 +113,11 @@ func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit 
 	})
 }
 
-// CountLogs returns case counts for reports, computed from the stored case summaries. Each element of groups lists the
-// ids of districts that are reported together, and the result has one element per group. Confidential cases are not
-// counted, nor are the voided cases that statistics omit ([store.Uncounted]).
+// CountLogs returns case counts for reports, computed from the stored case summaries. It takes groups of district ids,
+// and returns the counts for each group. It omits confidential cases, and voided cases marked [store.Uncounted].
 //
-// The recounted map supplies counts to use instead of a district's stored ones, for example because its summaries are
-// stale. It may be nil. If some districts are unreachable, CountLogs returns the counts of the others together with an
-// error.
+// The map, which may be nil, overrides the counts of individual districts, such as those whose summaries are stale. If
+// some districts are unreachable, CountLogs returns the counts of the others together with an error.
 func (l *Lister) CountLogs(
 	ctx context.Context, groups [][]string, recounted map[string][]store.Count,
 ) ([][]store.Count, error) {
@@ -139,7 +138,7 @@ func (l *Lister) CountLogs(
 	return byGroup, errmap.Wrap(err)
 }
 
-// countStored returns case counts for the districts listed in logs, computed from their stored case summaries.
+// countStored returns case counts for the named districts, computed from their stored case summaries.
 //
 // A district may have been relocated to another database, where its cases continue. It is counted as of the relocation,
 // so that the stale copies here do not appear to become late.

@@ -132,16 +132,16 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 // same id.
 const officerMark = "officer:"
 
-// resolveCharged converts the name in ReportFilter.Charged to an id. That filter lists the cases or delays for which a
-// unit or an officer is responsible. A unit becomes its id, and an officer becomes "officer:" followed by their id.
-// Naming an officer requires permission to read that officer's work log.
+// resolveCharged replaces the name in query.Report.Charged with an id. That filter selects the cases or delays for
+// which a unit or an officer is responsible. A unit's name becomes its id, and an officer's name becomes "officer:"
+// followed by their id. Naming an officer requires permission to read that officer's work log.
 //
-// resolveCharged returns the district to list. If the filter names an officer, that is the officer's district.
+// The result is the district in which to search for cases: the officer's district, or otherwise the given one.
 func (l *Lister) resolveCharged(ctx context.Context, district string, query *view.Query) (string, error) {
 	typed := strings.TrimSpace(query.Report.Charged)
 	unit, unitErr := l.find.Resolve(ctx, errs.NounUnit, district, "", typed)
-	// An exact unit id takes precedence over any officer. Blank text also takes this branch, and returns the lookup's
-	// error, because a failed lookup gives "".
+	// An exact unit id takes precedence over any officer. A blank name also takes this branch, and gets the lookup's
+	// error.
 	if unit == typed {
 		query.Report.Charged = unit
 		return district, errmap.AsInvalid(unitErr)
@@ -171,7 +171,7 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 }
 
 // resolveOfficerIn returns the district and the id of an officer, given an id or a name that a user has typed. The
-// listed parameter is the district to search. If it is empty, the officer's district is looked up too.
+// first string argument is the district to search. If it is empty, the officer's district is looked up too.
 func (l *Lister) resolveOfficerIn(ctx context.Context, listed, typed string) (district, officer string, err error) {
 	if listed == "" {
 		return l.find.ResolveOfficer(ctx, typed)

@@ -59,8 +59,8 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	return nil
 }
 
-// addStream adds to the list, and returns, a stream that reads a district's matching cases page by page. The stream
-// skips the cases that are marked in the loaded map.
+// addStream creates a stream that reads a district's matching cases page by page, appends it to b.streams and returns
+// it. The stream skips the cases in the given set.
 func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
 	stream := &summaryStream{
 		SummaryQuery: b.summaryQuery(district),
@@ -76,8 +76,8 @@ func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summary
 // read them more efficiently that way. There are two such situations:
 //
 //   - The list is sorted by due date. The store's index of due dates covers only open cases.
-//   - The query has a period filter that can match an open case however long ago it last changed; see lastingPeriods.
-//     Only the stream of ended cases can then be limited to the period's dates, and separateEnded limits it.
+//   - The query has a filter such as "pending at the end of March" (see lastingPeriods). An open case can match however
+//     old it is, but ended cases can be skipped by date. separateEnded adds those date bounds.
 func (b *builder) separateEnded(stream *summaryStream) {
 	periods := b.lastingPeriods()
 	ended := stream
@@ -143,9 +143,9 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		p.narrow(&filter)
 	}
 
-	// Resume the stream after the last case of the previous page. If that case was overdue, start from the beginning
-	// instead. When sorting by urgency, overdue cases are loaded separately and come first, so no case of the stream
-	// has been listed yet.
+	// Continue after the last case of the previous page, unless that case was overdue. When sorting by urgency, overdue
+	// cases are loaded separately and listed first. If the page ended among them, this query must start from the
+	// beginning.
 	if b.after != nil && !b.after.isOverdue {
 		filter.After = b.pageKey(*b.after, district)
 	}
@@ -161,9 +161,9 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 		return nil
 	}
 
-	// Both queries are needed. A district may set itself a target date before the legal due date. Missing the target
-	// does not make a case late, so only pastDue finds such a case. A suspended case has no due date, so only late
-	// finds it.
+	// Query both for a due date in the past and for lateness, because neither implies the other. A case that misses
+	// only its district's own, earlier target is past due but not late. A suspended case can be late, but has no due
+	// date.
 	pastDue := stream.SummaryQuery
 	pastDue.Due.Until = calendar.Earliest(pastDue.Due.Until, b.At)
 	late := stream.SummaryQuery
@@ -187,7 +187,7 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 	if err := b.collectByID(ctx, stream.District, ids); err != nil {
 		return err
 	}
-	// In a worklist, these cases must still be checked against the workload, as they would have been in the stream.
+	// When listing an officer's work, keep the stream's filter, which decides whether a case belongs to that officer.
 	for i := firstNew; i < len(b.loaded); i++ {
 		b.loaded[i].workload = stream.workload
 	}

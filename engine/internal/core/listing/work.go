@@ -92,9 +92,9 @@ func (b *builder) keepLoadedWork(work *workload, district string) {
 	})
 }
 
-// addOpenConfidential adds the ids of a district's open confidential cases to ids, so that a worklist loads them. Such
-// a case may be stuck until the officer grants somebody access to it. That depends on the current staff, so it cannot
-// be seen from the case's stored summary.
+// addOpenConfidential adds a district's open confidential cases to the set of cases to load for an officer's worklist.
+// Such a case may be stuck until that officer grants somebody access to it. Whether it is stuck depends on the current
+// staff, so it cannot be seen from the case's stored summary.
 func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.District, ids map[uuid.UUID]bool) error {
 	names, err := b.Node.Machines.Confidential(ctx)
 	if err != nil {
@@ -130,15 +130,15 @@ type workload struct {
 	now    time.Time
 	people []string // the officer, followed by the colleagues for whom the officer is substituting
 	units  []string // the units in which any of the people works or is in charge
-	// admits marks, by case id, the confidential cases that are stuck until somebody is given access. It marks only
-	// those to which the officer may grant access.
+	// admits is a set of case ids. It holds the confidential cases that are stuck until somebody is given access, if
+	// the officer may grant that access.
 	admits map[string]bool
 	asked  map[uuid.UUID]bool // cases that may need a response; true if the officer owes an explanation
 }
 
 // newWorkload returns a workload, which decides which cases of a district belong on the officer's worklist at the given
-// time. Before it is used, collectWork must record which cases await the officer's answer (asked). keepLoadedWork must
-// record to which confidential cases the officer must grant access (admits).
+// time. The result is not ready for use until collectWork has filled in [workload.asked], and keepLoadedWork has filled
+// in [workload.admits].
 func newWorkload(district *presenter.District, officer string, now time.Time) *workload {
 	org := district.Organisation()
 	w := &workload{
@@ -159,7 +159,7 @@ func newWorkload(district *presenter.District, officer string, now time.Time) *w
 }
 
 // mayInclude is a cheap test of whether a case may belong on the officer's worklist, judging only by its summary (its
-// index row in the store). If it returns true, the case must still be checked with includes.
+// index row in the store). A true result must be confirmed with [workload.includes].
 func (w *workload) mayInclude(summary *store.Summary) bool {
 	isUnclaimed := summary.Officer == ""
 	if isUnclaimed || slices.Contains(w.people, summary.Officer) || !w.org.IsCovered(summary.Officer, w.now) {
@@ -190,15 +190,17 @@ func (w *workload) confirms(c *presenter.Case) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return slices.Contains(heads, p) })
 }
 
-// includes reports whether a case belongs on the officer's worklist. It also records the reason in item.View: Why gives
-// the kind of work, For names the colleague for whom the officer is substituting, and Asked says whether the officer
-// owes an explanation.
+// includes reports whether a case belongs on the officer's worklist. It also sets these fields of item.View:
+//
+//   - Why: the reason that the case is listed.
+//   - For: the colleague for whom the officer is substituting, if any.
+//   - Asked: whether the officer owes an explanation of a problem detected in the case.
 func (w *workload) includes(item *Item) bool {
 	listed := item.View
 	listed.Asked = w.asked[uuid.MustParse(listed.ID)]
 
-	// Use the first reason that fits. Granting access comes first, because it is needed whoever the assignee is.
-	// Waiting comes before the remaining reasons, because a waiting case needs no work yet.
+	// Use the first reason that fits. Check first whether the officer needs to grant access to the case, because that
+	// applies whoever the assignee is. Check for a waiting case early too, because it needs no work yet.
 	owner := w.ownerOf(item)
 	var why view.WorkReason
 	switch {
@@ -230,9 +232,9 @@ func (w *workload) includes(item *Item) bool {
 // noOwner is the result of ownerOf for a case that none of workload.people holds or may claim.
 const noOwner = -1
 
-// ownerOf finds out whose work a case is. The candidates are w.people: the officer, followed by the colleagues for whom
-// the officer is substituting. A case is a person's work if they hold it, or if it is unclaimed and they have the role
-// to claim it.
+// ownerOf finds out who should work on a case in an officer's worklist. The candidates are w.people: that officer,
+// followed by the colleagues for whom they are substituting. A person qualifies if they hold the case, or if it is
+// unclaimed and they have the role to claim it.
 //
 // ownerOf returns the index of the first such person. It returns noOwner if there is none, or if the case has ended.
 func (w *workload) ownerOf(item *Item) int {
@@ -278,8 +280,8 @@ func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	//   - its officer is away without a substitute;
 	//   - nobody has claimed the case, and it is not waiting.
 	//
-	// The case may be the head's own request for the unit's advice (an opinion). The first two reasons still apply,
-	// because the head can assign the request to somebody else.
+	// If the case is the head's own request for an opinion, the head may assign it but not answer it. Only the first
+	// two reasons then apply.
 	switch {
 	case assignee.Vacant && w.leads(assignee.Unit):
 		return view.WhyVacant
@@ -302,8 +304,8 @@ func (w *workload) isWaiting(c *view.ListedCase) bool {
 	return c.Suspended || (c.WaitsFor != nil && !c.HasReachedDate(w.now))
 }
 
-// isOpinionAskedBy reports whether the case is a request for an opinion, and person is one of those who asked for it.
-// Nobody may answer their own request.
+// isOpinionAskedBy reports whether the case is a request for an opinion, and the given person is one of those who asked
+// for it. Nobody may answer their own request.
 func (item *Item) isOpinionAskedBy(person string) bool {
 	return item.Case.File.IsAsker(person)
 }
@@ -313,12 +315,14 @@ func (item *Item) isOpinionAskedBy(person string) bool {
 const endedCaseLifetime = 90 * 24 * time.Hour
 
 // casesAwaitingAnswer finds the cases of a district that may need a response from the officer named by Query.Mine. Each
-// such case is a key in the result. The value is true if a head has asked the officer for an explanation. It is false
-// if the case is included only because a correction awaits somebody's confirmation.
+// such case maps to:
 //
-// It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. The changed
-// parameter lists the cases for which the index is out of date. Such a case is included only if its journal shows that
-// the officer owes an explanation.
+//   - true if a head has asked the officer for an explanation;
+//   - false if it only has a correction that somebody must confirm.
+//
+// It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. The last argument
+// lists the cases for which the index is out of date. Such a case is included only if its journal shows that the
+// officer owes an explanation.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {

@@ -71,9 +71,9 @@ type workIndex struct {
 	recent []store.Summary      // the summaries of the most recently opened cases
 }
 
-// indexedCase is an open case in a [workIndex], the cache from which worklists are built. The summary field is the
-// case's index row in the store. The other fields are filled in on first use: worklist holds the details that a
-// worklist shows, decoded from summary, and number is the case number.
+// indexedCase is an open case in a [workIndex], the cache from which worklists are built. At first it holds only the
+// case's summary (its index row in the store). The case number and the details that a worklist shows are filled in on
+// first use.
 type indexedCase struct {
 	summary  store.Summary
 	worklist *record.WorklistRow
@@ -83,15 +83,15 @@ type indexedCase struct {
 	goesTo map[[2]string]bool
 }
 
-// These limits define the recent cases from which a worklist works out a district's most used procedures. They are the
-// newest recentCases cases, going back at most recentDays days.
+// To find a district's most used procedures, a worklist looks at the newest cases. These constants limit the number and
+// age of those cases.
 const (
 	recentCases = 100
 	recentDays  = 30
 )
 
-// indexGeneration sets the size of the cache of work indexes. All the indexes of one engine together hold at most about
-// twice this number of cases.
+// indexGeneration limits the cached indexes from which officers' worklists are built. Together, one engine's indexes
+// hold at most about twice this number of cases.
 const indexGeneration = 50_000
 
 // workIndexes returns the engine's cache of each district's open cases, from which worklists are built. It is keyed by
@@ -110,12 +110,11 @@ func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	return indexes
 }
 
-// addLogToWorklist adds one district's cases to an officer's worklist, b.worklist. It also updates the worklist's
-// totals: cases per assignee, recent applications, and cases that the officer must follow up as a unit's head. It takes
-// the open cases from a cache, so that few journals need to be read.
+// addLogToWorklist adds one district's cases to an officer's worklist, b.worklist, and updates its totals, such as
+// cases per assignee. It takes the open cases from a cache, so that few journals need to be read.
 //
-// The upFront set holds the ids of the cases in b.loaded, and grows if more must be loaded. Those cases are only added
-// to the totals here. [Lister.Worklist] lists them later.
+// Cases that cannot be taken from the cache are kept in b.loaded. They are only counted here, and [Lister.Worklist]
+// lists them. The upFront map holds their ids, and this call may add to it.
 func (b *builder) addLogToWorklist(
 	ctx context.Context, district *presenter.District, work *workload, upFront map[uuid.UUID]bool,
 ) error {
@@ -166,10 +165,11 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	}
 	head := heads[0]
 
-	// Skip the read if the summaries are unchanged, judging by head, the store's record of the district.
-	// head.Summarised advances when new journal entries are summarised. A summary can also be recomputed (renewed)
-	// without a new entry, which nearly always changes head.Renewed or head.NextRenewal. To catch the exceptions, read
-	// again after a minute.
+	// Skip the read if the store's progress markers show that no summary has changed:
+	//
+	//   - head.Summarised advances when new journal entries are summarised.
+	//   - head.Renewed or head.NextRenewal nearly always changes when a summary is recomputed without a new entry. To
+	//     catch the exceptions, read again after a minute.
 	hasSameConfigLog := head.ConfigLog == index.head.ConfigLog
 	mayBeRenewed := head.Renewed != index.head.Renewed || !head.NextRenewal.Equal(index.head.NextRenewal) ||
 		b.At.Sub(index.readAt).Abs() >= time.Minute
@@ -214,10 +214,10 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	return nil
 }
 
-// noteLeave keeps the index correct when officers go on leave or return. The index caches which head must follow up
-// each case's findings (detected delays or buck-passing), and that depends on who is away. Leave can begin or end
-// without any change in the store, so noteLeave compares it with the previous call, and clears those answers if it
-// differs. index.mu must be held.
+// noteLeave keeps the index correct when officers go on leave or return, which can happen without any change in the
+// store. A problem with a case, such as a delay, is referred to a unit head. The choice of head depends on who is away,
+// and is cached in the index. noteLeave clears that cache if anybody's leave has changed since the previous call.
+// index.mu must be held.
 func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	away := map[string]time.Time{}
 	for _, officer := range org.People() {
@@ -233,12 +233,12 @@ func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	}
 }
 
-// decodeWorklistRows prepares the cached open cases of the officer's units for a worklist. A case's stored summary
-// contains, as JSON, the few details that a worklist shows. decodeWorklistRows decodes them into the case's worklist
-// field.
+// decodeWorklistRows prepares the cached open cases of an officer's units for a worklist. A case's stored summary
+// contains, as JSON, the few details that a worklist shows. decodeWorklistRows decodes them into
+// [indexedCase.worklist].
 //
-// If those details are missing or outdated, as after an upgrade, it loads the whole case into b.loaded instead. The
-// upFront set holds the ids of the loaded cases. decodeWorklistRows skips those, and adds any that it loads.
+// If those details are missing or outdated, as after an upgrade, it loads the whole case into b.loaded and adds its id
+// to upFront. Cases that are already in upFront are skipped.
 func (b *builder) decodeWorklistRows(
 	ctx context.Context, log string, work *workload, open []*indexedCase, upFront map[uuid.UUID]bool,
 ) error {
@@ -295,8 +295,7 @@ func (b *builder) countFollowUps(ctx context.Context, log string, work *workload
 }
 
 // readFindings loads the given cases to see whether the calling officer must follow up any findings (detected delays or
-// buck-passing) in them. It caches each answer in the case's goesTo map. The caller parameter is the key for that map:
-// the officer's district and id.
+// buck-passing) in them. It caches each answer in the case's goesTo map, keyed by the officer's district and id.
 func (b *builder) readFindings(ctx context.Context, log string, caller [2]string, page []*indexedCase) error {
 	var keys []store.Key
 	for _, c := range page {
@@ -363,8 +362,8 @@ func (b *builder) addIndexedToWorklist(
 	return nil
 }
 
-// fill makes item describe the cached case c, without reading its journal. It sets only the fields that are needed to
-// put the case on a worklist. c.worklist must not be nil.
+// fill populates the given list item from the cached case c, without reading the case's journal. It sets only the
+// fields that are needed to put the case on a worklist. c.worklist must not be nil.
 func (c *indexedCase) fill(item *Item, org *organisation.View) {
 	worklist := c.worklist
 	file := item.Case.File
@@ -416,8 +415,8 @@ func (b *builder) countLoaded(ctx context.Context, log string, work *workload) e
 	})
 }
 
-// countHeld adds c to the worklist's count of cases per assignee. It skips c if the case is waiting, or is not assigned
-// to one of the officer's units.
+// countHeld counts c towards its assignee's total in an officer's worklist. It skips a case that is waiting, or is not
+// assigned to one of that officer's units.
 func (b *builder) countHeld(c *view.Case, work *workload) {
 	if c.Assignee != nil && c.WaitsFor == nil && slices.Contains(work.units, c.Assignee.Unit) {
 		b.worklist.Held[[2]string{c.Assignee.Unit, deref(c.Assignee.Officer)}]++

@@ -19,11 +19,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Finder converts case numbers and typed names, such as those of officers, into ids. A Finder serves one API call.
+// Finder converts user input, such as case numbers and officers' names, into ids. A Finder serves one API call.
 type Finder struct {
 	*snapshot.Snapshot
-	// IsResolving means that a person typed the text being looked up, even if the call came through a program. A person
-	// may abbreviate case numbers.
+	// IsResolving allows abbreviated case numbers, even in a call from a program. It is set by the API call that
+	// resolves text typed by a person.
 	IsResolving bool
 
 	rights *authz.Checker
@@ -192,8 +192,8 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 	return visible, nil
 }
 
-// casesByID returns the cases whose full id is ref, among the districts that logs lists. It returns nil if ref is not a
-// UUID.
+// casesByID returns the cases whose full id is ref, or nil if ref is not a UUID. The given function lists the districts
+// to search.
 func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	id, err := uuid.Parse(ref)
 	if err != nil { // ref is not an id
@@ -207,7 +207,7 @@ func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]s
 	return f.ExistingCases(ctx, names, func(string) uuid.UUID { return id })
 }
 
-// ExistingCases looks for a case by id in each district listed in logs, and returns the cases that exist. The idIn
+// ExistingCases looks for a case by id in each of the given districts, and returns the cases that exist. The idIn
 // function gives the id to try in each district, because an id that is derived from a client's key differs between
 // districts.
 //
@@ -221,8 +221,8 @@ func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log
 			keys[i] = store.Key{District: name, Case: idIn(name)}
 		}
 
-		// A query caches what it loads, and will read the case next. With only one candidate, loading it now therefore
-		// saves a read. A query about the past would save nothing, because it looks cases up in the present store.
+		// A read-only query will load the case next, and caches what it loads. If there is only one candidate, load it
+		// now to save a read. This does not help a query about the past, because this lookup reads the present data.
 		if f.IsQuery() && !f.IsPast && len(logs) == 1 {
 			loaded, err := source.Store.Load(ctx, keys)
 			if err != nil {
@@ -344,7 +344,8 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 		logs = slices.DeleteFunc(logs, func(log string) bool { return !slices.Contains(within, log) })
 	}
 
-	// No desk takes a child case in. Looking one up would load its parent, which the desk may have no right to see.
+	// A child case is opened by another case, never at a desk. Looking it up would load its parent, which the desk may
+	// have no right to see.
 	if number, _ := store.ParseNumber(ref); isChildNumber(number) {
 		return nil, nil
 	}

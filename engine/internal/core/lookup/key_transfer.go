@@ -17,13 +17,15 @@ import (
 // derived from the key. A case that arrived by transfer has a different id, and is found through its own district's
 // search index. The receiving district can therefore find it while the sending district is unreachable.
 
-// followTransfers completes a lookup by client-chosen key, because the application may have been transferred to another
-// district. The opened parameter holds the cases that the lookup has found so far. The logs function lists the
-// districts being searched.
+// followTransfers completes a search for cases by key (an identifier chosen by the client). It takes the cases found so
+// far, and allows for transfers between districts:
 //
-// If district is not "", the lookup is limited to that district, and followTransfers adds the cases that were
-// transferred into it. Otherwise it replaces each case with the latest case of the same application that is in a
-// district visible to the caller. A lookup for an applicant is left unchanged.
+//   - If a district is given, it adds the cases with that key that were transferred into the district.
+//   - If district is "", it replaces each case with the latest case of the same application, among the districts that
+//     the caller may see.
+//
+// The last argument lists the districts being searched. If the caller is an applicant, the cases are returned
+// unchanged.
 func (f *Finder) followTransfers(
 	ctx context.Context, district, key string, opened []store.Key, logs logLister,
 ) ([]store.Key, error) {
@@ -42,9 +44,9 @@ func (f *Finder) followTransfers(
 		return f.withArrivals(ctx, key, opened, visible)
 	}
 
-	// The lookup finds nothing if the caller may see the district that received a transfer, but not the sender. So
-	// search each district for cases that arrived by transfer. This is unnecessary for the operator, who sees every
-	// sender, and for a call that names a district, which has already been searched.
+	// A key is first looked up in the district where the application was filed. The caller may have access only to the
+	// district to which it was transferred, so look for transferred cases too. Skip this for the operator, who sees
+	// every district. Also skip it if the call names a district (Within), because that district was already searched.
 	if len(opened) == 0 && !f.IsOperator && f.Within == "" {
 		opened, err = f.withArrivals(ctx, key, nil, visible)
 		if err != nil {
@@ -66,7 +68,7 @@ func (f *Finder) followTransfers(
 }
 
 // latestIn follows an application from the given case through its transfers and replacements. It returns the latest
-// case that lies in one of the districts listed in logs. If there is none, it returns the given case.
+// case that is in one of the given districts. If there is none, it returns the case that it started from.
 func (f *Finder) latestIn(ctx context.Context, first store.Key, logs []string) (store.Key, error) {
 	stored, err := f.LoadCase(ctx, first)
 	// The case may be damaged, or a query about the past may precede its opening. Return the case anyway. Reading it
@@ -116,8 +118,8 @@ func (f *Finder) withArrivals(ctx context.Context, key string, found []store.Key
 	return f.latestOfEachApplication(ctx, found)
 }
 
-// Arrivals finds transferred applications by the key that a client chose when filing them. It returns the cases that
-// continue such an application in the receiving districts, which logs lists. It does not check permissions.
+// Arrivals finds the cases that were transferred into the given districts, by the key that a client chose when it first
+// filed the application. It does not check permissions.
 func (f *Finder) Arrivals(ctx context.Context, key string, logs []string) ([]store.Key, error) {
 	var arrivals []store.Key
 	for _, log := range logs {

@@ -42,8 +42,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return "", err
 	}
 
-	// First search what is in force in the districts. If no district is named, skip this for procedures and states, to
-	// avoid compiling the procedures of every district. The second search, below, finds those.
+	// First search the districts' own staff, or the procedure versions that they currently run. Skip the procedures if
+	// no district is named, to avoid compiling those of every district. The second search, below, covers them.
 	var candidates match.Candidates
 	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {
@@ -57,8 +57,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		}
 	}
 
-	// A procedure or state needs a second search, among all published versions, if nothing matched. So does a state of
-	// a named procedure that was not matched by its exact id. The text may be a state's id in an older version, and
+	// For a procedure or state, search all published versions if nothing matched. Also do so if a state of the given
+	// procedure matched only loosely, such as by title. The text may be a state's exact id in an older version, and
 	// that takes precedence.
 	inForce, inForceErr := candidates.Find(noun, typed)
 	fitsNothing := errors.Is(inForceErr, errs.ErrNotFound)
@@ -88,12 +88,14 @@ func (f *Finder) Officer(ctx context.Context, district, typed string) (string, e
 	return f.Resolve(ctx, errs.NounOfficer, district, "", typed)
 }
 
-// isID reports whether typed can be used unchanged as the id of a procedure, unit or officer, as selected by noun. It
-// is the fast path of [Finder.Resolve], because most callers pass ids. False means only that a full search is needed.
+// isID reports whether the text that a user typed can be used unchanged as the id of a procedure, unit or officer. The
+// noun parameter says which kind is wanted. isID is the fast path of [Finder.Resolve], because most callers pass ids.
+// False means only that a full search is needed.
 func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed string) (bool, error) {
 	// Procedures are published for the whole store, so their ids can be checked without a district.
 	if noun == errs.NounProcedure {
-		// A request for an opinion is published as part of the procedure that asks for it.
+		// A name such as "permit--fire_police" denotes a sub-procedure that asks another office for work. It is
+		// published as part of its parent, "permit", so check the parent.
 		published, _ := procedure.SplitRequest(typed)
 		versions, err := f.Node.Machines.Versions(ctx, published)
 		if err != nil {
@@ -267,9 +269,9 @@ func (f *Finder) OfficerFor(
 	return district, officer, f.rights.Check(ctx, op, district, officer)
 }
 
-// ResolveFilters converts the typed names in the filters of a list or report into ids, in place. Empty filters stay
-// empty. An unknown name gives ErrInvalid, because ErrNotFound would suggest that the list or report itself does not
-// exist.
+// ResolveFilters converts the names that a user typed in the filters of a list or report to ids, in place. Empty
+// filters stay empty. An unknown name gives ErrInvalid, because ErrNotFound would suggest that the list or report
+// itself does not exist.
 func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
 	filters := []struct {
 		noun  errs.Noun
@@ -326,8 +328,8 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 		add(&unit, false)
 	}
 
-	// Old cases and reports still name former units and officers. Find them in the description of each unit before each
-	// change.
+	// Old cases and reports still name former units and officers. Find them in the configuration history, which has
+	// every earlier version of each unit.
 	changes, err := f.Districts.ConfigLogChanges(ctx, district)
 	if err != nil {
 		return err
@@ -347,9 +349,9 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 	return nil
 }
 
-// addInForce collects the possible meanings of a typed name, and adds them to candidates. It adds the procedures that a
-// district currently runs or, if noun asks for a state, their states. If procedureName is not "", only that procedure
-// is used.
+// addInForce adds the procedures that a district currently runs to the candidates for matching a name that a user
+// typed. If the user is looking for a state, as the noun parameter indicates, it adds the states of those procedures
+// instead. If procedureName is not "", only that procedure is used.
 func (f *Finder) addInForce(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, district, procedureName string,
 ) error {
@@ -382,11 +384,12 @@ func (f *Finder) addInForce(
 	return nil
 }
 
-// addPublished collects the possible meanings of a typed name, and adds them to candidates. It adds every published
-// procedure or, if noun asks for a state, their states. It includes old versions, because cases may still use them.
+// addPublished adds every published procedure to the candidates for matching a name that a user typed. If the user is
+// looking for a state, as the noun parameter indicates, it adds the states of those procedures instead. It includes old
+// versions, because cases may still use them.
 //
-// If procedureName is not "", only that procedure is used. The name may be that of a request, a sub-procedure that a
-// case sends to another office.
+// If procedureName is not "", only that procedure is used. It may also be the sub-procedure for a request to another
+// office.
 func (f *Finder) addPublished(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, procedureName string,
 ) error {

@@ -22,16 +22,17 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// casesByNumber returns the cases with the given full number, such as "H29.12-261201-0001". The logs function lists the
-// districts to search. The number is tried as typed, then in upper case, and then in lower case, until a case is found.
+// casesByNumber returns the cases with the given full number, such as "H29.12-261201-0001". The last argument supplies
+// the districts to search. The number is tried as typed, then in upper case, and then in lower case, until a case is
+// found.
 func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
-	// List the logs at most once, and only if some spelling parses as a number.
+	// List the districts at most once, and only if ref parses as a case number.
 	logsOfOffice := sync.OnceValues(f.ForLookup().Districts.LogsWithCode(ctx, logs, beginsRef))
 
 	// A number begins with the office's code, usually in upper case, or else with the district's id, in lower case.
-	// People type either in any case, but the store compares exactly.
+	// People may capitalise it differently, but the store compares exactly.
 	spellings := slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)})
 	for _, spelling := range spellings {
 		number, ok := store.ParseNumber(spelling)
@@ -54,8 +55,8 @@ func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) 
 	return nil, nil
 }
 
-// seriesMarks matches the parts of a lower-case case number whose letters are stored in upper case. "R" marks a number
-// that was assigned after a restore from backup, and "M" marks a confidential case.
+// seriesMarks is used to restore the capital letters of a case number that has been converted to lower case. It matches
+// the parts that contain "r" (the number was assigned after a restore from backup) or "m" (the case is confidential).
 var seriesMarks = regexp.MustCompile(`-r\d{6}m?-\d{4}|\d{6}m-\d{4}|\.r\d{6}\.`)
 
 // lowerNumber converts a typed case number to the lower-case form in which it may be stored. If a district has no
@@ -77,7 +78,8 @@ func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logListe
 		return nil, nil
 	}
 
-	// Look for the parent in every district, but keep only the children in logs that the caller may see.
+	// Look for the parent in every district. Keep a child only if it is in a requested district that the caller may
+	// see.
 	allLogs := func() ([]string, error) {
 		all, err := f.AnsweringLogs(ctx)
 		return districts.NamesOf(all), err
@@ -120,9 +122,9 @@ func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []
 	return found, nil
 }
 
-// casesNumbered returns the cases with the given number in the districts listed in logs. There can be several, because
-// districts may share an office code. For the number of a child case, logs says where to look for the parent; the child
-// itself may be in another district.
+// casesNumbered searches the given districts for cases with the given number. There can be several, because districts
+// may share the office code that is part of each case number. A child case is found if its parent is in one of these
+// districts, even if the child is not.
 func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []string) ([]store.Key, error) {
 	// The store indexes only the numbers that it has assigned. A child's number is derived from its parent's, so find
 	// the parent first.
@@ -157,12 +159,13 @@ func isChildNumber(n store.Number) bool {
 	return isChild
 }
 
-// childrenNumbered returns the child case that suffix selects in each of the parents. For example, ".2" selects each
-// parent's second child. The suffix must match the pattern childEnd.
+// childrenNumbered finds child cases by number. A child's number is its parent's number plus a suffix, such as ".2" for
+// the second child. The result has the child with the given suffix, if any, of each parent. The suffix must match the
+// pattern childEnd.
 //
 // A restore from backup can lose a child, and a new child then takes its position. To keep the numbers distinct, the
-// new child's suffix includes a mark, as in ".R482913.2". A child is omitted if its mark is known to differ from the
-// requested one.
+// new child's suffix includes a mark, such as "R482913" in ".R482913.2". A child is omitted if its mark is known to
+// differ from the requested one.
 func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suffix string) ([]store.Key, error) {
 	digitsAt := strings.LastIndexByte(suffix, '.') + 1
 	nth, _ := strconv.Atoi(suffix[digitsAt:]) // an overflow fails the check of its range below
@@ -214,8 +217,8 @@ func (f *Finder) childOfDamaged(ctx context.Context, parent store.Key, suffix st
 		// Ignore the error, because any result is checked against the child's own number.
 		entry, _ := record.DecodeEntry(rec)
 		for _, request := range entry.ChildRequests {
-			// A request may have a damaged id, or its child may be missing or unreadable. A later request may still
-			// lead to the wanted child, so neither error ends the search.
+			// The entry lists the children that it asked to open. Skip a child whose id is damaged, or that cannot be
+			// read, because another may be the wanted one.
 			key, err := record.RelativeKey(parent, request.District, request.ID)
 			if err != nil {
 				continue
@@ -242,13 +245,12 @@ func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, er
 	return directory.Ask(ctx, source.Node.Directory, child.District, readChild)
 }
 
-// mayHaveSeries reports whether a child case's number may have the given series, the part of a number before the final
-// count. It returns true if the child cannot be read.
+// mayHaveSeries reports whether a child case's number may have the given series, which is everything before its final
+// digits. It returns true if the child cannot be read.
 //
-// A child's series is normally its parent's number and a dot. If the database was restored from a backup between the
-// openings of parent and child, the series has an extra part, as in "….R482913.2" instead of "….2". If the parent's
-// district was never restored, mayHaveSeries returns true without reading the child, whose district may be slow to
-// respond.
+// The second child of case N is normally numbered "N.2". After a restore from backup it may be "N.R482913.2" instead,
+// and mayHaveSeries tells the two apart. If the parent's district was never restored, it returns true without reading
+// the child, whose district may be slow to respond.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
 	source := f.ForLookup()
 	if reg, err := source.Node.ConfigLogs.Get(ctx, parentDistrict); err == nil {
@@ -328,9 +330,9 @@ func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logListe
 	return found, nil
 }
 
-// ParseNumberEnd parses a case number or its end, such as "0001", "261201-0001" or "H29.12-261201-0001". The result ok
-// is false unless the part after the last hyphen is a count of at most four digits. A longer run of digits is taken to
-// be the end of a case id.
+// ParseNumberEnd parses a case number or its end, such as "0001", "261201-0001" or "H29.12-261201-0001". It returns
+// false unless the part after the last hyphen is a positive number of at most four digits. Longer runs of digits are
+// rejected because they are assumed to be the end of a case id.
 func ParseNumberEnd(text string) (end store.Number, ok bool) {
 	digitsAt := strings.LastIndexByte(text, '-') + 1
 	digits := text[digitsAt:]

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// shortCount matches the end of a case number whose count lacks its leading zeros, as in "261201-7".
+// shortCount matches the end of a case number whose final serial number lacks its leading zeros, such as "261201-7" for
+// "261201-0007".
 var shortCount = regexp.MustCompile(`(\d{6}[Mm]?)[\s\p{Pd}]+(\d{1,3})(\D*)$`)
 
 // asDigits replaces the letters that people mistake for digits.
@@ -21,9 +22,9 @@ var asDigits = strings.NewReplacer("o", "0", "l", "1", "i", "1")
 // within that day.
 const dayAndCountLength = len("2612010001")
 
-// splitReceiptNumber normalises a case number that somebody has copied from a receipt, and splits off its last ten
-// digits, the date and count. It keeps only letters and digits, in lower case, and restores the count's leading zeros.
-// For example, "H29.12-261201-7/TNHS" gives "h2912" and "2612010007".
+// splitReceiptNumber normalises a case number that somebody has copied from a receipt. It returns the office's code and
+// the last ten digits, which are a date and a daily count. For example, "H29.12-261201-7/TNHS" gives "h2912" and
+// "2612010007".
 func splitReceiptNumber(typed string) (office, end string) {
 	if groups := shortCount.FindStringSubmatch(typed); groups != nil {
 		day := groups[1]
@@ -41,14 +42,16 @@ func splitReceiptNumber(typed string) (office, end string) {
 // normalised by i18n.Fold. The empty string stands for no label.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 
-// printedEnd matches the end of a case number as people copy it from a receipt. Its groups are the date and the count.
+// printedEnd matches the end of a case number as people copy it from a receipt, such as "261201 0001/TNHS". Its groups
+// are the date, "261201", and the count within that day, "0001".
 var printedEnd = regexp.MustCompile(`(?i)(?:(\d{6}m?)[\s\p{Pd}]*)?(\d{1,4})[\s/]*(?:tnhs)?[\s.]*$`)
 
-// ParsePrintedNumber parses a case number that somebody has typed into a search box. Unlike [ParseNumberEnd], it
-// tolerates spaces and the text that a receipt prints around the number, as in "Số: H29 261201 0001/TNHS".
+// ParsePrintedNumber parses a case number that somebody has typed into a search box. A number consists of an office's
+// code, a date and a daily count. Unlike [ParseNumberEnd], ParsePrintedNumber tolerates spaces and the text that a
+// receipt prints around the number, as in "Số: H29 261201 0001/TNHS".
 //
-// The end result holds the date and count, or is zero if the text does not end like a number. The office result is the
-// normalised text before the date, here "soh29". Pass it to [FitsOffice].
+// The first result is the normalised text before the date, here "soh29". Pass it to [FitsOffice]. The second holds the
+// date and count, or is zero if the text does not end like a number.
 func ParsePrintedNumber(typed string) (office string, end store.Number) {
 	groups := printedEnd.FindStringSubmatch(typed)
 	if groups == nil {
@@ -64,9 +67,11 @@ func ParsePrintedNumber(typed string) (office string, end store.Number) {
 	return i18n.Fold(before), end
 }
 
-// FitsOffice reports whether the start of a typed case number matches an office's code. The office parameter is that
-// start, as normalised by [ParsePrintedNumber]. It may begin with a label such as "so" (Vietnamese for "number"), and
-// it may give only the end of the code. For example, "soh2912", "12" and "" all fit "H29.12".
+// FitsOffice reports whether a case number that a user typed may belong to the office with the given code.
+//
+// A printed case number starts with its office's code. The first argument is what the user typed for that part, as
+// normalised by [ParsePrintedNumber]. It may be only the end of the code, or start with a label such as "so"
+// (Vietnamese for "number"). For example, "soh2912", "12" and "" all fit "H29.12".
 func FitsOffice(office, code string) bool {
 	return slices.ContainsFunc(numberLabels, func(label string) bool {
 		return strings.HasSuffix(i18n.Fold(code), strings.TrimPrefix(office, label))
@@ -82,11 +87,14 @@ func ReceiptKey(typed string) string {
 }
 
 // CasesOnReceipt returns the cases that match the number on an applicant's receipt, as the applicant has typed it. The
-// calling code must then compare the receipt's secret access code with that of each case.
+// caller must then compare the receipt's secret access code with that of each case.
 //
-// Two rules limit the guessing of access codes. A number without its office prefix must match exactly one case, so that
-// one guess is not tried against many cases. A case cannot be named by its client-chosen key, because that would bypass
-// the rate limit on its number.
+// Two rules limit the guessing of access codes:
+//
+//   - If the applicant omits the number's prefix, which identifies the office, the rest must match exactly one case.
+//     Otherwise one guess could be tried against many cases.
+//   - Guesses are rate-limited per case number. A client can also give a case a key of its own choosing, but such keys
+//     are not accepted here, because they would bypass that limit.
 func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]store.Key, error) {
 	ref := strings.TrimSpace(typed)
 	byNumber, err := f.visibleMatches(ctx, f.casesByNumber, ref, "")
@@ -99,9 +107,9 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]store.Key,
 	return f.casesByLooseNumber(ctx, typed)
 }
 
-// casesByLooseNumber returns the cases that match a number which was copied inexactly from a receipt. The number may
-// have different punctuation, or a label in front. It may also lack the office's code, provided that only one case has
-// its date and count.
+// casesByLooseNumber finds cases by a number that was copied inexactly from a receipt. A full number, such as
+// "H29.12-261201-0001", consists of an office's code, a date and a count within that day. The copy may have different
+// punctuation, or a label in front. It may also lack the office's code, provided that the rest matches only one case.
 func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]store.Key, error) {
 	office, end := splitReceiptNumber(typed)
 	if len(end) < dayAndCountLength { // the count alone recurs every day, so it cannot identify a receipt

@@ -28,22 +28,23 @@ type Application struct {
 // original case cannot be read, its receipt no longer works, and First returns a later case.
 func (a Application) First() txn.StoredCase { return a.Cases[0] }
 
-// Current returns the application's latest case. This can be a case that was transferred away, if its continuation has
-// not arrived yet or cannot be read.
+// Current returns the application's latest case. Transferring an application opens a new case in another district. If
+// that case does not exist yet or cannot be read, Current returns the case that was transferred.
 func (a Application) Current() txn.StoredCase { return a.Cases[len(a.Cases)-1] }
 
 // Former returns the cases before the current one, in a new slice.
 func (a Application) Former() []txn.StoredCase { return slices.Clone(a.Cases[:len(a.Cases)-1]) }
 
-// Origin returns where, when and how the application was filed. It uses the first case, because later cases did not
-// record this before edition 6 of the engine's rules.
+// Origin returns where, when and how the application was filed. An application can have several cases, for example
+// after a transfer. Origin reads the first, because before edition 6 of the engine's rules only the first case recorded
+// these details.
 func (a Application) Origin() journal.Origin { return a.First().Application(a.First().Number) }
 
 // ApplicationOf returns the application to which a case belongs: the case itself, and the earlier and later cases that
 // are linked to it by transfers and replacements. It does not check permissions.
 //
-// The result is marked as incomplete if the district that sent its first case is unreachable. It is also incomplete if
-// its last case was transferred, because the next case could then not be read.
+// The result is marked as incomplete if a transfer cannot be followed, either back to an unreachable district or
+// forward to a case that cannot be read.
 func (s *Snapshot) ApplicationOf(ctx context.Context, stored txn.StoredCase) (Application, error) {
 	cases, err := s.Onward(ctx, stored, HasOrigin)
 	if err != nil {
@@ -81,12 +82,12 @@ func (s *Snapshot) ApplicationAt(ctx context.Context, key store.Key) (Applicatio
 	return s.ApplicationOf(ctx, stored)
 }
 
-// Replacement reports whether follower, a later case that refers to a voided case, takes the voided case's place.
-// [Snapshot.Onward] uses it to choose which case to follow.
+// Replacement reports whether a later case takes the place of a voided case. Several later cases can refer to one
+// voided case, and [Snapshot.Onward] uses a Replacement to choose among them.
 type Replacement func(voided, follower *casefile.Case) bool
 
-// HasOrigin reports whether follower continues the application of an earlier case. If so, the applicant's receipt and
-// login also give access to follower. HasOrigin is the usual [Replacement] function.
+// HasOrigin reports whether its second argument is a case that continues an earlier case's application. If so, the
+// applicant's original receipt and login also give access to that case. HasOrigin is the usual [Replacement] function.
 func HasOrigin(_, follower *casefile.Case) bool { return follower.Origin.Case != "" }
 
 // Onward returns the given case, followed by the later cases that continue it, in order. It follows transfers to other
@@ -181,8 +182,8 @@ func (s *Source) followersOf(ctx context.Context, key store.Key) ([]store.Key, e
 // previousCase returns the case that comes before the given case in the same application. That is the case from which
 // it was transferred, or the voided case that it replaces.
 //
-// The found result is true only if the previous case also links forward to the given case. Reopening the previous case,
-// or restoring a backup, can break that link.
+// It reports true only if the previous case also links forward to the given case. Reopening the previous case, or
+// restoring a backup, can break that link.
 func (s *Snapshot) previousCase(
 	ctx context.Context, later txn.StoredCase,
 ) (previous txn.StoredCase, found bool, err error) {
@@ -215,8 +216,8 @@ func (s *Snapshot) replacedCase(ctx context.Context, replacement txn.StoredCase)
 }
 
 // linkedCase loads an earlier or later case of the same application, possibly from another district. If that case is
-// missing, damaged or unreachable, found is false and there is no error, so that one district's failure does not affect
-// another.
+// missing, damaged or unreachable, linkedCase returns false and no error, so that one district's failure does not
+// affect another.
 func (s *Snapshot) linkedCase(ctx context.Context, ref journal.CaseRef) (_ txn.StoredCase, found bool, _ error) {
 	if !s.Answers(ctx, ref.District) {
 		return txn.StoredCase{}, false, nil

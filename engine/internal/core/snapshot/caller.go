@@ -46,7 +46,7 @@ func (c Caller) Person() string {
 // Covers reports whether the calling service (an external program) may work with cases of the named procedure.
 // c.Service must not be nil. A confidential procedure is never covered.
 //
-// Permission for a procedure also covers its requests, the child cases that it sends to other offices.
+// Permission for a procedure also covers the child cases that carry its requests to other offices.
 func (c Caller) Covers(name string, isConfidential bool) bool {
 	parent, _ := procedure.SplitRequest(name)
 	isNamed := slices.Contains(c.Service.Procedures, name) || slices.Contains(c.Service.Procedures, parent)

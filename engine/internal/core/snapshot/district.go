@@ -60,7 +60,8 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 
 	district.Names, err = s.Districts.DisplayNames(ctx, name)
 	if err != nil {
-		// The response to a committed command sets NamesAreOptional, because the command must not seem to have failed.
+		// If a command has already been committed, an error here would make it seem to have failed. The caller then
+		// sets NamesAreOptional.
 		if !s.NamesAreOptional {
 			return nil, err
 		}
@@ -208,8 +209,8 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 	return described.UnitTitle(unit) + " (" + districtTitle + ")", nil
 }
 
-// History describes changes to a district's configuration for display, with titles in place of ids. The runs parameter
-// lists the procedures that the district runs, which supply some of the titles.
+// History describes changes to a district's configuration for display, with titles in place of ids. The last argument
+// lists the district's procedures, which supply some of the titles.
 func (s *Snapshot) History(
 	ctx context.Context, district *presenter.District, changes []configlog.Change, runs []*source.Summary,
 ) (adminview.ConfigLogHistory, error) {
@@ -252,8 +253,8 @@ type cachedDistrict struct {
 	runs      []*source.Summary
 }
 
-// CachedResponse returns the part of a district's description that is the same for all callers. The runs parameter
-// lists the procedures that the district runs.
+// CachedResponse returns the part of a district's description that is the same for all callers. The last argument lists
+// the district's procedures.
 //
 // Every web page needs this description, and it grows with the number of procedures. It is therefore cached until the
 // district's configuration log, display names or procedures change.

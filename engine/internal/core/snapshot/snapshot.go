@@ -49,8 +49,8 @@ func New(scope Scope) Snapshot {
 	}
 }
 
-// Project prepares the snapshot for a read-only query. The snapshot then shows the data as of s.RewoundTo, or as of now
-// if that is zero. The below parameter is the store to read.
+// Project prepares the snapshot for a read-only query of the given store. The snapshot then shows the data as of
+// s.RewoundTo, or as of now if that is zero.
 //
 // Background work may lag, so that a timer has expired but is not recorded yet. The snapshot applies such work as cases
 // are read, in an in-memory overlay. Nothing is written to the store.
@@ -69,9 +69,8 @@ func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 	s.Source = s.over(overlay.NewOverlay(below, s.At, isPast), isPast)
 	s.projector = node.NewProjector(s.Node, s.At, isPast)
 
-	// The result is not needed here. Reading where the district's logs end tells the cache whether its copy of the
-	// configuration log is current, which saves the query from reading that log again. The district is "" only for the
-	// operator.
+	// Call Logs only for its side effect: it tells the cache whether the district's cached configuration is current,
+	// which saves reading that again. The district is "" only for the operator.
 	if district := cmp.Or(s.Within, s.Who.District); district != "" {
 		_, err = s.Node.Districts.Logs(ctx, district)
 	}
@@ -129,9 +128,8 @@ func (s *Snapshot) ForLookup() *Source {
 	return s.Source
 }
 
-// BackupInfo reports whether the store is an untouched backup, one that nothing has written to since it was made. If
-// so, the result describes the backup. Otherwise the result's At field is zero. The result is cached for the rest of
-// the call.
+// BackupInfo returns the details of the backup, if the store is a backup that has not been written to since it was
+// made. Otherwise the result's At field is zero. The result is cached in s.
 func (s *Snapshot) BackupInfo(ctx context.Context) (store.Copy, error) {
 	if s.copyInfo == nil {
 		info, err := storecopy.CopyInfo(ctx, s.Config.Store)

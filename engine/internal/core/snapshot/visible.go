@@ -80,9 +80,9 @@ func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
 	return append([]string{home}, org.Continues()...), nil
 }
 
-// logsWithPost filters logs, in place, to the districts in which the calling officer has a position. These are the
-// officer's own district, any district that has made them its auditor or administrator, and the districts merged into
-// these.
+// logsWithPost filters a list of districts in place, keeping those in which the calling officer has a position. These
+// are the officer's own district, any district that has made them its auditor or administrator, and the districts
+// merged into these.
 //
 // It also removes from s.missing the unreachable districts in which the officer is known to have no position.
 func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
@@ -146,7 +146,8 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	}
 	for _, meta := range metadata {
 		lineage := append([]string{meta.District}, meta.Continues...)
-		// The unreachable district may be the one that absorbed the others. Only their metadata then shows the merger.
+		// Also check the district that absorbed this one. That district gets no iteration of its own if it is
+		// unreachable.
 		if meta.ContinuedBy != "" {
 			lineage = append(lineage, meta.ContinuedBy)
 		}
@@ -162,7 +163,7 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 // districts merged into it. If district is "", they are all the districts to which the caller has access; see
 // [Snapshot.VisibleLogs].
 //
-// The from parameter selects the view of the store, past or present, that decides which districts exist.
+// Districts are looked up in the given Source, which may show the past or the present.
 func (s *Snapshot) LogsInScope(ctx context.Context, from *Source, district string) ([]string, error) {
 	if district != "" {
 		return from.Districts.Logs(ctx, district)
@@ -201,8 +202,8 @@ func (s *Snapshot) addMissing(districts ...string) {
 // MissingDistricts returns the districts that the response omits because they were unreachable during this call, sorted
 // by id.
 func (s *Snapshot) MissingDistricts() view.Missing {
-	// The projector may also have found unreachable districts while bringing cases up to the query's time. Only Project
-	// sets a projector.
+	// A query applies expired timers in memory (s.projector), and may have found more unreachable districts while doing
+	// so.
 	if s.projector != nil {
 		s.addMissing(s.projector.Missing()...)
 	}
@@ -213,8 +214,8 @@ func (s *Snapshot) MissingDistricts() view.Missing {
 			continue
 		}
 
-		// If merged districts are missing together, name only the district that absorbed the others. last is nil if
-		// this engine has never read the district, which is then always named.
+		// If a district and the one that absorbed it are both unreachable, name only the latter. The merger is unknown
+		// if this engine has never read the district (nil metadata).
 		last := s.Today.Node.ConfigLogs.LastMetadata(name)
 		if last != nil && s.missing[last.ContinuedBy] {
 			continue

@@ -120,8 +120,10 @@ func (m *Machines) CopyFrom(other *Machines) {
 }
 
 // StartFrom replaces this catalogue's cache with a copy of another catalogue's cache. It is used for a dry run, so that
-// the procedures need not be read and compiled again. This catalogue's store must list the other store's procedure
-// files first, and in the same order, as an in-memory layer over that store does.
+// the procedures need not be read and compiled again.
+//
+// The list of procedure files in this catalogue's store must begin with the other store's list. An in-memory layer over
+// the other store meets this requirement.
 func (m *Machines) StartFrom(other *Machines) {
 	from := other.cache.Load()
 	from.mu.RLock()
@@ -222,9 +224,8 @@ func (m *Machines) cacheByTexts(rulesHash, textsHash string, find func() (Publis
 	return found, nil
 }
 
-// compileWithTexts compiles a procedure version with an earlier edition of its display texts (titles and labels). The
-// latest parameter is that version with its newest texts, and textsHash identifies the wanted edition. If none of the
-// stored files has that edition, the version is returned with its newest texts.
+// compileWithTexts compiles the given procedure version with an earlier wording of its titles and labels. It searches
+// the stored files for the wording that textsHash identifies. If none has it, the given version is returned unchanged.
 func compileWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
 	for i, def := range all {
 		if def.RulesHash == latest.RulesHash && def.TextsHash == textsHash {
@@ -247,8 +248,8 @@ func (m *Machines) Pinned(ctx context.Context, e *journal.Entry) (Published, err
 	if opening := e.Opening; opening != nil {
 		return m.pinned(ctx, Version{Name: opening.Procedure, Number: opening.Version}, e.Pins(), e.TextsHash())
 	}
-	// The hashes are enough here. The name is needed only for a procedure that is defined inside its parent's file, and
-	// a case of such a procedure never migrates.
+	// This entry is a migration, so look up the version by its hashes alone. That would not find a child procedure that
+	// is defined inside its parent's file, but cases of such procedures never migrate.
 	return m.WithTexts(ctx, e.Pins(), e.TextsHash())
 }
 
@@ -272,8 +273,8 @@ func (m *Machines) pinned(ctx context.Context, version Version, rulesHash, texts
 }
 
 // LatestOf returns the procedure version that a case runs under, with the latest wording of its titles and labels.
-// [Machines.Of] uses the wording that the case recorded instead. Unlike [Machines.Get], LatestOf also works for a
-// request, a child case whose procedure is defined inside its parent's file.
+// [Machines.Of] uses the wording that the case recorded instead. Unlike [Machines.Get], LatestOf also works for a child
+// case whose procedure is defined inside its parent's file.
 func (m *Machines) LatestOf(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
 	if version := (Version{Name: c.Procedure, Number: c.Version}); version.isRequest() {
 		return m.latestRequest(ctx, version, c.RulesHash)
@@ -349,9 +350,10 @@ func compile(all []store.Definition, i int) (Published, error) {
 	return Published{Machine: machine, Definition: def, Warnings: diags}, diags.Err()
 }
 
-// Find returns the procedure version with the given name and number, or store.ErrNotFound. It also finds the procedure
-// of a request, a child case whose procedure is defined inside its parent's file. Such a procedure is named
-// PARENT--CHILD, and has the parent's version number.
+// Find returns the procedure version with the given name and number, or store.ErrNotFound.
+//
+// A procedure's file can also define sub-procedures, which are called requests. To find one, pass a name of the form
+// PARENT--CHILD and the parent's version number.
 func (m *Machines) Find(ctx context.Context, name string, number int) (Published, error) {
 	if parentName, child := procedure.SplitRequest(name); child != "" {
 		parent, err := m.Find(ctx, parentName, number)

@@ -35,15 +35,15 @@ func (e *LockedError) Text() i18n.Text {
 }
 
 // Prepare is the first half of publishing procedure files: it compiles them, but stores nothing. It returns the
-// compiled procedures in the same order as the files. The returned put function stores them atomically, together with
-// their children (the procedures of the child cases that they open).
+// compiled procedures in the same order as the files. It also returns a function that stores them atomically, together
+// with their children (the procedures of the child cases that they open).
 //
-// A child's file is searched for in these places, in order. Either function may be nil.
+// A child's file is searched for in these places, in order:
 //
-//   - The given files.
-//   - The local function, which typically searches the folders of those files.
-//   - The store.
-//   - The shipped function, which supplies the procedures that come with the application.
+//   - the given files;
+//   - the first Lookup, if not nil, which typically searches the folders of those files;
+//   - the store;
+//   - the second Lookup, if not nil, which supplies the built-in procedures.
 //
 // If the files are invalid, the error is a *source.DuplicateError, a *LockedError or a *source.Error. The
 // knownDiagnostics argument holds problems that the caller has already found. A *source.Error lists those first.
@@ -93,8 +93,7 @@ func (m *Machines) Prepare(
 }
 
 // Check compiles a procedure file in order to lint it, and stores nothing. The procedures of its child cases are looked
-// up in the store first. The shipped argument is the fallback, and supplies the procedures that come with the
-// application.
+// up in the store, and then with the given Lookup, which supplies the built-in procedures.
 //
 // Problems in the file are returned in the result's Warnings, not as an error. If the file does not compile, the
 // result's Machine is nil.
@@ -133,16 +132,16 @@ func (m *Machines) alreadyPublished(files []source.File) []Published {
 	return found
 }
 
-// maxKeptCompiled is the largest number of procedures published together that are kept in the cache in compiled form. A
-// larger batch is probably a whole catalogue, in which few procedures will have a case soon.
+// maxKeptCompiled limits caching when procedures are published. If a batch has more procedures than this, their
+// compiled forms are not cached. Such a batch is probably a whole catalogue, of which little will be used soon.
 const maxKeptCompiled = 100
 
-// put stores the procedures that [Machines.Prepare] has compiled, and caches them. Of a batch larger than
-// maxKeptCompiled it caches only the summaries, because few of those procedures will be used soon. It returns a
-// *LockedError if someone has meanwhile published one of the same versions with different rules.
+// put stores the procedures that [Machines.Prepare] has compiled, and caches them. If there are more than
+// maxKeptCompiled, it caches only their summaries. It returns a *LockedError if someone has meanwhile published one of
+// the same versions with different rules.
 //
-// The cache argument must be the cache that was current when Prepare began. If the database has been restored since,
-// the results then go into the discarded cache, and not into the new one.
+// Pass the cache that was current when Prepare began. Restoring the database replaces the cache, and results from
+// before a restore must not enter the new one.
 func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) error {
 	err := m.store.PutDefinitions(ctx, pub.pending)
 	if errors.Is(err, store.ErrConflict) {
@@ -168,9 +167,8 @@ func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) erro
 	return nil
 }
 
-// checkLocked enforces that the rules of a published procedure version never change. The all slice holds the stored
-// definitions, and the put slice holds the new definitions. It returns a *LockedError if a new definition gives
-// different rules for a stored version.
+// checkLocked enforces that the rules of a published procedure version never change. It takes the stored definitions
+// and the new ones, and returns a *LockedError if a new definition gives different rules for a stored version.
 func checkLocked(all, put []store.Definition) error {
 	for _, def := range put {
 		if slices.ContainsFunc(all, def.Contradicts) {
@@ -181,8 +179,8 @@ func checkLocked(all, put []store.Definition) error {
 }
 
 // publication holds the working state of one call to [Machines.Prepare], which compiles a batch of procedure files and
-// collects the definitions to store. The existing field holds the definitions that are already in the store. The lookup
-// function finds a child procedure's file by name.
+// collects the definitions to store. Definitions that are already stored are in publication.existing, and
+// publication.lookup finds a child procedure's file by name.
 type publication struct {
 	existing    []store.Definition
 	parsed      sync.Map // file content → func() *source.Parsed

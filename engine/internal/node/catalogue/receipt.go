@@ -10,14 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// VersionAt chooses the procedure version under which a district handles an application. The state argument is the
-// district's configuration, and the receipt argument is when the application was received. The result is the version
-// that the district ran at that time, even if it has since been replaced or abolished. There are two exceptions:
+// VersionAt chooses the version of the named procedure for an application that a district received at the given time.
+// The state argument is the district's configuration. The result is the version that the district ran at that time,
+// even if it has since been replaced or abolished. There are two exceptions:
 //
-//   - The district ran no version then, or later withdrew or rolled back that version as faulty. VersionAt takes the
-//     next sound version that the district adopted, or returns nil if there is none.
-//   - The chosen version was not yet legally in force on the date of receipt. VersionAt prefers another sound version
-//     of the district that was in force, trying older versions first.
+//   - If the district ran no version then, or later withdrew that version as faulty or rolled it back, the district's
+//     next usable version is chosen. The result is nil if there is none.
+//   - If the chosen version was not yet legally valid on that date, one that was valid is preferred. The district's
+//     older versions are tried first.
 func (m *Machines) VersionAt(
 	ctx context.Context, state *configlog.State, name string, receipt time.Time,
 ) (*procedure.Machine, error) {

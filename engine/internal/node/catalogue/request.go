@@ -84,12 +84,11 @@ func (m *Machines) requestWithTexts(
 	})
 }
 
-// deriveWithTexts returns the procedure of a request (a child case that asks another office for work) with an earlier
-// wording of its display texts. The latest argument is that procedure with its current wording. The textsHash argument
-// identifies the wording that is wanted.
+// deriveWithTexts returns a request's procedure with older titles and labels, namely the wording that textsHash
+// identifies. A request is a child case that asks another office for work.
 //
 // A request's procedure is generated from its parent's, so deriveWithTexts tries each stored wording of the parent in
-// turn. If none matches, it returns the current wording.
+// turn. If none matches, it returns the given procedure unchanged.
 func deriveWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
 	parentName, child := procedure.SplitRequest(latest.Name)
 	// A version is stored once for each wording. Compile each of them, because a request's texts hash is known only

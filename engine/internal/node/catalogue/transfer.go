@@ -8,12 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ToTransfer selects the procedure definitions to copy when districts are copied to another store. The all slice holds
-// this store's definitions, in order of publication. The existing slice holds the destination's definitions. The
-// isNeeded set holds the versions that the districts use.
+// ToTransfer selects the procedure definitions to copy when districts are copied to another store. It takes this
+// store's definitions in order of publication, the destination's definitions, and the set of versions that the
+// districts use.
 //
-// The result has the needed versions and their child procedures, which are also added to isNeeded. A definition is
-// omitted if the destination already has its rules, even with different wording.
+// The result has those versions and their child procedures, which are also added to isNeeded. A definition is omitted
+// if the destination already has its rules, even with different wording.
 //
 // It returns a *LockedError if a definition conflicts with a version in the destination, or would compile to different
 // rules there.
@@ -38,8 +38,7 @@ func (m *Machines) ToTransfer(
 		if err != nil {
 			return nil, err
 		}
-		// A definition is compiled against the highest version of each child that was published before it. Marking all
-		// earlier versions includes that version.
+		// The parent was compiled against child versions that were published before it, so copy all of those too.
 		markChildren(isNeeded, machine, all[:i])
 	}
 	slices.Reverse(wanted)
@@ -57,11 +56,8 @@ func (m *Machines) ToTransfer(
 	return wanted, nil
 }
 
-// markChildren finds the procedures that machine opens as child cases, and adds them to the isNeeded set. They are then
-// copied to another store along with their parent.
-//
-// The earlier argument holds the definitions that were published before the parent. Every version of a child among
-// those definitions is added.
+// markChildren adds a procedure's child procedures to isNeeded, the set of versions to copy to another store. The last
+// argument holds the definitions that were published before the parent. Every version of a child among them is added.
 func markChildren(isNeeded map[Version]bool, machine *procedure.Machine, earlier []store.Definition) {
 	for _, child := range childProcedures(machine) {
 		for _, def := range earlier {
@@ -75,8 +71,8 @@ func markChildren(isNeeded map[Version]bool, machine *procedure.Machine, earlier
 // checkSameRules checks that copying procedures to another store does not change their rules. The rules can change if
 // the destination has a different version of a child procedure.
 //
-// The existing slice holds the destination's definitions, and the added slice holds the definitions to copy. It returns
-// a *LockedError for the first added definition that would not compile to the same rules.
+// It takes the destination's definitions and the definitions to copy. It returns a *LockedError for the first copied
+// definition that would not compile to the same rules.
 func checkSameRules(existing, added []store.Definition) error {
 	together := slices.Concat(existing, added)
 	for i, def := range added {

@@ -73,9 +73,10 @@ func New(config Config) *Clock {
 	}
 }
 
-// Of returns a new Clock with the same settings that reads from a different store. It is needed just after the database
-// server has been restarted or replaced. The usual store is blocked until the engine has checked for lost data, and
-// that check uses a temporary store.
+// Of returns a new Clock with the same settings that reads from a different store.
+//
+// After the database server is restarted or replaced, the engine blocks its usual store while it checks for lost data.
+// That check uses a temporary store, and needs a Clock for it.
 //
 // The new Clock shares no caches with c, and has no Config.WhenTrusted callback.
 func (c *Clock) Of(s store.Store) *Clock {

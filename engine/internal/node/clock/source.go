@@ -94,8 +94,8 @@ func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 
 // refresh reads the database server's clock and caches the result. Only one goroutine reads at a time.
 //
-// The old argument is the caller's cached reading, or nil if there is none yet. If old has not expired, refresh returns
-// it instead of waiting for another goroutine or reporting a failed read.
+// The caller passes its cached reading, or nil if there is none yet. If that reading has not expired, refresh falls
+// back on it when another goroutine is already reading the clock, or when the read fails.
 func (s *source) refresh(ctx context.Context, old *reading) (*reading, error) {
 	oldIsUsable := old != nil && time.Since(old.received) < expireAfter
 	if !oldIsUsable {

@@ -65,11 +65,9 @@ func IsUntrusted(err error) bool {
 	return ok
 }
 
-// anchor predicts what the system clock should show, so that a jump can be detected. It pairs a trusted time with
-// simultaneous readings of two monotonic clocks, which are unaffected when someone sets the system clock.
-//
-// The field named at is the trusted time. The uptime field is a reading of a clock that keeps running while the machine
-// sleeps.
+// anchor predicts what the system clock should show, so that a jump can be detected. It holds a trusted time, followed
+// by the readings of two monotonic clocks at that moment. Setting the system clock affects neither of them. The uptime
+// clock keeps running even while the machine sleeps.
 type anchor struct {
 	at     time.Time
 	set    time.Time // a reading of Go's monotonic clock, which may stop during sleep
@@ -87,8 +85,8 @@ func (a anchor) now() time.Time {
 // explains reports whether a reading of the system clock is within MaxJump of the expected time. A false result means
 // that the clock has jumped.
 //
-// The expected time is a.at plus the time that has elapsed since. The machine may have slept in between, so the elapsed
-// time is measured both with and without sleep. A match with either is enough.
+// The expected time is the time recorded in the anchor, plus the anchor's age. The machine may have slept meanwhile, so
+// the age is measured both with and without sleep. A match with either is enough.
 func (a anchor) explains(seen time.Time) bool {
 	isNear := func(expected time.Time) bool { return seen.Sub(expected).Abs() < MaxJump }
 	withoutSleep := a.at.Add(time.Since(a.set))
@@ -113,15 +111,16 @@ const (
 	witnessed // trusted without more checks, because it agrees with a database server on another machine
 )
 
-// checkTrust checks that seen, a reading of the system clock, is plausible. It returns an *UntrustedClockError if the
-// clock has jumped or was implausible at startup, and has not been corrected or confirmed since. Other errors come from
+// checkTrust checks that a reading of the system clock is plausible. It returns an *UntrustedClockError if the clock
+// has jumped or was implausible at startup, and has not been corrected or confirmed since. Other errors come from
 // reading the store.
 func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
 
-	// Every reading is checked, so take only the read lock in the usual case. The state witnessed means that a database
-	// server on another machine shows the same time, which is proof enough. In the state trusting, the reading must
-	// match the time that the anchor predicts from the last trusted reading.
+	// Every reading is checked, so take only the read lock in the two usual situations:
+	//
+	//   - A database server on another machine shows the same time ("witnessed").
+	//   - The clock was trusted before, and has advanced as expected since then.
 	trust.mu.RLock()
 	isTrusted := trust.state == witnessed || (trust.state == trusting && trust.anchor.explains(seen))
 	trust.mu.RUnlock()
@@ -141,13 +140,12 @@ func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 	return nil
 }
 
-// judge decides whether to trust the system clock, and records the verdict in c.trust.state. The seen argument is the
-// clock's current reading. An error means only that the store could not be read. The caller must hold c.trust.mu for
-// writing.
+// judge decides whether to trust the given reading of the system clock, and records the verdict in c.trust.state. An
+// error means only that the store could not be read. The caller must hold c.trust.mu for writing.
 func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
-	// Try to decide without reading the saved time. That is impossible in the state untrustedAtStart, because the node
-	// has had no trusted reading from which to predict the time.
+	// Try to decide without reading the last trusted time from the store. A clock that has been untrusted since startup
+	// is not handled here, because there is no earlier trusted reading to compare it with.
 	switch trust.state {
 	case witnessed: // another goroutine has just found that the clock agrees with a remote database server
 		return nil
@@ -164,8 +162,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		// is on another machine, two independent clocks agree, and no more evidence is needed.
 		if c.source.wall != nil {
 			isElsewhere, err := c.source.wall.IsElsewhere(ctx)
-			// If the store has reported that the server is elsewhere, believe it even if the call also returned an
-			// error. Only the current reading then fails.
+			// The store may answer true together with an error. Remember the answer for later checks, and fail only
+			// this one.
 			if isElsewhere {
 				trust.state = witnessed
 				return err
@@ -186,8 +184,8 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	return c.judgeByStore(ctx, seen)
 }
 
-// judgeByStore decides whether to trust the system clock, by comparing it with the last trusted time in the store. The
-// seen argument is the clock's current reading.
+// judgeByStore decides whether to trust the system clock, by comparing the given clock reading with the last trusted
+// time in the store.
 //
 // It is called at startup, and periodically while the clock is untrusted. It updates c.trust, so the caller must hold
 // c.trust.mu for writing.
@@ -199,9 +197,9 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	}
 	trust.checkedAt = time.Now()
 
-	// Trust a reading that is close to the last trusted time. That happens when someone has confirmed the clock, or
-	// when another node trusts the same time. This does not apply if a jump is recorded: a clock that was set back by
-	// ten minutes soon reaches the last trusted time again, but is still wrong.
+	// Trust a reading that is close to the last trusted time. The two are close when someone has confirmed the clock,
+	// or when another node trusts the same time. After a recorded clock jump, being close is not enough: a clock that
+	// was set back by ten minutes soon reaches the last trusted time again, but is still wrong.
 	isTrusted := item.JumpedTo.IsZero() && seen.Sub(item.At).Abs() < MaxJump
 
 	// A larger gap may be downtime, unless this process has seen the clock jump.
@@ -281,14 +279,14 @@ func (c *Clock) readTrustBytes(ctx context.Context, someAreMissing bool) ([]byte
 	return value, err
 }
 
-// mayStart reports whether a starting process may trust its system clock. The seen argument is the clock's reading, and
-// the item argument holds the last trusted time from the store. The clock is rejected in these situations:
+// mayStart reports whether a starting process may trust the given reading of its system clock. It compares the reading
+// with item.At, the last trusted time in the store, and rejects the clock in these situations:
 //
 //   - It is behind the last trusted time by MaxJump or more.
 //   - A running node saw it jump forwards, and it has not been set back.
 //   - It is more than maxDowntime working days ahead of the last trusted time, or the calendar cannot count those days.
 //
-// The argument named last is the most recently written district. Its calendar defines the working days.
+// Working days are counted in the calendar of the given district.
 func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, last store.District) (bool, error) {
 	if item.At.IsZero() {
 		return true, nil // an empty store has nothing to compare with
@@ -324,8 +322,8 @@ func (c *Clock) writeTrust(ctx context.Context, item trustItem) error {
 	return kv.Clock.Put(ctx, c.store, kv.WholeStore, "", item)
 }
 
-// Trust records someone's confirmation that the system clock is right. It is needed when a correct clock has been
-// rejected, for example after a long downtime. The seen argument is the reading that was confirmed.
+// Trust records someone's confirmation that the system clock was right when it showed the given time. It is needed when
+// a correct clock has been rejected, for example after a long downtime.
 //
 // The confirmation is saved in the store, so other nodes also accept commands again if their clocks agree.
 func (c *Clock) Trust(ctx context.Context, seen time.Time) error {

@@ -104,8 +104,8 @@ type Log struct {
 	// End is the position of the last entry. Delivered is the position up to which messages between cases have been
 	// delivered. Summarised is the position up to which the case summaries for lists and reports have been updated.
 	End, Delivered, Summarised int64
-	// Renewed is a position in a different log, the district's configuration log. All case summaries take account of
-	// the configuration changes up to that position. Renewed is 0 if some summaries may still be from an older release
-	// of the engine.
+	// Renewed is a position in the district's configuration log, which is separate from the log of journal entries. All
+	// case summaries reflect the configuration changes up to that position. It is 0 if some summaries may have been
+	// computed by an older release of the engine.
 	Renewed int64
 }

@@ -123,8 +123,8 @@ func (l *Lease) Run(ctx context.Context, steps Steps) (wasHeld bool, err error) 
 	return true, err
 }
 
-// loadAndWork calls s.Load, and then runs s.Work while another goroutine keeps renewing the lease. Each renewal
-// postpones lapse, the timer that fires when the lease expires. A failed renewal cancels ctx through stop.
+// loadAndWork calls s.Load, and then runs s.Work while another goroutine keeps renewing the lease. The given timer
+// fires when the lease expires, and each renewal resets it. A failed renewal cancels ctx by calling stop(err).
 //
 // It returns the error from s.Load, or else the cause of ctx's cancellation, if any.
 func (s Steps) loadAndWork(
@@ -151,8 +151,8 @@ func (s Steps) loadAndWork(
 	return context.Cause(ctx)
 }
 
-// keepRenewing calls renew several times per lease period, until the ended channel is closed or renew fails. After each
-// successful renewal it resets lapse, the timer that fires when the lease expires.
+// keepRenewing renews a lease several times per lease period, until the given channel is closed or a renewal fails.
+// After each successful renewal it resets the given timer, which fires when the lease expires.
 func keepRenewing(
 	ctx context.Context, period time.Duration, ended <-chan struct{}, lapse *time.Timer,
 	renew func(context.Context) error,
@@ -205,11 +205,11 @@ func (ls Leases) Among(cursors map[string]int64, district, subscription string) 
 	}
 }
 
-// Exclusively calls work while holding the named lease in a district, so that only one node runs the task at a time.
-// The context passed to work is cancelled if the lease is lost.
+// Exclusively calls the given function while holding the named lease in a district, so that only one node runs the task
+// at a time. The function's context is cancelled if the lease is lost.
 //
-// If work was called, isDone is true and err is the error from work. If another live node holds the lease, Exclusively
-// returns false and nil. Finding that out can take up to one lease period.
+// If the function was called, Exclusively returns true and the function's error. If another live node holds the lease,
+// it returns false and nil. Finding that out can take up to one lease period.
 func (ls Leases) Exclusively(
 	ctx context.Context, district, name string, work func(context.Context) error,
 ) (isDone bool, err error) {

@@ -28,11 +28,9 @@ type logRange struct {
 }
 
 // AddOwn remembers a commit made by this node, so that the log's reader need not fetch it from the store. The commit
-// occupies the log positions first to last, inclusive. The records slice holds only those of its entries that the
-// reader must process, and may be empty.
+// occupies the log positions [first, last]. Pass only the records that the reader must process, which may be none.
 //
-// AddOwn does nothing before the first call to [Progress.AdvanceTo], so a node that runs no background work remembers
-// no commits.
+// AddOwn does nothing until a reader has started and called [Progress.AdvanceTo].
 func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -49,11 +47,10 @@ func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 	p.skipEmptyRanges()
 }
 
-// ownAfter returns the next unprocessed log records after the given position, as far as they are available in memory. A
-// node keeps its own commits in memory, so that it need not read them back. ownAfter stops at the first commit that is
-// not in memory.
+// ownAfter returns the unprocessed log records that follow the given position, without reading the store. It takes them
+// from this node's own commits, which are kept in memory, and stops at the first commit that is missing.
 //
-// The result named last is the end of the commits that were found. The caller continues reading the store from there.
+// The second result is the position reached. The caller continues reading the store from there.
 func (p *Progress) ownAfter(position int64) (records []store.Record, last int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -69,12 +66,12 @@ func (p *Progress) ownAfter(position int64) (records []store.Record, last int64)
 	}
 }
 
-// HasGap reports whether there is a hole in the commits that this node keeps in memory. The node's concurrent commits
-// can be reported out of order, so a later one may be in memory before an earlier one. The caller may then wait briefly
-// for the hole to be filled, instead of reading the store.
+// HasGap looks for a hole in the commits that this node has made and kept in memory. It reports whether an unprocessed
+// commit in the log range (position, end] is missing, although the kept commits reach the end of that range. For
+// example, it is true for (10, 13] if 11 and 13 are in memory but 12 is not.
 //
-// HasGap examines the log positions in the range (position, end]. It returns false unless the commits in memory reach
-// the end of that range.
+// Concurrent commits can be added out of order, so the caller may wait briefly for the missing one instead of reading
+// the store.
 func (p *Progress) HasGap(position, end int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -89,8 +86,8 @@ func (p *Progress) HasGap(position, end int64) bool {
 	}
 }
 
-// AdvanceTo records that the log has been processed up to and including the given position. It drops the commits that
-// were kept in memory up to there. It never moves the progress backwards.
+// AdvanceTo records that the log has been processed up to and including the given position. It also drops the processed
+// entries from p's in-memory cache of recent commits. It never moves the progress backwards.
 func (p *Progress) AdvanceTo(position int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -70,22 +70,22 @@ func (r *Reader) TakeGap() bool {
 // DelayRetries keeps [Reader.CatchUp] from retrying failed records until the delay has passed.
 func (r *Reader) DelayRetries(delay time.Duration) { r.retryAt = time.Now().Add(delay) }
 
-// CatchUp passes the log's unprocessed records to handle, in batches. It starts with earlier failures that are due for
-// a retry, and then reads new records at least up to the position end. The caller is responsible for saving the cursor;
-// see [Reader.Save].
+// CatchUp passes the log's unprocessed records to a callback, in batches. It starts with earlier failures that are due
+// for a retry, and then reads new records at least up to the given position. The caller is responsible for saving the
+// cursor; see [Reader.Save].
 //
-// To have a single record retried later, handle calls [Reader.Fail]. Later records are still processed, but the cursor
-// stays before the failed record.
+// To have a single record retried later, the callback calls [Reader.Fail]. Later records are still processed, but the
+// cursor stays before the failed record.
 //
-// CatchUp stops if handle returns an error, or if another node has moved the cursor. The next call then starts again
-// from the stored cursor.
+// CatchUp stops if the callback returns an error, or if another node has moved the cursor. The next call then starts
+// again from the stored cursor.
 func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []store.Record) error) error {
 	if !r.loaded { // on the first call, or after a batch or a cursor update has failed
 		if err := r.Load(ctx); err != nil {
 			return err
 		}
-		// Set r.read, the position reached, back to the stored cursor. The failed records can be forgotten, because
-		// this reader never saves the cursor beyond one of them.
+		// Start again from the stored cursor. This reader never saves the cursor beyond a failed record, so the list of
+		// failures is no longer needed.
 		r.read = r.value
 		r.failed = nil
 	}
@@ -119,8 +119,8 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 	return errors.Join(readErr, handleErr)
 }
 
-// handlePage passes one batch of log records to handle, unless the batch is empty. If handle fails, the cursor is
-// unloaded, so that the next [Reader.CatchUp] starts again from the stored position and does not skip these records.
+// handlePage passes one batch of log records to the callback, unless the batch is empty. If the callback fails, the
+// next [Reader.CatchUp] starts again from the stored cursor, so that these records are not skipped.
 func (r *Reader) handlePage(page []store.Record, handle func(page []store.Record) error) error {
 	if len(page) == 0 {
 		return nil
@@ -164,8 +164,8 @@ func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 // Unread iterates over the log records that the reader has not read yet, and advances the reader's position as it goes.
 // It yields only the records that pass the filter given to [NewReader].
 //
-// The end argument is the log position at which reading from the store stops. This node's own commits are taken from
-// memory where possible, and may go beyond that position.
+// It stops reading from the store at the given log position. This node's own commits are taken from memory where
+// possible, and may go beyond that position.
 func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		if !r.yieldOwn(yield) {
@@ -196,9 +196,9 @@ func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 	}
 }
 
-// yieldOwn yields the next unread log records that are available in memory, because this node committed them itself. It
-// stops at the first commit that is not in memory, and advances r.read as it goes. It returns false if yield asked to
-// stop.
+// yieldOwn yields the next unread log records without querying the store. That is possible for this node's own commits,
+// which are kept in memory. It advances r.read as it goes, and stops at the first commit that is not in memory. It
+// returns false if yield asked to stop.
 func (r *Reader) yieldOwn(yield func(store.Record, error) bool) bool {
 	records, last := r.Progress.ownAfter(r.read)
 	for _, rec := range records {

@@ -44,8 +44,8 @@ type sharedPool struct {
 	pool configlog.Pool
 }
 
-// parser is shared by all nodes in the process. Each query about the past creates its own node, which would otherwise
-// parse everything again.
+// parser parses calendars and indicator sets, and caches the results for the whole process. A cache per node (engine
+// instance) would not be enough, because each query about a past time creates a temporary node.
 var parser sharedPool
 
 func (p *sharedPool) Calendar(body string) (*calendar.Calendar, i18n.Text) {
@@ -61,8 +61,7 @@ func (p *sharedPool) IndicatorSet(body string) (*finding.IndicatorSet, i18n.Text
 }
 
 // CacheTTL returns how long a node may use a cached district configuration or access token without checking the store.
-// A rapid series of requests to a database server then need not read both again each time. For an in-process store,
-// where reads are cheap, it returns 0.
+// Caching saves round trips to a database server. For an in-process store, where reads are cheap, it returns 0.
 //
 // Code that changes a configuration or a token must wait this long before it reports success. No later request can then
 // see the old value.
@@ -129,8 +128,8 @@ func (rs *ConfigLogs) read(ctx context.Context, name string, shouldCache bool) (
 	if err != nil {
 		return nil, err
 	}
-	// The cache is cleared when the database may have been rolled back. If that happened during the read, the records
-	// may not be a continuation of state, so start again.
+	// The cache is cleared when the database may have been rolled back. If that happened during the read, the new
+	// records may not follow on from the cached configuration, so start again.
 	if rs.currentCacheGeneration() != generation {
 		return rs.read(ctx, name, shouldCache)
 	}
@@ -165,7 +164,7 @@ func (rs *ConfigLogs) put(next *configlog.State, generation int) *configlog.Stat
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 
-	// The database may have been rolled back, so next may contain records that no longer exist.
+	// The database may have been rolled back, so the given configuration may contain records that no longer exist.
 	if rs.cacheGeneration != generation {
 		return next
 	}

@@ -14,13 +14,11 @@ import (
 // depend on the result. Use [ConfigLogs.Recent], which may return a slightly older result, for a query.
 type ConfigLogReader func(ctx context.Context, district string) (*configlog.State, error)
 
-// ConsentedFrom finds out when one district starts to accept child cases from another. A district takes work only from
-// districts to which it has consented, either explicitly or by being linked to them through a province or a merger.
-// ConsentedFrom returns the earliest time at which there is such consent, or the zero time if there is none.
+// ConsentedFrom returns the earliest time, at or after the given time, at which one district accepts child cases from
+// another. It returns the zero time if there is none. Pass the receiver's configuration and the sender's name.
 //
-// The asked argument is the receiving district's configuration. The asker argument names the sending district. The from
-// argument is the time at which the search starts. If the sender has been merged with other districts, consent for any
-// of them counts.
+// A district accepts work only from senders to which it has consented, either explicitly or through a link such as a
+// province or a merger. If the sender has been merged with other districts, consent for any of them counts.
 func (read ConfigLogReader) ConsentedFrom(
 	ctx context.Context, asked *configlog.State, asker string, from time.Time,
 ) (time.Time, error) {
@@ -43,9 +41,8 @@ func (read ConfigLogReader) ConsentedFrom(
 	return time.Time{}, nil
 }
 
-// AskersOf returns the ids of the officers who made a request for another office's review, and so must not answer it
-// themselves. The req argument describes the child case in which the review is done. The parent argument names the
-// district of the requesting case.
+// AskersOf returns the ids of the officers who requested a review, and so must not carry it out themselves. The review
+// is done in a child case, described by req. The string argument is the district of the parent case.
 //
 // Officer ids are local to a district, so the result includes only officers of the reviewing district, and of any
 // districts merged with it by the given time.
@@ -67,11 +64,9 @@ func (read ConfigLogReader) AskersOf(
 	return req.AskersIn(append(lineage.Timeline.At(at).Continues(), lineage.District), parent), nil
 }
 
-// lineageAt returns the configuration of a district's successor at the given time. A successor is a district that has
-// taken over other districts, as in a merger, and its configuration lists all of them.
-//
-// The own argument is the original district's configuration. It is returned unchanged if there is no successor, or if
-// the successor is in another database.
+// lineageAt takes a district's configuration, and returns the configuration of its successor at the given time. A
+// successor is a district that has taken over others, as in a merger. If there is no successor in this database,
+// lineageAt returns the configuration that it was given.
 func (read ConfigLogReader) lineageAt(
 	ctx context.Context, own *configlog.State, at time.Time,
 ) (*configlog.State, error) {

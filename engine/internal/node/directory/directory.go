@@ -106,8 +106,8 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 
-	// Also remember the hosts, so that [Gather] can group districts without accessing the store. A store on one machine
-	// names no hosts, so the map stays empty.
+	// Also remember which database host holds each district, so that [Gather] can group districts without accessing the
+	// store. The map stays empty if the store is on one machine.
 	names := make([]string, len(listings))
 	hosts := map[string]string{}
 	for i, listing := range listings {
@@ -161,8 +161,8 @@ func (d *Directory) Host(name string) string {
 	return d.hosts[name]
 }
 
-// group groups the named districts by their database host. Districts that have timed out recently are left out, and are
-// returned in unreachable instead. For a store on one machine, the only key is "".
+// group groups the named districts by their database host. For a store on one machine, the only key is "". Districts
+// that have timed out recently go in the second result instead.
 func (d *Directory) group(names []string) (byHost map[string][]string, unreachable []string) {
 	byHost = map[string][]string{}
 	d.mu.Lock()

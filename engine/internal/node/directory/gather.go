@@ -54,8 +54,9 @@ func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error
 	return r.value, r.err
 }
 
-// Ask calls read for one district, on behalf of a caller that can continue without the result. If the read fails or
-// takes more than a second, Ask returns a *MissingError. If ctx is done, the error is returned without that wrapper.
+// Ask runs the given function to read from one district. It is for callers that can continue without the result. If the
+// function fails or takes more than a second, Ask returns a *MissingError. If ctx is done, the error is returned
+// without that wrapper.
 //
 // Timeouts are recorded in d. For a district that has timed out recently, Ask fails immediately.
 func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T, error) {
@@ -74,9 +75,9 @@ func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T
 	return result.value, &MissingError{Districts: []string{name}, Cause: result.err}
 }
 
-// Gather calls read for the named districts, so that a slow or failing district does not block the others. It makes one
-// call per database host. If that call fails or is slow, it makes one call for each of the host's districts. It returns
-// the results of the successful calls, in no particular order. No district appears in more than one result.
+// Gather runs a read function over the named districts, without letting a slow or failing district block the others. It
+// makes one call per database host. If that call fails or is slow, it makes one call for each of the host's districts.
+// It returns the results of the successful calls, in no particular order. No district appears in more than one result.
 //
 // If some districts fail or time out, Gather returns the other results with a *MissingError. If all districts fail, or
 // if any fails and ctx is done, it returns no results and one district's error.
@@ -139,8 +140,8 @@ func (g *gathered[T]) fail(err error, names ...string) {
 // them. If that call fails or is slow, it also reads each district separately, and uses whichever approach succeeds
 // first.
 //
-// If all the separate reads fail, readHost stops waiting for the combined call, so that the results of other hosts are
-// not delayed. If the store has only one host, the host argument is "", and readHost keeps waiting.
+// If all the separate reads fail, readHost gives up, so as not to delay the results of other hosts. The exception is a
+// store with only one host (named ""), where it keeps waiting for the combined call.
 func readHost[T any](ctx context.Context, host string, names []string, read Read[T]) gathered[T] {
 	if len(names) == 1 { // the combined call would be the same read, but without a timeout
 		return readEach(ctx, host, names, read)

@@ -157,8 +157,8 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
 	}
 	names := map[string]configlog.Name{}
 	for _, item := range items {
-		// Skip a name that cannot be decoded. If that leaves an officer without a name, SetLogins leaves the logins
-		// unknown.
+		// Skip a record that cannot be decoded. If any officer's record is missing, SetLogins leaves meta.Logins nil,
+		// meaning unknown.
 		if name, err := kv.Decode[configlog.Name](item); err == nil {
 			names[item.Name] = name
 		}
@@ -174,8 +174,8 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
 		return
 	}
 
-	// Do not store the metadata if a restore has lost the last records of this configuration. New records will reuse
-	// their positions, and readers compare only the position, so they would accept the wrong metadata.
+	// A restore may have removed the last log records of this configuration. If so, do not store its metadata. Readers
+	// check only the log position, and would accept the wrong metadata once new records reach that position.
 	if isStored, _ := ds.IsStored(ctx, state); isStored {
 		_ = kv.Metadata.PutBytes(ctx, ds.store, state.District, "", value)
 	}
@@ -201,8 +201,8 @@ func (rs *ConfigLogs) cachedMetadata(name string) *configlog.Metadata {
 	return rs.metadata[name]
 }
 
-// withStaleMetadata returns the districts whose cached metadata (configuration summary) is missing or older than their
-// ConfigLog position. The result is keyed by district name.
+// withStaleMetadata returns the districts whose cached metadata (configuration summary) is missing, or lacks the latest
+// records of their configuration log. The result is keyed by district name.
 func (rs *ConfigLogs) withStaleMetadata(districts []store.District) map[string]store.District {
 	behind := map[string]store.District{}
 	for _, district := range districts {

@@ -65,9 +65,9 @@ func WithConfigLogCache(ctx context.Context) context.Context {
 	return context.WithValue(ctx, configLogCacheKey{}, new(configLogCache))
 }
 
-// PinEpoch keeps a request from committing after a database restore has signed out its user. A restore begins a new
-// epoch (a generation of the district's data). PinEpoch records in ctx the id of the latest epoch that signed users
-// out. Before each commit, [ConfigLogs.CheckPins] checks that the id has not changed.
+// PinEpoch keeps a request from committing if its user is signed out by a database restore in the meantime. A restore
+// that signs users out leaves a record, called an epoch, in the district's configuration. PinEpoch saves the id of the
+// latest such epoch in ctx. Before each commit, [ConfigLogs.CheckPins] checks that it is still the latest.
 //
 // Call PinEpoch with the district configuration that is used to authenticate the user. Only the first call for each
 // district counts. PinEpoch does nothing unless ctx comes from [WithConfigLogCache].
@@ -90,8 +90,8 @@ func (rs *ConfigLogs) PinEpoch(ctx context.Context, state *configlog.State) {
 // store.ErrUnavailable if a database restore, or a similar event, has signed out all users since the user was
 // authenticated.
 //
-// It checks each district that [ConfigLogs.PinEpoch] has recorded in ctx. The known argument is the configuration of
-// the district to which the commit goes. For any other district, the cached configuration is used.
+// It checks the districts that authenticated the user, as noted in ctx by [ConfigLogs.PinEpoch]. Pass the configuration
+// of the district being written to. Other districts' configurations come from the cache.
 func (rs *ConfigLogs) CheckPins(ctx context.Context, known *configlog.State) (err error) {
 	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok { // PinEpoch records nothing in such a context
@@ -146,8 +146,8 @@ func (rs *ConfigLogs) Recent(ctx context.Context, name string) (*configlog.State
 }
 
 // refreshIfExpired returns the configuration of the named district. It uses the cache if its last read of that district
-// began less than rs.ttl ago, and otherwise reads the store. The result still includes every completed change, because
-// [ConfigLogs.Append] waits for the same duration before it returns.
+// began less than rs.ttl ago, and otherwise reads the store. The cache cannot hide a completed change: after writing,
+// [ConfigLogs.Append] waits for rs.ttl, so older copies have expired by the time it returns.
 func (rs *ConfigLogs) refreshIfExpired(ctx context.Context, name string) (*configlog.State, error) {
 	if at, ok := rs.readAt.Load(name); ok && time.Since(at.(time.Time)) < rs.ttl {
 		return rs.Get(ctx, name)

@@ -23,9 +23,11 @@ import (
 // beginEpochs records an epoch (a break in history, such as a restore) in each named district, or in all districts if
 // names is nil. It skips districts that have already recorded the same incident; see [lacksEpoch].
 //
-// An epoch may have to sign out all users, so it cannot wait for an untrusted system clock to be corrected. beginEpochs
-// then records a provisional epoch with an estimated time. A second epoch follows once the clock is trusted, because
-// keeping new case numbers distinct from lost ones depends on the right date.
+// Depending on its cause, an epoch may sign users out, and keep new case numbers distinct from any that were lost. If
+// the system clock is untrusted, the epoch is recorded twice:
+//
+//   - At once, provisionally, with an estimated time, because signing users out cannot wait.
+//   - Again when the clock is trusted. Case numbers contain a date, so keeping them distinct needs the right date.
 func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configlog.Epoch, names ...string) error {
 	now, isUntrusted, err := k.instantIn(ctx, db)
 	if err != nil {
@@ -41,9 +43,8 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 		if err := WriteRestoreItem(ctx, db, epoch); err != nil {
 			return err
 		}
-		// Occasion identifies the incident. Give all provisional epochs the same value, so that lacksEpoch skips
-		// repeated calls while the clock stays untrusted, and reconcileWithLast can recognise them later. The pending
-		// epoch that was just saved has its own random Occasion.
+		// All provisional epochs share one incident id. A repeated call therefore adds no duplicate while the clock
+		// stays untrusted. The id also lets reconcileWithLast recognise them later.
 		epoch.Occasion = untrustedClockOccasion
 	}
 
@@ -98,28 +99,28 @@ func lacksEpoch(state *configlog.State, epoch configlog.Epoch) bool {
 		return state.Epoch().Occasion != epoch.Occasion
 	}
 
-	// A promotion means that a standby database took over with no known loss of data. Another node may have recorded
-	// this incident as a promotion because it missed the loss. So ignore promotions: LastSignOut returns the latest
-	// epoch of any other kind.
+	// The new epoch must sign all users out. Another node may have recorded this incident as a harmless switch to a
+	// standby database (Promoted), which signs nobody out. So compare with the latest epoch that did.
 	return state.LastSignOut().Occasion != epoch.Occasion
 }
 
-// opensDistrict reports whether an epoch with cause c opens a district that was closed for relocation to another
+// opensDistrict reports whether c is a kind of event that reopens a district which was closed for relocation to another
 // database. That happens when the district arrives there, or when the relocation is called off.
 func opensDistrict(c configlog.Cause) bool { return c == configlog.Joined || c == configlog.Reopened }
 
-// untrustedClockOccasion is the Occasion (incident id) of a provisional epoch, which begins while the system clock is
-// untrusted.
+// untrustedClockOccasion is the incident id (Occasion) of a break in a district's history that is recorded
+// provisionally, while the system clock is untrusted.
 const untrustedClockOccasion = "untrusted-clock"
 
-// maxParallelEpochs is the largest number of districts in which epochs are recorded concurrently.
+// maxParallelEpochs limits how many districts record an epoch at once. An epoch marks a break in a district's history,
+// such as a restore from backup.
 const maxParallelEpochs = 4
 
 // instantIn returns the current time, for dating an epoch (a record of a break in history). If the system clock is
 // untrusted, for example after a jump, it returns an estimate and sets isUntrusted.
 //
-// It reads only from db. After the database server has been replaced, the node's usual store is blocked until the epoch
-// has been recorded.
+// It uses db because the node's usual store may be blocked. That happens when the database server has been replaced,
+// and lasts until the epoch is recorded.
 func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time, isUntrusted bool, err error) {
 	now, err = k.clock.Of(db).Now(ctx)
 	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
@@ -139,8 +140,8 @@ func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Ca
 		return nil, err
 	}
 
-	// A district that is created later may have existed in the lost data, and then needs this epoch too. Set the flag
-	// that makes [Tracker.Inherited] check for that. A relocation loses no data, so it needs no flag.
+	// The lost data may include a whole district. If that district is created again, it needs this epoch too, so store
+	// a flag that tells [Tracker.Inherited] to look for the epoch. A relocation loses no data and needs no flag.
 	if cause != configlog.Left {
 		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
@@ -234,12 +235,12 @@ func (k *Tracker) beginEpoch(
 	return nil, fmt.Errorf("configuration log of %q: %w", district, concurrent.ErrOvertaken)
 }
 
-// reconcileWithLast corrects a new epoch (a record of a break in history, such as a restore) in the light of the
-// district's previous epoch. It may change the fields Cause, Since and LastNumber.
+// reconcileWithLast corrects a new epoch (a record of a break in history, such as a restore) by comparing it with the
+// district's previous epoch. It may change Cause, LastNumber and Since (the time up to which data survived).
 //
-// For example, a standby database takes over, and this is recorded as a promotion, meaning that no loss is known. A
-// node later finds that data is missing, and records a second epoch. The loss dates from the promotion, so the second
-// epoch gets the first epoch's Since (the time up to which data survived).
+// For example, a standby database takes over at 09:00 with no known loss, which is recorded as a "promotion". At 09:05
+// a node finds that data is missing, and records a second epoch. The loss happened at 09:00, so the second epoch copies
+// Since from the first.
 func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 	last := state.Epoch()
 	followsPromotion := last.Cause == configlog.Promoted
@@ -252,17 +253,16 @@ func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 		epoch.Since = last.Since
 		epoch.LastNumber = last.LastNumber
 	case followsPromotion && epoch.Cause == configlog.Declared && nothingWrittenSince:
-		// The operator is declaring a loss that the engine took for a harmless promotion, so the loss dates from that
-		// promotion. If anything has been written since the promotion, the declaration counts as a separate incident
-		// instead. Here nothing has, so epoch.LastNumber is still right.
+		// The operator is declaring that the promotion did lose data. Nothing has been written since, so this is the
+		// same incident, and epoch.LastNumber (the last surviving case number) is still right.
 		epoch.Since = last.Since
 	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
-		// The restore claims to complete or call off a relocation to another database. But a relocation closes the
-		// district before making its backup, and this district is open. So record an ordinary restore, which may have
-		// lost work.
+		// The epoch claims that the district is being relocated from another database by means of a backup. A backup
+		// made for relocation shows the district as closed, but this district is open. So record an ordinary restore,
+		// which may have lost work.
 		//
-		// One relocated district is open with good reason: it has just been opened by a provisional epoch, recorded
-		// while the clock was untrusted. The test of Occasion excludes it.
+		// This does not apply if the relocation was already recorded provisionally, while the clock was untrusted,
+		// because that record opened the district.
 		epoch.Cause = configlog.Restored
 	case state.HasLeft() && (epoch.Cause == configlog.Declared || epoch.Cause == configlog.Reopened):
 		// A relocated district is being reopened in its old database. Either the operator has declared a loss for it,
@@ -301,8 +301,9 @@ func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog
 	return nil
 }
 
-// inheritableItem is the key, in [kv.Restore], of a flag that is set when an epoch begins. If the flag is absent,
-// [Tracker.Inherited] need not search the districts.
+// inheritableItem is the key of a flag in [kv.Restore]. The flag means that there has been a break in history, such as
+// a restore, that newly created districts may have to record too. If the flag is absent, [Tracker.Inherited] need not
+// search the districts.
 const inheritableItem = "inheritable"
 
 // Inherited returns the epoch (a record of a break in history, such as a restore) that a newly created district must
@@ -362,16 +363,16 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 		return configlog.Epoch{}, err
 	}
 	// After a recent loss, copy the epoch of that loss, so that new case numbers differ from the lost ones. Otherwise
-	// all districts are awaiting approval, so copy the last epoch that signed users out.
+	// all districts are waiting for an administrator's confirmation. In that case copy the latest epoch of a kind that
+	// ends users' sessions, such as a restore.
 	original := state.LastSignOut()
 	if allLostLately {
 		original = state.LossBefore(configlog.EndOfLog)
 	}
 
 	cause := original.Cause
-	// The epoch to copy may be a promotion: a standby database took over while an earlier restore was still
-	// unconfirmed. A promotion does not stop a district from sending messages, so record the copy as a restore, which
-	// does.
+	// The new district must send no messages until the database is confirmed. The cause Promoted (a standby database
+	// took over) would not stop them, so record a restore instead.
 	if cause == configlog.Promoted && allAwaitApproval {
 		cause = configlog.Restored
 	}

@@ -11,11 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ReadRestoreItem finds out whether db is a backup that has not been put into use yet. [WriteRestoreItem] marks each
-// backup with a pending epoch: a break in history that the districts have yet to record. ReadRestoreItem returns that
-// epoch, or store.ErrNotFound if there is none. The wait argument is the timeout for the read.
+// ReadRestoreItem is used to find out whether db is a backup that has not been put into use yet. It returns the marker
+// that [WriteRestoreItem] left in db, or store.ErrNotFound if there is none. The last argument is the timeout for the
+// read.
 //
-// The cause [configlog.Left] means that the backup was made in order to relocate districts to another database.
+// Switching to a backup breaks the history of its districts, and the marker describes the break that they must record.
+// Its Cause field is [configlog.Left] if the backup was made in order to relocate districts to another database.
 func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (configlog.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -30,12 +31,11 @@ func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (c
 	return epoch, nil
 }
 
-// WriteRestoreItem marks db as a backup, so that the engine notices when the backup is put into use. The mark is a
-// pending epoch: a break in history that the districts have yet to record. WriteRestoreItem gives the epoch a random
-// Occasion, which identifies the incident.
+// WriteRestoreItem marks db as a backup, so that the engine notices when the backup is put into use. It does so by
+// storing the given epoch (a record of a break in history), with a random ID in its Occasion field.
 //
-// The next engine that opens db for writing records the epoch in every district. The exception is a backup for
-// relocating districts to another database (cause [configlog.Left]), whose districts must stay closed until they arrive
+// The next engine that opens db for writing records the epoch in every district. The exception is a backup that is made
+// to move districts to another database (cause [configlog.Left]). Those districts must stay closed until they arrive
 // there.
 func WriteRestoreItem(ctx context.Context, db store.Items, e configlog.Epoch) error {
 	e.Occasion = record.RandomID()
@@ -95,8 +95,9 @@ func (k *Tracker) BeginRestored(ctx context.Context, e configlog.Epoch, names ..
 	return k.beginEpochs(ctx, k.store, e, names...)
 }
 
-// AfterRestore must be called after a backup has been restored into the node's store. It clears the node's caches,
-// makes the clock repeat its startup check, and records any pending epoch (a break in history) in the districts.
+// AfterRestore must be called after a backup has been restored into the node's store. It clears the node's caches, and
+// makes the clock repeat its startup check. If the restore still has to be recorded in the districts' configuration
+// logs, it does that too.
 func (k *Tracker) AfterRestore(ctx context.Context) error {
 	k.clearCaches()
 	k.clock.Distrust() // to the clock, an old backup looks like a long downtime

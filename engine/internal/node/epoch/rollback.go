@@ -39,8 +39,8 @@ func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Re
 	// Background work may be using data that this server has lost, and must not write that data back.
 	k.stopWork()
 
-	// An empty Occasion means that the store saw no sign of a loss, or that another node has handled the loss. This
-	// node may still remember data that is now gone, so compare the logs with what it has seen.
+	// Occasion is the id of a suspected loss of data. It is empty if the store saw no sign of one, or if another node
+	// has handled it. This node may still remember data that is now gone, so compare the logs with what it has seen.
 	if rewind.Occasion == "" {
 		// Only log an error, so that one failed host does not block the others.
 		if err := k.compare(ctx, db, true); err != nil {
@@ -193,9 +193,9 @@ func (k *Tracker) losses(ctx context.Context, db store.Store, isThorough bool) (
 		case isLost(mark, stored):
 			lost = append(lost, mark.configLog)
 		case state != nil && state.Position == stored.ConfigLog:
-			// The district is intact, so remember its new log position. Do that only if the cached configuration is
-			// current. If it lacks an earlier switch to a standby database, isOverwritten takes that switch for a later
-			// one, and reports a false loss.
+			// The district is intact, so remember its new log position. Do that only if the cached configuration is up
+			// to date. Otherwise isOverwritten could mistake an old switch to a standby database for a new one, and
+			// report a false loss.
 			k.see(state, stored.Log)
 		}
 	}
@@ -227,11 +227,11 @@ func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bo
 	}), nil
 }
 
-// CheckConfigLog checks whether a commit conflict was caused by a rollback of the database. The known argument is the
-// district configuration on which the commit was based. If the store has lost the last record of that configuration,
+// CheckConfigLog checks whether a commit conflict was caused by a rollback of the database. Pass the district
+// configuration on which the commit was based. If the store has lost the last record of that configuration,
 // CheckConfigLog records an epoch (a break in history) and clears the node's caches.
 //
-// It does nothing unless [Tracker.Guard] has been called.
+// It does nothing unless [Tracker.Guard] has turned on rollback detection.
 func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) error {
 	if k.guard == nil {
 		return nil
@@ -251,9 +251,11 @@ func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) er
 // a log position that the node had already seen, the log has shrunk. CheckPosition then records an epoch (a break in
 // history). Errors are only logged, because the commit itself has succeeded.
 //
-// The known argument is the district configuration on which the commit was based. The before argument is what
-// [Tracker.LastSeen] returned before the commit was sent. The first and last arguments are the log positions of the
-// commit's first and last entries.
+// The arguments are:
+//
+//   - known: the district configuration on which the commit was based
+//   - before: the result of [Tracker.LastSeen] just before the commit
+//   - first, last: the range of log positions that the commit wrote
 func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, before, first, last int64) {
 	if k.guard == nil {
 		return
@@ -272,27 +274,26 @@ func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, bef
 	}
 }
 
-// handleRollback is called when a district has lost data that this node has seen. It stops background work, records an
-// epoch (a break in history) in the district unless another node has done so, and clears the node's caches. The known
-// argument is the district's configuration from before the loss.
+// handleRollback is called when a district has lost data that this node has seen. Pass the district's configuration
+// from before the loss. It stops background work and clears the node's caches. It also records an epoch (a break in
+// history) in the district, unless another node has done so.
 //
-// The incident may have been recorded as a promotion: a standby database took over with no known loss. The standby is
-// now known to have been behind, so revoked credentials may be valid again in any district. handleRollback then records
-// a failover, which signs out all users, in every district that has not been relocated.
+// If the loss came from a switch to a standby database, revoked credentials may be valid again in any district.
+// handleRollback then records a failover, which signs out all users, in every district that has not been relocated.
 func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *configlog.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which the next line cancels
 	k.stopWork()
 
-	// If the clock is untrusted, date the epoch with an estimate, which is never corrected. Cases opened on the epoch's
-	// date get a tag in their numbers, to distinguish them from lost cases. If the estimated date is too early, new
-	// cases miss that tag.
+	// Get the time for the epoch. Cases opened on the epoch's date get an extra tag in their numbers, to keep them
+	// distinct from lost cases. If the clock is untrusted, the time is only an estimate, and is never corrected. If it
+	// is too early, new cases may miss the tag.
 	now, _, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
 	}
 
-	// isNew reports whether an epoch was recorded after this node read the known configuration. A district without
-	// epochs gives the zero Epoch, which must not count as new.
+	// isNew reports whether an epoch is absent from the configuration that this node had before the loss. It is false
+	// for the zero Epoch, which stands for no epoch.
 	isNew := func(epoch configlog.Epoch) bool {
 		isSame := func(old configlog.Epoch) bool { return old.ID == epoch.ID }
 		return epoch.ID != "" && !slices.ContainsFunc(known.Epochs(), isSame)
@@ -308,9 +309,10 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 		return err
 	}
 
-	// If the incident was recorded as a promotion, record a failover in all districts. Do the same if another node has
-	// just recorded a failover here, because it may not have reached the other districts yet. A promotion that is still
-	// the latest epoch must be new, so it needs no isNew test.
+	// Record a failover in all districts if either of these holds:
+	//
+	//   - The latest epoch is a switch to a standby that seemed to lose nothing (Promoted).
+	//   - Another node has just recorded a failover here, and may not have reached the other districts yet.
 	latest := state.Epoch()
 	isNewFailover := latest.Cause == configlog.FailedOver && isNew(latest)
 	if latest.Cause == configlog.Promoted || isNewFailover {
@@ -325,9 +327,9 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
 
-	// A district that is created later may have existed in the lost data, so set the flag that [Tracker.Inherited]
-	// checks. The flag may be on a host that is down, which must not block this district. So set it last, and only log
-	// a failure.
+	// A whole district may have been lost too, and may be created again later. Store a flag that tells
+	// [Tracker.Inherited] to give such a district this epoch. Do this last, and only log a failure, because the flag
+	// may be on another host whose outage must not block this district.
 	if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
 		k.log.ErrorContext(ctx, "an epoch has begun, but a new district may not inherit it",
 			"district", known.District, "error", err)

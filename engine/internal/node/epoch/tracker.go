@@ -29,8 +29,8 @@ import (
 type Config struct {
 	// Store is the store to watch for rollbacks.
 	Store store.Store
-	// Machines provides the procedures. They show which cases are confidential, and so must not be named in the record
-	// of a rollback.
+	// Machines provides the procedures, which say whether a case is confidential. The record of a rollback must not
+	// name confidential cases.
 	Machines *catalogue.Machines
 	// Districts reads where each district's logs end, and the summaries of their configurations.
 	Districts *directory.Districts
@@ -44,12 +44,13 @@ type Config struct {
 	Caches *cache.Group
 }
 
-// Tracker detects that the database has been rolled back, for example by a restore. It records each rollback as an
-// epoch (a break in history) in the affected districts. It is safe for concurrent use.
+// Tracker detects that the database has been rolled back, for example by a restore. It remembers the furthest position
+// that this node has seen in each district's log, so a shorter log reveals a rollback. It records each rollback as an
+// epoch (a break in history) in the affected districts.
 //
-// The seen map holds the furthest position that this node has seen in each district's log. A stored log that is shorter
-// reveals a rollback. The restoring mutex serialises calls of finishRestore. The isTrial flag blocks all outgoing
-// messages in a sandbox for draft procedures.
+// In a sandbox for draft procedures, isTrial is set, which blocks all outgoing messages.
+//
+// A Tracker is safe for concurrent use. Calls of finishRestore are serialised by [Tracker.restoring].
 type Tracker struct {
 	store      store.Store
 	machines   *catalogue.Machines
@@ -104,7 +105,8 @@ func (k *Tracker) Guard(ctx context.Context, guard Guard) error {
 	if err := server.OnReconnect(ctx, k.reconnect); err != nil {
 		return err
 	}
-	// The host that stores the pending epoch may be down, which must not keep the node from starting.
+	// A backup contains a marker, which finishRestore looks for. If the host that would hold the marker is down, skip
+	// the check so that the node can still start.
 	if _, err := ReadRestoreItem(ctx, k.store, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
 		return nil
 	}
@@ -160,9 +162,8 @@ func (k *Tracker) IsOutboundPaused(ctx context.Context, district string) (bool, 
 			}
 		}
 
-		// The district also sends messages about the cases that it has taken over, which stay in their original
-		// districts' logs. Its Continues list already includes indirect predecessors, so their own lists need not be
-		// followed.
+		// Also check the districts that this one has taken over, because it sends the messages about their cases. The
+		// list already includes indirect takeovers, so no recursion is needed.
 		if name == district {
 			queue = append(queue, state.Timeline.Latest().Continues()...)
 		}

@@ -33,8 +33,11 @@ type Config struct {
 // Monitor records the failures and delays in the work of one node (engine instance), for alerts and health checks. It
 // is safe for concurrent use.
 //
-// The current map holds the operations that are failing now. The planned field holds the result of the scheduler's last
-// check of all districts. The probedAt field is when a full disk was last tested for free space.
+// Its state includes:
+//
+//   - current: the operations that are failing now
+//   - planned: the result of the scheduler's last check of all districts
+//   - probedAt: when a full disk was last tested for free space
 type Monitor struct {
 	store     store.Store
 	directory *directory.Directory
@@ -66,7 +69,8 @@ func New(config Config) *Monitor {
 	}
 }
 
-// BeginRun records that the node's background loop has started. Call end when the loop stops. See [Monitor.IsRunning].
+// BeginRun records that the node's background loop has started. Call the returned function when the loop stops. See
+// [Monitor.IsRunning].
 func (m *Monitor) BeginRun() (end func()) {
 	m.runs.Add(1)
 	return func() { m.runs.Add(-1) }
@@ -106,9 +110,9 @@ func (m *Monitor) Status() (s Status) {
 	return s
 }
 
-// RecordRound saves the result of the scheduler's latest check of all districts, for [Monitor.Status]. The missing
-// slice lists the districts that could not be read. The timers map gives, for each district with a due timer, the time
-// of the earliest one. The caller must not modify either argument afterwards.
+// RecordRound saves the result of the scheduler's latest check of all districts, for [Monitor.Status]. The slice lists
+// the districts that could not be read. The map gives the time of the earliest due timer in each district that has one.
+// The caller must not modify either argument afterwards.
 func (m *Monitor) RecordRound(missing []string, timers map[string]time.Time) {
 	m.planned.Store(&Status{Missing: missing, Timers: timers})
 }

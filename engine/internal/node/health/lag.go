@@ -18,12 +18,12 @@ type awaited struct {
 
 var errReadersBehind = errors.New("messages between cases, or summaries, are behind the log")
 
-// AwaitReaders records that background work has not yet processed all of a district's log, so that [Monitor.Lags] can
-// report a long delay. The reached argument is the position that the work has got to. The end argument is the log's
-// last position.
+// AwaitReaders records that background work is behind in a district's log, so that [Monitor.Lags] can report a long
+// delay. Pass the position that the work has reached, and the log's last position.
 //
-// The target stays fixed until the work reaches it, even if the log grows meanwhile. Otherwise a busy district that
-// keeps up would appear to be ever further behind.
+// For example, a call with 90 and 100 starts timing how long the work takes to reach 100. Later calls are ignored until
+// it gets there, and the next call then restarts the timing. A busy district that keeps up therefore shows no growing
+// delay.
 func (m *Monitor) AwaitReaders(district string, reached, end int64) {
 	if old, ok := m.awaited.Load(district); ok && reached < old.(*awaited).position {
 		return // the earlier target has not been reached, so keep its start time

@@ -23,8 +23,8 @@ type Work uint8
 const (
 	// Committing is writing changes to cases.
 	Committing Work = iota
-	// Growing is writing that needs more disk space. A write of any kind counts as Growing if it fails because the
-	// database's disk is full.
+	// Growing covers writes that need more disk space. Any write counts as Growing if it fails because the database's
+	// disk is full.
 	Growing
 	// Reading is the scheduler's regular read of a district. A failure is recorded only if other districts can still be
 	// read. A complete outage is recorded as Background.
@@ -68,11 +68,9 @@ type pendingCommit struct {
 	began   time.Time
 }
 
-// record notes the result of one attempt at the operation identified by key. A failure begins or continues a [Stall],
-// which is a series of failures of one operation. A nil err ends the stall.
-//
-// The took parameter is the duration of the attempt. It is needed because a new stall dates from the start of the
-// attempt.
+// record notes the duration and result of one attempt at the operation identified by key. A failure begins or continues
+// a [Stall], which is a series of failures of one operation. A new stall dates from the start of the attempt. A nil err
+// ends the stall.
 func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -107,9 +105,9 @@ func (m *Monitor) RecordRead(district string, err error) {
 	m.record(stallKey{work: Reading, district: district}, 0, err)
 }
 
-// BeginCommit starts tracking a commit, so that the monitor notices if the commit fails or hangs. Call BeginCommit just
-// before sending changes to the store, and call end with the store's error afterwards. The changes slice must not be
-// empty.
+// BeginCommit starts tracking a commit, so that the monitor notices if the commit fails or hangs. Call it just before
+// sending the changes to the store. Afterwards, pass the store's error to the returned function. There must be at least
+// one change.
 func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
 	call := pendingCommit{changes: changes, began: time.Now()}
 
@@ -127,7 +125,7 @@ func (m *Monitor) endCommit(call pendingCommit, err error) {
 	m.mu.Lock()
 	delete(m.pending, first)
 	if err == nil {
-		// Usually there are no stalls, and the loop is skipped.
+		// Success clears the record of earlier failed commits. Usually nothing is failing, and the loop is skipped.
 		for i := 0; len(m.current) > 0 && i < len(call.changes); i++ {
 			m.endCommitting(call.changes[i].Row.District)
 		}
@@ -170,8 +168,8 @@ func (m *Monitor) endCommitting(district string) {
 	})
 }
 
-// isOver reports whether the stall has expired because its operation has not been retried for stallMemory. A full-disk
-// stall ([Growing]) never expires; only [Monitor.ProbeSpace] ends it.
+// isOver reports whether this record of a failing operation has expired. It expires when the last attempt is more than
+// [stallMemory] ago. The record of a full disk ([Growing]) never expires; only [Monitor.ProbeSpace] ends it.
 func (s Stall) isOver(now time.Time) bool { return s.Work != Growing && now.Sub(s.Last) > stallMemory }
 
 var errUnfinished = errors.New("a commit has not returned")

@@ -27,7 +27,7 @@ import (
 // that was passed to [ReadTrees].
 type Trees struct {
 	checkpoint.Body
-	// Records are the configuration log records that the tree covers.
+	// Records holds the records that the configuration log's tree covers.
 	Records []store.ConfigLogRecord
 
 	log       *tree
@@ -59,11 +59,11 @@ func ReadTrees(ctx context.Context, s store.Store, d store.District) (*Trees, er
 	return t, nil
 }
 
-// readConfigLog builds the Merkle tree over the first size records of the district's configuration log, and stores the
-// tree and the records in t.
+// readConfigLog builds a Merkle tree of the given size from the start of the district's configuration log, and stores
+// the tree and its records in t.
 //
-// It also sets t.Epoch to the last epoch that those records mention, because a checkpoint names its epoch. An epoch is
-// one generation of the database, begun for example by a restore.
+// It also sets t.Epoch to the last epoch that those records mention. An epoch is one generation of the database, begun
+// for example by a restore.
 func (t *Trees) readConfigLog(ctx context.Context, s store.Store, size int64) error {
 	for rec, err := range s.ConfigLog(ctx, t.District, 0) {
 		if err != nil {

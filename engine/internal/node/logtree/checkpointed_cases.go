@@ -13,14 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CasesUpTo reads the first size entries of a district's log, and returns how many of those entries belong to each
-// case. An auditor's sample uses the counts to see the cases as they were at a signed checkpoint.
+// CasesUpTo reads the given number of entries from the start of a district's log, and returns how many belong to each
+// case. An auditor uses the counts to see the cases as they were at a checkpoint (a signed root hash of the log).
 //
 // It also returns the size and Merkle root of the entries, for comparison with that checkpoint. The root is computed
 // from the entries' bytes, so no stored hash is trusted.
 //
 // Reading stops early, without an error, at an entry that cannot be decoded, has no stored case, or breaks its case's
-// hash chain. The returned tree is then smaller than size.
+// hash chain. The returned tree is then smaller than requested.
 func CasesUpTo(
 	ctx context.Context, s store.Store, district string, size int64,
 ) (map[store.Key]int64, tlog.Tree, error) {

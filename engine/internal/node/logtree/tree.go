@@ -29,9 +29,10 @@ const (
 	blockSize   = 1 << blockHeight
 )
 
-// tree supplies the hashes of the Merkle tree over the first size entries of a district's log, and implements
-// [tlog.HashReader]. The log is divided into blocks of [blockSize] entries, and an item holds the precomputed hashes
-// for one block. A tree caches what it reads, and is used for one request only.
+// tree supplies the hashes of a Merkle tree over a district's log, up to a fixed size. It implements [tlog.HashReader],
+// caches what it reads, and is used for one request only.
+//
+// The log is divided into blocks of [blockSize] entries. The precomputed hashes of one block are called an item.
 type tree struct {
 	ctx      context.Context // stored because tlog.HashReader has no context parameter
 	store    store.Store
@@ -43,8 +44,9 @@ type tree struct {
 	blocks map[int64]*merkle.Tree // the trees within the blocks read so far, by block number
 }
 
-// newTree returns the Merkle tree over the first size entries of a district's log. It finds out how many blocks of
-// entries have stored hashes, and leaves the reading of other hashes until they are needed.
+// newTree returns the Merkle tree over a district's log, up to the given number of entries. Precomputed hashes are
+// stored for each block of [blockSize] entries. newTree finds out how many blocks have them; the hashes are read when
+// needed.
 func newTree(ctx context.Context, s store.Store, district string, size int64) (*tree, error) {
 	t := &tree{
 		ctx:      ctx,
@@ -100,7 +102,8 @@ func (t *tree) readItem(block int64) ([]byte, error) {
 		return nil, err
 	}
 
-	// A subtree of 2^k blocks ends with this block if 2^k divides block+1.
+	// Expect the hash of the block's last entry, plus one root for each subtree that ends with this block. A subtree of
+	// 2^k blocks ends here if 2^k divides block+1.
 	subtrees := 1 + bits.TrailingZeros64(uint64(block+1))
 	if len(item) != (1+subtrees)*tlog.HashSize {
 		return nil, nil
@@ -184,12 +187,11 @@ func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, e
 	return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: why}
 }
 
-// above returns a hash from the upper part of the Merkle tree, in which each leaf is a complete block of log entries.
-// The result is the root of the nth group of 2^level blocks, counting from 0. For example, level 1 and n = 2 give the
-// root over blocks 4 and 5.
+// above returns the Merkle root of the nth group of 2^level blocks of log entries, counting from 0. For example, level
+// 1 and n = 2 give the root over blocks 4 and 5.
 //
-// That root is in the item (the stored hashes) of the group's last block. An item holds the hash of one entry, followed
-// by one root per level.
+// That root is stored with the group's last block. The stored value starts with an entry hash, which is skipped here,
+// followed by one root per level.
 func (t *tree) above(level int, n int64) (tlog.Hash, error) {
 	lastBlock := (n+1)<<level - 1
 	item, err := t.item(lastBlock)
@@ -199,9 +201,10 @@ func (t *tree) above(level int, n int64) (tlog.Hash, error) {
 	return tlog.Hash(item[(1+level)*tlog.HashSize:]), nil
 }
 
-// hash returns the Merkle root of the nth group of 2^level log entries, counting from 0. If the group covers one or
-// more whole blocks, the root is usually stored. The root of a smaller group is computed from the entries of the
-// enclosing block.
+// hash returns the Merkle root of the nth group of 2^level log entries, counting from 0.
+//
+// The log is divided into blocks of blockSize entries. If the group covers one or more whole blocks, its root is
+// usually stored. The root of a smaller group is computed from the entries of the enclosing block.
 func (t *tree) hash(level int, n int64) (tlog.Hash, error) {
 	if level >= blockHeight {
 		return t.above(level-blockHeight, n)
@@ -258,8 +261,7 @@ func NewWriter(s store.Store, district string) *Writer { return &Writer{store: s
 // Extend computes and stores the Merkle hashes for the blocks of [blockSize] log entries that have filled up since
 // hashes were last stored. The end parameter is the current number of entries in the district's log.
 func (w *Writer) Extend(ctx context.Context, end int64) error {
-	// Continue also if there are fewer blocks than before. A restore has then shortened the log, and blocks that fill
-	// up again need new hashes.
+	// Test for equality, because a restore can shorten the log. Blocks that then fill up again need new hashes.
 	complete := end / blockSize
 	if complete == w.blocks {
 		return nil

@@ -158,8 +158,8 @@ func (t *caseTree) deliver(ctx context.Context) error {
 	}
 }
 
-// addRequestedChildren is called after msg has been delivered. It adds the child cases that msg has opened to the tree,
-// so that their timers fire too.
+// addRequestedChildren extends the tree with the child cases that msg has opened, so that their timers fire too. It is
+// called after msg has been delivered.
 func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Message) error {
 	for _, req := range msg.Entry.ChildRequests {
 		child, err := record.RelativeKey(msg.From, req.District, req.ID)
@@ -174,8 +174,8 @@ func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Mess
 }
 
 // newMessages returns the undelivered messages (entries that affect other cases) in the journals of the tree's cases.
-// It skips messages that the scheduler has already delivered in the real store. It advances each member's delivered
-// field, so that no entry is returned twice.
+// It skips messages that the scheduler has already delivered in the real store. It remembers how far it has read each
+// journal, so that no entry is returned twice.
 func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
 	for i := range t.members {
 		sender := &t.members[i]

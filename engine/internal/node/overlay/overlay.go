@@ -16,10 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Overlay is a [store.Store] that shows an underlying store as it was at a fixed time, which is the present unless the
-// past field is set. Commits to an Overlay stay in memory, in the cases, log and commands fields, so a query can fire
-// overdue timers without writing to the database. Most other writes return [store.ErrReadOnly]. An Overlay is safe for
-// concurrent use.
+// Overlay is a [store.Store] that shows an underlying store as it was at a fixed time, present or past. Commits to an
+// Overlay stay in memory, so a query can fire overdue timers without writing to the database. Most other writes return
+// [store.ErrReadOnly]. An Overlay is safe for concurrent use.
 //
 // Each Overlay serves one query. It caches recently read cases and their personal data. It reads each district's head
 // (the [store.District] with its log positions) only once.
@@ -41,8 +40,8 @@ type Overlay struct {
 	erased    map[store.Key][]valueKey // the personal values that Erase has hidden
 }
 
-// overlayCase is a case that has been changed in an [Overlay]. Loaded has the whole journal, including the stored
-// entries. The private field has only the personal values that were added in memory.
+// overlayCase is a case that has been changed in an [Overlay]. It holds the whole journal, including the stored
+// entries, but only those personal values that were added in memory.
 type overlayCase struct {
 	store.Loaded
 	private []store.PrivateValue
@@ -51,8 +50,8 @@ type overlayCase struct {
 // NewOverlay returns an [Overlay] that shows an underlying store as it was at a given time. Later journal entries are
 // hidden.
 //
-// The past parameter says whether that time is in the past. If it is false, the overlay hides only commits that happen
-// during the query. It can then use the stored timers, cursors and case summaries, which describe the present.
+// Pass true for a time in the past, and false for the present. Only an overlay of the present uses the stored timers,
+// cursors and case summaries, because they have no history.
 func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 	return &Overlay{
 		Store:     below,
@@ -118,9 +117,8 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 // pinHeads records where the logs of the named districts currently end, so that [Overlay.Log] ignores entries that are
 // appended later. A district that is already recorded keeps its position.
 //
-// Call pinHeads before reading any case of a district. Otherwise the scheduler could fire a timer after the case is
-// read, but before the end is recorded. The query would fire the same timer in memory, and the log would show its entry
-// twice.
+// Call pinHeads before reading any case of a district. A query that uses the overlay fires the case's due timers in
+// memory. If the scheduler also fired one between the read and pinHeads, the log would show that timer's entry twice.
 func (s *Overlay) pinHeads(ctx context.Context, names ...string) error {
 	s.mu.Lock()
 	unpinned := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
@@ -140,8 +138,8 @@ func (s *Overlay) pinHeads(ctx context.Context, names ...string) error {
 	return nil
 }
 
-// pin remembers the state of each named district, taken from found, for the rest of the query. A name that is missing
-// from found is remembered as the zero District, meaning that it does not exist.
+// pin remembers the log positions of the named districts for the rest of the query. The second argument is what the
+// store returned for those names. If the store did not find a district, pin remembers the zero District for that name.
 func (s *Overlay) pin(names []string, found []store.District) {
 	byName := make(map[string]store.District, len(found))
 	for _, district := range found {
@@ -193,8 +191,7 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 // commit applies one validated change to a case in memory. The outcome is Replayed if the overlay has already applied
 // the same command, and Conflict if the case has changed since the change was prepared.
 //
-// The current parameter is the case as the caller loaded it. It is used only if the overlay has not changed that case
-// before.
+// The second argument is the case before the change. It is ignored if the overlay already has its own copy of the case.
 func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -257,8 +254,8 @@ func (s *Overlay) isLater(rec store.Record) bool {
 }
 
 // Log implements [store.Cases]. It yields a district's stored journal entries, followed by the entries that were
-// committed to the overlay in memory. Stored entries that the overlay hides, such as those after its time, leave gaps
-// in the positions.
+// committed to the overlay in memory. The positions can have gaps, because the overlay may hide stored entries. For
+// example, an overlay that shows a past time hides all later entries.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		for rec, err := range s.storedLog(ctx, district, after) {
@@ -306,8 +303,8 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 				}
 				return
 			}
-			// Stop at entries that were written after the overlay first read the district. Their positions belong to
-			// the log in memory.
+			// Stop at entries that were written after the overlay first read the district. Entries committed in memory
+			// use the same positions.
 			if rec.Position > end {
 				return
 			}
@@ -315,7 +312,8 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 				continue
 			}
 
-			// For the present, the check against end is enough, so entries need not be decoded.
+			// Checking an entry's time means decoding it, so do that only for a past time. For the present, the
+			// position check above is enough.
 			isLater := s.past && s.isLater(rec)
 			if !isLater && !yield(rec, nil) {
 				return
@@ -458,8 +456,8 @@ type valueKey struct {
 // Erase implements [store.PrivateValues] without deleting anything from the underlying store. It hides a case's
 // personal values from later reads through the overlay, and returns how many values it hid.
 //
-// Each value belongs to a journal entry. The through parameter is a sequence number, and only values of entries up to
-// that number are hidden. If names are given, only the values with those names are hidden.
+// It hides the values that belong to journal entries up to and including the given sequence number. If names are given,
+// only the values with those names are hidden.
 func (s *Overlay) Erase(
 	ctx context.Context, district string, id uuid.UUID, through int64, names ...string,
 ) (int, error) {

@@ -31,8 +31,8 @@ func (s *Overlay) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, e
 	if err != nil {
 		return nil, err
 	}
-	// Fill the remaining places from stored, in order. They are the places with Seq 0, because a changed case has at
-	// least one entry.
+	// Put the stored cases into the empty slots, in order. A slot is empty if its Seq is 0, because a changed case has
+	// at least one entry.
 	for i := range all {
 		if isUnchanged := all[i].Seq == 0; isUnchanged {
 			all[i] = stored[0]
@@ -57,9 +57,8 @@ func (s *Overlay) loadStored(ctx context.Context, keys []store.Key) ([]store.Loa
 	})
 }
 
-// readThrough returns the value for each key, in order, using recent as a read-through cache. It fetches all cache
-// misses with a single call of read, which must return one value per key. It then marks all the values as recently
-// used.
+// readThrough returns the value for each key, in order, from the given cache. It fetches all cache misses with a single
+// call of the callback, which must return one value per key. It then marks all the values as recently used.
 func readThrough[V any](
 	recent *cache.Recent[store.Key, V], keys []store.Key, read func(unknown []store.Key) ([]V, error),
 ) ([]V, error) {
@@ -85,7 +84,7 @@ func readThrough[V any](
 		}
 	}
 
-	// Put the cache hits too, because Get does not protect a value from eviction.
+	// Call Put even for values that were already cached, because Get does not protect a value from eviction.
 	for i, key := range keys {
 		recent.Put(key, values[i], 1)
 	}
@@ -101,8 +100,9 @@ func districtsOf(keys []store.Key) []string {
 	return slices.Compact(districts)
 }
 
-// hidesEntries reports whether the overlay may have to hide some of a case's journal entries. That is so if the case
-// has changed after the overlay's time, or if [Overlay.EndAt] has set a last visible entry for the case.
+// hidesEntries reports whether the overlay, which shows the store as of the time s.at, may have to hide some of a
+// case's journal entries. That is so if the case has changed since then, or if [Overlay.EndAt] has set a last visible
+// entry for the case.
 //
 // The row is the store's short record of the case, as of its latest entry. If the result is true, the row must be
 // recomputed from the visible entries.
@@ -112,15 +112,16 @@ func (s *Overlay) hidesEntries(row *store.Row) bool {
 	return exists && (isCut || row.At.After(s.at))
 }
 
-// asOf rewinds a stored case to the overlay's time. It drops later journal entries, and any that [Overlay.EndAt] has
-// hidden, and recomputes the row from the rest. It returns the zero value if the case did not exist yet.
+// asOf returns a stored case as it was at the point in time that s shows. It drops later journal entries, and any that
+// [Overlay.EndAt] has hidden, and recomputes the case's Row from the rest. It returns the zero value if the case did
+// not exist yet.
 func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 	if !s.hidesEntries(&stored.Row) {
 		return stored
 	}
 
-	// Times in a journal never decrease, so cut the journal at the first hidden entry. An entry that cannot be decoded
-	// does not count as later. If it comes before the cut, replaying the journal reports it.
+	// Times in a journal never decrease, so cut the journal at the first hidden entry. A damaged entry before the cut
+	// is kept, so that the replay below reports it.
 	key := record.KeyOf(&stored.Row)
 	isHidden := func(rec store.Record) bool {
 		return s.isLater(rec) || s.isCutOff(key.District, rec)
@@ -145,14 +146,14 @@ func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 	return store.Loaded{Row: row, Journal: visible}
 }
 
-// lacksEntries reports whether a case's journal is missing entries that the overlay needs, because of damage.
-// [Overlay.asOf] calls it when it expected to hide some entries, but found none to hide. It can have expected that for
-// two reasons:
+// lacksEntries reports whether a case's journal is too damaged to show the case as it was in the past. [Overlay.asOf]
+// rewinds a case by dropping its later entries, and calls lacksEntries if it finds none to drop. The result depends on
+// why the case is being rewound:
 //
-//   - The store says that the case changed after the overlay's time. The entry for that change is missing, so the
-//     result is true.
-//   - [Overlay.EndAt] has set a last visible entry for the case, which may simply be its latest entry. The result is
-//     true only if damage ends the journal before that entry.
+//   - If [Overlay.EndAt] asked for the case as of a particular entry, that entry may simply be the latest. The result
+//     is true only if damage ends the journal before that entry.
+//   - Otherwise the store says that the case changed later. The entry for that change is missing, so the result is
+//     true.
 func (s *Overlay) lacksEntries(stored *store.Loaded) bool {
 	last, isCut := s.lastSeq[record.KeyOf(&stored.Row)]
 	if !isCut {
@@ -177,8 +178,8 @@ func rowAfter(key store.Key, records []store.Record) (store.Row, error) {
 	return row, err
 }
 
-// Journal implements [store.Cases]. It yields a case's journal entries, including those that were committed in memory.
-// The after parameter is a sequence number, and only later entries are yielded.
+// Journal implements [store.Cases]. It yields a case's journal entries after the given sequence number, including those
+// that were committed in memory.
 func (s *Overlay) Journal(
 	ctx context.Context, district string, id uuid.UUID, after int64,
 ) iter.Seq2[store.Record, error] {
@@ -202,7 +203,8 @@ func (s *Overlay) Journal(
 }
 
 // Rows implements [store.Cases]. It returns each case's row (the store's short record of the case), as [Overlay.Load]
-// does. Unlike Load, it reads a case's journal only if the stored row must be rewound to an earlier state.
+// does. Unlike Load, it usually reads no journal. It needs one only to rebuild an earlier row, when the stored row is
+// newer than the overlay may show.
 func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	rows := make([]store.Row, len(keys))
 	var unknown []store.Key
@@ -221,8 +223,8 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 		return rows, nil
 	}
 
-	// Fix the end of the log before reading cases. Otherwise a concurrent entry could appear both in the stored log and
-	// in memory.
+	// Note where the log ends before reading cases, so that later writes stay hidden. A query fires due timers in
+	// memory, so if the scheduler then stored the same event, the query could see it twice.
 	if err := s.pinHeads(ctx, districtsOf(unknown)...); err != nil {
 		return nil, err
 	}
@@ -275,8 +277,8 @@ func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, err
 	if query.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, query.Limit)
 	}
-	// Fix the end of the log before reading cases. Otherwise a concurrent entry could appear both in the stored log and
-	// in memory.
+	// Note where the log ends before reading cases, so that later writes stay hidden. Otherwise a timer fired by both
+	// the scheduler and this query could appear in the log twice.
 	if err := s.pinHeads(ctx, query.District); err != nil {
 		return nil, err
 	}
@@ -311,9 +313,9 @@ func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, err
 	return found[:min(query.Limit, len(found))], nil
 }
 
-// unchangedRows filters one page of stored rows for [Overlay.List]. It recomputes each row as it was at the overlay's
-// time, and keeps the row if the case then existed and matched query.Status. It omits cases that were changed in
-// memory, because List adds those separately.
+// unchangedRows filters one page of stored case rows for [Overlay.List]. An overlay shows the store as of a chosen
+// time, so each row is first rewound to that time. The row is kept if its case then existed and matched query.Status.
+// Cases that were changed in memory are omitted, because List adds those separately.
 func (s *Overlay) unchangedRows(ctx context.Context, query *store.Query, page []store.Row) ([]store.Row, error) {
 	isChanged := func(row store.Row) bool { return s.changed(record.KeyOf(&row)) != nil }
 	rows := slices.DeleteFunc(slices.Clone(page), isChanged)

@@ -30,9 +30,9 @@ func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 	return &Previewer{cases: cases, scheduler: s}
 }
 
-// Preview reports how a proposed change to a district's configuration would affect its cases. It writes nothing. The
-// state parameter is the current configuration, and the next parameter is the proposed one. The since parameter is the
-// time of the change's first record. Effects dated before it belong to earlier changes, and are not reported.
+// Preview reports how a proposed change to a district's configuration would affect its cases. It writes nothing. Pass
+// the current configuration, the proposed one, and the time at which the change starts. Effects dated before that time
+// belong to earlier changes, and are not reported.
 //
 // The result lists the reassignments and new due dates that [scheduler.Scheduler.Correct] would make. It also lists
 // open cases that would be held up, either by an officer's newly recorded leave, or because no officer would be left to
@@ -69,8 +69,8 @@ func (p *Previewer) Preview(
 		}
 		after := step{machine: machine, org: next.Timeline, file: file, at: now}
 
-		// A vacancy means that the change leaves nobody in the case's role, or nobody who can take one of its
-		// transitions. The second kind is reported only if no leave holds the case up.
+		// Report a vacancy if the change removes the last officer in the case's role. Also report one if it removes the
+		// last officer who can take some transition, unless the case is already reported for an officer's leave.
 		leave, blocked := after.findLeave(newLeave, zone)
 		isVacant := losesLastInRole(before, after) || (leave == nil && losesTransition(before, after))
 		if leave == nil && !isVacant {
@@ -91,9 +91,8 @@ func (p *Previewer) Preview(
 	return all, nil
 }
 
-// addedLeave returns the periods of officers' leave that a configuration change adds. The state parameter is the
-// configuration before the change, and the next parameter is the configuration after it. Leave that ended before the
-// day of the change is omitted, because it cannot hold up a case.
+// addedLeave compares an old and a new configuration, and returns the periods of officers' leave that were added. Leave
+// that ended before the day of the change is omitted, because it cannot hold up a case.
 func addedLeave(state, next *configlog.State) []organisation.Leave {
 	today := next.LatestCalendar().DateOf(next.At)
 	known := state.Timeline.Latest().Leave()
@@ -166,7 +165,7 @@ func (s step) transitionsOf(officers []string) (transitions []*procedure.Transit
 	return transitions
 }
 
-// firstLost returns the first transition that is in before but not in after, or nil if there is none.
+// firstLost returns the first transition in the old list that is missing from the new list, or nil if there is none.
 func firstLost(before, after []*procedure.Transition) *procedure.Transition {
 	for _, transition := range before {
 		if !slices.Contains(after, transition) {
@@ -176,12 +175,13 @@ func firstLost(before, after []*procedure.Transition) *procedure.Transition {
 	return nil
 }
 
-// findLeave returns a period of leave that would hold up the case, or nil if there is none. If an officer has claimed
-// the case, that officer's leave holds it up. An unclaimed case is held up if the leave blocks a transition, or leaves
-// nobody present in the assigned role.
+// findLeave returns a period of an officer's leave that would hold up the case, or nil if there is none. If an officer
+// has claimed the case, any leave of that officer holds it up. An unclaimed case is held up if either of these holds:
 //
-// A transition is blocked if the absent officer could take it, but none of the remaining officers can. findLeave
-// prefers a period that blocks a transition, and then returns that transition too.
+//   - Nobody in the assigned role is left at work.
+//   - A transition is blocked: the absent officer could take it, but the remaining officers cannot.
+//
+// findLeave prefers a period that blocks a transition, and then returns that transition too.
 func (s step) findLeave(
 	leaves []organisation.Leave, zone calendar.Zone,
 ) (found *organisation.Leave, blocked *procedure.Transition) {

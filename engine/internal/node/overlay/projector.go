@@ -49,14 +49,13 @@ type Config struct {
 }
 
 // Projector brings cases up to date in memory before a query reads them. It fires the timers, delivers the messages
-// between cases and applies the configuration changes that were due by the query's time (the until field). The
-// resulting entries are committed to an [Overlay].
+// between cases and applies the configuration changes that were due by the query's time. The resulting entries are
+// committed to an [Overlay].
 //
 // Events are applied in order, each at the time when it was due, and messages arrive without delay. A query therefore
 // gives the same result whether or not the scheduler has caught up.
 //
-// A Projector remembers which cases and districts it has done, and which districts were unreachable (missing). It is
-// safe for concurrent use.
+// A Projector is safe for concurrent use.
 type Projector struct {
 	store      store.Store
 	districts  *directory.Districts
@@ -74,8 +73,9 @@ type Projector struct {
 	errs         concurrent.Errors
 }
 
-// NewProjector returns a Projector that applies the pending work that was due at or before until. Set isPast if until
-// is in the past. The store does not record which work was pending then, so every case that was open has to be checked.
+// NewProjector returns a Projector that brings cases up to the given time in memory, for example by firing their due
+// timers. Set isPast if that time is in the past. The store does not record which work was pending then, so every case
+// that was open has to be checked.
 func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 	return &Projector{
 		store:        config.Store,
@@ -92,7 +92,7 @@ func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 }
 
 // Err returns the errors of the cases that could not be brought up to date, or nil. Such errors do not stop a query,
-// which sees those cases without some or all of their pending work.
+// but its view of those cases may be out of date.
 func (p *Projector) Err() error { return p.errs.Join() }
 
 // Missing returns the unreachable districts that kept some cases from being brought up to date; see [Projector.Err].

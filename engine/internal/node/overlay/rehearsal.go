@@ -26,10 +26,13 @@ type Rehearsal struct {
 	records   map[string][]store.ConfigLogRecord // the configuration records added in memory, by district
 	items     map[string][]store.Item            // by district, in the order written; a nil Value marks a deletion
 
-	// The fields below keep the list of procedure definitions in a stable order, although both the dry run and the
-	// underlying store can add to it. The list starts with the store's first sharedDefinitions definitions, which were
-	// read before the dry run published any. It continues with laterDefinitions, which come from either source. The
-	// readDefinitions field counts all definitions read from the store so far.
+	// Both the dry run and the underlying store can add procedure definitions, but a definition must keep its position
+	// in the combined list. These fields maintain that order:
+	//
+	//   - sharedDefinitions counts the definitions read from the store before the dry run published any. They come
+	//     first.
+	//   - laterDefinitions holds the rest, from either source.
+	//   - readDefinitions counts all definitions read from the store so far.
 	definitionsMu     sync.Mutex
 	sharedDefinitions int
 	readDefinitions   int
@@ -178,11 +181,11 @@ func (s *Rehearsal) PutDefinitions(_ context.Context, more []store.Definition) e
 }
 
 // ListDefinitions implements [store.Definitions]. It returns the procedure definitions of the underlying store and of
-// the dry run. The after parameter is the number of definitions to skip.
+// the dry run, skipping the given number of them.
 //
 // Until the dry run publishes a definition, the list is simply the store's. From then on, new definitions from either
-// source are appended to s.laterDefinitions, so that none changes its position. The store is still checked on every
-// call, because a district may refer to a version that another process has just published.
+// source go at the end, so that none changes its position. The store is still checked on every call, because a district
+// may refer to a version that another process has just published.
 func (s *Rehearsal) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	s.definitionsMu.Lock()
 	defer s.definitionsMu.Unlock()

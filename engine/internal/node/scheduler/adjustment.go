@@ -29,7 +29,7 @@ type Adjustment struct {
 
 	// The remaining fields are set only in a dry run.
 
-	// Leave is newly recorded leave of an officer that will hold up the case, or nil.
+	// Leave is a newly recorded leave of absence that will delay the case, or nil.
 	Leave *organisation.Leave
 	// Blocked is a transition that nobody can take during that leave, or nil.
 	Blocked *procedure.Transition
@@ -49,11 +49,11 @@ type MovedDue struct {
 }
 
 // Adjustments reports how configuration changes have affected a case, by examining the case's new journal entries. It
-// finds reassignments, moved due dates, and missed deadlines that now count as met. The c parameter is the case as it
-// was before those entries.
+// finds reassignments, moved due dates, and missed deadlines that now count as met. Pass the case as it was before
+// those entries.
 //
-// The since parameter excludes entries that are dated before it. A dry run uses it to report only the proposed change,
-// because the case may be catching up on earlier changes too.
+// Entries dated before the given time are not reported. That lets a dry run report only its proposed change, even if
+// the case is catching up on earlier changes too.
 func Adjustments(
 	m *procedure.Machine, row *store.Row, c *casefile.Case, entries []journal.Entry, since time.Time,
 ) (adjustments []Adjustment) {
@@ -102,8 +102,8 @@ func movedDues(m *procedure.Machine, e *journal.Entry) (dues []MovedDue) {
 // retractedDues returns the deadlines that a case had missed, but meets after a calendar correction. For example, a
 // past day is declared a holiday, which moves a due date by one day.
 //
-// The e parameter is the journal entry that records the correction, and the c parameter is the case before it. The
-// parameter named following holds the entries after e, which show whether a running timer has stopped being overdue.
+// Pass the case as it was before the correction, the journal entry that records the correction, and the entries after
+// that one.
 func retractedDues(
 	m *procedure.Machine, c *casefile.Case, e *journal.Entry, following []journal.Entry,
 ) (dues []MovedDue) {
@@ -115,12 +115,12 @@ func retractedDues(
 	return dues
 }
 
-// isExpiryRetracted reports whether an overdue timer has stopped being overdue because of a calendar correction. The e
-// parameter is the journal entry that records the correction. The change parameter is its effect on the timer. The
-// parameter named following holds the entries after e.
+// isExpiryRetracted reports whether a calendar correction has made a timer no longer overdue. Pass the journal entry
+// that records the correction, its effect on the timer, and the entries after it.
 //
-// A correction withdraws an expiry by adding a Retracted entry that has the same time as e. If the new due date has
-// passed too, a further entry records the expiry again. So the last such entry about the timer decides the result.
+// The correction is followed by a Retracted entry, with the same timestamp, if it withdraws the timer's expiry. If the
+// new due date has passed too, a further entry records the expiry again. So the last of these entries decides the
+// result.
 func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal.Entry) (isRetracted bool) {
 	for i := range following {
 		later := &following[i]
@@ -131,9 +131,10 @@ func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal
 			continue
 		}
 
-		// A timer can be started several times in one case, and each start is a run. Skip events that belong to a
-		// different run than the change. Recalculate changes the finished run change.Run. Recompute changes the run in
-		// progress.
+		// A timer can run several times in one case. Skip events about any run but the changed one:
+		//
+		//   - sla.Recalculate changes the finished run numbered change.Run.
+		//   - sla.Recompute changes the run in progress, so skip any finished runs that the same entry corrects.
 		if change.Kind == sla.Recalculate && deadline.Run != change.Run {
 			continue
 		}

@@ -71,8 +71,8 @@ func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.Chi
 	if err != nil {
 		return err
 	}
-	// A configuration record takes effect just after its own time, so a request that arrives at exactly that time opens
-	// one tick later.
+	// A configuration change takes effect just after its timestamp. If the request arrives exactly at that timestamp,
+	// open the child one clock tick later.
 	at := directory.AfterLastRecord(asked, arrived)
 	consentedAt, err := read.ConsentedFrom(ctx, asked, msg.From.District, at)
 	if err != nil {
@@ -85,8 +85,9 @@ func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.Chi
 	return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: at})
 }
 
-// promptDelivery is the longest delivery delay that is ignored when dating a request to another office. After a longer
-// delay, the request is dated at its delivery; see [Relay.arrivalOf].
+// promptDelivery is the longest delay that is ignored in delivering a request to another office. Within this delay, the
+// request counts as received when it was sent. After a longer delay, it counts as received on delivery; see
+// [Relay.arrivalOf].
 const promptDelivery = time.Hour
 
 // arrivalOf returns the time at which an office is considered to have received a request or a transferred case. The
@@ -137,9 +138,8 @@ func (co *Relay) handleUnopenedRequest(
 	}
 
 	end := &decider.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
-	// Marking the request as declined lets the parent's district obtain the other office's answer by other means, and
-	// enter it itself. AtDesk is set if this request was already to be answered in that way, and there is then no
-	// further fallback.
+	// If a request is marked as declined, the parent's district may obtain the answer outside the system and enter it
+	// by hand. A request with AtDesk set was already meant to be answered that way, so it has no such fallback.
 	end.IsDeclined = req.AtDesk == ""
 	cmd := &decider.Command{Event: journal.EventChildEnded, Actor: journal.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
@@ -173,10 +173,10 @@ func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key
 }
 
 // createChild builds and executes the command that opens a child case, with the data and documents that the parent
-// passes in req.
+// passes in req. If the command is refused, the refusal is returned as the error.
 //
-// The caller sets opening.Key and opening.At. For a child with its own published procedure, the caller also sets
-// opening.Version. If the command is refused, the refusal is returned as the error.
+// The caller must set opening.Key and opening.At. It must also set opening.Version, unless the child's procedure is
+// generated from the parent's.
 func (co *Relay) createChild(
 	ctx context.Context, parentKey store.Key, req *journal.ChildRequest, opening txn.Target,
 ) error {
@@ -184,8 +184,8 @@ func (co *Relay) createChild(
 	if err != nil {
 		return err
 	}
-	// Never open a request that the parent has recorded as declined, even if a repeated delivery could now succeed. The
-	// parent's district may already have entered the answer itself.
+	// An earlier attempt to open the child may have been declined, and the parent's staff may since have entered the
+	// answer by hand. So do not open a declined child, even if that could now succeed.
 	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined {
 		return nil
 	}
@@ -264,12 +264,12 @@ func (co *Relay) createChild(
 	return nil
 }
 
-// placeOfWritten returns the district in which the subject of a child case lies, such as a plot of land. The child's
-// time limits can depend on that district's classes (categories such as "remote"). The parent passes the district in
-// the field [procedure.Place].
+// placeOfWritten returns the district that a child case is about, such as the one where a plot of land lies. That
+// district's categories, such as "remote", can affect the child's time limits. The result is "" if the parent case
+// passes no district to the child in the field [procedure.Place].
 //
-// The result is "" if the parent passes none. It is also "" unless the child has its own published ("written")
-// procedure, because any other child inherits its parent's classes.
+// The result is also "" if the child's procedure was generated rather than written by hand, because such a child
+// inherits its parent's categories.
 func placeOfWritten(req *journal.ChildRequest) string {
 	if isRequest(req.Procedure) {
 		return ""
@@ -351,11 +351,11 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 	case entry.Kind == journal.Reopened:
 		cmd.Event = journal.EventChildReopened
 	case entry.Kind == journal.Moved && entry.Seq != child.EndingSeq():
-		// This transition ended the child, but the child has been reopened since, so the ending no longer stands. Do
-		// not report it: childEndOf reads the child's current state, and could give the wrong outcome.
+		// The child has been reopened since this transition ended it. Do not report the old ending, because childEndOf
+		// reads the child's current state and could give the wrong outcome.
 		//
-		// The test is limited to transitions (Moved entries), because EndingSeq is 0 for a child that ended in its
-		// opening entry.
+		// Only transitions (Moved entries) are tested. A child can also end as soon as it is opened, and EndingSeq is
+		// then 0.
 		return false, nil
 	case entry.Outcome != "":
 		cmd.Event = journal.EventChildEnded
@@ -387,7 +387,7 @@ func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
 }
 
 // childEndOf builds the result that an ended child case reports to its parent, including its outcome, data and
-// documents. The ending parameter is the journal entry that ended the child.
+// documents. The second argument is the journal entry that ended the child.
 //
 // In the result, IsSilent means that a timeout ended the child. Event is set only if the parent itself triggered the
 // child's final transition, and names that transition's event.
@@ -499,12 +499,9 @@ func (co *Relay) fetchMissedCorrections(ctx context.Context, msg *Message) (acte
 // sendCorrections forwards corrections of a case's data to its parent or child, which has copies of the corrected
 // values. It reports whether anything was sent, and does nothing if either case does not exist.
 //
-// The parameter named last is a sequence number in the sender's journal, and later corrections are left out. The
-// notBefore parameter is the earliest date to give a forwarded correction, such as the time when the recipient was
-// opened.
-//
-// Every call resends all corrections in order, starting from the first. This is necessary because a recipient that has
-// applied one correction ignores all older ones.
+// It goes through the sender's journal up to the given sequence number, and sends every correction that concerns the
+// recipient, even if it was sent before. Skipping one could lose it, because a recipient that has applied a correction
+// ignores all older ones. No forwarded correction is dated earlier than notBefore.
 func (co *Relay) sendCorrections(
 	ctx context.Context, from, to store.Key, last int64, notBefore time.Time,
 ) (sent bool, err error) {
@@ -560,8 +557,8 @@ func (co *Relay) sendCorrections(
 	return sent, nil
 }
 
-// corrections returns the journal entries that record corrections of a case's data. The parameter named last is the
-// sequence number of the last entry to consider.
+// corrections returns the journal entries that record corrections of a case's data, up to and including the given
+// sequence number.
 func (co *Relay) corrections(ctx context.Context, k store.Key, last int64) (found []journal.Entry, err error) {
 	_, err = txn.WalkJournal(ctx, co.store, k, last, func(e *journal.Entry) error {
 		if e.Kind == journal.Corrected {

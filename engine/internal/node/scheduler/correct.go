@@ -20,8 +20,8 @@ import (
 // Correct applies a district's latest configuration changes to its cases, and returns what changed. For example, it
 // moves due dates after a new holiday, and reassigns cases after a reorganisation.
 //
-// The background loop does the same work, and the journals end up the same whenever it is done. Call Correct to have
-// the work done at once. An interrupted call can safely be repeated.
+// The background loop would eventually do the same work, and write the same journal entries. Call Correct to have the
+// work done at once. An interrupted call can safely be repeated.
 //
 // Correct also stores the district's metadata (a cached summary of its configuration), if that is missing or
 // incomplete.
@@ -58,9 +58,8 @@ func (s *Scheduler) correct(
 		return nil, err
 	}
 
-	// A configuration record takes effect only after its own time. The caller read the clock earlier, so the last
-	// record may not be in effect at that time. Do nothing then, or the cursor would pass the record without applying
-	// it.
+	// The newest configuration change may have been made after the caller read the clock. If it is not in effect yet,
+	// leave the work to a later call, so that the cursor does not pass the change without applying it.
 	now = directory.AfterLastRecord(state, now)
 	if !state.ChangedAt.Before(now) {
 		return nil, nil
@@ -107,12 +106,9 @@ func (s *Scheduler) applyConfigLogChanges(
 	return adjustments, err
 }
 
-// CasesToCorrect yields, a page at a time, the cases that recent changes to a district's configuration may affect. It
-// first yields all open cases. It then yields the ended cases whose deadlines a calendar correction may move; see
-// [Scheduler.CasesToRecount].
-//
-// The after parameter is the last position in the configuration log that has already been applied. The sequence ends at
-// the first error.
+// CasesToCorrect yields, a page at a time, the cases that may be affected by a district's configuration changes after
+// the given log position. It first yields all open cases. It then yields the ended cases whose deadlines a calendar
+// correction may move; see [Scheduler.CasesToRecount]. The sequence ends at the first error.
 func (s *Scheduler) CasesToCorrect(
 	ctx context.Context, state *configlog.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
@@ -156,11 +152,11 @@ func EachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
 }
 
 // CasesToRecount yields, a page at a time, the ended cases that a calendar correction may affect. For example, if a
-// past day is declared a holiday, a case that ended late may turn out to have been on time. The result holds the ended
-// cases that have an entry on or after the earliest corrected day. It is empty if no past day has changed.
+// past day is declared a holiday, a case that ended late may turn out to have been on time.
 //
-// The after parameter is the last position in the configuration log that has already been applied. The sequence ends at
-// the first error.
+// It considers the corrections after the given position in the configuration log. It yields the ended cases that have
+// an entry on or after the earliest corrected day, or nothing if no past day has changed. The sequence ends at the
+// first error.
 func (s *Scheduler) CasesToRecount(
 	ctx context.Context, state *configlog.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
@@ -175,7 +171,7 @@ func (s *Scheduler) CasesToRecount(
 			return
 		}
 
-		// Check the rows, because candidates includes every case whose summary is out of date.
+		// endedSince may return too many cases, so drop those that are open or last changed before the corrected day.
 		isUnaffected := func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) }
 		for page := range slices.Chunk(candidates, txn.PageSize) {
 			rows, err := s.store.Rows(ctx, page)
@@ -266,9 +262,9 @@ func (s *Scheduler) correctCases(
 func (s *Scheduler) correctCase(
 	ctx context.Context, read *txn.Read, state *configlog.State, now time.Time, fence int64,
 ) ([]Adjustment, error) {
-	// Skip a damaged case without an error, so that the change can still be marked as applied in the district. Until it
-	// is, every query has to check all open cases. The damage raises its own alert, and the case is updated after its
-	// repair.
+	// Skip a damaged case without an error. An error would leave the configuration change pending for the whole
+	// district, which forces queries to check all open cases. The damage raises its own alert, and the case is updated
+	// after its repair.
 	if read.Err != nil {
 		return nil, nil
 	}

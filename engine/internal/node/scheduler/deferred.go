@@ -68,7 +68,7 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 }
 
 // openWhenAccepted opens a child case, dated at the earliest time when its district can accept it, and returns that
-// time. It returns the zero time if the child must wait. The read parameter supplies the district's configuration.
+// time. It returns the zero time if the child must wait. The given function reads the district's configuration.
 //
 // An opening can be refused, for example if the district has no unit to handle the child. A later change to the
 // configuration may have fixed that, so openWhenAccepted tries again as of each later change.
@@ -86,9 +86,9 @@ func (co *Relay) openWhenAccepted(
 		return time.Time{}, nil
 	}
 
-	// The time child.dated determines the child's procedure version. If a change of version was due by then, the
-	// district may have recorded it late, for example after an outage. CaughtUpWith moves the opening past that record,
-	// so that the child gets the right version.
+	// A district can be late in recording a scheduled switch to a new procedure version, for example after an outage.
+	// If such a switch applies to this child, date the opening after it was recorded, so that the child gets the right
+	// version.
 	earliest := calendar.Later(child.earliest, state.CaughtUpWith(child.dated))
 	for from := directory.AfterLastRecord(state, earliest); ; {
 		at, err := co.acceptedFrom(ctx, state, child, from)
@@ -135,8 +135,8 @@ func (co *Relay) tryOpening(
 	return co.checkFailedOpening(ctx, child.parentKey, child.key, failure)
 }
 
-// acceptedFrom returns the earliest time at which a district can accept a child case, or the zero time if it cannot
-// yet. The from parameter is the time at which the search starts.
+// acceptedFrom returns the earliest time, at or after the given time, at which a district can accept a child case. It
+// returns the zero time if the district cannot accept it yet.
 //
 // There are two conditions. The district must run a version of the child's procedure; see [Relay.firstAcceptance]. If
 // the parent is in another district, the child's district must also have consented to take work from there.
@@ -168,8 +168,10 @@ func (co *Relay) acceptedFrom(
 }
 
 // configLogReader returns the function that the relay uses to read a district's configuration before opening a child
-// case. Background delivery always checks the store for new records. A query, which delivers in memory, accepts a
-// recently cached configuration, because it may open many children and must not read the store for each.
+// case. Normally that function checks the store for new records on every call.
+//
+// During a read-only query, the relay only simulates the opening in memory. It then accepts a recently cached
+// configuration, to avoid reading the store for each of many children.
 func (co *Relay) configLogReader() directory.ConfigLogReader {
 	if co.instantDelivery {
 		return co.configLogs.Recent
@@ -177,9 +179,9 @@ func (co *Relay) configLogReader() directory.ConfigLogReader {
 	return co.configLogs.Refresh
 }
 
-// firstAcceptance returns the earliest time at which a district has a version of a child case's procedure that the
-// child can use. The district must have adopted the version, and the version's legal start date must have come. The
-// result is the zero time if there is no such version yet.
+// firstAcceptance returns the earliest time at which a district has a usable version of a child case's procedure. The
+// district must have adopted the version, and the version's legal start date must have come. The result is the zero
+// time if there is no such version yet.
 //
 // The search starts at the given time, and goes forward through the district's configuration history.
 func (co *Relay) firstAcceptance(
@@ -245,7 +247,8 @@ func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.Chi
 
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
 	err = kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
-	// A query runs on a read-only overlay. The query must not fail, and simply sees no child yet.
+	// This code also runs during queries, when the store is read-only. The query must not fail, and simply sees no
+	// child yet.
 	if errors.Is(err, store.ErrReadOnly) {
 		return nil
 	}
@@ -291,9 +294,10 @@ func (co *Relay) openDeferredChild(ctx context.Context, item store.Item) error {
 	return co.completeDeferred(ctx, msg, &requests[i])
 }
 
-// completeDeferred tries to open a child case that had to wait for its district, and does nothing if the child must
-// wait longer. After opening the child, it delivers the messages that the child has missed, and removes the child from
-// the waiting list. The removal comes last, so that an interrupted call is completed by the next attempt.
+// completeDeferred tries again to open a child case that was put on a waiting list because its district could not
+// accept it yet. It does nothing if the child must wait longer. After opening the child, it delivers the messages that
+// the child has missed, and removes the child from the list. The removal comes last, so that an interrupted call is
+// completed by the next attempt.
 func (co *Relay) completeDeferred(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	at, err := co.openWritten(ctx, msg, req)
 	if err != nil {
@@ -309,9 +313,9 @@ func (co *Relay) completeDeferred(ctx context.Context, msg *Message, req *journa
 	return kv.Child.Delete(ctx, co.store, req.District, req.ID)
 }
 
-// readDeferredRequest loads the parent's journal entry that asked for a child case which is still waiting to be opened.
-// The item must hold a [deferredChild]. The returned Entry is zero if the parent's journal no longer has that entry, as
-// after a restore.
+// readDeferredRequest loads the journal entry in which a parent case requested a child case. The item must hold a
+// [deferredChild], the record of a child that is still waiting to be opened. The returned Entry is zero if the parent's
+// journal no longer has that entry, as after a restore.
 func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Message, error) {
 	deferred, err := kv.Decode[deferredChild](item)
 	if err != nil {
@@ -332,9 +336,9 @@ func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Mes
 	return msg, nil
 }
 
-// redeliver sends a child case the messages that it missed while it was waiting to be opened. These are the parent's
-// exclusions of officers, notices and data corrections. The msg parameter is the parent's entry that asked for the
-// child.
+// redeliver sends a child case the messages from its parent that it missed while it was waiting to be opened. These are
+// notices, data corrections, and exclusions that bar an officer from the case. The given Message holds the parent's
+// entry that asked for the child.
 //
 // Call redeliver after opening the child, so that any later message reaches the child in the normal way. Erasures need
 // no redelivery, because the child copies its personal data from the parent, where the erased values are already gone.
@@ -355,7 +359,7 @@ func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.Child
 		missed[i].At = calendar.Later(missed[i].At, openedAt)
 	}
 
-	// Deliver exclusions first, because an excluded officer can read the child until they arrive.
+	// Deliver exclusions first, because a barred officer can read the child case until the exclusion reaches it.
 	for i := range missed {
 		if missed[i].Kind != journal.Excluded {
 			continue
@@ -389,9 +393,8 @@ func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now ti
 	if err != nil {
 		return err
 	}
-	// A procedure version may come into force at midnight, so schedule a retry for then. For a short while after
-	// midnight, keep the retry due, because another node may still be storing a child that was waiting for that
-	// midnight.
+	// A procedure version may come into force at midnight, so schedule a retry for then. Keep retrying for a short
+	// while after midnight, because another node may still be adding a child to the waiting list.
 	zone := state.Zone()
 	nextMidnight := zone.At(zone.DateOf(now.Add(-summary.RenewalInterval))+1, 0)
 

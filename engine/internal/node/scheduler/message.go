@@ -111,8 +111,8 @@ func newRelay(config Config, workers *districtWorkers) *Relay {
 // Deliver applies one message (a journal entry that affects other cases) to each of its recipients. After an error,
 // some recipients may already have the message, but it is safe to deliver it again.
 //
-// The acted result reports whether there was a recipient, so that the scheduler knows to look for new work. For an
-// erasure of personal data, the sending case itself counts as a recipient.
+// It reports whether there was a recipient, so that the scheduler knows to look for new work. A successful erasure of
+// personal data always gives true.
 func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
 	entry := &msg.Entry
 	switch entry.Kind {
@@ -192,9 +192,8 @@ func (co *Relay) deliverToChildren(ctx context.Context, msg *Message) (acted boo
 	return acted, nil
 }
 
-// inDistrict runs one step of delivering a message. The part function performs the step, and the district parameter
-// says where its recipient is. If the recipient is outside the sender's district, the step gets a timeout. A slow
-// district then cannot hold up the sender's background work.
+// inDistrict calls a function that delivers msg to a recipient in the given district. If that is not the sender's
+// district, the call gets a timeout. A slow district then cannot hold up the sender's background work.
 func (co *Relay) inDistrict(
 	ctx context.Context, msg *Message, district string, part func(context.Context) error,
 ) error {
@@ -202,8 +201,8 @@ func (co *Relay) inDistrict(
 		return part(ctx)
 	}
 
-	// Instant delivery is used by queries. Check the district first, because a query needs a *directory.MissingError to
-	// report which district is down.
+	// The instantDelivery flag is set when the relay serves a query. Check first that the district is reachable,
+	// because a query needs a *directory.MissingError to report which district is down.
 	if co.instantDelivery {
 		if err := co.districts.Reach(ctx, district); err != nil {
 			return err

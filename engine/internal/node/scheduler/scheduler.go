@@ -56,7 +56,7 @@ type Config struct {
 	Districts *directory.Districts
 	// ConfigLogs supplies the organisation and calendar of each district.
 	ConfigLogs *directory.ConfigLogs
-	// Health receives reports of each round, and of work that fails or falls behind.
+	// Health is told about each pass of the scheduler's loop, and about work that fails or falls behind.
 	Health *health.Monitor
 	// Clock supplies the time against which timers are checked.
 	Clock *clock.Clock
@@ -70,8 +70,8 @@ type Config struct {
 	Subscriptions *subscription.Dispatcher
 	// Log gets a warning for each child case that cannot be opened.
 	Log *slog.Logger
-	// InstantDelivery makes each message arrive at the time when it was sent. It is set for queries, which deliver in
-	// memory.
+	// InstantDelivery makes each message between cases arrive at the time when it was sent. It is set for queries,
+	// which simulate delivery in memory.
 	InstantDelivery bool
 	// LeasePeriod is how long a district's lease lasts.
 	LeasePeriod time.Duration

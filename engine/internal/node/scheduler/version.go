@@ -54,9 +54,9 @@ type writtenChild struct {
 	earliest       time.Time           // the earliest time of opening: the later of dated and the time of the request
 }
 
-// newWrittenChild collects what is needed to open a child case that has a published procedure of its own (a "written"
-// procedure), instead of one derived from its parent's. The message holds the parent's entry that requested the child.
-// The key identifies the child.
+// newWrittenChild collects what is needed to open a child case whose procedure was written separately, rather than
+// generated from the parent's procedure. msg holds the journal entry in which the parent case requested the child. The
+// last argument identifies the child.
 func (co *Relay) newWrittenChild(
 	ctx context.Context, msg *Message, req *journal.ChildRequest, key store.Key,
 ) (*writtenChild, error) {
@@ -105,11 +105,11 @@ func (co *Relay) dateOfRules(ctx context.Context, key store.Key, c *casefile.Cas
 }
 
 // dateOfReceipt returns when a case's application counts as received, for the purpose of choosing procedure versions.
-// That is the recorded time of receipt, with one exception.
+// Normally that is the recorded time of receipt.
 //
-// An officer can state that the application arrived earlier, and a unit head must then confirm the statement. While the
-// confirmation is pending, the case may already run the version that was in force at the stated time. In that
-// situation, dateOfReceipt returns the stated time.
+// The exception is a backdating that a unit head has yet to confirm. For example, a case is entered on 3 May, and an
+// officer says that the application arrived on 30 April. If that has given the case an older procedure version, the
+// result is 30 April.
 func (co *Relay) dateOfReceipt(ctx context.Context, c *casefile.Case) (time.Time, error) {
 	if c.Pending == nil || c.Pending.Event != journal.EventReceivedEarlier {
 		return c.CountsFrom(), nil
@@ -144,21 +144,19 @@ func (co *Relay) dateOfMigration(ctx context.Context, key store.Key, c *casefile
 }
 
 // versionOfWritten chooses the procedure version for a child case that is to be opened at the given time. It is for
-// children that have a published procedure of their own (a "written" procedure), instead of one derived from their
-// parent's.
+// children that follow a separately published procedure. It returns the first of these versions that is usable:
 //
-// The first choice is the version that applied in the child's district on child.dated. That date comes from the parent,
-// and is for example when the parent's application was received; see [Relay.dateOfRules]. The first choice may be
-// unusable, as when it is incompatible with the parent's procedure. The second choice is the version in force when the
-// child opens. If neither is usable, the result is 0.
+//   - The one that applied in the child's district on a date inherited from the parent, such as when the parent's
+//     application was received; see [Relay.dateOfRules].
+//   - The one in force when the child opens.
 //
-// The result appliesFrom is when the chosen version takes legal effect, or zero if it has no such date.
+// It returns 0 if neither is usable, as when they are incompatible with the parent's procedure. The second result is
+// when the chosen version takes legal effect, or zero if it has no such date.
 func (co *Relay) versionOfWritten(
 	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (version int, appliesFrom time.Time, err error) {
-	// Return 0 if the child's district has not run the procedure at any time from child.dated to the opening. Otherwise
-	// the child could open in a period in which the procedure was withdrawn. The list of adopted versions has a 0 for
-	// each withdrawal.
+	// The district must have run the procedure at some time between the inherited date (child.dated) and the opening.
+	// In the list of adopted versions, a 0 means that the district withdrew the procedure.
 	adopted := state.Timeline.VersionsBefore(child.Procedure, at)
 	adoptedByDate := state.Timeline.VersionsBefore(child.Procedure, calendar.Earliest(child.dated, at))
 	sinceDate := adopted[max(0, len(adoptedByDate)-1):]

@@ -185,8 +185,7 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 	}
 
 	// Check again, because another node may have initialised the subscription in the meantime. That node stores no
-	// cursor for a log that is still empty. If such a log has grown since, SkipTo would wrongly skip its new entries.
-	// If the name is still unknown, all the entries up to ends predate the subscription, and can be skipped.
+	// cursor for a district with an empty log. Calling SkipTo now would skip any entries written to that log since.
 	isKnown, err = kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
 	if err != nil {
 		return err
@@ -207,9 +206,8 @@ func (dp *Dispatcher) Handled(ctx context.Context, name, district string) (int64
 	return dp.store.Cursor(ctx, district, subscriptionPrefix+name)
 }
 
-// SkipTo makes a new subscription skip the existing entries of some districts. Each element of ends gives a district's
-// name and the current end of its log, which SkipTo stores as the subscription's position. It leaves a district alone
-// if the subscription already has a position there.
+// SkipTo makes a new subscription skip the existing entries of the given districts. It stores the end of each
+// district's log (the Log field) as the subscription's position, unless the subscription already has a position there.
 func (dp *Dispatcher) SkipTo(ctx context.Context, name string, ends []store.District) error {
 	var errs concurrent.Errors
 	concurrent.Each(len(ends), dp.clock.Parallelism(maxBusyDistricts), func(i int) {

@@ -95,7 +95,8 @@ func (d *District) Feed(commit *txn.Committed) {
 			}
 		}
 
-		// Record the commit even if no entry is wanted, so that the reader can skip it without starting a session.
+		// Record the commit even if no entry is wanted, so that the subscription can move past it without reading the
+		// store.
 		s := d.subscriber(sub)
 		s.reader.Progress.AddOwn(commit.First, commit.Last(), wanted)
 		s.observe(commit.Last())

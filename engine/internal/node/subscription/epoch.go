@@ -19,9 +19,9 @@ import (
 // parked and retried like an entry. Unlike a parked case, a parked epoch blocks the whole log, because a receiver must
 // discard the lost events before it gets the events that replace them.
 
-// epochCursorPrefix begins the name of the stored cursor that tracks which of a district's epochs have been queued for
-// a subscription. The cursor's value is the time of the last such epoch, in Unix microseconds. Backups omit this
-// cursor.
+// epochCursorPrefix is the name prefix of the stored cursors that prevent duplicate notices of data loss. Subscribers
+// get such a notice after a restore from backup, for example. A subscription's cursor holds the time of the last loss
+// for which a notice was queued, in Unix microseconds. Backups omit these cursors.
 const epochCursorPrefix = "renewal-epoch:"
 
 // observeLoss records that the district may have lost data at the given time, as in a restore from backup, so that the
@@ -35,16 +35,17 @@ func (s *subscriber) observeLoss(at time.Time) {
 	}
 }
 
-// noteEpochCursor records the stored value of the subscription's epoch cursor. That value is the time, in Unix
-// microseconds, of the last data loss (such as a restore) that has already been queued for the handler.
+// noteEpochCursor keeps track of which data losses, such as a restore from backup, already have a notice queued for the
+// subscription's handler. The argument is the time up to which all losses are covered. It is in Unix microseconds, and
+// comes from a cursor in the store.
 func (s *subscriber) noteEpochCursor(value int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lossQueued = max(s.lossQueued, value)
 }
 
-// hasNewEpoch reports whether the district has had a possible data loss, such as a restore from backup, that has not
-// yet been queued for the subscription's handler.
+// hasNewEpoch reports whether a notice of possible data loss still has to be queued for the subscription's handler. A
+// district may lose data when, for example, it is restored from a backup.
 func (s *subscriber) hasNewEpoch() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -75,16 +76,16 @@ func (s *session) announceEpochs(ctx context.Context) (announced bool, err error
 	return !isParked, nil
 }
 
-// tryParkedEpoch tries to tell the subscription's handler of a possible data loss, such as a restore (an epoch), and
-// waits for the result. The row parameter is the stored record of this pending notice. No attempt is made before the
-// notice's retry time. The result is true if a notice is still pending afterwards.
+// tryParkedEpoch tries to deliver a pending epoch notice, and waits for the result. Such a notice tells the
+// subscription's handler that data may have been lost, as in a restore. The given row is the notice's stored record. No
+// attempt is made before its retry time. The result is true if a notice is still pending afterwards.
 func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool, err error) {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
 		return false, err
 	}
-	// Clear the scheduled retry time, because otherwise sessions would start one after another while the notice is
-	// pending. If the notice stays pending, [session.run] schedules its retry again.
+	// Clear a retry time that has passed, because it would keep restarting delivery while the notice is pending. If the
+	// notice stays pending, [session.run] schedules its retry again.
 	s.clearDueRetry(now)
 
 	// Entries that are already queued must be handled before the notice.
@@ -128,25 +129,25 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		return err
 	}
 
-	// The queued cursor holds the time of the last loss that was queued. It is zero if no loss has been queued yet, or
-	// if a restore has lost the cursor. Every past loss would then seem new, so count only those at or after s.began,
-	// the log position from which this session reads.
+	// The cursor holds the time of the last loss for which a notice was queued. It is zero for a new subscription, or
+	// after a restore. Every past loss would then seem new, so count only those at or after the log position where this
+	// session began reading.
 	hasCursor := queued.Value() > 0
 	firstNew := slices.IndexFunc(state.Epochs(), func(e configlog.Epoch) bool {
 		isUnqueuedLoss := e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value()
 		return isUnqueuedLoss && (hasCursor || e.Position >= s.began)
 	})
 
-	// There may be nothing to park, for example if the losses are older than the subscription. Notices of loss are
-	// parked under the case id uuid.Nil. One parked notice is enough, because its retry also delivers the later ones.
+	// Store a notice for the first new loss, unless a notice is already waiting. A notice belongs to no case, so it is
+	// stored under uuid.Nil.
 	if _, isParked := s.parkedRow(uuid.Nil); firstNew >= 0 && !isParked {
 		if err := s.parkEpoch(ctx, int64(firstNew)+1); err != nil {
 			return err
 		}
 	}
 
-	// Move the cursor past all losses, including those that were not parked. Otherwise hasNewEpoch would stay true, and
-	// would start sessions again and again.
+	// Move the cursor past all losses, including those that get no notice. Otherwise hasNewEpoch would stay true, and
+	// would keep restarting delivery.
 	lastLoss := state.LossBefore(configlog.EndOfLog).At.UnixMicro()
 	if err := queued.MoveTo(ctx, lastLoss); err != nil {
 		return err

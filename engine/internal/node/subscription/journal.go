@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// journalGeneration is the number of entries in one generation of a journalCache. An entry takes about 1.5 KB, and as
-// much again in the cached history, so the two generations take about 25 MB.
+// journalGeneration is how many journal entries each of the two maps in a [journalCache] holds. An entry takes about 3
+// KB, including the data computed from it, so a full cache takes about 25 MB.
 const journalGeneration = 4096
 
 // Journal holds a case's journal from its first entry up to the entry that is being delivered to a handler. The entries
@@ -78,8 +78,8 @@ func (j Journal) takeHistory(state *configlog.State) (*history.History, error) {
 // JournalUpTo returns a case's journal up to and including the entry that is being delivered. Handlers need it to
 // describe the case as it was just after that entry. Recently delivered journals are cached.
 //
-// The context may carry a record of which districts' configurations need not be read again. JournalUpTo adds this
-// district to it if the cached configuration is at least as new as the entry; see [directory.ConfigLogs.NoteCurrent].
+// If the district's cached configuration is at least as new as the entry, JournalUpTo notes that in ctx, to save the
+// handler from rereading it; see [directory.ConfigLogs.NoteCurrent].
 func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, error) {
 	last, err := record.DecodeEntry(d.Record)
 	if err != nil {
@@ -165,8 +165,8 @@ func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool
 		journal, ok = c.old[key]
 	}
 	cached := int64(len(journal.Entries))
-	// Earlier entries may be missing, for example if the subscription skipped them. Seq starts at 1, so the check for a
-	// lower value only protects the index below.
+	// The cache may lack earlier entries, for example if the subscription skipped them. Seq should never be below 1,
+	// but check it to avoid a negative index.
 	if !ok || last.Seq < 1 || cached < last.Seq-1 {
 		return Journal{}, false
 	}

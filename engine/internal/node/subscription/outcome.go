@@ -162,11 +162,11 @@ func DropDeadLetter(ctx context.Context, s store.Store, district string, letter 
 }
 
 // Requeue returns a key-value item that makes a subscription handle a case's entries again, starting at sequence number
-// seq. The now parameter is the engine's current time. The caller must write the item to the store, and then call
+// seq. Pass the engine's current time. The caller must write the item to the store, and then call
 // [Dispatcher.RequestRetry] so that a running subscription notices it.
 //
-// The caller need not hold the subscription's lease, because the item has a unique name and so cannot overwrite other
-// retry records.
+// Any node may write the item, even without the lease to run the subscription. Its name is unique, so it cannot
+// overwrite other retry records.
 func Requeue(subscription string, id uuid.UUID, seq int64, now time.Time) store.Item {
 	return kv.Parked.JSON(parkedName(subscription, id, record.RandomID()), Parked{Seq: seq, Since: now, Next: now})
 }

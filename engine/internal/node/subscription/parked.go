@@ -24,15 +24,15 @@ const (
 	maxBackOff   = time.Hour
 )
 
-// Parked describes a case whose deliveries to a subscription are on hold, because the handler failed on entry Seq or
-// postponed it. Other cases continue. A retry reads entry Seq and all later entries from the case's journal.
+// Parked describes a case whose deliveries to a subscription are on hold, because the handler failed on one of its
+// entries or postponed it. Other cases continue. A retry delivers the case's journal from entry number Seq onwards.
 //
-// A Parked value is stored as a key-value item before the subscription's saved position in the log moves past the
+// A Parked value must be stored, as a key-value item, before the subscription's saved log position moves past that
 // entry.
 //
-// Deliveries run in sessions, each under a lease. A write from an earlier session can reach the store late, and
-// overwrite or delete an item. Each session therefore stores the Parked value under a key of its own before it skips
-// any of the case's entries.
+// Nodes take turns at running a subscription, and each turn is called a session. Before a session skips any of the
+// case's entries, it stores a copy of the Parked value under a key of its own. If sessions shared one key, a delayed
+// write from an earlier session could overwrite or delete the only copy.
 type Parked struct {
 	Subscription string    `json:"-"`
 	District     string    `json:"-"`
@@ -44,19 +44,21 @@ type Parked struct {
 	Since, Next time.Time
 	// Reason is the last error. It is zero if the delivery was only postponed.
 	Reason
-	// Request is the id of the latest [Dispatcher.RequestRetry] call that was known at the last attempt.
+	// Request is the id of the latest request for an immediate retry, as of the last attempt. If
+	// Dispatcher.RequestRetry has stored a different id since, the case is due now.
 	Request string `json:",omitempty"`
 
 	items    []string // the names of the stored items; a delayed write can leave several
 	isQueued bool     // the session has selected the case for a retry
 }
 
-// HasFailed reports whether the case is parked because a delivery failed or its destination is unavailable. It is false
-// if the message is simply not due yet.
+// HasFailed reports whether the case's messages are on hold (parked) because a delivery failed or its destination is
+// unavailable. It is false if the next message is simply not due yet.
 func (p *Parked) HasFailed() bool { return p.Error != "" || p.Attempts > 0 }
 
-// parkedName returns the key under which a [Parked] case is stored. The writer parameter is a unique id, usually that
-// of a session, so that different writers never overwrite each other's items.
+// parkedName returns the storage key for a [Parked] record, which notes that a delivery for a case must be retried. The
+// last argument uniquely identifies the writer, usually a session, so that different writers never overwrite each
+// other's records.
 func parkedName(subscription string, id uuid.UUID, writer string) string {
 	return subscription + " " + id.String() + " " + writer
 }
@@ -96,8 +98,8 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 	return all, nil
 }
 
-// decodeParkedItem decodes a stored item that describes a case whose delivery is waiting for a retry. The subscription
-// name and the case id are not in the item's value, so the caller takes them from the item's name.
+// decodeParkedItem decodes a stored item that records a pending retry: a case's entries have yet to be delivered to a
+// subscription. The subscription name and the case id are not in item.Value, so the caller takes them from item.Name.
 func decodeParkedItem(item store.Item, subscription, caseID string) (Parked, error) {
 	id, err := uuid.Parse(caseID)
 	if err != nil {
@@ -134,9 +136,8 @@ func appendOrMergeParked(all []Parked, row Parked) []Parked {
 	return all
 }
 
-// deletions returns the store writes that delete a case's saved retry state. The state may be saved in several
-// key-value items, because each delivery session uses its own key. The except parameter names one item to keep. If it
-// is empty, all the items are deleted.
+// deletions returns the store writes that delete a case's saved retry state, which may consist of several key-value
+// items. Pass the name of one item to keep, or "" to delete them all.
 func (p *Parked) deletions(except string) (all []store.Item) {
 	for _, name := range p.items {
 		if name != except {
@@ -149,8 +150,9 @@ func (p *Parked) deletions(except string) (all []store.Item) {
 // RequestRetry asks a subscription to retry all its failed deliveries in a district now, instead of at their scheduled
 // times.
 //
-// Only the node with the subscription's lease may change the stored [Parked] records. So RequestRetry stores a new
-// random request id instead. When that node sees the new id, it treats all the parked cases as due.
+// Those times are stored in [Parked] records, which only the node with the subscription's lease may change. So
+// RequestRetry just stores a new random id as a signal. When that node sees the new id, it treats all the retries as
+// due.
 func (dp *Dispatcher) RequestRetry(ctx context.Context, district, subscription string) error {
 	return kv.Parked.PutBytes(ctx, dp.store, district, subscription, []byte(record.RandomID()))
 }
@@ -235,12 +237,12 @@ func (s *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 	return len(s.due) > 0, nil
 }
 
-// errRetryRequested ends a session when [Dispatcher.RequestRetry] has been called since the session began. The next
-// session then reloads the parked cases, including any that [Requeue] has added.
+// errRetryRequested ends a delivery session if [Dispatcher.RequestRetry] has been called since the session began. The
+// next session then reloads the list of cases whose deliveries await a retry, including any that [Requeue] has added.
 var errRetryRequested = errors.New("a retry was requested")
 
-// isDue reports whether a parked case should be retried now. That is so if its retry time has come, or if
-// [Dispatcher.RequestRetry] was called after its last attempt.
+// isDue reports whether a case's failed or postponed delivery should be retried now. That is so if its retry time has
+// come, or if [Dispatcher.RequestRetry] was called after its last attempt.
 func (s *session) isDue(row Parked, now time.Time) bool {
 	return !row.Next.After(now) || row.Request != s.request
 }
@@ -308,8 +310,9 @@ func (s *session) selectDue(now time.Time) {
 	slices.SortFunc(due, func(a, b Parked) int {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
-	// enqueueRetries takes maxHandlers cases at a time, and the session may end before it reaches the rest, so keep the
-	// retry due. This is only a safeguard, because [session.run] also reschedules the parked cases when it ends.
+	// Retries are queued in batches of maxHandlers, and the session may end before the last batch. Schedule an
+	// immediate check, so that no case is forgotten. This is only a safeguard, because [session.run] also reschedules
+	// the remaining retries when it ends.
 	if len(due) > maxHandlers {
 		s.retryBy(now)
 	}
@@ -358,9 +361,11 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 	return s.unpark(ctx, row, position)
 }
 
-// unpark ends the hold on a case's deliveries after a successful retry, and deletes the stored record of that hold. The
-// position parameter is the log position of the last entry that the retry read. The session will skip the case's
-// entries up to that position, so that they are not delivered twice.
+// unpark resumes normal delivery of a case's entries to a subscriber. The case was parked (set aside) when a delivery
+// failed or was postponed, and a retry has now succeeded. unpark also deletes the stored [Parked] record.
+//
+// The last argument is the log position of the last entry that the retry read. The session will skip the case's entries
+// up to that position, so that they are not delivered twice.
 func (s *session) unpark(ctx context.Context, row Parked, position int64) error {
 	if err := kv.Write(ctx, s.dispatcher.store, s.district, row.deletions("")...); err != nil {
 		return err
@@ -397,8 +402,8 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	delivery.District = s.district
 	delivery.Attempt = row.Attempts + 1
 	delivery.Abandon = func(failure error) {
-		// The handler is stuck or has ended its goroutine, so Handle will not return. Do here what its callers would
-		// have done.
+		// Abandon is called if the handler hangs or exits its goroutine, so that the call to Handle below never
+		// returns. Record the failure and continue with the case's queue here instead.
 		err := s.park(ctx, row, failure)
 		hasMore := s.dequeue(row.Case, err)
 		s.drain(ctx, row.Case, hasMore)
@@ -421,8 +426,8 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	return true, nil
 }
 
-// park puts a case's deliveries on hold after the handler has failed or asked for a postponement. It stores the
-// handler's error and schedules a retry, with exponential backoff after a failed attempt.
+// park suspends the delivery of a case's journal entries to a subscriber whose handler has failed or asked for a
+// postponement. It stores the handler's error and schedules a retry, with exponential backoff after a failed attempt.
 //
 // If ctx is done, park stores nothing and returns the context's error, because the cancellation may have caused the
 // failure.
@@ -467,7 +472,7 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	return nil
 }
 
-// itemName returns the key under which this session stores a parked case.
+// itemName returns the key under which this session stores the retry state of a case's failed or postponed delivery.
 func (s *session) itemName(id uuid.UUID) string { return parkedName(s.sub.Name, id, s.id) }
 
 // putParked saves the retry state of a case whose deliveries are on hold, both in the store and in s.parked. The state

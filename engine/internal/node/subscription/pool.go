@@ -33,7 +33,7 @@ type queuedTask struct {
 	since time.Time
 }
 
-// poolWorker represents one goroutine of a handlerPool. The since field is when it started its current task.
+// poolWorker represents one goroutine of a handlerPool. It records when the goroutine started its current task.
 type poolWorker struct{ since time.Time }
 
 // add queues a task to run on one of the pool's goroutines, and returns without waiting. The pool keeps working even if
@@ -77,7 +77,8 @@ func (p *handlerPool) reinforce() {
 	time.AfterFunc(maxQueueDelay, p.reinforce)
 }
 
-// startWorker starts a goroutine that runs queued tasks until next returns nil. The caller must hold p.mu.
+// startWorker starts a goroutine that runs queued tasks until [handlerPool.next] returns nil. The caller must hold
+// p.mu.
 func (p *handlerPool) startWorker() {
 	if p.workers == nil {
 		p.workers = map[*poolWorker]struct{}{}

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxBusyDistricts limits how many sessions may be starting, or how many cursors may be updated, at the same time.
+// maxBusyDistricts limits concurrent work across districts. It applies both to starting delivery for subscriptions and
+// to updating their stored positions in the log.
 const maxBusyDistricts = 8
 
 // wakeSubscriber tells a subscriber to check for entries to deliver. If the subscriber has no goroutine and
@@ -63,8 +64,8 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 
 	for _, district := range snapshots {
 		for _, s := range district.subscribers {
-			// Record the data loss before the end of the log. Otherwise a running session could read the entries of a
-			// new epoch before it knows that it must announce that epoch.
+			// Tell the subscriber about any data loss, such as a restore, before telling it that the log has grown.
+			// Otherwise it could deliver entries written after the loss without first announcing the loss.
 			s.observeLoss(district.state.loss())
 			s.observe(district.ends.Log)
 
@@ -82,9 +83,10 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 
 // snapshotDistricts returns every known district with its subscribers, and creates any subscribers that are missing.
 //
-// The second result, keyed by district name, holds the districts about which the caller must read more from the store.
-// In each of them, either a subscriber's stored progress is not loaded yet, or the configuration log has new records,
-// which may report a data loss.
+// The second result, keyed by name, holds the districts for which the caller must load either of these from the store:
+//
+//   - the saved progress of a new subscriber
+//   - new records in the configuration log, which may report a data loss
 func (dp *Dispatcher) snapshotDistricts() (all []districtSnapshot, unread map[string]districtSnapshot) {
 	unread = map[string]districtSnapshot{}
 	for _, d := range dp.allDistricts() {

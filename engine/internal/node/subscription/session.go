@@ -70,7 +70,7 @@ func (dp *Dispatcher) follow(
 ) (handled bool, err error) {
 	defer caughtUp()
 
-	// Ask any open session of this subscriber to end. It does so when it is woken and sees that waiting is positive.
+	// Ask any open session of this subscriber to end. That session ends when it wakes and sees subscriber.waiting > 0.
 	subscriber.waiting.Add(1)
 	subscriber.wakeup.Raise()
 	subscriber.working.Lock()
@@ -104,9 +104,11 @@ func (dp *Dispatcher) follow(
 	return s.handled.Load(), nil
 }
 
-// prepare reports whether a delivery session should start. If so, it sets s.lease to the lease that lets only one node
-// at a time deliver the district's entries to the subscription. It returns false if the engine's clock seems to be
-// wrong, the district's deliveries are paused, there is nothing to deliver, or another node keeps the lease.
+// prepare reports whether a delivery session should start, and if so sets s.lease. The lease ensures that only one node
+// at a time delivers the district's entries to the subscription.
+//
+// It returns false if the engine's clock seems to be wrong, the district's deliveries are paused, there is nothing to
+// deliver, or another node keeps the lease.
 //
 // If another node has the lease, prepare may wait up to one lease period for it. It calls caughtUp before waiting, so
 // that the caller can start other sessions meanwhile.
@@ -168,8 +170,8 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	}
 	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
 
-	// Reschedule the failed or postponed deliveries (s.parked), because a retry may have been interrupted. If a notice
-	// of data loss (an epoch) is among them, schedule only that notice, because no case can be delivered before it.
+	// Reschedule the failed or postponed deliveries, because a retry may have been interrupted. The nil id stands for a
+	// notice of data loss. While such a notice is pending it blocks all cases, so schedule only the notice.
 	for id, row := range s.parked {
 		isEpoch := id == uuid.Nil
 		if isEpoch || !s.awaitsEpoch.Load() {
@@ -183,10 +185,10 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 // isRolledBack is true, which means that the database has gone back to an earlier state.
 //
 // If the position cannot be stored, save resets the position in memory to the last stored value, so that the later
-// entries are read again. Some of those entries may be waiting for a retry. Skipping them would rely on their retry
-// records, which the next holder of the lease may change.
+// entries are read again. Skipping them would be unsafe: some may still await a retry, and another node may take over
+// and change the stored retries.
 func (s *session) save(ctx context.Context, isRolledBack bool) error {
-	// The reader is unloaded if reading or saving the cursor failed, or if another node has moved the cursor.
+	// IsLoaded is false if the stored position could not be read or saved, or if another node has changed it.
 	if !s.reader.IsLoaded() || isRolledBack {
 		s.reader.Progress.Rewind()
 		return nil
@@ -204,10 +206,10 @@ func (s *session) save(ctx context.Context, isRolledBack bool) error {
 }
 
 // load reads the state from which a session resumes: the subscription's cursor (its position in the district's log),
-// and the cases that are waiting for a retry.
+// and the deliveries that are waiting for a retry.
 //
-// The cursor must be read first. A failed case is stored before the cursor moves past its entry, so this order cannot
-// miss a failed case.
+// The cursor must be read first. A failed delivery is recorded before the cursor moves past its entry, so reading in
+// this order cannot miss a failure.
 func (s *session) load(ctx context.Context) error {
 	s.reader.Unload()
 	if err := s.reader.Load(ctx); err != nil {
@@ -278,8 +280,9 @@ func (s *session) noteReached() int64 {
 	return reached
 }
 
-// gapDelay is how long a session waits for a missing commit of this node before it reads that commit from the store.
-// The commits of one batch are reported in any order, so the missing commit usually arrives within this time.
+// gapDelay is how long a session waits for a commit that is out of order. This node passes its own commits to the
+// session in memory, and those of one batch can arrive in any order. If a commit is still missing after gapDelay, the
+// session reads it from the store.
 const gapDelay = time.Millisecond
 
 // dispatch is the main loop of a delivery session. Each round first tells the handler of any new epoch (a possible data
@@ -306,7 +309,7 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 		logEnd := s.knownLogEnd()
 
 		// The handler must learn of a data loss before it gets the entries that replace the lost ones. So end the
-		// session if an epoch is still parked. A later session tries the epoch again when its retry is due.
+		// session if that notice could not be delivered. A later session retries it.
 		announced, err := s.announceEpochs(ctx)
 		if err != nil {
 			return err
@@ -354,8 +357,8 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// s.wakeup is signalled when a commit has wanted entries, when the scheduler finds work for the subscriber, or
-		// when another session is waiting to start.
+		// s.wakeup is signalled when a commit contains entries that the subscriber wants, when the scheduler finds work
+		// for the subscriber, or when another session is waiting to start.
 		select {
 		case <-ctx.Done():
 		case <-s.wakeup:
@@ -372,8 +375,8 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 	return nil
 }
 
-// enqueueUnread reads the new records in the district's log, at least up to position end, and queues those that the
-// subscription wants. It returns false if it stopped early because ctx was done.
+// enqueueUnread reads the new records in the district's log, at least up to the given position, and queues those that
+// the subscription wants. It returns false if it stopped early because ctx was done.
 func (s *session) enqueueUnread(ctx context.Context, end int64) (complete bool, err error) {
 	for rec, err := range s.reader.Unread(ctx, end) {
 		if err != nil {
@@ -387,7 +390,7 @@ func (s *session) enqueueUnread(ctx context.Context, end int64) (complete bool, 
 		s.enqueue(ctx, queueItem{Record: rec})
 	}
 
-	// Unwanted records count as done too.
+	// Advance s.queued past every record read, including those that the subscription does not want.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queued = s.reader.Position()

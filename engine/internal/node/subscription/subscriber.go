@@ -22,7 +22,8 @@ type subscriber struct {
 	sub      *Subscription
 	district string
 
-	// working is held during a session, and guards reader. waiting counts the goroutines that are waiting for working.
+	// This mutex is held during a session, and guards subscriber.reader. The counter below it is the number of
+	// goroutines blocked on the mutex.
 	working sync.Mutex
 	waiting atomic.Int32
 	reader  *cursor.Reader
@@ -107,10 +108,10 @@ func (s *subscriber) isRetryDueLocked(now time.Time) bool {
 	return !s.nextTry.IsZero() && !s.nextTry.After(now)
 }
 
-// hasWork reports whether the subscriber has anything to do: unread entries, progress to save, a retry that is due, or
-// a data loss to announce. It does not read the store.
+// hasWork reports whether the subscriber has anything to do. It does not read the store. The work may be unread
+// entries, progress to save, a retry that is due, or telling the handler that the database may have lost data.
 //
-// Unread entries and unsaved progress do not count while a notice of data loss is waiting for a retry, because the
+// If a notice of data loss is waiting for a retry, unread entries and unsaved progress do not count, because the
 // handler must get that notice first.
 func (s *subscriber) hasWork(now time.Time) bool {
 	isBehind := s.reader.Progress.IsBehind(s.knownLogEnd()) || s.reader.Progress.NeedsSave()

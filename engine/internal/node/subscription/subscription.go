@@ -49,10 +49,12 @@ type Subscription struct {
 	// WantsEpochs means that Handle is also told when the district may have lost data, as in a restore from backup.
 	// That notice comes before any entry written afterwards. See Delivery.Epoch.
 	WantsEpochs bool
-	// ReadsPresent means that Handle acts on the case's current state, and uses the entry only as a trigger. A failed
-	// case may then succeed as soon as it changes, so each new entry causes an immediate retry. A success also deletes
-	// the record of any earlier rejection. If a district is relocated to this database, Handle gets its old entries
-	// too, so that it sees every case.
+	// ReadsPresent means that Handle acts on the case's current state, and uses the entry only as a trigger. It has
+	// three effects:
+	//
+	//   - A failed delivery is retried as soon as the case gets a new entry.
+	//   - A successful delivery deletes the record of any earlier rejection for the case.
+	//   - If a district is relocated to this database, Handle gets its old entries too, so that it sees every case.
 	ReadsPresent bool
 	// IgnoresTimers means that Handle need not run at the moment when a timer fires. A virtual clock then need not stop
 	// at each timer for this subscription.
@@ -67,11 +69,11 @@ type Delivery struct {
 	store.Record
 	District string
 	Attempt  int
-	// Epoch is set if the delivery reports a possible data loss, such as a restore, instead of an entry. Record then
-	// holds only Seq, which is the epoch's number, counting from 1.
+	// Epoch is set if the delivery carries no entry, and instead announces a possible loss of data, as after a restore.
+	// Record then holds only Seq, which numbers the district's epochs from 1.
 	Epoch *configlog.Epoch
-	// Abandon gives up on a call to Handle that is stuck. It is called from another goroutine, where it records the
-	// attempt as failed and finishes the session's work on the case. The abandoned call to Handle must then never
-	// return, because that work would be done twice. It may call runtime.Goexit instead.
+	// Abandon gives up on a call to Handle that is stuck. Another goroutine calls it to record the attempt as failed,
+	// and to do the work that normally follows when Handle returns. The stuck call must then never return, because that
+	// work would be done twice. It may call runtime.Goexit instead.
 	Abandon func(error)
 }

@@ -22,8 +22,8 @@ import (
 func (s *Summariser) Officers(
 	ctx context.Context, state *configlog.State, now time.Time,
 ) (map[uuid.UUID]string, error) {
-	// Find these cases before reading the summaries. Otherwise a case could be summarised between the two reads, and
-	// would keep its former officer.
+	// Find the cases with stale summaries before reading any summary. Otherwise a summary could be updated between the
+	// two reads, and the result would show the case's former officer.
 	behind, err := s.unsummarisedOrDue(ctx, state.District, now)
 	if err != nil {
 		return nil, err

@@ -31,8 +31,9 @@ import (
 // entries.
 const RenewalInterval = 15 * time.Minute
 
-// EditionUpTo returns the highest edition that this program can give a district's summaries, if the district's
-// configuration log has the given length. It does not read the log. See [record.SummaryEdition].
+// EditionUpTo returns the highest edition (version number) that this release can give a district's case summaries. An
+// edition combines the version of the summary format with a position in the district's configuration log; see
+// [record.SummaryEdition]. The argument is the length of that log.
 func EditionUpTo(configLog int64) int64 { return record.LowestSummaryEdition | configLog }
 
 // Summariser builds and counts case summaries, the stored rows that lists and reports read instead of journals. It is
@@ -71,7 +72,7 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 			return nil, err
 		}
 		cases[rec.Case] = true
-		// Count only entries up to end, so that a newly written entry cannot hide a missing one.
+		// Do not count entries written since the log's length was read, because they could hide a missing entry.
 		if rec.Position <= end {
 			unseen--
 		}
@@ -119,7 +120,8 @@ func NeedsRenewal(head *store.District, now time.Time) bool {
 // HasObsolete reports whether a district still has case summaries that were written by an older release. An audit
 // cannot verify such summaries, so reports must not show counts that are based on them.
 //
-// If log.Renewed is positive, this release has already rebuilt all the summaries, and the store is not read.
+// A positive log.Renewed means that this release has already rebuilt all the summaries. HasObsolete then returns false
+// without reading the store.
 func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, error) {
 	if log.Renewed > 0 {
 		return false, nil

@@ -27,9 +27,9 @@ const (
 // that represents it in the journal).
 func AttachmentName(commitment journal.Commitment) string { return hex.EncodeToString(commitment[:]) }
 
-// KeepAttachments marks the uploaded files that an entry submits as in use, so that they are not deleted as unused
-// uploads. Call it after the entry is committed. Failures are only logged, because [Cases.RemoveUnusedUploads] marks
-// any missed files later.
+// KeepAttachments marks the files of journal entry e as being in use, so that they are not deleted as unused uploads.
+// Call it after the entry is committed. Failures are only logged, because [Cases.RemoveUnusedUploads] marks any missed
+// files later.
 func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
 	if cs.attachments == nil || e.Kind == journal.Erased {
 		return
@@ -46,7 +46,7 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
 // RemoveAttachments deletes uploaded files when personal data is erased from a case. The given entry records the
 // erasure, and lists the files. A file is kept if another case still uses it; see [Cases.ErasedFiles].
 //
-// The from parameter is the file storage. If it is nil, RemoveAttachments does nothing.
+// If the given file storage is nil, RemoveAttachments does nothing.
 func (cs *Cases) RemoveAttachments(
 	ctx context.Context, from store.Attachments, key store.Key, e *journal.Entry,
 ) error {
@@ -120,8 +120,8 @@ func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []j
 	}
 }
 
-// isAttached reports whether an uploaded file has been submitted to a case in any district. The except parameter names
-// one case to ignore, or is uuid.Nil to ignore none.
+// isAttached reports whether an uploaded file has been submitted to a case in any district. The last argument is the id
+// of one case to ignore, or uuid.Nil to ignore none.
 func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := cs.store.Districts(ctx)
 	if err != nil {

@@ -29,9 +29,11 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 		return err
 	}
 
-	// If a person asked for this erasure, the descendants also lose their own values that have the same names. An entry
-	// written by the engine only passes on an ancestor's erasure, which has already dealt with those names. Such an
-	// entry may be written much later, so it erases only exact copies and spares newer values.
+	// Descendants always lose their exact copies of the erased values. If a person asked for the erasure, they also
+	// lose other values of the same fields and documents, so collect those names.
+	//
+	// An entry by the engine only passes on an ancestor's erasure, perhaps much later. It must not erase by name,
+	// because that could delete newer values.
 	var names []string
 	if isOwn := entry.Actor != journal.Engine; isOwn {
 		for _, value := range entry.Documents {
@@ -56,9 +58,9 @@ func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.
 	return cs.EraseOwn(ctx, key, entry)
 }
 
-// eraseInChildren applies an erasure of personal data to all descendants of the parent case. The names parameter lists
-// the values to erase, by their names in the parent. A failure in one child does not stop the others, and the errors
-// are joined.
+// eraseInChildren applies an erasure of personal data to all descendants of the parent case. The last argument lists
+// the fields and documents to erase, as the parent names them. A failure in one child does not stop the others, and the
+// errors are joined.
 func (cs *Cases) eraseInChildren(
 	ctx context.Context, parent *LoadedCase, erasure *journal.Entry, names []string,
 ) error {
@@ -70,7 +72,7 @@ func (cs *Cases) eraseInChildren(
 }
 
 // eraseInChild applies an erasure of personal data to one child of the parent case, and then to the child's
-// descendants. The names parameter lists the values to erase, by their names in the parent.
+// descendants. The last argument lists the fields and documents to erase, as the parent names them.
 func (cs *Cases) eraseInChild(
 	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *journal.Entry, names []string,
 ) error {
@@ -183,8 +185,8 @@ func (cs *Cases) valuesToErase(
 		}
 	}
 
-	// The store erases all values of a name up to a given entry. List every such value, because the journal must record
-	// each value that is deleted.
+	// A field can have had several values over time, and the store erases all of them up to a given entry. List them
+	// all, because the journal must record each value that is deleted.
 	var values []journal.Document
 	for _, value := range private {
 		if value.Seq <= max(lastSeq, lastCopy) && slices.Contains(erased, value.Name) {
@@ -214,8 +216,8 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Ent
 	if len(names) == 0 {
 		return nil
 	}
-	// Erase the handle (the value by which an applicant's cases are found) with the applicant's id. The handle is
-	// derived from that id, and would still link the case to the person's other cases.
+	// If the applicant's id is erased, also erase the lookup key (handle) derived from it. That key would otherwise
+	// still link the case to the person's other cases.
 	if slices.Contains(names, record.ApplicantName) {
 		names = append(names, store.HandleName)
 	}
@@ -224,9 +226,11 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Ent
 	return err
 }
 
-// namesErasedBy matches the salted hashes in an Erased entry against a case's stored personal values. It returns the
-// distinct names of the matching values, sorted, and the highest Seq among those values. If no value matches, names is
-// empty.
+// namesErasedBy finds which of a case's stored personal values an erasure covers. The given entry records the erasure,
+// and identifies each value by a salted hash.
+//
+// It returns the distinct names of the matching values, sorted, and the highest Seq among those values. If no value
+// matches, it returns nil and 0.
 func namesErasedBy(entry *journal.Entry, private []store.PrivateValue) (names []string, lastSeq int64) {
 	for _, value := range private {
 		commitment := record.Commitment(value.Salt, value.Value)

@@ -105,11 +105,11 @@ func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedC
 }
 
 // newCase prepares a case that is about to be opened. It returns a copy of the empty case in target.Open, with its
-// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version. The reg
-// parameter is the district's configuration as last read.
+// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version. The last
+// argument is the district's configuration as last read.
 //
-// If the database has been restored since target.At, newCase may move target.At to just after the restore. That keeps
-// the new case from getting the number of a case that was lost.
+// Case numbering can change after a database restore, so that the numbers of lost cases are not reused. If target.At is
+// before the latest restore, newCase may therefore move it to just after the restore.
 func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.State) (_ *LoadedCase, err error) {
 	now := directory.AfterLastRecord(reg, target.At)
 	version := cmp.Or(target.Version, reg.Timeline.At(now).Version(target.Procedure))
@@ -122,9 +122,9 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.Sta
 		version = reg.Timeline.At(now).Version(target.Procedure)
 	}
 
-	// An epoch begins at a break in the district's history, such as a restore; epochBegan is zero if there has been
-	// none. A case's number depends on the epoch in which it is opened, so move the opening into the current epoch. A
-	// child case already has its number in target.Number, and is not affected.
+	// Each break in the district's history, such as a restore, starts a new epoch. A case's number can depend on the
+	// epoch in which it is opened. So if the opening is dated before the current epoch, move it into that epoch. A
+	// child case already has its number, and is not affected.
 	epochBegan := reg.Epoch().At
 	needsNumber := target.Number.Count == 0
 	predatesEpoch := !epochBegan.IsZero() && !now.After(epochBegan)

@@ -65,7 +65,7 @@ func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Load
 		}
 	}
 
-	// loaded is in the same order as unknown, so give its next element to each case that still lacks a journal.
+	// Fill the gaps with the cases that were just read, which are in the same order as the gaps.
 	for i, key := range keys {
 		if all[i].Journal == nil {
 			all[i] = loaded[0]
@@ -111,8 +111,9 @@ func (s *longJournals) loadKept(ctx context.Context, keys []store.Key, all []sto
 	return nil
 }
 
-// ignoreDamage returns nil if err is store.ErrCorrupt, and err otherwise. It is used when a read that only updates
-// cached journals fails. The cases are then read again without the cache, which shows which of them is corrupt.
+// ignoreDamage returns nil if err is store.ErrCorrupt, and err otherwise. Corruption can be ignored while cached
+// journals are being updated, because the cases are then read again without the cache. That second read shows which
+// case is corrupt.
 func ignoreDamage(err error) error {
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil

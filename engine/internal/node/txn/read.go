@@ -346,7 +346,8 @@ func (cs *Cases) Predecessor(
 		return journal.Predecessor{}, err
 	}
 
-	// Read the configuration log last, so that it includes all officers' leave up to the end of the journal.
+	// The facts depend on when officers were on leave, which the configuration log records. Read that log after the
+	// journal, so that it covers the time of every entry.
 	state, err := cs.configLogs.Refresh(ctx, key.District)
 	if err != nil {
 		return journal.Predecessor{}, err
@@ -383,8 +384,8 @@ func (cs *Cases) ReplacementOf(
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}
-		// Several cases may follow c. The greatest Replacement value wins, so a replacement that statistics count
-		// outranks one that they leave out, such as a duplicate.
+		// Statistics omit some candidates, such as duplicates. Prefer a candidate that is counted, which has the
+		// greater Replacement value.
 		for _, id := range followers {
 			follower, err := cs.ReadCase(ctx, store.Key{District: district, Case: id})
 			if errors.Is(err, store.ErrCorrupt) {

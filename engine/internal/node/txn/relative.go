@@ -14,11 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Link loads the relatives of each given case history, and attaches them as [history.Link] does. A case's relatives are
-// its child cases and any voided case that it replaces. Link reads them in batches.
+// Link loads the related cases of each given case history in batches, and attaches them as [history.Link] does. The
+// related cases are the case's children, and any case that it replaces because that case was entered by mistake.
 //
-// A relative is left without a history if it is corrupt, or if it is in another district that cannot be read. A failed
-// read in the district of one of the given cases is an error. Link also fails if ctx is done.
+// A related case is left without a history if it is corrupt, or if it is in another district that cannot be read. Link
+// fails if it cannot read the given cases' own districts, or if ctx is done.
 func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error {
 	// Relatives in the same district must use the same configuration as the case that refers to them.
 	own := map[string]history.ConfigLog{}
@@ -31,10 +31,10 @@ func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error 
 	}, histories...)
 }
 
-// loadRelatives reads the journals of related cases for [Cases.Link], and returns them in the order of refs.
+// loadRelatives reads the journals of related cases, such as children, and returns them in the order of refs.
 //
-// The map holds the configurations of the districts of the cases being linked, keyed by district. A failed read in one
-// of those districts is an error. In any other district it only leaves the journals empty.
+// The map holds the configurations of the districts whose cases were passed to [Cases.Link]. Failing to read one of
+// those districts is an error. If any other district cannot be read, its journals are left empty.
 func (cs *Cases) loadRelatives(
 	ctx context.Context, own map[string]history.ConfigLog, refs []journal.CaseRef,
 ) ([]history.Journal, error) {
@@ -89,7 +89,8 @@ func (cs *Cases) loadElsewhere(ctx context.Context, district string, relatives [
 	}
 
 	if err == nil {
-		// Ignore the error. A journal that was not read marks the time breakdown as incomplete.
+		// Ignore the error. Reports of where a case's time went are marked as incomplete if they need an unread
+		// journal.
 		_ = cs.loadJournals(ctx, state, relatives)
 	}
 }
@@ -125,9 +126,8 @@ func (cs *Cases) journalOf(
 ) (history.Journal, error) {
 	folded, err := cs.fold(key, stored)
 	if err != nil {
-		// Distinguish a missing case from a corrupt case. A child in another district may be missing merely because it
-		// has not been opened yet. If it is corrupt instead, the time breakdown of a parent that waited for it is
-		// marked as incomplete.
+		// Distinguish a missing case from a corrupt case, because a child in another district may simply not have been
+		// opened yet.
 		return history.Journal{IsAbsent: errors.Is(err, store.ErrNotFound)}, nil
 	}
 
@@ -147,8 +147,8 @@ func (cs *Cases) journalOf(
 }
 
 // History returns the history of the loaded case, linked to its related cases, using the same configuration and time as
-// [Txn.Decide]. It reads the whole journal, so call it only for a command that depends on the case's past. One such
-// command is a ruling, in which a unit head excuses a delay or charges it to a unit.
+// [Txn.Decide]. It reads the whole journal, so call it only for a command that depends on the case's past, such as a
+// ruling on who is to blame for a delay.
 func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 	loaded := tx.Loaded
 	journal, err := tx.cases.ReadJournal(ctx, tx.target.Key)
@@ -160,8 +160,8 @@ func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 		return nil, err
 	}
 
-	// Another writer may have lengthened the journal, or a restore may have shortened it. Either way, Commit will find
-	// the decision stale.
+	// Since the case was loaded, another writer may have lengthened the journal, or a restore may have shortened it.
+	// Either way, Commit will detect that the loaded case is stale.
 	entries := journal.Entries[:min(int(loaded.Case.Seq), len(journal.Entries))]
 	now := calendar.Later(directory.AfterLastRecord(loaded.configLog, tx.target.At), loaded.Case.At)
 

@@ -25,8 +25,9 @@ func continuedElsewhere(e *journal.Entry) *journal.EarlierCase {
 	return &chain[len(chain)-1]
 }
 
-// UpdateLinks records, in the district that transferred a case, which new case continues it. The key identifies the new
-// case, and e is its opening entry. UpdateLinks does nothing for any other entry, and is idempotent.
+// UpdateLinks links a transferred case to the new case that continues it in another district. The link is stored in the
+// original district. The key identifies the new case, and e is its opening entry. UpdateLinks does nothing for any
+// other entry, and is idempotent.
 func (cs *Cases) UpdateLinks(ctx context.Context, key store.Key, e *journal.Entry) error {
 	earlier := continuedElsewhere(e)
 	if earlier == nil {

@@ -47,8 +47,8 @@ type Result struct {
 	Entries []journal.Entry
 	// Entry points to the command's own entry in Entries. It is nil if no command made an entry.
 	Entry *journal.Entry
-	// After is the case with Entries applied, Head is the hash of the last entry, and Number is the case's number. All
-	// three are zero if nothing was committed.
+	// After is the state of the case after the new entries. Head is the hash of the last entry, and Number is the
+	// case's number. All three are zero if nothing was committed.
 	After  *casefile.Case
 	Head   [32]byte
 	Number store.Number
@@ -202,7 +202,7 @@ func (tx *Txn) hasDueEntry(etag record.ETag) (bool, error) {
 }
 
 // Commit stores the entries from the last call to [Txn.Decide], completes tx.Result and closes the transaction. The
-// private parameter holds the command's personal values, which are stored outside the journal.
+// last argument holds the command's personal values, which are stored outside the journal.
 //
 // If the decision may have used a stale case or configuration, Commit reloads the case and returns false instead. The
 // caller must then call Decide and Commit again.
@@ -238,7 +238,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	}
 
 	// When the store writes a command's entry, it detects both a stale case and a repeated command id. But an empty
-	// decision writes nothing, and most rejected commands write no entry under their id. So check those here.
+	// decision writes nothing, and most rejected commands write no entry under their id. So make both checks here.
 	hasEntries := len(tx.decision.Entries) > 0
 	if tx.rejected != nil || !hasEntries {
 		stale, err := tx.verify(ctx)
@@ -248,17 +248,19 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		if stale {
 			return true, nil
 		}
-		// The rejected command is a retry of an accepted command, so return the first result instead of the rejection.
-		// Any timer entries are dropped. They remain due, so a later decision produces them again.
+		// The rejected command is a retry of an accepted command, so return the original result instead of the
+		// rejection. Any timer entries are dropped. The timers remain due, so a later decision produces the entries
+		// again.
 		if tx.Result.First != nil {
 			return false, nil
 		}
 	}
 
-	// A refusal means that the rules forbid the command. It is a result and not an error. There may still be entries to
-	// store: timers may have fired first, and a refusal that stops a case from going round in a loop is itself
-	// recorded. Any other error means that Decide could not decide, for example because the case's calendar is missing,
-	// so nothing is stored.
+	// A refusal means that the rules forbid the command. It is a result and not an error, and there may still be
+	// entries to store, such as those of timers that fired first.
+	//
+	// Any other error means that Decide failed, for example because the case's calendar is missing. Nothing is stored
+	// then.
 	if tx.rejected != nil {
 		refusal, isRefusal := errors.AsType[*casefile.Refusal](tx.rejected)
 		if !isRefusal {
@@ -273,9 +275,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	return tx.write(ctx, private)
 }
 
-// write sends the decided entries and their personal values to the store, and updates tx.Result and the cache according
-// to the outcome. It returns true if the case or the district's configuration has changed since it was loaded, so that
-// the caller must decide again.
+// write sends the transaction's new journal entries and their personal values to the store, and updates tx.Result and
+// the cache according to the outcome. It returns true if the case or the district's configuration has changed since it
+// was loaded. The caller must then compute the entries again.
 func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
 	cases := tx.cases
 	key := tx.target.Key
@@ -286,9 +288,10 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 		return false, err
 	}
 
-	// A district that was relocated to another database accepts no writes here. It may have been reopened since its
-	// configuration was read, so read that again before refusing. IsGuarding is false for a temporary node that only
-	// copies a store or answers a query, and such a node may still write.
+	// A district that was relocated to another database accepts no writes here. It may have been reopened meanwhile, so
+	// refresh its configuration before refusing.
+	//
+	// Temporary nodes that only copy a store or answer a query are exempt. For them, IsGuarding is false.
 	if known.HasLeft() && cases.epochs.IsGuarding() {
 		latest, err := cases.configLogs.Refresh(ctx, key.District)
 		if err != nil {
@@ -348,9 +351,8 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 		cases.written.markShared(district, cases.localNow())
 	}
 
-	// A conflict usually means that another writer changed the case. If the case is unchanged, either the configuration
-	// log has grown or the database was restored. A configuration log that has shrunk also suggests a restore.
-	// CheckConfigLog records the restore if the store has really lost the configuration that the decision used.
+	// A conflict usually means that another writer changed the case. If the case is unchanged, or the configuration log
+	// has shrunk, the database may have been restored instead. CheckConfigLog finds out, and records any restore.
 	caseUnchanged := conflict.Seq == change.Expect
 	configLogShrank := conflict.ConfigLog < known.Position
 	if caseUnchanged || configLogShrank {
@@ -392,9 +394,11 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	})
 }
 
-// refuseErasedFiles refuses the decided command if it would issue a file, such as a signed permit, that has since been
-// erased. Decide cannot detect this, because it does not read personal data. The refusal is stored in tx.rejected, and
-// all the decided entries are dropped. Timers remain due, and fire in a later transaction.
+// refuseErasedFiles refuses the transaction's command if it would issue a file, such as a signed permit, that has been
+// erased. [decider.Decide] cannot detect this, because it does not read personal data.
+//
+// The refusal is stored in tx.rejected, and all the transaction's new entries are dropped. Any timers that were due
+// fire in a later transaction instead.
 func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 	entry := tx.Result.Entry // nil if there is no command, or if it made no entry
 	if entry == nil || len(entry.IssuedFiles) == 0 {
@@ -421,12 +425,12 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 	return nil
 }
 
-// verify reports whether the decision may have used an outdated case or configuration, and so must be made again. It is
-// called for a rejected command, and for a decision with nothing to write. For any other decision, the store makes this
-// check when it writes the entries.
+// verify reports whether tx must be retried, because it may have used an outdated case or configuration. It is called
+// only if the command was rejected or there is nothing to write. Otherwise the store makes this check when it writes
+// the entries.
 //
-// The decision is stale if the case was not read from the store in this transaction. A rejection is also stale if the
-// district's configuration has changed since it was read.
+// A retry is needed if tx did not read the case from the store. A rejected command also needs one if the district's
+// configuration has changed since it was read.
 //
 // A command can also be rejected merely because it repeats a command that was already accepted. In that situation,
 // verify sets tx.Result.First to the original entry and returns false.
@@ -436,7 +440,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	if !tx.Loaded.fromStore {
 		return true, nil
 	}
-	// Nothing was due, and there is no rejection that a newer configuration could overturn.
+	// The remaining checks matter only for a rejected command.
 	if tx.rejected == nil {
 		return false, nil
 	}
@@ -464,7 +468,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 }
 
 // encode builds the change that the store is to commit: the decided entries chained by their hashes, the case's updated
-// row, the personal values and the search index values. It sets the Seq of each element of private.
+// row, the personal values and the search index values. It modifies the given personal values by setting their Seq.
 func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 	loaded := tx.Loaded
 	entries := tx.decision.Entries
@@ -525,8 +529,9 @@ func (tx *Txn) number() store.Number {
 	return number
 }
 
-// searchValues returns the search index values for the decided entries; see [record.EntrySearchValues]. The index
-// values for personal data are not included, because encode adds those separately.
+// searchValues returns the search index values for the transaction's new journal entries; see
+// [record.EntrySearchValues]. The index values for personal data are not included, because [Txn.encode] adds those
+// separately.
 func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	machine := tx.Loaded.Machine
 	after := tx.decision.After()
@@ -536,9 +541,10 @@ func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	for i := range entries {
 		entry := &entries[i]
 
-		// A migration reindexes all values of the case under the new procedure version, which also applies to later
-		// entries. It needs the case as it was just after the migration, but the decision keeps only the final state,
-		// so replay the entries. tx.command is not nil here, because timers never migrate a case.
+		// When a case migrates to a new procedure version, all its values are indexed again. That needs the case as it
+		// was just after the migration, so replay the entries up to there. Later entries use the new version too.
+		//
+		// tx.command is not nil here, because timers never migrate a case.
 		if entry.Migration != nil {
 			after = tx.Loaded.Case.Clone()
 			for j := range entries[:i+1] {

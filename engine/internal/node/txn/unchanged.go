@@ -72,10 +72,11 @@ func documentsOf(cmd *decider.Command) []journal.Document {
 	}
 }
 
-// privateOfPredecessor returns the personal values of the earlier case that c continues, as after a transfer or a
-// repeated application. They are used to recognise files that were submitted before.
+// privateOfPredecessor returns the personal data of the earlier case that c continues, as after a transfer or a
+// repeated application. The data identifies that case's attached files, so the caller can recognise a file that is
+// submitted again.
 //
-// It returns nil if there is no earlier case or its values cannot be read, and all files then count as new. The earlier
+// It returns nil if there is no earlier case or its data cannot be read, and all files then count as new. The earlier
 // case may be in another district, and an outage there must not block the command.
 func (cs *Cases) privateOfPredecessor(ctx context.Context, c *casefile.Case) []store.PrivateValue {
 	// If c replaces a voided case (one entered by mistake), the voided case has the same files as c, and would make
