@@ -168,10 +168,15 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 func (p *province) editing(district string, edit func(mapping)) func() error {
 	return func() error {
 		err := p.load(p.administrator(), district, 0, edit)
-		if errors.Is(err, errs.ErrConflict) { // the district has caught up since the export, and a new one is asked for
-			return p.load(p.administrator(), district, 0, edit)
+		if !errors.Is(err, errs.ErrConflict) {
+			return err
 		}
-		return err
+
+		// The export lacked a change by the province. Let the background work copy that change, and export again.
+		if err := p.engine.RunOnce(p.ctx); err != nil {
+			return err
+		}
+		return p.load(p.administrator(), district, 0, edit)
 	}
 }
 
