@@ -143,14 +143,26 @@ func TestTimeoutIsConfirmedOnlyIfAnotherDistrictWasSilent(t *testing.T) {
 			w := newWardAskingProvince(t, definition)
 			w.play("1 em open complex=false\n2 em pass unit=land\n" + test.story)
 			w.wantOriginalDue(test.want)
-
-			c, err := w.engine.Operator().InDistrict("ward").InLanguage("en").Case(t.Context(), w.id)
-			w.must(err)
-			if got := c.OriginalDue.Message; !strings.HasSuffix(got, bothWaits) {
-				t.Errorf("the message is %q, want it to end with %q", got, bothWaits)
-			}
+			w.wantPostponed(bothWaits)
 		})
 	}
+}
+
+// wantPostponed checks the end of the English sentence that says why the original due date was postponed.
+func (w *ward) wantPostponed(because string) {
+	w.t.Helper()
+	c, err := w.engine.Operator().InDistrict("ward").InLanguage("en").Case(w.t.Context(), w.id)
+	w.must(err)
+	if got := c.OriginalDue.Message; !strings.HasSuffix(got, because) {
+		w.t.Errorf("the message is %q, want it to end with %q", got, because)
+	}
+}
+
+func TestRefilingIsReasonForPostponementIfTimerStartsAfterOpening(t *testing.T) {
+	w := newWard(t, edited(licence, "starts: [check, examine]", "starts: [examine]"), wardFile)
+	w.play("1 em open\n2 em pass unit=land\n10 em withdraw\n31 em open\n32 em pass unit=land")
+	w.wantOriginalDue("90 pending, 30 office")
+	w.wantPostponed("because the application was filed again.")
 }
 
 func TestCorrectingTimeOfReceiptTwiceKeepsEarliestDueDateAsOriginalDueDate(t *testing.T) {

@@ -155,7 +155,9 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 	}
 
 	e := &c.History.Entries[delay.Entry-1]
-	if e.Kind == journal.Opened && len(c.EarlierCases) > 0 {
+	// A new case's time limit starts at the opening, or when the desk accepts the application.
+	startsTimeLimit := e.Kind == journal.Opened || (e.Kind == journal.Moved && len(e.Before.Timers) == 0)
+	if startsTimeLimit && len(c.EarlierCases) > 0 {
 		return postponementAfter(c.EarlierCases[len(c.EarlierCases)-1], e.At)
 	}
 
