@@ -405,13 +405,27 @@ func (set *closedSet) describe() httpapi.Description {
 var (
 	clauseEnd = regexp.MustCompile(`[.;]( |$)`)
 	linkVerb  = regexp.MustCompile(`^(is|are|means( that)?) |^reports (whether )`)
-	goName    = regexp.MustCompile(`\b[A-Z]\w*`)
+	goName    = regexp.MustCompile(`For example|\b[A-Z]\w*`) // matching the phrase keeps it apart from a field For
+	// lineWrap matches a line break inside a paragraph or inside an item of a list.
+	lineWrap = regexp.MustCompile(`(\S)\n *([^-\s])`)
 )
 
-// translate puts a comment on one line, drops the name with which it begins, and replaces the
-// Go names that have a counterpart in JSON.
+// unwrap puts a comment on one line. If the comment has a list, each paragraph and item keeps a line of its own.
+func unwrap(comment string) string {
+	lines := []string{comment}
+	if strings.Contains(comment, "\n  - ") {
+		lines = strings.Split(lineWrap.ReplaceAllString(strings.TrimSpace(comment), "$1 $2"), "\n")
+	}
+	for i, line := range lines {
+		lines[i] = strings.Join(strings.Fields(line), " ")
+	}
+	return strings.Join(lines, "\n")
+}
+
+// translate turns a Go comment into an API description. It unwraps the lines, drops the name with which the comment
+// begins, and replaces the Go names that have a counterpart in JSON.
 func translate(comment, subject string, inJSON map[string]string) string {
-	text := strings.Join(strings.Fields(comment), " ")
+	text := unwrap(comment)
 	if rest, ok := strings.CutPrefix(text, subject+" "); ok {
 		text = linkVerb.ReplaceAllString(rest, "$3")
 	}
