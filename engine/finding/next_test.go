@@ -2,6 +2,7 @@ package finding_test
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,7 +46,8 @@ func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 				if isOverdue(found[i]) {
 					found[i].Lost, found[i].Shares = 0, nil // they grow with the time breakdown
 				}
-				if isOngoing := found[i].Indicator == "idle" && found[i].To.Equal(h.Until); isOngoing {
+				isStillIdle := strings.Contains(found[i].Condition.EN, "There is still no action")
+				if isStillIdle && found[i].To.Equal(h.Until) {
 					found[i].Lost, found[i].To = 0, time.Time{} // so do these
 				}
 			}
