@@ -156,9 +156,10 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 
 	e := &c.History.Entries[delay.Entry-1]
 	// A new case's time limit starts at the opening, or when the desk accepts the application.
-	startsTimeLimit := e.Kind == journal.Opened || (e.Kind == journal.Moved && len(e.Before.Timers) == 0)
+	isAcceptance := e.Kind == journal.Moved && len(e.Before.Timers) == 0 && e.Before.Wait == ""
+	startsTimeLimit := e.Kind == journal.Opened || isAcceptance
 	if startsTimeLimit && len(c.EarlierCases) > 0 {
-		return postponementAfter(c.EarlierCases[len(c.EarlierCases)-1], e.At)
+		return postponementAfter(c.EarlierCases[len(c.EarlierCases)-1], c.History.Entries[0].At)
 	}
 
 	// Find what the case waited for. If the new due date is not known yet, entry e began the wait. Otherwise e ended
