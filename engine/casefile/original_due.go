@@ -52,9 +52,8 @@ type OriginalDueLedger struct {
 	cause   journal.Attester // attester of the latest command or child's answer
 	causeAt time.Time        // when that command or answer was recorded
 	waitDue time.Time        // the date that the case is waiting for, or zero
-	// awaitsOtherDistrict reports that the case is waiting for another district to answer a request that the procedure
-	// prescribes.
-	awaitsOtherDistrict bool
+	// answerDue is when another district must answer the request that the case is waiting for, or zero.
+	answerDue time.Time
 	// isWaitRepeated reports that the case is repeating a wait for a date. That happens if it replaces a voided
 	// (cancelled) case that had already been in the same state.
 	isWaitRepeated bool
@@ -79,7 +78,7 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 		l.follow(&c.Timers[i], e, move)
 	}
 
-	l.awaitsOtherDistrict = c.awaitsOtherDistrict()
+	l.answerDue = c.answerDueFromOtherDistrict()
 	l.waitDue = time.Time{}
 	if c.Wait == procedure.WaitsForDate {
 		l.waitDue = c.StepTimer.Due
@@ -146,6 +145,7 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 		(e.IsTransition() || e.Kind == journal.Supplied)
 	endsWaitForDate := e.Kind == journal.Moved && !l.waitDue.IsZero() && !e.EffectiveAt().Before(l.waitDue)
 	isTimeout := e.Kind == journal.Moved && e.Actor == journal.Engine && e.Child.ID == "" && !isConsequence
+	isAnswerOverdue := !l.answerDue.IsZero() && e.EffectiveAt().After(l.answerDue)
 	isUnanswered := e.Outcome != "" && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
 
 	switch {
@@ -159,7 +159,7 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	case endsWaitForDate && l.isWaitRepeated && e.Rules >= applicationEdition:
 	case endsWaitForDate && !isUnanswered:
 		attester = journal.AttestedByProcedure
-	case isTimeout && l.awaitsOtherDistrict && !isUnanswered && e.Rules >= attestedTimeoutEdition:
+	case isTimeout && isAnswerOverdue && !isUnanswered && e.Rules >= attestedTimeoutEdition:
 		attester = journal.AttestedByProcedure
 	case isConsequence:
 		attester = l.cause
@@ -177,19 +177,19 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 // the old rule, because its result may already be stored in the first entry of a later case.
 const attestedTimeoutEdition = 7
 
-// awaitsOtherDistrict reports whether the case is waiting for another district to answer a request that the procedure
-// prescribes.
-func (c *Case) awaitsOtherDistrict() bool {
+// answerDueFromOtherDistrict returns the earliest due date of the answers that the case is awaiting from other
+// districts, or the zero time if there is none. Only requests that the procedure prescribes count.
+func (c *Case) answerDueFromOtherDistrict() (due time.Time) {
 	if c.Wait != procedure.WaitsForChild {
-		return false
+		return time.Time{}
 	}
 	for i := range c.Children {
 		child := &c.Children[i]
 		if child.Open() && c.Heeds(child) && c.AttesterOfAnswer(child) == journal.AttestedByOtherDistrict {
-			return true
+			due = calendar.Earliest(due, child.Due)
 		}
 	}
-	return false
+	return due
 }
 
 // AttesterOfAnswer returns who or what vouches for the time that the case spent waiting for another office. The child

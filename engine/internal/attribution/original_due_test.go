@@ -130,6 +130,7 @@ func TestTimeoutIsConfirmedOnlyIfAnotherDistrictWasSilent(t *testing.T) {
 		roadsIsSilent = "10 binh consult\n11 lam agree in=fire\n35\n"
 		fireIsSilent  = "10 binh consult\n11 son agree in=roads\n35\n"
 		reopened      = "36 em withdraw\n36 em correction.reopen reason\n36 head correction.confirm\n"
+		askedAgain    = "10 binh consult\n11 son agree in=roads\n33 binh request.ask request=roads reason\n35\n"
 		bothWaits     = "because the office had to wait for an answer and the office had to wait for the applicant."
 	)
 	for name, test := range map[string]struct{ story, want string }{
@@ -137,6 +138,7 @@ func TestTimeoutIsConfirmedOnlyIfAnotherDistrictWasSilent(t *testing.T) {
 		"declared in person":   {roadsIsSilent + "38 applicant declared\n90", "89 confirmed, 28 applicant"},
 		"declared at the desk": {roadsIsSilent + "38 em declared\n90", "89 unconfirmed, 28 office"},
 		"ended, then reopened": {roadsIsSilent + reopened + "38 em declared\n90", "89 unconfirmed, 28 office"},
+		"asked again too late": {askedAgain + "38 applicant declared\n90", "89 unconfirmed, 28 office"},
 		"own unit is silent":   {fireIsSilent + "38 applicant declared\n90", "89 unconfirmed, 28 office"},
 	} {
 		t.Run(name, func(t *testing.T) {
