@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.6.0 commit=93bb654e89661e9ac8da6ed2ffa4fc993d10ddc4
+previous=0.7.0 commit=25e3c45bd2042c280abc1281524a20f874e3d66c
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
