@@ -39,7 +39,6 @@ const (
 // contender is one of the benchmarked ways to recognise a command that was sent again.
 type contender struct {
 	name, ids string
-	along     bool // search the case's entries, without an index on command IDs
 	id        func() uuid.UUID
 	s         *Store
 	cases     []store.Change
@@ -56,12 +55,6 @@ func (c *contender) prepare(b *testing.B, rows int) {
 		districts = append(districts, fmt.Sprintf("d%02d", i))
 	}
 	enrol(b, c.s, districts...)
-	if c.along {
-		mutate(b, address(c.s), []string{"k.command_id = u.command_id limit 1) j", "k.case_id = u.case_id and k.command_id = u.command_id limit 1) j"})
-		if err := pgtest.Exec(address(c.s), "drop index motcua.journal_command"); err != nil {
-			b.Fatal(err)
-		}
-	}
 	var statements []string
 	for from := 0; from < rows; from += 100_000 {
 		statements = append(statements, fmt.Sprintf(history, c.ids, from, min(rows, from+100_000)-1))
@@ -107,8 +100,8 @@ func (c *contender) run(b *testing.B, batches int) {
 	c.wal += to - from
 }
 
-// BenchmarkHistory compares three ways to recognise a repeated command in a long journal: an index on time-ordered
-// command IDs, an index on random IDs, and no index.
+// BenchmarkHistory compares two ways to recognise a repeated command in a long journal: an index on time-ordered
+// command IDs, and an index on random IDs.
 func BenchmarkHistory(b *testing.B) {
 	rows := 200_000
 	if n, err := strconv.Atoi(os.Getenv(rowsVariable)); err == nil {
@@ -118,8 +111,6 @@ func BenchmarkHistory(b *testing.B) {
 	all := []*contender{
 		{name: "index,v7", ids: timeOrdered, id: newest},
 		{name: "index,v4", ids: random, id: v4},
-		{name: "along,v7", ids: timeOrdered, id: newest, along: true},
-		{name: "along,v4", ids: random, id: v4, along: true},
 	}
 	all = slices.DeleteFunc(all, func(c *contender) bool { return !strings.Contains(c.name, os.Getenv(onlyVariable)) })
 	for _, c := range all {
