@@ -39,8 +39,8 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	return p.String()
 }
 
-// caseRows returns a table of cases, starting with its heading. It has a column for the applicant only if at least one
-// case includes the applicant's name.
+// caseRows returns a table of cases, starting with its heading. The columns for the applicant and the loops appear
+// only if some case has something to show there.
 func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	heading := []string{
 		p.Tr("CASE"), p.Tr("DISTRICT"), p.Tr("PROCEDURE"),
@@ -51,18 +51,30 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 		heading = slices.Insert(heading, 1, p.Tr("APPLICANT"))
 	}
 
+	showsLoops := anyHasLoops(list)
+	if showsLoops {
+		heading = append(heading, p.Tr("LOOPS"))
+	}
+
 	rows := [][]string{heading}
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
 		assignee := p.assigneeCell(c) + p.absenceNote(c)
 		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, assignee, p.dueCell(c)}
+		if showsLoops {
+			row = append(row, p.loopsCell(c))
+		}
 		if hasApplicants {
 			row = slices.Insert(row, 1, list[i].Applicant)
 		}
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+func anyHasLoops(list []view.ListedCase) bool {
+	return slices.ContainsFunc(list, func(c view.ListedCase) bool { return hasLoops(&c.Case) })
 }
 
 // procedureCell returns the table cell that says what a case is about: the title of its procedure, followed by the
@@ -78,11 +90,19 @@ func (p *Printer) worklistRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
 		p.Tr("DUE"), p.Tr("CASE"), p.Tr("PROCEDURE"), p.Tr("DUTY"), p.Tr("WHY"),
 	}}
+	showsLoops := anyHasLoops(list)
+	if showsLoops {
+		rows[0] = append(rows[0], p.Tr("LOOPS"))
+	}
+
 	var returned [][]string
 	for i := range list {
 		c := &list[i]
 		duty := cmp.Or(deref(c.Duty), c.StateTitle)
 		row := []string{p.dueCell(&c.Case), c.Number, procedureCell(&c.Case), duty, p.whyCell(c)}
+		if showsLoops {
+			row = append(row, p.loopsCell(&c.Case))
+		}
 		if deref(c.Why) == view.WhyReturned {
 			returned = append(returned, row)
 		} else {

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func caseShowCmd(app *app) *cobra.Command {
@@ -47,6 +48,9 @@ func caseShowCmd(app *app) *cobra.Command {
 				}
 				doc = doc.ForApplicant(theirs.Options)
 			}
+			if isApplicant && app.JSON {
+				return s.printAsOf(withoutLoops{CaseDetail: doc}, doc.AsOf)
+			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
@@ -54,6 +58,13 @@ func caseShowCmd(app *app) *cobra.Command {
 	query.add(app, cmd)
 	app.Flags(cmd).Add(&person, "--as OFFICER", "Show only what this officer, or \"applicant\", may read and do (default: everything)")
 	return cmd
+}
+
+// withoutLoops omits a case's loops from its JSON, where zero values would claim that the case has made none.
+type withoutLoops struct {
+	view.CaseDetail
+	Loops   struct{} `json:"loops,omitzero"`
+	Looping struct{} `json:"looping,omitzero"`
 }
 
 func caseDueCmd(app *app) *cobra.Command {

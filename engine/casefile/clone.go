@@ -26,6 +26,7 @@ func (c *Case) CopyFrom(src *Case) {
 	data := c.Data
 	documents := c.Documents
 	lacks := c.Lacks
+	places := c.Path.Places
 	states := c.StateCounts
 	events := c.EventCounts
 	children := c.Children
@@ -42,6 +43,7 @@ func (c *Case) CopyFrom(src *Case) {
 	c.Data = append(data[:0], src.Data...)
 	c.Documents = append(documents[:0], src.Documents...)
 	c.Lacks = append(lacks[:0], src.Lacks...)
+	c.Path.Places = append(places[:0], src.Path.Places...)
 	c.StateCounts = append(states[:0], src.StateCounts...)
 	c.EventCounts = append(events[:0], src.EventCounts...)
 	c.Children = append(children[:0], src.Children...)
@@ -108,6 +110,7 @@ const spareCapacity = 8
 // reserve grows the capacity of the slices that ordinary transitions append to, so that applying such a transition
 // allocates no memory. It does the same for the snapshot in c.Fold.LastTransition.Before, if there is one.
 func (c *Case) reserve() {
+	c.Path.Places = slices.Grow(c.Path.Places, spareCapacity)
 	c.StateCounts = slices.Grow(c.StateCounts, spareCapacity)
 	c.EventCounts = slices.Grow(c.EventCounts, 2*spareCapacity)
 	c.StepTimer.Pauses = slices.Grow(c.StepTimer.Pauses, spareCapacity)

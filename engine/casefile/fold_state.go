@@ -47,6 +47,11 @@ type FoldState struct {
 	LastTransition LastTransition   // the transition that can still be undone
 	LastMover      Mover            // the last officer to open the case or make a transition
 
+	// isOutForSupplement reports that the case has asked the applicant for documents, and has not come back to its
+	// path yet. It may pass through other steps on the way, such as a check of the documents at the desk.
+	isOutForSupplement bool
+	detours            int // see [Case.MayPingPong]
+
 	FinalUnit   string // the unit that had the case when it ended
 	HasResult   bool   // a transition has issued the result or a file
 	HasDecision bool   // a transition has issued the result or a refusal

@@ -100,6 +100,9 @@ func (c *Case) RenameStates(m journal.StateMap) {
 			child.Name = m.Rename(child.Name)
 		}
 	}
+	for i := range c.Path.Places {
+		c.Path.Places[i].Step = m.Rename(c.Path.Places[i].Step)
+	}
 	for i := range c.Fold.Visits {
 		c.Fold.Visits[i].Step = m.Rename(c.Fold.Visits[i].Step)
 	}

@@ -26,6 +26,24 @@ func Example() {
 	// Output: passed-on binh 60h0m0s
 }
 
+// An inspector sends a case back to the desk twice. Each return makes a loop, and resubmitting the case makes none.
+func ExamplePath() {
+	check := loop.Place{Step: "check", Unit: "desk"}
+	inspect := loop.Place{Step: "inspect", Unit: "highways"}
+
+	var path loop.Path
+	for _, place := range []loop.Place{check, inspect, check, inspect, check} {
+		path.Visit(place)
+		fmt.Println(place.Step, path.Loops, path.IsLooping())
+	}
+	// Output:
+	// check 0 false
+	// inspect 0 false
+	// check 1 false
+	// inspect 1 false
+	// check 2 true
+}
+
 // The land office sends a case back to the desk twice. The final handover of the result to the desk does not count as a
 // return.
 func ExampleReturns() {

@@ -21,6 +21,9 @@ type Balance struct {
 // in that step earlier.
 func (b Balance) IsZero() bool { return b.Since.IsZero() }
 
+// IsUsedUp reports whether the case's earlier visits to the step left nothing of the step's time budget.
+func (b Balance) IsUsedUp() bool { return !b.IsZero() && b.Used >= b.Allowed }
+
 // IsOverdrawn reports whether the case's earlier visits to the step took longer than the step's time budget.
 func (b Balance) IsOverdrawn() bool { return b.Used > b.Allowed }
 

@@ -24,7 +24,7 @@ func TestDemoIncludesOneCaseLoopingBetweenWardAndLandOffice(t *testing.T) {
 	must(t, err)
 
 	ward := town.Engine.Operator().InLanguage("en").InDistrict("phuong-xuan-huong")
-	list, err := ward.Cases(t.Context(), view.Query{Report: view.ReportFilter{Pending: true, Agency: "Provincial land office", Looping: true}})
+	list, err := ward.Cases(t.Context(), view.Query{Report: view.ReportFilter{Pending: true, Agency: "Provincial land office"}, Looping: true})
 	must(t, err)
 	if len(list.Cases) != 1 {
 		t.Fatalf("%d cases are in a loop at the land office, want 1", len(list.Cases))

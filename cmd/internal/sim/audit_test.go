@@ -178,7 +178,7 @@ func (w *world) everythingShown(address string) map[string]string {
 			{},
 			{Open: true},
 			{AnyOverdue: true},
-			{Report: view.ReportFilter{Looping: true}},
+			{Looping: true},
 			{Report: view.ReportFilter{MissedIn: "2026"}},
 			{Procedure: "permit"},
 			{Text: "0001"},

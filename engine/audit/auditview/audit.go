@@ -95,7 +95,7 @@ type AuditFigures struct {
 	Open int64 `json:"open"`
 	// Overdue counts the open cases in which an office has missed a deadline. It includes child cases.
 	Overdue int64 `json:"overdue"`
-	// InLoop counts the open cases that were found to go round in a loop. It includes child cases.
+	// InLoop counts the cases without a result that are in a loop. It includes child cases.
 	InLoop int64 `json:"in_loop"`
 	// Due counts the applications that are already known to be on time or late. It is the denominator of the on-time
 	// rate.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/sla"
 )
 
 // HadNoTimeLeft reports whether a step was already out of time when its assignee received the case. It looks at the
@@ -14,7 +13,7 @@ import (
 // Callers use it to avoid blaming an assignee for a due date that they could not have met.
 func (h *History) HadNoTimeLeft(seq int64) bool {
 	_, state := h.After(&h.Entries[seq-1])
-	if isUsedUp(state.StepTimer.Balance) || isUsedUp(state.Balance) {
+	if state.StepTimer.Balance.IsUsedUp() || state.Balance.IsUsedUp() {
 		return true
 	}
 	// While the case is waiting, for example for the applicant, the due date is not the assignee's to meet.
@@ -29,8 +28,6 @@ func (h *History) HadNoTimeLeft(seq int64) bool {
 	}
 	return false
 }
-
-func isUsedUp(b sla.Balance) bool { return !b.IsZero() && b.Used >= b.Allowed }
 
 // bringsStepTo reports whether an entry hands a step to the given assignee. Callers search backwards for such an entry
 // to learn when the assignee could start work. The entry qualifies if it enters a state, passes the case to another

@@ -34,7 +34,10 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 		}
 
 		text := c.timerDates(timer)
-		if timer.Expired {
+		switch {
+		case timer.Expired && timer == step && c.File.IsBackWithNoTimeLeft():
+			text += " — " + c.tr("Returned with no time left")
+		case timer.Expired:
 			text += " — " + c.tr("STEP LATE")
 		}
 		rows = append(rows, view.Value{Title: c.dueRowTitle(timer.Name), Value: text})

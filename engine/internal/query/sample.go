@@ -73,7 +73,7 @@ func filtersByChangingData(query *view.Query) bool {
 	if byState || byStatus || byAssignee || byTime {
 		return true
 	}
-	return query.Report.Looping || listing.AsksForFigure(query)
+	return query.Looping || listing.AsksForFigure(query)
 }
 
 // candidate is a case that is eligible for a random sample. Its rank is a hash of the sample's seed and the case

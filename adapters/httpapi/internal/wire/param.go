@@ -46,7 +46,7 @@ type ListParams struct {
 	ResultOverdue bool     `query:"result_overdue" doc:"Only cases that are past the applicant's due date"`
 	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue, or past the time limit of their current step"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
-	Looping       bool     `query:"looping" doc:"Only open cases that are in a loop"`
+	Looping       bool     `query:"looping" doc:"Only cases that are in a loop: they have no result yet, and have made two loops or have a ping-pong finding"`
 	OriginalDue   string   `query:"original_due" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose original due date has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`

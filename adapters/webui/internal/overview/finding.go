@@ -30,7 +30,7 @@ type findingsLine struct {
 func (b *overviewBuilder) findings() *findingsLine {
 	total := b.doc.Total()
 	line := &findingsLine{
-		Circling: b.count(total.Looping, view.Query{Report: view.ReportFilter{Looping: true}}),
+		Circling: b.count(total.Looping, view.Query{Looping: true}),
 		StepLate: b.count(total.StepLate, view.Query{Report: view.ReportFilter{StepLate: true}}),
 	}
 

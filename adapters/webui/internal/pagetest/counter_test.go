@@ -58,7 +58,7 @@ func TestCounterInboxListsOnlyCasesAwaitingClerk(t *testing.T) {
 	act.expectRows(submitted)
 	act.expectRows(inbox())
 	act.transition(number, "chi", "send_back")
-	act.expect(act.row(inbox(), "queued-"+number), http.StatusOK, "Mai Thị Hoa", "Bị trả lại 1 lần")
+	act.expect(act.row(inbox(), "queued-"+number), http.StatusOK, "Mai Thị Hoa", "Quay lại 1 lần")
 }
 
 func TestCounterSearchAcceptsInformalNumbersAndProcedureNames(t *testing.T) {

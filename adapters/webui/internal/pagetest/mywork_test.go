@@ -95,7 +95,7 @@ func TestWorklistSortsCasesByUrgencyWhetherClaimedOrNot(t *testing.T) {
 		act.expectRows(page, overdue, unclaimed, stepLate, claimed)
 		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 9 giờ`, "quay lại với tôi")
 	}
-	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Bị trả lại 1 lần")
+	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Quay lại 1 lần")
 }
 
 func TestWorklistSplitsCasesIntoToDoAndUnitTabsWithTwentyPerPage(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/core/authz"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
@@ -121,6 +122,35 @@ func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presente
 		Now:      r.At,
 	}
 	return described, err
+}
+
+// AddLooping sets c.Looping for a case whose history is not loaded. Few cases need their journal for that, and in a
+// query the journal is still in memory from loading the case.
+func (r *Reader) AddLooping(ctx context.Context, c *presenter.Case) (err error) {
+	c.Looping = finding.IsLooping(c.Machine, c.File, func() (found []finding.Finding) {
+		found, err = r.findAlone(ctx, c)
+		return found
+	})
+	return errmap.Wrap(err)
+}
+
+// findAlone returns the findings that c had at its last entry, without reading any related case.
+func (r *Reader) findAlone(ctx context.Context, c *presenter.Case) ([]finding.Finding, error) {
+	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+	if err != nil {
+		return nil, err
+	}
+	former, err := r.formerVersions(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+
+	entries := journal.Entries[:min(len(journal.Entries), int(c.File.Seq))]
+	past, err := history.Of(c.ConfigLog, c.Machine, entries, c.File.At, former...)
+	if err != nil {
+		return nil, err
+	}
+	return finding.Find(c.ConfigLog, past), nil
 }
 
 // DescribeFully is like [Reader.Describe], but also loads the procedure's definition and labels. These are needed to

@@ -347,6 +347,10 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	if err != nil {
 		return Item{}, err
 	}
+	if err := b.read.AddLooping(ctx, own); err != nil {
+		return Item{}, err
+	}
+
 	isApplication := own.File.CountsAsApplication() && !own.Machine.Confidential
 	return Item{View: &view.ListedCase{Case: own.Summary(), IsApplication: isApplication}, Case: own}, nil
 }

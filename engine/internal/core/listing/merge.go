@@ -92,7 +92,7 @@ func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 // loadJournals prefetches the journals of a batch of cases and of their related cases, so that matchesHistory does not
 // read them one at a time. It does nothing if the query's filters need no journals.
 func (b *builder) loadJournals(ctx context.Context, batch []Item) error {
-	if !b.query.Report.FollowUp && !needsJournal(b.query) && !b.query.Report.Looping {
+	if !b.query.Report.FollowUp && !needsJournal(b.query) {
 		return nil
 	}
 

@@ -238,7 +238,7 @@ func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Report.Sample != nil
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
 	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
-	asksForFindings := q.Report.Looping || q.Report.FollowUp || q.Report.FoundIn != "" || needsBreakdown(q)
+	asksForFindings := q.Looping || q.Report.FollowUp || q.Report.FoundIn != "" || needsBreakdown(q)
 	asksForExtras := q.Applicants || q.Details || q.Data || q.Report.OriginalDue != ""
 
 	namesStaff := namesPeople || namesOffices

@@ -119,7 +119,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 
 	// These filters match only open cases, so the store need not read the ended ones.
 	asksForOpen := query.Open || query.Report.Pending || query.Suspended
-	asksForUnfinishedWork := query.Report.FollowUp || query.Report.Looping || query.Task != ""
+	asksForUnfinishedWork := query.Report.FollowUp || query.Looping || query.Task != ""
 	asksForLate := query.ResultOverdue || query.Report.StepLate
 	asksForWait := query.Report.OtherWaits || asksForAwaitedBody(query)
 	asksForPending := query.Report.OriginalDue == casefile.OriginalDuePending
