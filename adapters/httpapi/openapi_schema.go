@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // schemaPrefix is the prefix of a $ref to a named schema in the OpenAPI description.
@@ -84,7 +85,7 @@ func enumSchema(name string, described description) *huma.Schema {
 // describeProperty adds a description, an enum reference and nullability to the generated OpenAPI schema of a struct
 // field. It may modify schema, and returns the schema to use.
 //
-// A pointer field is nullable unless its json tag omits nil values. A slice is never nullable.
+// A field whose zero value is null is nullable, unless its tags rule that value out. A slice is never nullable.
 func describeProperty(schema *huma.Schema, field reflect.StructField, described propertyDescription) *huma.Schema {
 	if described.Description != "" {
 		schema.Description = described.Description
@@ -103,9 +104,8 @@ func describeProperty(schema *huma.Schema, field reflect.StructField, described 
 		}
 	}
 
-	isPointer := field.Type.Kind() == reflect.Pointer
-	isOmittedIfNil := strings.Contains(field.Tag.Get("json"), ",omit")
-	schema.Nullable = isPointer && !isOmittedIfNil
+	isOmittedIfZero := strings.Contains(field.Tag.Get("json"), ",omit")
+	schema.Nullable = isNullIfZero(field.Type) && !isOmittedIfZero && field.Tag.Get("nullable") != "false"
 
 	// A $ref cannot be marked as nullable, so write it as "either the reference or null".
 	if schema.Nullable && schema.Ref != "" {
@@ -115,6 +115,10 @@ func describeProperty(schema *huma.Schema, field reflect.StructField, described 
 		}
 	}
 	return schema
+}
+
+func isNullIfZero(t reflect.Type) bool {
+	return t.Kind() == reflect.Pointer || t == reflect.TypeFor[view.Outcome]() || t == reflect.TypeFor[view.WaitsFor]()
 }
 
 // jsonFields returns the fields of a struct type, keyed by the names in their json tags. Fields without such a name are

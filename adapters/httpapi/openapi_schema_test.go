@@ -69,6 +69,7 @@ func TestDescriptionGeneratorDetectsInjectedSourceChanges(t *testing.T) {
 	testenv.NeedFull(t)
 	source := readSource(t,
 		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
+		"OnPause:     onPauseResume,", "", // leaves only an assignment
 		"// the id of the case that opened this case as its child, or null", "")
 	all, _ := source.generate(t, source.closedSets())
 	if d := all["Outcome"]; !slices.Contains(d.Values, "mislaid") || !strings.Contains(d.Description, "`mislaid`: nobody can find it") {
@@ -81,7 +82,7 @@ func TestDescriptionGeneratorDetectsInjectedSourceChanges(t *testing.T) {
 		"journal.Channel":          "view.Entry.Channel",       // has a named type
 		"view.TimerChange.Kind":    "view.TimerChange.Kind",    // is converted in a literal with keys
 		"view.ProcedureField.Type": "view.ProcedureField.Type", // in a literal without keys
-		"view.Case.WaitsFor":       "view.Case.WaitsFor",       // in an assignment
+		"calendar.Proof.OnPause":   "calendar.Proof.OnPause",   // in an assignment
 		"view.Transition.Issues":   "view.Transition.Issues",   // as a list
 		"calendar.Step.Kind":       "calendar.Step.Kind",       // gets untyped constants
 	} {

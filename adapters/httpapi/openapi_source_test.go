@@ -32,7 +32,7 @@ type closedSet struct {
 	name, description string
 	members           []member
 	// uses lists where its values appear: every field of a named type ("journal.Kind"), one
-	// field ("view.Case.Outcome"), or a query parameter ("?outcome").
+	// field ("view.Span.Reason"), or a query parameter ("?outcome").
 	uses []string
 }
 
@@ -72,10 +72,9 @@ func (s *sourceCode) closedSets() []closedSet {
 			"procedure.IssuedDocument", "view.Transition.Issues", "view.Branch.Issues"),
 		ofType("Measured", "How far journals can show a kind of conduct.", "indicator.Measured"),
 		ofType("NotTakenReason", "Why an automatic move was not taken.", "journal.NotTakenReason", "view.DeadlineEvent.Reason"),
-		ofType("Outcome", "How a case ended.", "procedure.Outcome", "?outcome", "view.Case.Outcome",
-			"view.Child.Outcome", "view.ChildUpdate.Outcome", "view.EarlierCase.Outcome", "view.Entry.Outcome", "view.State.Outcome"),
+		ofType("Outcome", "How a case ended.", "procedure.Outcome", "view.Outcome", "?outcome"),
 		ofType("Family", "A group of related indicators.", "finding.Family"),
-		ofType("PartyKind", "Whom working time is charged to.", "attribution.Kind", "view.Party.Kind"),
+		ofType("PartyKind", "Whom working time is charged to.", "attribution.Kind", "view.PartyKind"),
 		ofType("SpanReason", "Why the time of a span went by. The first that applies decides.", "attribution.Reason", "view.Span.Reason"),
 		ofType("Part", "How a party is involved in a finding.", "finding.Part"),
 		ofType("OriginalDueStatus", "What has become of a first promise.", "casefile.OriginalDueStatus", "?original_due"),
@@ -87,7 +86,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("SlipKind", "A printed form of the one-stop desk.", "view.SlipKind"),
 		ofType("TimerChangeKind", "What an entry did to a time limit.", "sla.Kind", "view.TimerChange.Kind"),
 		ofType("ValueUnit", "The unit of a figure in a reading.", "finding.ValueUnit"),
-		ofType("WaitsFor", "What a case waits for.", "procedure.WaitsFor", "view.Case.WaitsFor", "view.State.WaitsFor", "?waits_for"),
+		ofType("WaitsFor", "What a case waits for.", "procedure.WaitsFor", "view.WaitsFor", "?waits_for"),
 		ofType("WorkReason", "Why a case is among an officer's work.", "view.WorkReason"),
 		{"ApplicantOutcome", "How a case ended, or the empty text while it is open.",
 			slices.Concat([]member{{value: ""}}, s.constants["procedure.Outcome"]), []string{"applicant.Case.Outcome"}},

@@ -62,8 +62,8 @@ func TestCaseAPIReplaysRepeatedRequestAndRejectsCommandWithStaleETag(t *testing.
 	w.send(t, "xa-b/an", http.MethodPost, at+"/commands", `{"event": "sign"}`).expect(http.StatusNotFound) // their id names someone else here
 	w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "sign"}`).expect(http.StatusForbidden, &late)
 	w.send(t, "xa-a/chi", http.MethodPost, at+"/commands", `{"event": "sign"}`).expect(http.StatusOK, &moved)
-	if *moved.Outcome != "done" {
-		t.Errorf("it ended as %s", *moved.Outcome)
+	if moved.Outcome != "done" {
+		t.Errorf("it ended as %s", moved.Outcome)
 	}
 	text := w.send(t, "xa-a/an", http.MethodGet, at, "", "Accept: text/plain").expect(http.StatusOK)
 	if !strings.Contains(text.Body.String(), "Ended: ") || text.Header().Get("Content-Type") != "text/plain; charset=utf-8" {

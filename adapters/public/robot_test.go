@@ -226,7 +226,7 @@ func (r *robot) openPapers(shown *page) {
 }
 
 func (r *robot) expectResult(number string) {
-	if c := r.read(number); *c.Outcome != string(procedure.Done) {
+	if c := r.read(number); c.Outcome != view.OutcomeDone {
 		r.t.Errorf("the case ended in %s", c.State)
 	}
 	if r.office.hasAsked && !r.hasAnswered {
@@ -283,10 +283,10 @@ func (o *office) receive(name string) (number string) {
 func (o *office) work(ref string) bool {
 	o.check(o.RunOnce(o.t.Context()))
 	c := o.read(ref)
-	if c.Outcome != nil {
+	if c.Outcome != "" {
 		return false
 	}
-	if i := slices.IndexFunc(c.Children, func(child view.Child) bool { return child.Outcome == nil }); i >= 0 {
+	if i := slices.IndexFunc(c.Children, func(child view.Child) bool { return child.Outcome == "" }); i >= 0 {
 		o.work(c.Children[i].ID)
 		return true
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestCaveatOnCaseOutcomeAppearsInTextOfCommandResultDetailOptionsAndList(t *testing.T) {
 	now := new(time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))
-	c := view.Case{Number: "ward-260302-0001", Outcome: new("done"), Ended: now, Received: now, Caveat: "The answer was withdrawn"}
+	c := view.Case{Number: "ward-260302-0001", Outcome: view.OutcomeDone, Ended: now, Received: now, Caveat: "The answer was withdrawn"}
 	for _, response := range []any{
 		view.CommandResult{Case: c}, view.CaseDetail{Case: c}, view.Options{Caveat: c.Caveat}, view.Cases{Cases: []view.ListedCase{{Case: c}}},
 	} {

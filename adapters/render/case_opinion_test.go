@@ -10,7 +10,7 @@ import (
 func TestConsultationRowShowsOutcomeOfConsultedOfficesChildCase(t *testing.T) {
 	opinion := view.Child{
 		Title: "Fire safety", Number: "1.1", DistrictTitle: "Ward", Procedure: "permit--fire",
-		Outcome: new("done"), StateTitle: "Agreed by silence", Silent: true,
+		Outcome: view.OutcomeDone, StateTitle: "Agreed by silence", Silent: true,
 	}
 	rows := NewPrinter(i18n.EN).relativeRows(&view.CaseDetail{Children: []view.Child{opinion}})
 	if got, want := rows[0][1], "Fire safety 1.1 (Ward): Agreed by silence"; got != want {

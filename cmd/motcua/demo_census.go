@@ -59,7 +59,7 @@ func countOpenByStatus(district *report.DistrictCount, open []view.ListedCase) {
 		case !c.IsApplication:
 		case c.Suspended: // checked first, because a suspended case may also be waiting
 			suspended++
-		case c.WaitsFor != nil:
+		case c.WaitsFor != "":
 			waiting++
 		default:
 			working++

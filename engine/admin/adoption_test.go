@@ -568,7 +568,7 @@ func TestCaseCannotRunUnderProcedureVersionBeforeItsEffectiveDate(t *testing.T) 
 	Must(t, p.RunOnce(t.Context()))
 	c, err := ward.Case(t.Context(), opened.Case)
 	Must(t, err)
-	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome != nil || len(p.Rows("a")) != 1 {
+	if !strings.HasSuffix(opened.Number, "0001") || c.Children[0].Outcome != "" || len(p.Rows("a")) != 1 {
 		t.Errorf("case %s has the child %+v", opened.Number, c.Children[0])
 	}
 

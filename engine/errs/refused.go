@@ -33,7 +33,7 @@ type FieldError struct {
 	// Field is the key of the input in engine.Command.Input.
 	Field string `json:"field"`
 	// Code is "missing", "invalid" or "not_accepted".
-	Code casefile.Problem `json:"code"`
+	Code Problem `json:"code"`
 	// Detail describes the problem in a sentence, in the client's language. It refers to the input by its display
 	// title.
 	Detail string `json:"detail"`
@@ -56,7 +56,7 @@ func (e *RefusedError) Unwrap() error { return e.Err }
 // Is makes errors.Is match [ErrRefused]. If the command was refused because somebody else changed the case first, it
 // matches [ErrConflict] instead.
 func (e *RefusedError) Is(target error) bool {
-	if e.Detail.Code == casefile.CodeStale {
+	if e.Detail.Code == CodeStale {
 		return target == ErrConflict
 	}
 	return target == ErrRefused

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // CaseRow describes one case for a district's periodic report. The embedded Flow says how the report counts the case:
@@ -60,7 +60,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	// Replace the status while a decision awaits collection, because the step's title would suggest that the case is
 	// finished. Resolved only says that no office has work left, so also check that a decision was issued.
 	isDecided := !own.History.Resolved.IsZero() && row.Decided != 0
-	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
+	waitsForApplicant := summary.WaitsFor == view.WaitsForApplicant
 	if isDecided && waitsForApplicant {
 		row.Status = i18n.T("Result awaiting collection").In(own.Lang)
 		if own.Ending().IsRefusal {

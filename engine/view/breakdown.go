@@ -132,8 +132,8 @@ type Party struct {
 	//   - "excused": nobody, because a unit head has excused the time.
 	//   - "backlog": time spent on paper before the district adopted the procedure.
 	//   - "procedure": the procedure itself, because the limits of its steps do not fit within its total time.
-	Kind     string  `json:"kind"`
-	District *string `json:"district"` // the id of the district of an officer or a unit
+	Kind     PartyKind `json:"kind"`
+	District *string   `json:"district"` // the id of the district of an officer or a unit
 	// the id of the unit, or of the officer's unit; null if the party is another district's front desk
 	Unit    *string `json:"unit"`
 	Officer *string `json:"officer"` // the id of the officer

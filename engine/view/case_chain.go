@@ -26,7 +26,7 @@ type LinkedCase struct {
 type EarlierCase struct {
 	LinkedCase
 	// Outcome says how the earlier case ended.
-	Outcome string `json:"outcome"`
+	Outcome Outcome `json:"outcome" nullable:"false"`
 	// Ended is when the earlier case ended.
 	Ended time.Time `json:"ended"`
 }
@@ -48,7 +48,7 @@ func (v *CaseDetail) Chain(lang i18n.Lang) (lines []ChainLine) {
 		add(i18n.T("First received"), FormatTime(*v.Received, v.Zone))
 	}
 	for _, earlier := range v.EarlierCases {
-		ending := procedure.Keyword(earlier.Outcome).In(lang) + " " + FormatTime(earlier.Ended, v.Zone)
+		ending := procedure.Keyword(string(earlier.Outcome)).In(lang) + " " + FormatTime(earlier.Ended, v.Zone)
 		add(i18n.T("Earlier case"), earlier.DistrictTitle, earlier.Number, ending)
 	}
 	if to := v.TransferredTo; to != nil {

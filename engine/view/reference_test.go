@@ -214,13 +214,3 @@ func TestEveryCaseDetailFieldIsIncludedInJSONUnlessExplicitlyExempt(t *testing.T
 	}
 	visit(reflect.TypeFor[view.CaseDetail]())
 }
-
-// A program must be able to name every stored kind without importing package journal.
-func TestViewPackageExportsConstantForEveryJournalEntryKind(t *testing.T) {
-	constants := matches(`Entry\w+ += journal\.(\w+)`, readAll(t, "entry_kind.go"))
-	for _, kind := range matches(`(\w+) +Kind = "\w+"`, readAll(t, "../journal/*.go")) {
-		if !slices.Contains(constants, kind) {
-			t.Errorf("entry_kind.go lacks journal.%s", kind)
-		}
-	}
-}

@@ -71,7 +71,7 @@ func (c *Case) Urgency(cal *calendar.Calendar, now time.Time) Urgency {
 	switch deadline := c.Deadline(now); {
 	case c.Result.Overdue:
 		return Overdue
-	case c.Outcome != nil || c.Suspended || deadline.IsZero():
+	case c.Outcome != "" || c.Suspended || deadline.IsZero():
 		return NoDeadline
 	case c.AnyOverdue:
 		return StepLate
@@ -90,7 +90,7 @@ func (c *Case) Urgency(cal *calendar.Calendar, now time.Time) Urgency {
 // (AsOf.At in the response), because the overdue flags of c were computed for that time.
 func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 	status := SLAStatus{Urgency: c.Urgency(cal, now), Due: c.describeResultDue(cal, now)}
-	if c.Outcome != nil {
+	if c.Outcome != "" {
 		return status
 	}
 	if c.Result.Promised != nil {
@@ -114,7 +114,7 @@ func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 	case c.AnyOverdue && !deadline.IsZero():
 		// deadline must not be zero, or the overrun would be measured from the zero time.
 		status.Headline = i18n.T("Step late %s", timetext.Overrun(cal, deadline, now))
-	case deadline.IsZero() && c.WaitsFor != nil:
+	case deadline.IsZero() && c.WaitsFor != "":
 		status.Headline = i18n.T("Waiting")
 	case deadline.IsZero():
 		status.Headline = i18n.T("No due date")
@@ -134,7 +134,7 @@ func (c *Case) describeTimeLeft(cal *calendar.Calendar, deadline, now time.Time)
 	span := calendar.DurationText(cal.Between(now, deadline))
 	switch {
 	case deadline.Equal(deref(c.Result.RunningDue())):
-	case c.WaitsFor != nil: // show a date, because a wait can last months and is not working time
+	case c.WaitsFor != "": // show a date, because a wait can last months and is not working time
 		return i18n.T("Waiting until %s", cal.Zone().FormatDate(cal.DueDate(deadline)))
 	case c.Result.RunningDue() != nil:
 		return i18n.T("%s left for the step", span)

@@ -35,7 +35,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 			view.StepLate, "Step late by 49 h", "Chậm bước 49 giờ", "Result due 16/03",
 		},
 		{
-			view.Case{EarliestDue: march(12, 17), WaitsFor: new("applicant")},
+			view.Case{EarliestDue: march(12, 17), WaitsFor: view.WaitsForApplicant},
 			view.DueToday, "Time is up", "Hết thời gian chờ", "",
 		},
 		{
@@ -46,7 +46,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 			view.Case{EarliestDue: march(2, 17), EarliestDueIsTarget: true, BindingDue: march(17, 17), Result: view.Deadline{Running: true, Due: march(17, 17)}},
 			view.OnTime, "23 h left", "Còn 23 giờ", "Result due 17/03",
 		},
-		{view.Case{WaitsFor: new("agency")}, view.NoDeadline, "Waiting", "Đang chờ", ""},
+		{view.Case{WaitsFor: view.WaitsForAgency}, view.NoDeadline, "Waiting", "Đang chờ", ""},
 	}
 	for i, c := range mostUrgentFirst {
 		s := c.SLAStatus(cal, friday)

@@ -28,7 +28,7 @@ func partyOf(p view.Party) party {
 		return *s
 	}
 
-	merged := party{Kind: p.Kind, District: text(p.District), Unit: text(p.Unit), Agency: text(p.Agency)}
+	merged := party{Kind: string(p.Kind), District: text(p.District), Unit: text(p.Unit), Agency: text(p.Agency)}
 	if p.Officer != nil {
 		merged.Kind = "unit"
 	}

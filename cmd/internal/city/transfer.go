@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -80,7 +79,7 @@ func (c *City) transfer(from journal.CaseRef, transition storyTransition) (journ
 // transferred case of errandProcedure, follows all its transfers, and returns the last case in the chain. It returns
 // nil if no such case has been transferred.
 func followFirstTransfer(ctx context.Context, client *engine.Client) (*view.CaseDetail, error) {
-	list, err := client.Cases(ctx, view.Query{Procedure: errandProcedure, Outcome: string(procedure.Transferred)})
+	list, err := client.Cases(ctx, view.Query{Procedure: errandProcedure, Outcome: view.OutcomeTransferred})
 	if err != nil {
 		return nil, err
 	}

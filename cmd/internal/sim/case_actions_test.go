@@ -80,7 +80,7 @@ func drawOpening(w *world, d dice, s step) (step, bool) {
 	if by != applicant && d.oneIn(4) {
 		return s.with("via", "page"), ok
 	}
-	follows := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == name && c.Outcome != nil })...)
+	follows := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == name && c.Outcome != "" })...)
 	return w.maybeHeld(d, 10, s.with("key", d.maybe(2, fmt.Sprint("HS-", label))).with("follows", d.maybe(2, follows))), ok
 }
 

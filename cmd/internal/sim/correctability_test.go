@@ -94,7 +94,7 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 // standing describes, as text, the properties of a case that a corrected mistake must not change.
 func standing(c *view.CaseDetail) string {
 	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q",
-		c.Version, c.Application.Key, c.State, deref(c.Outcome))
+		c.Version, c.Application.Key, c.State, c.Outcome)
 	for _, timer := range c.Timers {
 		if timer.Running && timer.Name != sla.StepTimer {
 			text += fmt.Sprintf(", %s due %s", timer.Name, deref(timer.Due).Truncate(time.Second))

@@ -29,7 +29,7 @@ func (*currentRequest) afterStep(w *world) {
 		for _, q := range r.inquiries {
 			checkInquiry(w, c, r, q)
 		}
-		if c.State == "opinions" && c.Outcome == nil && len(r.awaited()) == 0 {
+		if c.State == "opinions" && c.Outcome == "" && len(r.awaited()) == 0 {
 			w.fail("case %s still waits, although all its current requests have ended", label)
 		}
 	}
@@ -84,16 +84,16 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 	}
 	if !r.isCurrent(q) {
 		// An office that reopens an old answer does so to correct it, and is left to do that.
-		if child.Outcome == nil && !isTold(child) && !q.wasReopenedLate {
+		if child.Outcome == "" && !isTold(child) && !q.wasReopenedLate {
 			w.fail("the request %s is no longer current, but is open and was not told", q.label)
 		}
 		return
 	}
 	// The steps of an earlier visit are not needed. They may have been recalled for a request that was dropped since.
-	if c.Outcome != nil || (q.IsSteps && !r.isOfThisVisit(q)) {
+	if c.Outcome != "" || (q.IsSteps && !r.isOfThisVisit(q)) {
 		return
 	}
-	if child.State == "recalled" || child.Outcome == nil && isTold(child) {
+	if child.State == "recalled" || child.Outcome == "" && isTold(child) {
 		w.fail("the request %s is current, but was told that it is no longer needed", q.label)
 	}
 	if c.Procedure != "project" { // the adviser of a request is given its figure, and returns none

@@ -19,7 +19,7 @@ type custody struct {
 }
 
 func (x *custody) afterStep(w *world) {
-	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Outcome == nil }) {
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Outcome == "" }) {
 		c := w.cases[label]
 		if c.Assignee == nil || c.Duty == nil && c.Wait == nil {
 			w.fail("case %s has no holder, or no duty", label)

@@ -101,7 +101,7 @@ func drawDelay(w *world, d dice, s step) (step, bool) {
 
 // drawTransfer draws the transfer of a case to the other ward, whose delivery may have a fault.
 func drawTransfer(w *world, d dice, s step) (step, bool) {
-	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Parent == nil && c.Outcome == nil })...)
+	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Parent == nil && c.Outcome == "" })...)
 	other := map[string]string{wardA: wardB, wardB: wardA}[deref(w.cases[label]).District]
 
 	s = s.with("fault", pick(d, "", undelivered, unacknowledged, stopped)).with("for", pick(d, "1m", "3h", "49h"))

@@ -22,7 +22,7 @@ type moment struct {
 func describeStanding(c *view.Case) string {
 	assignee := deref(c.Assignee)
 	return fmt.Sprintf("entry %d, version %d, state %s, outcome %q, with %q in %s, due %v, overdue: %t, suspended: %t",
-		c.Seq, c.Version, c.State, deref(c.Outcome), deref(assignee.Officer), assignee.Unit, deref(c.EarliestDue).UTC(), c.AnyOverdue, c.Suspended)
+		c.Seq, c.Version, c.State, c.Outcome, deref(assignee.Officer), assignee.Unit, deref(c.EarliestDue).UTC(), c.AnyOverdue, c.Suspended)
 }
 
 func (h *hindsight) afterStep(w *world) {

@@ -50,7 +50,7 @@ func (m *mailbox) afterStep(w *world) {
 
 // hasResult reports whether the applicant of a case has something to collect, or has been refused.
 func hasResult(c *view.CaseDetail) bool {
-	return c.State == "collect" && c.Outcome == nil || c.State == "refused" || c.State == "done" && c.Procedure != "permit"
+	return c.State == "collect" && c.Outcome == "" || c.State == "refused" || c.State == "done" && c.Procedure != "permit"
 }
 
 // claimsResult reports whether a message says that a case has a result or has ended.
@@ -69,9 +69,9 @@ func checkLastMessage(w *world, label string) {
 	if all := w.mail.find(func(msg message) bool { return msg.to == address && !msg.isRefused }); len(all) > 0 {
 		last = all[len(all)-1]
 	}
-	isFalse := claimsResult(last) && c.Outcome == nil && !hasResult(c)
+	isFalse := claimsResult(last) && c.Outcome == "" && !hasResult(c)
 	// A restore sends the status of open cases only.
-	isUnnotified := !claimsResult(last) && hasResult(c) && (c.Outcome == nil || last.index > w.restored || w.restored < 0)
+	isUnnotified := !claimsResult(last) && hasResult(c) && (c.Outcome == "" || last.index > w.restored || w.restored < 0)
 	if !isFalse && !isUnnotified {
 		return
 	}

@@ -100,11 +100,11 @@ func (w *world) misstep(s step) {
 	label := s.get("case")
 	unit := deref(deref(w.cases[label]).Assignee).Unit
 	isDisputed := slices.ContainsFunc(w.caseTree(label), func(relative string) bool { return w.cases[relative].Pending != nil })
-	if w.flawless == w.index || isDisputed || deref(w.cases[label]).Outcome != nil || !w.do(s) {
+	if w.flawless == w.index || isDisputed || deref(w.cases[label]).Outcome != "" || !w.do(s) {
 		w.pass(s.duration("for"))
 		return
 	}
-	hasEnded := w.cases[label].Outcome != nil
+	hasEnded := w.cases[label].Outcome != ""
 	w.pass(s.duration("for"))
 	w.catchUp()
 	m, undo := mistake{index: w.index, label: label}, step("correct").with("case", label).with("by", s.get("by"))

@@ -18,7 +18,7 @@ func (*office) afterStep(w *world) {
 	if w.isUnapproved { // nothing is delivered
 		return
 	}
-	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return officeTransitions[c.State] != "" && c.Outcome == nil }) {
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return officeTransitions[c.State] != "" && c.Outcome == "" }) {
 		checkOffice(w, label)
 	}
 }
@@ -34,7 +34,7 @@ func checkOffice(w *world, label string) {
 	var open []string
 	for _, child := range c.Children {
 		own := w.cases[w.labels[child.ID]]
-		if child.Name != c.State || own == nil || own.Outcome != nil {
+		if child.Name != c.State || own == nil || own.Outcome != "" {
 			continue
 		}
 		wasReopened := slices.ContainsFunc(own.History, func(e view.Entry) bool { return e.Kind == journal.Reopened })

@@ -63,7 +63,7 @@ func checkAnswerFiles(w *world, parent, request *view.CaseDetail, files []view.C
 	}
 
 	for _, file := range filter(files, func(file view.CaseFile) bool { return file.Size != nil }) {
-		if request.Outcome == nil || content(parent.ID, file.Ref) != content(request.ID, "opinion") {
+		if request.Outcome == "" || content(parent.ID, file.Ref) != content(request.ID, "opinion") {
 			w.fail("case %s offers %s, which is no answer", w.labels[parent.ID], file.Ref)
 		}
 	}

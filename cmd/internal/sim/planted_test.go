@@ -32,7 +32,7 @@ delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing
 	}{
 		{"a request is lost", "office", atWard, "shows the request", func(w *world) { delete(w.cases, "1.2") }},
 		{"a replaced request stays open", "office", atWard + "request case=1 by=an event=request.ask request=at_ward\n", "for one step", func(w *world) {
-			w.cases["1.2"].Outcome = nil
+			w.cases["1.2"].Outcome = ""
 		}},
 		{"the desk cannot act without a request", "office", atWard, "its desk can act: false", func(w *world) {
 			delete(w.cases, "1.2")
@@ -42,10 +42,10 @@ delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing
 			w.cases["1.1"].Question = w.cases["1.2"].Question
 		}},
 		{"an open request gives a file", "opinion", answered, "is no answer", func(w *world) {
-			w.cases["1.2"].Outcome = nil
+			w.cases["1.2"].Outcome = ""
 		}},
 		{"a successor is lost", "transfer", sentAway, "has the successors []", func(w *world) { delete(w.cases, "1t") }},
-		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = nil }},
+		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = "" }},
 		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = "3" }},
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
 		{"a punctual step is charged", "budget", atWard, "has an excess", func(w *world) {

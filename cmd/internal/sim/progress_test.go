@@ -119,9 +119,9 @@ func (*progress) atEnd(w *world) {
 	for label, c := range w.cases {
 		for _, child := range c.Children {
 			own := w.cases[w.labels[child.ID]]
-			awaitsOpinions := c.Outcome == nil && c.Pending == nil && c.State == "opinions"
-			if own != nil && deref(own.Outcome) != deref(child.Outcome) && awaitsOpinions {
-				w.fail("case %s has the outcome %q for a child whose outcome is %q", label, deref(child.Outcome), deref(own.Outcome))
+			awaitsOpinions := c.Outcome == "" && c.Pending == nil && c.State == "opinions"
+			if own != nil && own.Outcome != child.Outcome && awaitsOpinions {
+				w.fail("case %s has the outcome %q for a child whose outcome is %q", label, child.Outcome, own.Outcome)
 			}
 		}
 	}

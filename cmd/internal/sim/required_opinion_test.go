@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -49,7 +48,7 @@ func wasAsked(w *world, c *view.CaseDetail, name string) bool {
 		if child.Name != name || child.Replaced || own == nil {
 			return false
 		}
-		isCancelled := deref(child.Outcome) == string(procedure.Cancelled)
+		isCancelled := child.Outcome == view.OutcomeCancelled
 		return !isCancelled || !deref(own.Ended).Before(*c.Ended)
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,7 +20,7 @@ func (*silence) afterStep(w *world) {
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "certificate" }) {
 		suspensions := suspensionsOf(w, w.cases[label])
 		for _, child := range w.cases[label].Children {
-			if child.Silent && deref(child.Outcome) == string(procedure.Done) {
+			if child.Silent && child.Outcome == view.OutcomeDone {
 				checkSilence(w, w.labels[child.ID], suspensions)
 			}
 		}

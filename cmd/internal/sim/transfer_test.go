@@ -27,7 +27,7 @@ func (*transfer) afterStep(w *world) {
 		wasOpen := func(label string) bool { return w.cases[label].History[0].Assignee != nil }
 
 		switch {
-		case c.Outcome == nil && len(successors) > 0:
+		case c.Outcome == "" && len(successors) > 0:
 			w.fail("case %s is open beside its successors %v", label, successors)
 		case isTransferred(c) && (len(successors) != 1 || !slices.ContainsFunc(successors, wasOpen)):
 			w.fail("the transferred case %s has the successors %v", label, successors)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +26,7 @@ func (*wall) afterStep(w *world) {
 			if home != c.TakenInBy || e.Kind != journal.Opened && !journal.BuiltinTitle(e.Event).IsZero() {
 				w.fail("%s sends %s to case %s, which %q took in", e.Actor, e.Event, label, c.TakenInBy)
 			}
-			if before := w.before[label]; i == 0 && before != nil && before.ID == c.ID && deref(before.WaitsFor) != string(procedure.WaitsForApplicant) {
+			if before := w.before[label]; i == 0 && before != nil && before.ID == c.ID && before.WaitsFor != view.WaitsForApplicant {
 				w.fail("%s moves case %s while it does not wait for the applicant", e.Actor, label)
 			}
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -148,7 +147,7 @@ func TestEveryMessageCodeCanBeRenderedInGerman(t *testing.T) {
 		func(indicator, row string) string {
 			f := view.Finding{Indicator: indicator}
 			for _, arg := range quotedName.FindAllStringSubmatch(row, -1) {
-				if f.Parties = append(f.Parties, finding.Party{Part: finding.Part(arg[1]), Unit: "Amt"}); arg[1] == "timer" {
+				if f.Parties = append(f.Parties, view.FindingParty{Part: view.Part(arg[1]), Unit: "Amt"}); arg[1] == "timer" {
 					f.Timer = new("Bescheid")
 				}
 			}

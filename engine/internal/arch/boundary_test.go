@@ -86,8 +86,8 @@ func checkNamesNothingInternal(info *types.Info, tree *ast.File, report reporter
 
 var readingList = regexp.MustCompile(`(?s)# Reading the code\n.*?\n# `)
 
-// checkPromised reports each exported alias, and each exported name that leads to a struct of package journal, casefile
-// or decider.
+// checkPromised reports each exported alias that is not in promisedAliases, and each exported name that leads to a
+// struct of package journal, casefile or decider.
 func checkPromised(info *types.Info, tree *ast.File, report reporter) {
 	check := func(name *ast.Ident) {
 		declared := info.Defs[name]
@@ -112,7 +112,7 @@ func checkPromised(info *types.Info, tree *ast.File, report reporter) {
 			}
 		case *ast.TypeSpec:
 			check(n.Name)
-			if n.Assign.IsValid() {
+			if n.Assign.IsValid() && !slices.Contains(promisedAliases, qualifiedName(info.Defs[n.Name])) {
 				report(n, "%s is an alias: use the original, or declare the type here", n.Name.Name)
 			}
 		}

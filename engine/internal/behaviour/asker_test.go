@@ -225,7 +225,7 @@ func TestOpinionRequestDoesNotLapseIfOnlyRequesterHasRoleToAnswer(t *testing.T) 
 	a := newAsking(t, strings.Replace(askingWard, "binh: [safety], chi: [safety], dung: [safety]", "dung: [clerk]", 1))
 	request := a.ask("an")
 	a.advance(Monday.AddDate(0, 0, 7))
-	if c := a.CaseOf("ward", request); c.Outcome != nil || !c.Assignee.Vacant || !a.request().Vacant {
+	if c := a.CaseOf("ward", request); c.Outcome != "" || !c.Assignee.Vacant || !a.request().Vacant {
 		t.Errorf("the request must be open and vacant: %+v, %+v", c.Assignee, a.request())
 	}
 	a.CheckAudit()
@@ -235,7 +235,7 @@ func TestConsultedDistrictAnswersRequestWithoutAccessToParentCase(t *testing.T) 
 	a := newAsking(t, askedBrigade, wardAskingBrigade)
 	a.Load(askedBrigade + "answers: [ward]\n")
 	request := a.ask("an")
-	if c := a.CaseOf("brigade", request); c.Outcome != nil || c.Assignee.Unit != "prevention" || c.Assignee.Vacant || a.request().Vacant {
+	if c := a.CaseOf("brigade", request); c.Outcome != "" || c.Assignee.Unit != "prevention" || c.Assignee.Vacant || a.request().Vacant {
 		t.Fatalf("with consent: %+v", c.Assignee)
 	}
 	for officer, want := range map[string]bool{"an": true, "hoa": true, "gam": false, "khoa": false} {

@@ -42,7 +42,7 @@ func TestSignedCaseEndsAsLapsedWhenTimeToCollectResultRunsOut(t *testing.T) {
 	offersMore := slices.ContainsFunc(v.Next, func(o view.Option) bool {
 		return o.Event != engine.AnswerFinding && !journal.IsCorrection(o.Event)
 	})
-	if Deref(v.Outcome) != "lapsed" || v.Assignee != nil || offersMore {
+	if v.Outcome != "lapsed" || v.Assignee != nil || offersMore {
 		t.Fatalf("after its wait: %+v", v)
 	}
 	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved expired moved" {
@@ -165,7 +165,7 @@ func TestRefiledCaseLinksToEndedCaseAndGetsNewTimers(t *testing.T) {
 	if !slices.Equal(first.Followers, []string{a.Case}) || Deref(second.Follows) != id {
 		t.Errorf("links: %v, %q", first.Followers, Deref(second.Follows))
 	}
-	if Deref(first.Outcome) != "withdrawn" || first.Timers[0].Running || !second.Timers[0].Due.After(*first.Timers[0].Due) {
+	if first.Outcome != "withdrawn" || first.Timers[0].Running || !second.Timers[0].Due.After(*first.Timers[0].Due) {
 		t.Errorf("timers: %+v, %+v", first.Timers, second.Timers)
 	}
 	o.Follows = "00000000-0000-7000-8000-000000000001"

@@ -105,7 +105,7 @@ func (keys transferredKeys) check(t *testing.T, c councils, senderID, receiverID
 	})
 	t.Run("the sender gets its ended case", func(t *testing.T) {
 		got := wantCaseOfKey(t, sender, "sent", keys.sentFirst)
-		if got.Outcome == nil || Deref(got.TransferredTo).Number != keys.sentSuccessor {
+		if got.Outcome == "" || Deref(got.TransferredTo).Number != keys.sentSuccessor {
 			t.Errorf("the case has the outcome %v and was transferred to %+v", got.Outcome, got.TransferredTo)
 		}
 	})

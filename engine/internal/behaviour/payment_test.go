@@ -80,7 +80,7 @@ func TestBankPaymentIsAcceptedOnlyOnceAndOnlyForFullFee(t *testing.T) {
 	a, ctx := chargedSearch(t), t.Context()
 	listed, err := a.program("payment").Cases(ctx, view.Query{Task: "payment"})
 	Must(t, err)
-	if len(listed.Cases) != 1 || Deref(listed.Cases[0].WaitsFor) != "applicant" {
+	if len(listed.Cases) != 1 || listed.Cases[0].WaitsFor != "applicant" {
 		t.Fatalf("the bank sees %+v", listed.Cases)
 	}
 

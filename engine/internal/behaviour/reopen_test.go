@@ -177,13 +177,13 @@ func TestEndedCaseReopensWithOriginalNumberAndDueDateOnceReopeningIsConfirmed(t 
 	c.MustDo(id, engine.Confirm, "chi", march(2, 11))
 	expect(c, "not_yours", id, because(engine.Reopen, engine.ActorApplicant, march(3, 9)))
 	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
-	if v := c.CaseOf("ward", id); v.Outcome == nil {
+	if v := c.CaseOf("ward", id); v.Outcome == "" {
 		t.Fatal("the request alone reopened it")
 	}
 	c.MustDo(id, engine.Confirm, "chi", march(9, 9))
 
 	v := c.CaseOf("ward", id)
-	if v.Outcome != nil || v.State != "check" || v.Number != before.Number || !v.Timers[0].Due.Equal(*before.Timers[0].Due) || !v.AnyOverdue {
+	if v.Outcome != "" || v.State != "check" || v.Number != before.Number || !v.Timers[0].Due.Equal(*before.Timers[0].Due) || !v.AnyOverdue {
 		t.Errorf("reopened: %+v", v.Case)
 	}
 	if v.Values["name"] != "Trần Thị C" {

@@ -226,7 +226,7 @@ func (l *country) checkAssignees() {
 			l.Fatal(err)
 		}
 		for _, c := range all.Cases {
-			if listed++; c.Outcome != nil {
+			if listed++; c.Outcome != "" {
 				continue
 			}
 			i := slices.IndexFunc(w.units, func(u place) bool { return u.id == c.Assignee.Unit })

@@ -69,7 +69,7 @@ func TestOfficeCanReopenAndAnswerOpinionRequestThatExpiredUnanswered(t *testing.
 	f.inChild(1, "agree", march(3, 9))
 	Must(t, f.Advance(t.Context(), march(9, 9)))
 	f.inChild(0, engine.Reopen, march(9, 10))
-	if request := f.CaseOf(f.parent().Children[0].District, f.parent().Children[0].ID); request.Outcome != nil || !request.AnyOverdue {
+	if request := f.CaseOf(f.parent().Children[0].District, f.parent().Children[0].ID); request.Outcome != "" || !request.AnyOverdue {
 		t.Fatalf("the reopened request is in %s, and overdue: %t", request.State, request.AnyOverdue)
 	}
 

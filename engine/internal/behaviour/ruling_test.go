@@ -63,7 +63,7 @@ func TestExcusedDelayStaysExcusedAfterCaseIsReopenedAndReasonIsErased(t *testing
 	}, "it named the illness")
 
 	c := l.seenBy("son")
-	if c.Outcome != nil || !c.History[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
+	if c.Outcome != "" || !c.History[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
 		t.Errorf("the outcome is %v, and %s are excused by %+v", c.Outcome, excused(c), c.History[ruled.Seq-1])
 	}
 }

@@ -47,7 +47,7 @@ func TestWorkerCompletesAutomatedStep(t *testing.T) {
 			id := c.Open("").Case
 			c.Open("")
 			c.MustDo(id, "verify", "an", Monday)
-			if waiting := c.FindCases("ward", view.Query{Task: "registry"}); len(waiting) != 1 || Deref(waiting[0].WaitsFor) != "program" {
+			if waiting := c.FindCases("ward", view.Query{Task: "registry"}); len(waiting) != 1 || waiting[0].WaitsFor != "program" {
 				t.Fatalf("waiting: %+v", waiting)
 			}
 			for _, cmd := range []engine.Command{

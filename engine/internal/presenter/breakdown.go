@@ -15,7 +15,7 @@ import (
 // call Party on the district to which they belong.
 func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 	doc := view.Party{
-		Kind:     string(p.Kind),
+		Kind:     view.PartyKind(p.Kind),
 		District: orNull(p.District),
 		Unit:     orNull(p.Unit),
 		Officer:  orNull(p.Officer),

@@ -28,7 +28,7 @@ func (c *Case) Child(i int) view.Child {
 		Title:           c.childTitle(child.Name, child.Procedure),
 		District:        child.District,
 		State:           orNull(child.EndState),
-		Outcome:         orNull(string(child.Outcome)),
+		Outcome:         view.Outcome(child.Outcome),
 		StateTitle:      c.title(c.childLabels(child.Procedure).States, child.EndState),
 		Due:             timeOrNull(child.Due),
 		Required:        c.File.IsCurrent(child) && c.File.Requires(c.Machine, child.Name),

@@ -25,7 +25,7 @@ func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefi
 		linked.Number = earlier.Number
 		doc.EarlierCases = append(doc.EarlierCases, view.EarlierCase{
 			LinkedCase: linked,
-			Outcome:    string(earlier.Outcome),
+			Outcome:    view.Outcome(earlier.Outcome),
 			Ended:      earlier.Ended,
 		})
 	}

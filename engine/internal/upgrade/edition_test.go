@@ -54,7 +54,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 			all, err := in.eng.Operator().InDistrict(district).Cases(t.Context(), view.Query{})
 			must(t, err)
 			for _, c := range all.Cases {
-				if c.Outcome == nil {
+				if c.Outcome == "" {
 					open = append(open, c.Procedure+" in "+c.State)
 					hasMoved = in.moveOnward(t, district, c.Number, c.Assignee.Unit) || hasMoved
 				}

@@ -285,7 +285,7 @@ func (in *installation) checkApplicant(t *testing.T) {
 func (in *installation) moveOpenCases(t *testing.T) {
 	unmoved := map[string]bool{}
 	for name := range in.want.Cases {
-		if in.read(t, name).Outcome == nil {
+		if in.read(t, name).Outcome == "" {
 			unmoved[name] = true
 		}
 	}

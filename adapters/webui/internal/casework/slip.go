@@ -105,7 +105,7 @@ func addReceiptActions(req *ui.Request, page *slipPage, ref string) error {
 		page.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
 	}
 	option := onwardTransition(&c.Case, c.Next)
-	if option != nil && c.WaitsFor == nil && !forms.NeedsInput(option) {
+	if option != nil && c.WaitsFor == "" && !forms.NeedsInput(option) {
 		page.Next = new(forms.NewTransitionButton(&c.Case, option))
 		page.Next.From = "/reception"
 	}

@@ -62,7 +62,7 @@ func (b *overviewBuilder) findings() *findingsLine {
 // suspicious pattern in the journals, such as buck-passing. The text has the form "TITLE (5 in 3 cases)".
 func (b *overviewBuilder) unanswered(family *report.FamilyCount) ui.Figure {
 	query := view.Query{
-		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true},
+		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: family.Family, Unanswered: true},
 	}
 	counted := b.count(family.Unanswered, query)
 	count := b.InCases(counted.Text, counted.N, len(family.UnansweredCases))

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -319,7 +318,7 @@ func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.Char
 
 	row.Tone = ""
 	// A transferred case is not resolved, and the row already mentions the transfer.
-	if ui.Deref(listed.Outcome) == string(procedure.Transferred) {
+	if listed.Outcome == view.OutcomeTransferred {
 		return row
 	}
 	row.Left = b.Tr("Resolved on time")

@@ -75,7 +75,7 @@ func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCa
 	switch {
 	case len(overdue.Awaited) > 0:
 		assigneeName = b.Tr("Waiting for %s", strings.Join(overdue.Awaited, "; "))
-	case c.WaitsFor != nil && c.AtOffice() == nil: // the table of units counts the case under this same title
+	case c.WaitsFor != "" && c.AtOffice() == nil: // the table of units counts the case under this same title
 		assigneeName = b.Tr("Waiting for an applicant, a date or a request")
 	}
 

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -174,7 +175,7 @@ func (w *walker) verify(name, heldIn string, outcome procedure.Outcome) {
 		w.t.Fatal("no commune was asked")
 	}
 	for _, request := range requests {
-		if request.District != heldIn || request.Outcome == nil || *request.Outcome != string(outcome) {
+		if request.District != heldIn || request.Outcome != view.Outcome(outcome) {
 			w.t.Errorf("the request is %+v, want it %s in %s", request, outcome, heldIn)
 		}
 	}

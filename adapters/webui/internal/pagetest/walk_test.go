@@ -125,14 +125,14 @@ func (w *walker) read(ref string) view.CaseDetail {
 func (w *walker) finish(id string) {
 	for range 100 {
 		c := w.read(id)
-		if c.Outcome != nil {
-			if *c.Outcome != string(procedure.Done) {
+		if c.Outcome != "" {
+			if c.Outcome != view.OutcomeDone {
 				w.t.Fatalf("a case of %s ended in %s", c.Procedure, c.State)
 			}
 			w.done[c.Procedure] = true
 			return
 		}
-		getsAnswer := func(ch view.Child) bool { return ch.Outcome == nil && w.staffOf(ch.District) != nil }
+		getsAnswer := func(ch view.Child) bool { return ch.Outcome == "" && w.staffOf(ch.District) != nil }
 		if i := slices.IndexFunc(c.Children, getsAnswer); i >= 0 {
 			w.staffOf(c.Children[i].District).finish(c.Children[i].ID)
 		} else if officer, event := w.choose(&c); event != "" {

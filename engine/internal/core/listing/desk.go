@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/authz"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -237,7 +236,7 @@ func (b *builder) keepDesksWork(ctx context.Context, home string, from int) erro
 
 		// After receiving such a case, the desk can act on it only while it waits for the applicant. A suspended case
 		// must be resumed first.
-		waitsForApplicant := deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant)
+		waitsForApplicant := item.View.WaitsFor == view.WaitsForApplicant
 		if isAtDesk && waitsForApplicant && !item.View.Suspended {
 			item.View.Why = new(view.WhyWaiting)
 			kept = append(kept, item)

@@ -318,13 +318,13 @@ func checkFilters(q *view.Query) error {
 	if q.Open && q.Ended {
 		return errs.New(errs.ErrInvalid, "the filters for open cases and for ended cases cannot be combined; choose one")
 	}
-	if !q.Report.WaitsFor.Valid() {
+	if !procedure.WaitsFor(q.Report.WaitsFor).Valid() {
 		return errs.New(errs.ErrInvalid, "«%s» is not something that a case can wait for", string(q.Report.WaitsFor)).
 			WithHint("choose applicant, agency, child, date or program")
 	}
 
 	if !procedure.Outcome(q.Outcome).Valid() {
-		return errs.New(errs.ErrInvalid, "no outcome «%s»", q.Outcome).
+		return errs.New(errs.ErrInvalid, "no outcome «%s»", string(q.Outcome)).
 			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled")
 	}
 

@@ -104,7 +104,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		District:   district,
 		Procedure:  query.Procedure,
 		State:      query.State,
-		Outcome:    query.Outcome,
+		Outcome:    string(query.Outcome),
 		Unit:       query.Unit,
 		Officer:    query.Officer,
 		Due:        store.TimeRange(query.EarliestDue),

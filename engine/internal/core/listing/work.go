@@ -239,7 +239,7 @@ const noOwner = -1
 // ownerOf returns the index of the first such person. It returns noOwner if there is none, or if the case has ended.
 func (w *workload) ownerOf(item *Item) int {
 	assignee := deref(item.View.Assignee)
-	isOpen := item.View.Outcome == nil
+	isOpen := item.View.Outcome == ""
 	// The case may be a request for advice (an opinion). The officer who made the request may not answer it, even as a
 	// substitute for somebody else.
 	if !isOpen || !slices.Contains(w.units, assignee.Unit) || item.isOpinionAskedBy(w.people[0]) {
@@ -267,8 +267,8 @@ func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	c := item.View
 	assignee := deref(c.Assignee)
 	officer := deref(assignee.Officer)
-	isOpen := c.Outcome == nil
-	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
+	isOpen := c.Outcome == ""
+	awaitsClaim := isOpen && officer == "" && c.WaitsFor == "" && !c.Suspended
 	// A case that was returned or assigned automatically is not locked to its officer, so colleagues with the role may
 	// take it over. A waiting case needs no work, so list it only if its officer is away without a substitute.
 	isUnlocked := assignee.Returned || assignee.AutoAssigned
@@ -301,7 +301,7 @@ func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 // isWaiting reports whether c needs no work at present, because it is suspended, or is waiting for somebody else or for
 // a future date.
 func (w *workload) isWaiting(c *view.ListedCase) bool {
-	return c.Suspended || (c.WaitsFor != nil && !c.HasReachedDate(w.now))
+	return c.Suspended || (c.WaitsFor != "" && !c.HasReachedDate(w.now))
 }
 
 // isOpinionAskedBy reports whether the case is a request for an opinion, and the given person is one of those who asked

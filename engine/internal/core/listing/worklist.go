@@ -384,9 +384,7 @@ func (c *indexedCase) fill(item *Item, org *organisation.View) {
 		listed.EarliestDue = &worklist.Target
 		listed.EarliestDueIsTarget = true
 	}
-	if worklist.WaitsFor != "" {
-		listed.WaitsFor = new(string(worklist.WaitsFor))
-	}
+	listed.WaitsFor = view.WaitsFor(worklist.WaitsFor)
 	if !worklist.WaitsUntil.IsZero() {
 		listed.Step.Due = &worklist.WaitsUntil
 	}
@@ -402,7 +400,7 @@ func (b *builder) countLoaded(ctx context.Context, log string, work *workload) e
 		if c := item.View; item.log == log {
 			b.countHeld(&c.Case, work)
 			b.countReceived(c.Procedure, c.Opened, c.Parent != nil)
-			if c.Outcome == nil && b.getsFindings(work.org) {
+			if c.Outcome == "" && b.getsFindings(work.org) {
 				open = append(open, item)
 			}
 		}
@@ -418,7 +416,7 @@ func (b *builder) countLoaded(ctx context.Context, log string, work *workload) e
 // countHeld counts c towards its assignee's total in an officer's worklist. It skips a case that is waiting, or is not
 // assigned to one of that officer's units.
 func (b *builder) countHeld(c *view.Case, work *workload) {
-	if c.Assignee != nil && c.WaitsFor == nil && slices.Contains(work.units, c.Assignee.Unit) {
+	if c.Assignee != nil && c.WaitsFor == "" && slices.Contains(work.units, c.Assignee.Unit) {
 		b.worklist.Held[[2]string{c.Assignee.Unit, deref(c.Assignee.Officer)}]++
 	}
 }
