@@ -73,7 +73,7 @@ func Example() {
 	check(err)
 	fmt.Println(seen.Assignee.UnitTitle)
 	fmt.Println(*seen.Duty)
-	fmt.Println("for", seen.Values["requester"], "by", seen.EarliestDue.Format(time.RFC3339))
+	fmt.Println("for", seen.Values.Text("requester"), "by", seen.EarliestDue.Format(time.RFC3339))
 
 	// Two weeks pass, in which nobody works on it.
 	check(eng.Advance(ctx, monday.AddDate(0, 0, 14)))

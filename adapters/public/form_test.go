@@ -85,7 +85,7 @@ func TestInvalidApplicationCanBeCorrectedReviewedAndSubmitted(t *testing.T) {
 
 	number := hoa.press(checking, "Nộp hồ sơ").expect(http.StatusOK, "Chúng tôi đã nhận được").number()
 	values := f.read(number).Values
-	if values["floors"] != "4" || values["area"] != "1250.5" || values["begins"] != "2027-01-05" {
+	if values["floors"] != int64(4) || values["area"] != "1250.5" || values["begins"] != "2027-01-05" {
 		t.Errorf("the case has %v", values)
 	}
 	f.expectFile(number, "request", requestFile.content)

@@ -388,7 +388,7 @@ func (w *town) addUndoneValues(reader, path string, api *httptest.ResponseRecord
 		}
 		past := decode[view.CaseDetail](w, w.send(reader, fmt.Sprintf("/api/v1%s?entry=%d", path, e.TakesBack), nil))
 		for name := range journal[e.TakesBack-1].Data {
-			fmt.Fprintln(api.Body, past.Values[name])
+			fmt.Fprintln(api.Body, past.Values.Text(name))
 		}
 	}
 }

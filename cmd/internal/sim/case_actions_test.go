@@ -230,7 +230,7 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 	case f.Name == procedure.Phone: // the mail server knows no address that begins with "nobody"
 		return map[string]string{"unknown": "nobody."}[given] + w.mark(wr, f.Name) + "@mail.example"
 	case f.Name == "owner" && w.cases[wr.step.get("follows")] != nil: // the same person files again
-		owner := cmp.Or(w.cases[wr.step.get("follows")].Values["owner"], "Unknown")
+		owner := cmp.Or(w.cases[wr.step.get("follows")].Values.Text("owner"), "Unknown")
 		w.refiled[owner] = true
 		return owner
 	}
@@ -512,7 +512,7 @@ func drawAnswer(w *world, d dice, s step) (step, bool) {
 }
 
 // extractOf is the right answer to the task of a survey.
-func extractOf(c *view.CaseDetail) string { return "extract of plot " + c.Values["plot"] }
+func extractOf(c *view.CaseDetail) string { return "extract of plot " + c.Values.Text("plot") }
 
 // answer has a program complete a task over HTTP. If the step has the argument "bare", the request has no If-Match
 // header.

@@ -100,9 +100,9 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 		return
 	}
 	// The project keeps the figure of a request under the name of that request.
-	figure := child.Values["figure"]
-	if q.Name != "roads" && q.ended > 0 && q.doubted == 0 && figure != "" && c.Values[q.Name] != figure {
-		w.fail("the current request %s has answered %s, but its parent has %q", q.label, figure, c.Values[q.Name])
+	figure := child.Values.Text("figure")
+	if q.Name != "roads" && q.ended > 0 && q.doubted == 0 && figure != "" && c.Values.Text(q.Name) != figure {
+		w.fail("the current request %s has answered %s, but its parent has %q", q.label, figure, c.Values.Text(q.Name))
 	}
 }
 

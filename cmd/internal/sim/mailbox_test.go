@@ -61,7 +61,7 @@ func claimsResult(msg message) bool {
 // checkLastMessage checks that the applicant of a case has not been left with a false message, or without the result.
 func checkLastMessage(w *world, label string) {
 	c := w.cases[label]
-	address := c.Values[procedure.Phone]
+	address := c.Values.Text(procedure.Phone)
 	if address == "" || isConfidential(c) {
 		return
 	}

@@ -38,7 +38,7 @@ func checkBase(w *world, wr *write) {
 	switch {
 	case wr.by == program:
 		if sent := wr.body.(commandBody).Input["extract"]; sent != extractOf(c) {
-			w.fail("case %s takes the %s, although it is about plot %s", wr.label, sent, c.Values["plot"])
+			w.fail("case %s takes the %s, although it is about plot %s", wr.label, sent, c.Values.Text("plot"))
 		}
 		return
 	case wr.step.action() == "erase": // an erasure has no If-Match, so it applies to the current state

@@ -46,7 +46,7 @@ delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing
 		}},
 		{"a successor is lost", "transfer", sentAway, "has the successors []", func(w *world) { delete(w.cases, "1t") }},
 		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = "" }},
-		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = "3" }},
+		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = int64(3) }},
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
 		{"a punctual step is charged", "budget", atWard, "has an excess", func(w *world) {
 			w.cases["1.1"].Breakdown.Steps[0].OverrunSeconds = 1

@@ -35,7 +35,7 @@ func isAlerted(w *world, what string) bool {
 func (p *progress) checkRefusals(w *world) {
 	for label, c := range w.cases {
 		if strings.HasSuffix(label, "t") && p.inherited[label] == "" {
-			p.inherited[label] = c.Values[procedure.Phone]
+			p.inherited[label] = c.Values.Text(procedure.Phone)
 		}
 	}
 	if w.restored == w.index {
@@ -100,7 +100,7 @@ func isOwedNews(w *world, label string) bool {
 	if c.Ended != nil && w.now.Sub(*c.Ended) > 30*24*time.Hour { // the server gives up on such old notifications
 		return false
 	}
-	n, address := c.ApplicantNotification, c.Values[procedure.Phone]
+	n, address := c.ApplicantNotification, c.Values.Text(procedure.Phone)
 	return n != nil && n.Sent == nil && !isConfidential(&c) && address != "" && !strings.HasPrefix(address, "nobody")
 }
 

@@ -32,7 +32,7 @@ func (*requiredOpinion) atEnd(*world) {}
 
 // opinionsRequiredBy returns the names of the opinions that a certificate needs, by the conditions of its procedure.
 func opinionsRequiredBy(w *world, c *view.CaseDetail) []string {
-	floors, err := strconv.Atoi(c.Values["floors"])
+	floors, err := strconv.Atoi(c.Values.Text("floors"))
 	w.check(err)
 	if floors > 2 {
 		return []string{"water", "fire"}

@@ -245,7 +245,7 @@ func TestConsultedDistrictAnswersRequestWithoutAccessToParentCase(t *testing.T) 
 	}
 	an := a.AsOfficer("brigade", "an")
 	shown, err := an.Case(t.Context(), request)
-	if err != nil || shown.Values["about"] != "Lê Văn C" || shown.IsParentVisible {
+	if err != nil || shown.Values.Text("about") != "Lê Văn C" || shown.IsParentVisible {
 		t.Errorf("the request: %v, %v", shown.Values, err)
 	}
 	if _, err := an.InDistrict("ward").Case(t.Context(), a.parent); err == nil {

@@ -63,7 +63,7 @@ func TestCommandUsesStoredCaseAfterAnotherNodeMigratesCachedOne(t *testing.T) {
 	amend(other, 2, "a new secret")
 	migrate(other, 1, 2, true)
 	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Input: map[string]any{"spouse": "Lê Văn C"}})))
-	if got := c.CaseOf("ward", id).Values["spouse"]; got != "Lê Văn C" {
+	if got := c.CaseOf("ward", id).Values.Text("spouse"); got != "Lê Văn C" {
 		t.Errorf("the case has %q", got)
 	}
 	c.CheckAudit()

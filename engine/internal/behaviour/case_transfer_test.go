@@ -168,7 +168,7 @@ func TestTransferCopiesValuesAndDocumentsToReceivingDistrict(t *testing.T) {
 		Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first, erasure)))
 		doc, err := k.AsOfficer("west", "mai").Case(t.Context(), second)
 		Must(t, err)
-		if doc.Version != 2 || doc.Values["owner"] != "Lan" || doc.Follows != nil || len(doc.Documents) != 2 {
+		if doc.Version != 2 || doc.Values.Text("owner") != "Lan" || doc.Follows != nil || len(doc.Documents) != 2 {
 			t.Fatalf("the successor has version %d, %v and %+v", doc.Version, doc.Values, doc.Documents)
 		}
 		for _, document := range doc.Documents {
@@ -185,7 +185,7 @@ func TestTransferCopiesValuesAndDocumentsToReceivingDistrict(t *testing.T) {
 		Must(t, ErrOf(k.InDistrict("west").Do(t.Context(), second, erasure)))
 		third := k.CaseOf("east", k.transfer("west", second, "east"))
 		text := render.Text(third, i18n.EN)
-		if len(third.EarlierCases) != 2 || third.Values["owner"] != "" || !strings.Contains(text, doc.Number+", transferred") {
+		if len(third.EarlierCases) != 2 || third.Values.Text("owner") != "" || !strings.Contains(text, doc.Number+", transferred") {
 			t.Errorf("the case has come back as:\n%s", text)
 		}
 

@@ -71,7 +71,7 @@ func TestChildCaseInheritsParentsPersonalDataButJournalsOnlyItsHash(t *testing.T
 	c := VirtualCity(t)
 	_, child := c.Consult(Monday.Add(time.Hour))
 	id := c.Entries("police", child)[0]
-	if v := c.CaseOf("police", child).Values; v["about"] != "Trần Thị B" {
+	if v := c.CaseOf("police", child).Values; v.Text("about") != "Trần Thị B" {
 		t.Fatalf("beside the child: %v", v)
 	}
 	for _, d := range id.Data {
@@ -230,7 +230,7 @@ func TestCorrectionReachesChildBeforeNoticeOfParentsEnd(t *testing.T) {
 			Must(t, AnotherNode(t, s, nil).RunOnce(t.Context()))
 
 			child := c.CaseOf("police", c.Row("ward", parent).Children[0].ID)
-			if got := child.Values["about"]; got != "Trần Thị C" {
+			if got := child.Values.Text("about"); got != "Trần Thị C" {
 				t.Fatalf("deferred %v, call %d fails: the child has %q", isDeferred, call, got)
 			}
 			c.CheckAudit()

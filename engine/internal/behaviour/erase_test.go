@@ -20,7 +20,7 @@ import (
 func TestErasureAlsoRemovesValuesFromRelatedCases(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
-	if v := c.CaseOf("police", child).Values; v["about"] == "" {
+	if v := c.CaseOf("police", child).Values; v.Text("about") == "" {
 		t.Fatalf("the child knows %v", v)
 	}
 	a, err := c.Do(t.Context(), parent, Erasure("name"))

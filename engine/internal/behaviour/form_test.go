@@ -135,7 +135,7 @@ func TestApplicantCannotSetFieldsThatDetermineDueDate(t *testing.T) {
 	Must(t, err)
 	row := c.CaseOf("ward", opened.Case)
 	due := c.Row("ward", opened.Case).Timer("legal").Due
-	if day := row.Calendar.DateOf(due).String(); day != "2026-03-05" || row.Values["online"] != "true" {
+	if day := row.Calendar.DateOf(due).String(); day != "2026-03-05" || row.Values.Text("online") != "true" {
 		t.Errorf("due on %s, with %v", day, row.Values)
 	}
 	c.CheckAudit()

@@ -120,7 +120,7 @@ func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
 	bank := a.program("payment")
 	seen, err := bank.Case(ctx, a.search)
 	Must(t, err)
-	if seen.IsReadable || seen.Values["fee_due"] != "15" {
+	if seen.IsReadable || seen.Values.Text("fee_due") != "15" {
 		t.Errorf("readable: %t, with the values %v", seen.IsReadable, seen.Values)
 	}
 	for _, entry := range seen.History {

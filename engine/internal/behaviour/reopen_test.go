@@ -186,7 +186,7 @@ func TestEndedCaseReopensWithOriginalNumberAndDueDateOnceReopeningIsConfirmed(t 
 	if v.Outcome != "" || v.State != "check" || v.Number != before.Number || !v.Timers[0].Due.Equal(*before.Timers[0].Due) || !v.AnyOverdue {
 		t.Errorf("reopened: %+v", v.Case)
 	}
-	if v.Values["name"] != "Trần Thị C" {
+	if v.Values.Text("name") != "Trần Thị C" {
 		t.Errorf("the correction is lost: %v", v.Values)
 	}
 	wantBlame(c, id, "overdue held desk")

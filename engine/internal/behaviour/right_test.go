@@ -141,7 +141,7 @@ func TestPersonalValuesAreHiddenFromUnitsNotInvolvedInCase(t *testing.T) {
 				got += officer + " "
 			}
 			isFound := slices.ContainsFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == id })
-			if isFound != v.IsReadable || (v.Values["name"] != "") != v.IsReadable {
+			if isFound != v.IsReadable || (v.Values.Text("name") != "") != v.IsReadable {
 				t.Errorf("%s may read it: %v; finds it by name: %v; reads %v", who, v.IsReadable, isFound, v.Values)
 			}
 		}
@@ -167,7 +167,7 @@ func TestUnitCannotReadCaseValuesAfterTransitionToItIsTakenBack(t *testing.T) {
 	c.MustDo(id, engine.TakeBack, "an", Monday.Add(5*time.Minute))
 	chi := c.AsOfficer("ward", "chi")
 	for name, client := range map[string]*engine.Client{"now": chi, "then": chi.At(Monday.Add(2 * time.Minute)), "at the move": chi.AtEntry(id, 2)} {
-		if v, err := client.Case(t.Context(), id); err != nil || v.IsReadable || v.Values["name"] != "" {
+		if v, err := client.Case(t.Context(), id); err != nil || v.IsReadable || v.Values.Text("name") != "" {
 			t.Errorf("%s: Case shows chi the values %v, %v; want it unreadable, without the name", name, v.Values, err)
 		}
 	}

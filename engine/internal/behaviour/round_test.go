@@ -55,7 +55,7 @@ func TestChangedAnswerOfChildCaseAffectsParentOnlyIfParentsUnitHeadConfirms(t *t
 				f.inChild(0, "object", march(4, 10))
 			}
 			got := f.CaseOf("ward", f.id)
-			if got.State != x.state || got.Values["ground"] != x.ground || !got.Children[0].ObjectionStands {
+			if got.State != x.state || got.Values.Text("ground") != x.ground || !got.Children[0].ObjectionStands {
 				t.Errorf("in %s with %v and %+v", got.State, got.Values, got.Children[0])
 			}
 			f.CheckAudit()

@@ -67,13 +67,13 @@ func TestWorkerCompletesAutomatedStep(t *testing.T) {
 			}
 			var seen []string
 			Must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
-				seen = append(seen, c.Values["name"])
+				seen = append(seen, c.Values.Text("name"))
 				return found, nil
 			}))
 			Must(t, c.RunOnce(ctx))
 			v := c.CaseOf("ward", id)
 			last := v.History[len(v.History)-1]
-			if v.State != "sign" || v.Task != "" || v.Values["size"] != "7" ||
+			if v.State != "sign" || v.Task != "" || v.Values.Text("size") != "7" ||
 				last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
 				t.Errorf("in %s after %+v; the program saw %q", v.State, last, seen)
 			}
@@ -135,7 +135,7 @@ func TestAdvancingVirtualClockExecutesEachWorkerRetryAtItsScheduledTime(t *testi
 	id := c.Open("").Case
 	c.MustDo(id, "verify", "an", Monday)
 	Must(t, c.Advance(ctx, Monday.Add(3*time.Hour))) // past the limit of the step
-	if v := c.CaseOf("ward", id); v.Values["size"] != "7" || !slices.Equal(calls, []time.Duration{0, 5 * time.Second, 15 * time.Second}) {
+	if v := c.CaseOf("ward", id); v.Values.Text("size") != "7" || !slices.Equal(calls, []time.Duration{0, 5 * time.Second, 15 * time.Second}) {
 		t.Errorf("the values are %v after calls at %v", v.Values, calls)
 	}
 	c.CheckAudit()

@@ -3,6 +3,7 @@ package presenter
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/journal"
@@ -22,6 +23,40 @@ func (c *Case) Values() map[string]string {
 		}
 	}
 	return values
+}
+
+// TypedValues is like [Case.Values], but gives numbers and booleans their Go types. The result is never nil.
+func (c *Case) TypedValues() view.Values {
+	values := view.Values{}
+	for i := range c.File.Data {
+		fieldValue := &c.File.Data[i]
+		text, isKnown := c.textOfFieldValue(fieldValue)
+		if !isKnown {
+			continue
+		}
+
+		// The journal does not record the type of a personal value.
+		fieldType := fieldValue.Value.Type
+		if field := c.Machine.Field(fieldValue.Name); fieldType == "" && field != nil {
+			fieldType = field.Type
+		}
+		values[fieldValue.Name] = typedValue(fieldType, text)
+	}
+	return values
+}
+
+func typedValue(fieldType procedure.Type, text string) any {
+	switch fieldType {
+	case procedure.Integer, procedure.Money:
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return n
+		}
+	case procedure.Boolean:
+		if b, err := strconv.ParseBool(text); err == nil {
+			return b
+		}
+	}
+	return text
 }
 
 // textOfFieldValue returns a field's value in the text format that commands accept. A personal value is stored outside

@@ -13,7 +13,7 @@ import (
 // ETag of the last entry are cleared, because they depend on when background work ran.
 type ComparableState struct {
 	Case     view.Case
-	Values   map[string]string
+	Values   view.Values
 	Timers   []view.Timer
 	Children []view.Child
 	Next     []string

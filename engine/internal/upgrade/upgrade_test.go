@@ -125,7 +125,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 	number := in.want.Cases["confidential"]
 	c, err := in.as("oanh").Case(t.Context(), number)
 	must(t, err)
-	equal(t, "the denouncer", c.Values["denouncer"], "Đỗ Văn Kín")
+	equal(t, "the denouncer", c.Values.Text("denouncer"), "Đỗ Văn Kín")
 	equal(t, "its opener is a reader", slices.ContainsFunc(c.Readers, func(p view.Person) bool { return p.ID == "oanh" }), true)
 
 	if _, err := in.as("binh").Case(t.Context(), number); !errors.Is(err, errs.ErrNotFound) {
@@ -164,7 +164,7 @@ func (in *installation) checkCorrections(t *testing.T) {
 			t.Errorf("case %s has no entry of kind %s", name, kind)
 		}
 	}
-	equal(t, "the corrected value", in.read(t, "corrected").Values["child_name"], "Lê Minh Anh")
+	equal(t, "the corrected value", in.read(t, "corrected").Values.Text("child_name"), "Lê Minh Anh")
 }
 
 func (in *installation) checkVersions(t *testing.T) {
@@ -277,7 +277,7 @@ func (in *installation) checkApplicant(t *testing.T) {
 
 	_, err = applicant.WithReceipt(t.Context(), in.eng, in.want.Cases["town/paid"], in.want.ReceiptCode)
 	must(t, err)
-	equal(t, "the payment", in.read(t, "town/paid").Values["fee_paid"], "15000")
+	equal(t, "the payment", in.read(t, "town/paid").Values.Text("fee_paid"), "15000")
 }
 
 // moveOpenCases repeats the commands that the release ran on the same data, and expects the same states, assignees and

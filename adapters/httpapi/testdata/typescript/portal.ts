@@ -14,7 +14,7 @@ const worker = connect(token);
 const { cases } = await must(worker.GET("/cases", { params: { query: { task: "registry" } } }));
 for (const c of cases) {
   const { values } = await must(worker.GET("/cases/{case}", { params: { path: { case: c.id } } }));
-  const body = { event: "found", input: { title_number: await askLandRegistry(values.site) } };
+  const body = { event: "found", input: { title_number: await askLandRegistry(String(values.site)) } };
   const { error } = await worker.POST("/cases/{case}/commands", { params: asRead(c), body });
   if (error && error.code !== "stale") console.error(c.number, error.detail); // stale: it timed out, or another worker was faster
 }
