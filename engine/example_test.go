@@ -336,7 +336,7 @@ func ExampleCommand_inTx() {
 	own, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)")
 	check(err)
 	defer own.Close()
-	_, err = own.ExecContext(ctx, `create table fee (permit text, pence integer)`)
+	_, err = own.ExecContext(ctx, `create table fee (case_id text, pence integer)`)
 	check(err)
 
 	eng, err := engine.Open(ctx, engine.Config{Store: db, Files: os.DirFS("examples/first"), Language: "en"})
@@ -347,8 +347,8 @@ func ExampleCommand_inTx() {
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site})
 	check(err)
 
-	chargeFee := func(ctx context.Context, tx *sql.Tx) error {
-		_, err := tx.ExecContext(ctx, `insert into fee values ('PP-1', 4500)`)
+	chargeFee := func(ctx context.Context, tx *sql.Tx, entry view.EntryRef) error {
+		_, err := tx.ExecContext(ctx, `insert into fee values ($1, 4500)`, entry.Case)
 		return err
 	}
 	for range 2 { // the retry has the same ID, so it adds no second row

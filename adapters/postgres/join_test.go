@@ -128,8 +128,8 @@ func (s shop) open() (ref string) {
 type txFunc = func(context.Context, *sql.Tx) error
 
 // record returns a function that inserts a payment and then calls then, which may be nil.
-func (s shop) record(id, ref string, then txFunc) txFunc {
-	return func(ctx context.Context, tx *sql.Tx) error {
+func (s shop) record(id, ref string, then txFunc) func(context.Context, *sql.Tx, view.EntryRef) error {
+	return func(ctx context.Context, tx *sql.Tx, _ view.EntryRef) error {
 		s.calls.Add(1)
 		if _, err := tx.ExecContext(ctx, `insert into payment (id, ref) values ($1, $2)`, id, ref); err != nil || then == nil {
 			return err
@@ -197,6 +197,20 @@ var joinCases = []struct {
 	{name: "an opening", calls: 1, rows: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
 		_, err := a.ann.OpenCase(a.Context(), engine.Opening{Procedure: "fee", Command: engine.Command{InTx: a.record(ref, ref, nil)}})
 		return err
+	}},
+	{name: "told its entry", state: "paid", do: func(a, _ shop, ref string) error {
+		var got view.EntryRef
+		remember := func(_ context.Context, _ *sql.Tx, entry view.EntryRef) error { got = entry; return nil }
+		compare := func(r engine.Result, err error) {
+			a.must(err)
+			if got.District != "town" || got.Case != r.Case || got.Seq != r.Seq || !got.At.Equal(r.At) {
+				a.Errorf("InTx received %+v, want entry %d of %s at %s", got, r.Seq, r.Case, r.At)
+			}
+		}
+		compare(a.ann.OpenCase(a.Context(), engine.Opening{Procedure: "fee", Command: engine.Command{InTx: remember}}))
+		// The entry of an expired timer comes first in this transaction.
+		compare(a.ann.Do(a.Context(), ref, engine.Command{Event: "pay", At: a.nextWeek(), InTx: remember}))
+		return nil
 	}},
 	{name: "refused by the loop policy", want: errs.ErrRefused, state: "paid", do: func(a, _ shop, ref string) error {
 		a.plain(a.ann, ref, "pay")
@@ -372,7 +386,7 @@ func TestStoreThatCannotJoinTransactionFailsBeforeWriting(t *testing.T) {
 			Builtins:  engine.AllBuiltins(),
 		})
 		shop{T: t}.must(err)
-		opening := engine.Opening{Procedure: "fee", Command: engine.Command{InTx: func(context.Context, *sql.Tx) error { panic("called") }}}
+		opening := engine.Opening{Procedure: "fee", Command: engine.Command{InTx: func(context.Context, *sql.Tx, view.EntryRef) error { panic("called") }}}
 		if _, err := eng.As(view.Identity{District: "town", Officer: "ann"}).OpenCase(t.Context(), opening); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("the error is %v", err)
 		}

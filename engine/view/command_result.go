@@ -1,6 +1,8 @@
 package view
 
 import (
+	"time"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -22,6 +24,14 @@ type CommandResult struct {
 	// Effects is set if the command made or revoked a ruling, in which a unit's head decides who, if anyone, is to
 	// blame for a delay. It lists the parties whose share of the delay has changed. It is empty for a retry.
 	Effects []Effect `json:"-"`
+}
+
+// EntryRef identifies a journal entry. engine.Command.InTx receives one for the entry that is about to be committed.
+type EntryRef struct {
+	District string    // the id of the district whose log contains the case
+	Case     string    // the id of the case
+	Seq      int64     // the entry's sequence number in the case's journal, from 1
+	At       time.Time // the time of the entry
 }
 
 // RefusalDetail explains why a command was refused, and lists the events that the caller can send instead.

@@ -49,7 +49,7 @@ func (w *world) sendEmbedded(wr *write) response {
 	result, err := client.Do(w.ctx, wr.seen.ID, engine.Command{
 		ID: wr.header["Idempotency-Key"], IfMatch: wr.seen.ETag, Event: sent.Event, For: sent.For,
 		Input: sent.Input,
-		InTx: func(ctx context.Context, tx *sql.Tx) error {
+		InTx: func(ctx context.Context, tx *sql.Tx, _ view.EntryRef) error {
 			_, err := tx.ExecContext(ctx, `create table if not exists program_row (step integer); insert into program_row values (?)`, w.index)
 			if wr.step.has("fail") {
 				return cmp.Or(err, errOwnStatement)

@@ -116,7 +116,7 @@ func TestFeeIsStoredAtomicallyWithItsTransition(t *testing.T) {
 	own, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)") // the same file, after the store has created it
 	check(t, err)
 	defer own.Close()
-	_, err = own.ExecContext(ctx, `create table fee (receipt text primary key, reference text not null, pence integer not null)`)
+	_, err = own.ExecContext(ctx, `create table fee (receipt text primary key, case_id text not null, pence integer not null)`)
 	check(t, err)
 	s, err := start(ctx, db, demoCouncil())
 	check(t, err)

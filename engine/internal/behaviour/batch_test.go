@@ -16,6 +16,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // noteBatch opens three cases, and returns a batch that adds a note to each. A case accepts any number of notes.
@@ -113,7 +114,9 @@ func TestInvalidCommandBatchIsRejectedWithoutChangingAnyCase(t *testing.T) {
 		"a value":            {func(b *engine.Batch) { b.Command.Input = map[string]any{"size": "4"} }, errs.ErrInvalid},
 		"a document":         {func(b *engine.Batch) { b.Command.Input = map[string]any{"form": engine.OnPaper} }, errs.ErrInvalid},
 		"a shared base":      {func(b *engine.Batch) { b.Command.IfMatch = "1-0123456789abcdef" }, errs.ErrInvalid},
-		"a transaction":      {func(b *engine.Batch) { b.Command.InTx = func(context.Context, *sql.Tx) error { return nil } }, errs.ErrInvalid},
+		"a transaction": {func(b *engine.Batch) {
+			b.Command.InTx = func(context.Context, *sql.Tx, view.EntryRef) error { return nil }
+		}, errs.ErrInvalid},
 	} {
 		b := engine.Batch{Command: good.Command, Cases: slices.Clone(good.Cases)}
 		x.spoil(&b)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // SQL for a pretend application that inserts a row of its own in each transition's transaction.
@@ -43,7 +44,7 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 	}
 
 	transitionInTx := func(ctx context.Context, k *benchCase, cmd engine.Command) error {
-		cmd.InTx = func(ctx context.Context, tx *sql.Tx) error {
+		cmd.InTx = func(ctx context.Context, tx *sql.Tx, _ view.EntryRef) error {
 			_, err := tx.ExecContext(ctx, sqlOwnRow, k.id, cmd.Event)
 			return err
 		}

@@ -43,7 +43,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	outcome, err := cases.store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
 		cancelUnlock := context.AfterFunc(ctx, unlock)
 		defer cancelUnlock()
-		return inTx(ctx, sqlTx)
+		return inTx(ctx, sqlTx, tx.Result.Entry)
 	})
 	// Do not report a failure of inTx to the health monitor, because it says nothing about the store.
 	if _, programFailed := errors.AsType[*store.ProgramError](outcome.Err); programFailed {

@@ -36,9 +36,9 @@ type Target struct {
 	Number store.Number
 	// Fence is the fencing token of the lease under which background work runs. It is 0 for a caller's command.
 	Fence int64
-	// InTx, if not nil, runs the caller's own SQL in the database transaction that commits an accepted command. Set it
-	// only if [Cases.CheckJoin] returns nil.
-	InTx func(context.Context, *sql.Tx) error
+	// InTx, if not nil, runs the caller's own SQL in the database transaction that commits an accepted command. It
+	// receives the command's entry. Set it only if [Cases.CheckJoin] returns nil.
+	InTx func(context.Context, *sql.Tx, *journal.Entry) error
 }
 
 // Result is the outcome of a transaction on a case. A refused command is reported in Refusal, not as an error.
