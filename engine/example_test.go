@@ -32,10 +32,11 @@ import (
 func Example() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{
-		Store:      memory.New(memory.Config{Virtual: true}), // its clock moves only with Advance
-		Procedures: procedures.Load,
-		Calendars:  procedures.Calendar,
-		Language:   i18n.EN,
+		Store:       memory.New(memory.Config{Virtual: true}), // its clock moves only with Advance
+		Attachments: new(memory.Attachments),
+		Procedures:  procedures.Load,
+		Calendars:   procedures.Calendar,
+		Language:    i18n.EN,
 	})
 	check(err)
 

@@ -48,8 +48,7 @@ type Config struct {
 	Language i18n.Lang
 	// Feeds is how many event streams (GET /api/v1/feed) one officer may have open at once. Zero means 32.
 	Feeds int
-	// Log receives a record for each request and each failure, without personal data. If it
-	// is nil, nothing is logged.
+	// Log receives a record for each request and each failure, without personal data. The default is [slog.Default].
 	Log *slog.Logger
 	// Observe, if set, is called after each request, for example to record metrics. It gets the route pattern, never
 	// the URL.

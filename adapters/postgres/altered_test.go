@@ -66,10 +66,11 @@ func newArchive(t *testing.T) *archive {
 	a.must(err)
 	defer s.Close()
 	e, err := engine.Open(ctx, engine.Config{
-		Store:      s,
-		Procedures: procedures.Load,
-		Calendars:  procedures.Calendar,
-		Builtins:   engine.AllBuiltins(),
+		Store:          s,
+		DiscardUploads: true,
+		Procedures:     procedures.Load,
+		Calendars:      procedures.Calendar,
+		Builtins:       engine.AllBuiltins(),
 	})
 	a.must(err)
 	client := e.Operator().InDistrict(ward)

@@ -2,6 +2,7 @@ package public_test
 
 import (
 	"context"
+	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
@@ -159,7 +160,7 @@ func (f *fixture) serve(login func(context.Context) (string, bool)) {
 	f.check(err)
 	pages, err := public.New(f.Engine, public.Config{Access: access, Login: login})
 	f.check(err)
-	server, err := httpapi.New(f.Engine, httpapi.Config{Access: access, Public: pages})
+	server, err := httpapi.New(f.Engine, httpapi.Config{Access: access, Public: pages, Log: slog.New(slog.DiscardHandler)})
 	f.check(err)
 
 	f.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

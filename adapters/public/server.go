@@ -22,7 +22,7 @@ type Config struct {
 	// PublicURL is the server's external URL, which goes into the QR code on a receipt or other printable form. If it
 	// is empty, the URL is derived from the request.
 	PublicURL string
-	// Log receives a record for each page that fails, without personal data. If it is nil, nothing is logged.
+	// Log receives a record for each page that fails, without personal data. The default is [slog.Default].
 	Log *slog.Logger
 }
 

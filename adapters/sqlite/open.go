@@ -90,6 +90,10 @@ const readConns = 4
 //   - [store.ErrCorrupt] if the file is damaged or is not a database
 //   - [store.ErrUnavailable] if the file cannot be opened
 func Open(ctx context.Context, config Config) (*Store, error) {
+	if config.Path == "" { // SQLite would open a temporary database, and delete it on closing
+		return nil, fmt.Errorf("%w: set Config.Path to the database's file", store.ErrInvalid)
+	}
+
 	config = config.withDefaults()
 	s, err := open(ctx, config)
 	if err != nil {

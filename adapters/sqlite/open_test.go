@@ -338,6 +338,12 @@ func TestVirtualClockRequiresNewDatabase(t *testing.T) {
 	}
 }
 
+func TestOpenRefusesEmptyPath(t *testing.T) {
+	if _, err := Open(ctx, Config{Mode: Create}); !errors.Is(err, store.ErrInvalid) {
+		t.Errorf("got %v, want ErrInvalid", err)
+	}
+}
+
 func TestOpenTreatsURICharactersInDatabasePathAsPartOfFileName(t *testing.T) {
 	for _, name := range []string{"a?mode=ro.db", "hồ sơ #1 100%.db", "a&b=c.db", "file:x.db"} {
 		path := filepath.Join(t.TempDir(), name)

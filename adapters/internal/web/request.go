@@ -50,10 +50,10 @@ func (r Request) Rebase(page []byte) []byte {
 }
 
 // Logger wraps log so that each record that is logged with a request's context gets a request_id attribute. If log is
-// nil, the returned logger discards everything.
+// nil, Logger wraps [slog.Default].
 func Logger(log *slog.Logger) *slog.Logger {
 	if log == nil {
-		return slog.New(slog.DiscardHandler)
+		log = slog.Default()
 	}
 	return slog.New(requestHandler{log.Handler()})
 }

@@ -197,6 +197,8 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 		Calendars:   procedures.Calendar,
 		Plugins:     []engine.Plugin{audit.New()},
 		Builtins:    engine.AllBuiltins(),
+
+		DiscardUploads: c.Attachments == nil,
 	})
 	if err != nil {
 		return err

@@ -37,8 +37,8 @@ type Config struct {
 	Session time.Duration
 	// Idle is the time without a request after which a session ends. Zero means DefaultIdle.
 	Idle time.Duration
-	// Log receives a record of each failed sign-in, with the client's address and the officer. If Log is nil, nothing
-	// is logged.
+	// Log receives a record of each failed sign-in, with the client's address and the officer. The default is
+	// [slog.Default].
 	Log *slog.Logger
 }
 
@@ -72,7 +72,7 @@ func New(e *engine.Engine, config Config) (*Access, error) {
 	}
 	config.Session = cmp.Or(config.Session, DefaultSession)
 	config.Idle = cmp.Or(config.Idle, DefaultIdle)
-	config.Log = cmp.Or(config.Log, slog.New(slog.DiscardHandler))
+	config.Log = cmp.Or(config.Log, slog.Default())
 
 	host := core.Unwrap(e)
 	return &Access{

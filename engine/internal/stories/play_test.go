@@ -40,10 +40,11 @@ func play(t *testing.T, s story) (cases []view.CaseDetail) {
 	defer store.Close()
 
 	eng, err := engine.Open(ctx, engine.Config{
-		Store:     store,
-		Calendars: procedures.Calendar,
-		Builtins:  engine.AllBuiltins(),
-		Language:  i18n.EN,
+		Store:          store,
+		DiscardUploads: true,
+		Calendars:      procedures.Calendar,
+		Builtins:       engine.AllBuiltins(),
+		Language:       i18n.EN,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -24,9 +24,10 @@ import (
 // Receiver stores uploaded files for one engine, and enforces the upload quotas. It is safe for concurrent use, and
 // must not be copied.
 type Receiver struct {
-	Core      *core.Engine
-	Quota     int64       // an officer's quota in bytes; see engine.Config.UploadQuota
-	IsDiskLow func() bool // may be nil; see engine.Config.IsDiskLow
+	Core       *core.Engine
+	Quota      int64       // an officer's quota in bytes; see engine.Config.UploadQuota
+	IsDiskLow  func() bool // may be nil; see engine.Config.IsDiskLow
+	MayDiscard bool        // see engine.Config.DiscardUploads
 
 	ledger uploadLedger
 }
@@ -45,6 +46,10 @@ func (r *Receiver) Receive(ctx context.Context, scope snapshot.Scope, content io
 
 	config := r.Core.Config
 	attachments := config.Attachments
+	if attachments == nil && !r.MayDiscard {
+		return Attachment{}, errs.New(errs.ErrInvalid, "the file was not saved, because no storage for files is configured").
+			WithHint("set Config.Attachments, or Config.DiscardUploads in a simulation")
+	}
 	if call.IsRewound() { // a client that views a past time is read-only, so discard the content
 		attachments = nil
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -292,7 +293,7 @@ func (w *costWard) serve() {
 	pages, err := public.New(w.Engine, public.Config{Access: people, Login: loginOf})
 	w.check(err)
 	w.access = people
-	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people, Public: pages})
+	w.api, err = httpapi.New(w.Engine, httpapi.Config{Access: people, Public: pages, Log: slog.New(slog.DiscardHandler)})
 	w.check(err)
 	caller := func(ctx context.Context) (view.Identity, bool) {
 		name, isKnown := ctx.Value(userKey{}).(string)

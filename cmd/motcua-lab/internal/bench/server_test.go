@@ -60,7 +60,7 @@ func serveFile(path string) error {
 	if err != nil {
 		return err
 	}
-	handler, err := httpapi.New(e, httpapi.Config{Access: who, Pages: pages, Public: publicPages})
+	handler, err := httpapi.New(e, httpapi.Config{Access: who, Pages: pages, Public: publicPages, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
 	}
