@@ -97,14 +97,17 @@ func (c *call) chooseClient() error {
 }
 
 // checkInput runs the input checks that come before the huma framework's schema validation. It rejects a repeated query
-// parameter, unless that parameter is a list. It also buffers and checks the request body, unless the body is a file
-// upload, which is streamed.
+// parameter, unless that parameter is a list, and a filter that would be ignored. It also buffers and checks the
+// request body, unless the body is a file upload, which is streamed.
 func (c *call) checkInput() error {
 	// Reject a repeated parameter, because a proxy and this server might each use a different value.
 	for name, values := range c.r.URL.Query() {
 		if len(values) > 1 && !isListParameter(c.operation, name) {
 			return c.invalid(c.safePlace("query."+name), "the parameter appears twice")
 		}
+	}
+	if err := c.checkFilters(); err != nil {
+		return err
 	}
 
 	body := c.operation.RequestBody

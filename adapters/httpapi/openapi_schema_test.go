@@ -50,6 +50,9 @@ func TestOpenAPIDescriptionsFollowTheSourceComments(t *testing.T) {
 	}
 	for _, o := range readDescription(t).operations() {
 		for _, p := range o.Parameters {
+			if p.Schema.Type == "boolean" {
+				continue // see TestBooleanFiltersAcceptOnlyTrue
+			}
 			if got, want := sortedText(p.Schema.Enum), wanted["?"+p.Name]; !slices.Equal(got, want) {
 				t.Errorf("parameter %s of %s allows %q, but closedSets has %q", p.Name, o.ID, got, want)
 			}

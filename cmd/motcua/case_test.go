@@ -106,7 +106,7 @@ func TestCaseCommandsTakeCaseFromOpeningToEnd(t *testing.T) {
 	}
 	d.ok("case", "do", id, "withdraw", "--as", "applicant", "--at", "2026-11-16T13:00")
 	shown = d.get("case", "show", id)
-	if shown["assignee"] != nil || shown["due"] != nil || shown["outcome"] != "withdrawn" {
+	if shown["assignee"] != nil || shown["earliest_due"] != nil || shown["outcome"] != "withdrawn" {
 		t.Fatalf("ended: %v", shown)
 	}
 	d.ok("case", "open", "certified-copy", "--as", "diep", "--follows", id, "--set", "requester=C", "--set", "copies=1",
@@ -213,15 +213,15 @@ func TestCaseCommandsWorkWithUsersOwnProcedureAndDistrictFiles(t *testing.T) {
 	d.ok("district", "load", ward)
 	v := d.get("case", "open", proc, "--as", "an", "--at", "2026-03-02T09:00")
 	id := v["id"].(string)
-	if v["due"] != "2026-03-03T10:00:00Z" || v["procedure"] != "tiny" {
+	if v["earliest_due"] != "2026-03-03T10:00:00Z" || v["procedure"] != "tiny" {
 		t.Fatalf("opened: %v", v)
 	}
 	v = d.get("case", "do", id, "forward", "--as", "an", "--unit", "back", "--set", "reason=x", "--at", "2026-03-02T10:00")
-	if h := v["assignee"].(map[string]any); h["unit"] != "back" || v["due"] != "2026-03-03T10:00:00Z" {
+	if h := v["assignee"].(map[string]any); h["unit"] != "back" || v["earliest_due"] != "2026-03-03T10:00:00Z" {
 		t.Fatalf("forwarded: %v", v)
 	}
 	v = d.get("case", "extend", id, "visit", "--as", "binh", "--add", "1 working day", "--set", "reason=x", "--at", "2026-03-02T11:00")
-	if v["due"] != "2026-03-04T10:00:00Z" {
+	if v["earliest_due"] != "2026-03-04T10:00:00Z" {
 		t.Fatalf("extended: %v", v)
 	}
 	v = d.get("case", "do", id, "assign", "--as", "binh", "--officer", "chi", "--at", "2026-03-02T11:30")

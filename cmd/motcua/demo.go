@@ -156,7 +156,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next:"))
 	}
 
-	fmt.Fprintf(d.Err, "  motcua case list --overdue%s\n", dbFlag)
+	fmt.Fprintf(d.Err, "  motcua case list --any-overdue%s\n", dbFlag)
 	if story != nil {
 		fmt.Fprintf(d.Err, "  motcua case show %s%s\n", story.Number, dbFlag)
 	}

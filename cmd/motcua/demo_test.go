@@ -44,7 +44,7 @@ func TestDemoOutputIsDeterministicForSeed(t *testing.T) {
 		if status != 0 || again != first {
 			t.Errorf("exit %d; the same seed printed\n%s\nand\n%s", status, first, again)
 		}
-		if want := "\nLàm tiếp:\n  motcua case list --overdue --db '" + file + "'\n"; !strings.Contains(errs, want) {
+		if want := "\nLàm tiếp:\n  motcua case list --any-overdue --db '" + file + "'\n"; !strings.Contains(errs, want) {
 			t.Errorf("nothing says %q:\n%s", want, errs)
 		}
 	})
@@ -209,7 +209,7 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 			t.Errorf("audit replay found %q, want no finding about attachments", f.Message.EN)
 		}
 	}
-	_, out, _ = run("", "case", "list", "--overdue", "--json", "--db", db)
+	_, out, _ = run("", "case", "list", "--any-overdue", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
 	if err := json.Unmarshal([]byte(out), &listed); err != nil || len(listed.Cases) != len(doc.AnyOverdue) {
 		t.Errorf("case list tells of %d overdue, the demo of %d (%v)", len(listed.Cases), len(doc.AnyOverdue), err)

@@ -130,7 +130,7 @@ func TestInlineCommandsInGuidesExist(t *testing.T) {
 			t.Errorf("%s quotes %s", file, diag)
 		}
 	}
-	const planted = "`motcua csae`, `case lsit`, `case list --tardy`, `case list --overdue` and `go test --short`"
+	const planted = "`motcua csae`, `case lsit`, `case list --tardy`, `case list --any-overdue` and `go test --short`"
 	if diags := unknownCommands(planted); len(diags) != 3 {
 		t.Errorf("got %q, want the first three", diags)
 	}

@@ -38,7 +38,7 @@ is Vietnamese.
 
 The exit status is 0 on success, 1 if a command is refused or an audit or comparison fails, 2 for invalid
 usage or input (including errors that procedure lint finds), and 3 if the database or the machine fails.`)
-		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua case list --overdue"
+		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua case list --any-overdue"
 		app.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 
 		cli.AddSection(root, app.Tr("Start"), serveCmd(app), demoCmd(app))

@@ -55,7 +55,7 @@ type MigrationCase struct {
 	StateTitle string    `json:"state_title"` // the title of that state
 	Assignee   *Assignee `json:"assignee"`    // who must act next; a migration does not change this
 	// AnyOverdue reports whether an office has missed a time limit of the case. A migration does not change this.
-	AnyOverdue bool `json:"overdue"`
+	AnyOverdue bool `json:"any_overdue"`
 	Migrated   bool `json:"migrated"` // whether the case goes to the new version
 	// DueBefore is the earliest due date of the running timers under the old version, ignoring targets that the
 	// district set for itself. It is null if there is no such date.

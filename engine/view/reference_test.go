@@ -156,7 +156,7 @@ func TestReferenceDocsListEveryFindingTypeWithItsMessageArguments(t *testing.T) 
 
 // notInJSON says, for each field of a case that its JSON omits, where a program gets the same facts.
 var notInJSON = map[string]string{
-	"Case.EarliestDueText":     "due, due_of and due_is_provisional",
+	"Case.EarliestDueText":     "earliest_due, earliest_due_of and earliest_due_is_provisional",
 	"Case.DueRows":             "result, step, wait and timers",
 	"Case.ResultDueText":       "result",
 	"CaseDetail.Dues":          "the response of Client.Deadlines",

@@ -27,6 +27,6 @@ print("<!doctype html><html lang=vi><meta charset=utf-8><title>Việc của tôi
 for case in work:
     due = ask("/cases/" + case["number"] + "/due")["dues"]
     why = "; ".join(d["title"] for d in due)
-    row = [case["due"] or "", case["number"], case["title"], case["duty"] or "", why]
+    row = [case["earliest_due"] or "", case["number"], case["title"], case["duty"] or "", why]
     print("<tr>" + "".join("<td>" + escape(cell) for cell in row))
 print("</table>")

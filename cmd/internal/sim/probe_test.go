@@ -52,7 +52,7 @@ var probeQueries = map[string][]string{
 	"/api/v1/find":               {"text=0001", "text=0002"},
 	"/cases":                     {"", "q=0001", "q=0002", "pending", "procedure=complaint&result_overdue"},
 	"/cases.xlsx":                {"procedure=permit", "procedure=complaint"},
-	"/api/v1/cases":              {"", "overdue=true", "procedure=complaint", "sample=2&seed=a"},
+	"/api/v1/cases":              {"", "any_overdue=true", "procedure=complaint", "sample=2&seed=a"},
 	"/api/v1/reports/{district}": {"", "procedure=complaint"},
 	"/api/v1/work-log":           {"", "as=hoa", "as=binh"},
 	"/register":                  {"on=2026-11"},

@@ -27,7 +27,8 @@ type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
 }
 
-// ListParams holds the query parameters that filter, sort and paginate a list of cases.
+// ListParams holds the query parameters that filter, sort and paginate a list of cases. Each bool field that it
+// declares directly is a filter, and accepts only true.
 type ListParams struct {
 	AsOfParam
 	District      string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
@@ -44,7 +45,7 @@ type ListParams struct {
 	Ended         bool     `query:"ended" doc:"Only ended cases"`
 	Pending       bool     `query:"pending" doc:"Only cases that have no result yet and have not ended"`
 	ResultOverdue bool     `query:"result_overdue" doc:"Only cases that are past the applicant's due date"`
-	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue, or past the time limit of their current step"`
+	AnyOverdue    bool     `query:"any_overdue" doc:"Only cases that are overdue, or past the time limit of their current step"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
 	Looping       bool     `query:"looping" doc:"Only cases that are in a loop: they have no result yet, and have made two loops or have a ping-pong finding"`
 	OriginalDue   string   `query:"original_due" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose original due date has this status"`

@@ -48,7 +48,7 @@ func TestCaseListFiltersByQueryParameters(t *testing.T) {
 		"procedure=&state=&unit=&officer=":     {tam, tam, tam, tam, no, nam},
 		"pending":                              {no, nam},
 		"pending=true&unit=mot-cua":            {nam},
-		"pending=false&q=tam":                  {tam, tam, tam, tam},
+		"q=tam":                                {tam, tam, tam, tam},
 		"result_overdue=true":                  {no},
 		"looping":                              {nam},
 		"missed_in=2026-W48":                   {tam, no},

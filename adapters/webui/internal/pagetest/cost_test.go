@@ -40,7 +40,7 @@ var unmeteredRoutes = []string{"/audit/export/{as}", "/api/v1/feed", "/api/v1/di
 
 // costQueries lists, by route, the query strings that the route requires or that make it do different work.
 var costQueries = map[string][]string{
-	"/api/v1/cases":              {"limit=20", "open=true", "overdue=true", "sample=2&seed=a&opened_from=2026-12-01"},
+	"/api/v1/cases":              {"limit=20", "open=true", "any_overdue=true", "sample=2&seed=a&opened_from=2026-12-01"},
 	"/api/v1/find":               {"text=Newcomer"},
 	"/api/v1/overview":           {"", "period=2026-11"},
 	"/api/v1/reports/{district}": {"from=2026-12-01", "from=2026-11-01&to=2026-11-30", "from=2026-12-01&procedure=permit"},
@@ -116,7 +116,7 @@ var streamingRoutes = []string{"/audit/export/{as}", "/api/v1/feed"}
 var pageQueries = map[string][]string{
 	"/{$}": {"", "tab=waiting"},
 	"/api/v1/cases": {
-		"", "limit=20", "open=true", "overdue=true", "sample=50&seed=a&opened_from=2026-12-01", "at=2026-12-16T02:00:00Z",
+		"", "limit=20", "open=true", "any_overdue=true", "sample=50&seed=a&opened_from=2026-12-01", "at=2026-12-16T02:00:00Z",
 	},
 	"/cases": {
 		"", "q=Newcomer", "pending&procedure=permit", "result_overdue", "looping", "missed_in=2026-W45..2026-W53",

@@ -5,7 +5,7 @@ motcua report overview --db city.db
 motcua report findings --db city.db
 
 export MOTCUA_DB=city.db
-motcua case list --overdue
+motcua case list --any-overdue
 motcua case list --search "nguyen van a"
 motcua case list --missed-in 2026-W50
 motcua case list --overrun-in 2026-11 --charged ho-tich
