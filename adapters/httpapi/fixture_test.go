@@ -86,15 +86,22 @@ var monday = time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
 
 func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	t.Helper()
+	return newFixtureWith(t, func(*engine.Config) {}, stopping...)
+}
+
+func newFixtureWith(t testing.TB, configure func(*engine.Config), stopping ...chan struct{}) *fixture {
+	t.Helper()
 	ctx := t.Context()
-	eng, err := engine.Open(ctx, engine.Config{
+	config := engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Plugins:     []engine.Plugin{audit.New()},
 		Attachments: folder.NewAttachments(t.TempDir()),
 		Random:      rand.NewChaCha8([32]byte{}),
 		Procedures:  func(string) ([]byte, error) { return []byte(extract), nil },
 		Builtins:    engine.AllBuiltins(),
-	})
+	}
+	configure(&config)
+	eng, err := engine.Open(ctx, config)
 	check(t, err)
 	check(t, eng.Advance(ctx, monday))
 	people, err := signin.New(eng, signin.Config{})

@@ -27,10 +27,17 @@ type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
 }
 
+// RowParams holds the query parameters that add to each row of a list of cases.
+type RowParams struct {
+	Applicants bool `query:"applicants" doc:"Add the applicant's name to each case whose personal values the caller may read. Each such read is recorded in the access log"`
+	Data       bool `query:"data" doc:"Add the values of each case's fields. Personal values are included only if the caller may read them, and each such read is recorded in the access log"`
+}
+
 // ListParams holds the query parameters that filter, sort and paginate a list of cases. Each bool field that it
 // declares directly is a filter, and accepts only true.
 type ListParams struct {
 	AsOfParam
+	RowParams
 	District      string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Procedure     string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
 	State         string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
