@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
@@ -84,22 +85,22 @@ func (c *call) showOptions(
 	return c.redactOptions(c.client.Options(c.ctx(), in.Case, draft))
 }
 
-// etagPattern matches the ETag of a case in an If-Match header, and captures the text between the quotes.
-var etagPattern = regexp.MustCompile(`^"([0-9]+-[0-9a-f]+)"$`)
+// etagPattern matches the ETag of a case in an If-Match header, with or without quotes.
+var etagPattern = regexp.MustCompile(`^("[0-9]+-[0-9a-f]+"|[0-9]+-[0-9a-f]+)$`)
 
 func (c *call) doCommand(
 	in *struct {
 		wire.CaseParam
 		wire.IdempotencyParam
-		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it: the etag field, in quotes. The command fails with 412 if the case has changed since. A program's transition fails with 428 if this header is missing" example:"\"3-9f2c1a7be0d34455\""`
+		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it: the etag field, with or without quotes. The command fails with 412 if the case has changed since. A program's transition fails with 428 if this header is missing" example:"\"3-9f2c1a7be0d34455\""`
 		Body  wire.Command
 	},
 ) (doc view.CommandResult, err error) {
 	cmd := commandOf(&in.Body.Form, in.Body.Event, in.Key)
 	// Reject an empty If-Match header. Treating it as absent would silently skip the check that the client asked for.
 	hasHeader := len(c.r.Header.Values("If-Match")) > 0
-	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
-		cmd.IfMatch = match[1]
+	if etagPattern.MatchString(in.Match) {
+		cmd.IfMatch = strings.Trim(in.Match, `"`)
 	} else if hasHeader && in.Match != "*" {
 		return doc, c.invalid("header.If-Match", "must be an ETag of the case, such as \"3-9f2c1a7be0d34455\"")
 	}

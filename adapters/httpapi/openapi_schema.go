@@ -3,7 +3,9 @@ package httpapi
 import (
 	_ "embed"
 	"encoding/json"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -134,4 +136,39 @@ func jsonFields(t reflect.Type) map[string]reflect.StructField {
 		}
 	}
 	return fields
+}
+
+// allowNewKeysInResponses lets the objects of responses and webhook events have keys that their schemas do not list, so
+// that a client which validates them survives an upgrade. The objects of requests stay closed, so that a misspelt key
+// is refused.
+func (s *server) allowNewKeysInResponses() {
+	registry := s.api.OpenAPI().Components.Schemas
+	inRequest := map[*huma.Schema]bool{}
+	for i := range operations {
+		if body := s.humaOperation(&operations[i]).RequestBody; body != nil {
+			for _, content := range body.Content {
+				collectSchemas(registry, content.Schema, inRequest)
+			}
+		}
+	}
+
+	for _, schema := range registry.Map() {
+		if !inRequest[schema] {
+			schema.AdditionalProperties = nil
+		}
+	}
+}
+
+// collectSchemas adds schema, and every schema that it contains or refers to, to found.
+func collectSchemas(registry huma.Registry, schema *huma.Schema, found map[*huma.Schema]bool) {
+	if schema == nil || found[schema] {
+		return
+	}
+	found[schema] = true
+
+	elements, _ := schema.AdditionalProperties.(*huma.Schema) // nil unless schema describes a map
+	parts := []*huma.Schema{registry.SchemaFromRef(schema.Ref), schema.Items, elements}
+	for _, part := range slices.Concat(parts, schema.AnyOf, slices.Collect(maps.Values(schema.Properties))) {
+		collectSchemas(registry, part, found)
+	}
 }

@@ -102,6 +102,7 @@ func TestDescriptionGeneratorDetectsInjectedSourceChanges(t *testing.T) {
 // apiDescription is the part of the OpenAPI description that the tests look into.
 type apiDescription struct {
 	Paths      map[string]map[string]*apiOperation
+	Webhooks   map[string]map[string]*apiOperation
 	Components struct{ Schemas map[string]*apiSchema }
 }
 

@@ -184,6 +184,7 @@ func (w *fixture) schemaOf(t testing.TB, r *http.Request, status int) *jsonschem
 		check(t, json.Unmarshal(out.Body.Bytes(), &d))
 		doc, err := jsonschema.UnmarshalJSON(out.Body)
 		check(t, err)
+		closeObjects(doc)
 		compiler := jsonschema.NewCompiler()
 		compiler.AssertFormat()
 		check(t, compiler.AddResource("openapi.json", doc))
@@ -206,6 +207,15 @@ func (w *fixture) schemaOf(t testing.TB, r *http.Request, status int) *jsonschem
 	}
 	_, route := all.routes.Handler(r)
 	return all.byRoute[fmt.Sprint(route, " ", status)]
+}
+
+// closeObjects forbids the keys that an OpenAPI description does not list. Clients must tolerate such keys, but this
+// release must not send any.
+func closeObjects(description any) {
+	components := description.(map[string]any)["components"].(map[string]any)
+	for _, schema := range components["schemas"].(map[string]any) {
+		schema.(map[string]any)["additionalProperties"] = false
+	}
 }
 
 // checkDescribed fails the test if a document or a problem does not match its schema. send

@@ -75,10 +75,11 @@ func describeWebhooks(api *huma.OpenAPI) {
 		text := &huma.Schema{Type: huma.TypeString}
 		return &huma.Param{Name: name, In: "header", Required: true, Description: description, Schema: text}
 	}
-	post := func(summary string, body reflect.Type) *huma.PathItem {
+	post := func(id, summary string, body reflect.Type) *huma.PathItem {
 		return &huma.PathItem{Post: &huma.Operation{
-			Summary:  summary,
-			Security: []map[string][]string{{}}, // the signature takes the place of a token
+			OperationID: id,
+			Summary:     summary,
+			Security:    []map[string][]string{{}}, // the signature takes the place of a token
 			Parameters: []*huma.Param{
 				header("webhook-id", "The id of the event, which is the same at every delivery"),
 				header("webhook-timestamp", "When the request was sent, in seconds since 1970"),
@@ -92,7 +93,9 @@ func describeWebhooks(api *huma.OpenAPI) {
 	}
 
 	api.Webhooks = map[string]*huma.PathItem{
-		"entry": post("An entry was added to the journal of a case", reflect.TypeFor[webhook.EntryPost]()),
-		"epoch": post("A restore or a failover may have lost entries", reflect.TypeFor[webhook.EpochPost]()),
+		"entry": post("webhook-entry", "An entry was added to the journal of a case",
+			reflect.TypeFor[webhook.EntryPost]()),
+		"epoch": post("webhook-epoch", "A restore or a failover may have lost entries",
+			reflect.TypeFor[webhook.EpochPost]()),
 	}
 }

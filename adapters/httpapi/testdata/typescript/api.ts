@@ -14,4 +14,4 @@ export async function must<T>(call: Promise<{ data?: T; error?: components["sche
 }
 
 // With If-Match, a move is refused if the case has changed since you read it. A program's move needs it.
-export const asRead = (c: { id: string; etag?: string }) => ({ path: { case: c.id }, header: { "If-Match": `"${c.etag}"` } });
+export const asRead = (c: { id: string; etag?: string }) => ({ path: { case: c.id }, header: { "If-Match": c.etag } });
