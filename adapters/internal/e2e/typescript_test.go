@@ -38,6 +38,12 @@ export function planted(c: components["schemas"]["CaseDetail"]) {
   c.outcome === "granted";
   // @ts-expect-error: an ended case has no assignee
   c.assignee.unit;
+  // @ts-expect-error: no such key, although a response may gain keys
+  c.due;
+  // @ts-expect-error: a value need not be a string
+  c.values.site.trim();
+  // @ts-expect-error: a filter cannot be false
+  connect("").GET("/cases", { params: { query: { open: false } } });
   // @ts-expect-error: the event is missing
   connect("").POST("/cases/{case}/commands", { params: asRead(c), body: {} });
 }
@@ -134,7 +140,10 @@ func TestTypeScriptGuideWorksAsWritten(t *testing.T) {
 	b.Type("Token", alice)
 	b.Click("Show my cases")
 	await("li")
-	b.Expect("PP-1234567: Rear extension")
+	b.Expect("PP-1234567: Rear extension, 1 High Street, for Pat Perks. Loops: 0. Next deadline: ")
+	b.Expect("17:00:00") // closing time, whatever the date
+	b.Click("Open")
+	await("button[name=validate]")
 	b.Click("Validate")
 	await("output:not(:empty)")
 	b.Expect("PP-1234567 is now with Development management")

@@ -60,6 +60,7 @@ states:
     transitions:
       grant: {issues: result, to: granted}
       refuse: {needs: [reason], issues: refusal, to: refused}
+      defer: {title: Send back to the planner, needs: [reason], sends_back: true, to: assessment}
   granted: {title: Permission granted, outcome: done}
   refused: {title: Permission refused, outcome: refused}
   invalid: {title: Returned as invalid, outcome: refused}
