@@ -321,13 +321,16 @@ func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: m
 // with that lifecycle transition (such as "complete") are considered. An event without an activity is never a repeat,
 // but it keeps its two neighbours from counting as back to back.
 func (r *repeats) add(events []timedEvent, transition string) {
+	if transition == "" {
+		events = oncePerOccurrence(events)
+	}
+
 	r.names = r.names[:0]
 	r.loops = r.loops[:0]
 	previous := ""
 	for i := range events {
 		event := &events[i]
-		// An activity with a start time appears twice in the list, as a start and as a completion. Skip the start, so
-		// that the pair does not count as a repeat.
+		// An inserted start has the transition of its completion, so the filter alone would keep both.
 		if event.isStart || !event.is(transition) {
 			continue
 		}

@@ -188,7 +188,11 @@ func naiveFigures(log nLog, o nOptions) object {
 			gaps = append(gaps, slices.Max(widths))
 		}
 		var names []string
-		for _, e := range sorted[c] {
+		ends := nEnds(sorted[c], func(e nEvent) string { return nText(e.Attrs, "concept:name") })
+		for i, e := range sorted[c] {
+			if o.repeats == "" && ends[i] > i {
+				continue
+			}
 			if o.repeats == "" || strings.EqualFold(nText(e.Attrs, "lifecycle:transition"), o.repeats) {
 				names = append(names, nText(e.Attrs, "concept:name"))
 			}

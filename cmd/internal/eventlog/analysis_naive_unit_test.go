@@ -11,11 +11,62 @@ type nVisit struct {
 	at   *int64
 }
 
+// nEnds returns the position at which each event's activity ends, or -1 for the completion of an earlier start.
+func nEnds(events []nEvent, key func(nEvent) string) []int {
+	is := func(i int, step string) bool {
+		return strings.EqualFold(nText(events[i].Attrs, "lifecycle:transition"), step)
+	}
+	ends := make([]int, len(events))
+	for i := range events {
+		ends[i] = i
+		for start := range i {
+			if is(i, "complete") && is(start, "start") && ends[start] == start && key(events[start]) == key(events[i]) {
+				ends[start], ends[i] = i, -1
+				break
+			}
+		}
+	}
+	return ends
+}
+
+// nArrivals says which events start a unit's first activity, or one that follows a whole activity of another unit.
+func nArrivals(events []nEvent, key, missing string) []bool {
+	unit := func(e nEvent) string {
+		if name := strings.TrimSpace(nText(e.Attrs, key)); !slices.Contains(nMissing, name) {
+			return name
+		}
+		return ""
+	}
+	before := func(i, j int) bool {
+		return i < j || events[i].at != nil && events[j].at != nil && *events[i].at == *events[j].at
+	}
+	ends := nEnds(events, func(e nEvent) string { return unit(e) + "\x00" + nText(e.Attrs, "concept:name") })
+	arrives := make([]bool, len(events))
+	for i := range events {
+		if ends[i] < 0 {
+			continue
+		}
+		busy := 0
+		arrives[i] = true
+		for j := range i {
+			switch {
+			case ends[j] < 0, unit(events[j]) == "" && missing == "skip":
+			case unit(events[j]) == unit(events[i]):
+				busy, arrives[i] = max(busy, ends[j]), false
+			case before(busy, j) && before(ends[j], i):
+				arrives[i] = true
+			}
+		}
+	}
+	return arrives
+}
+
 // nSequences returns the sequences of visits to units in a case, and the numbers of events with and without a unit.
 // There are several sequences only if missing is "break".
 func nSequences(events []nEvent, key, missing string) (sequences [][]nVisit, with, without int) {
 	sequences = [][]nVisit{nil}
-	for _, e := range events {
+	arrives := nArrivals(events, key, missing)
+	for i, e := range events {
 		unit := strings.TrimSpace(nText(e.Attrs, key))
 		gone := slices.Contains(nMissing, unit)
 		if gone {
@@ -32,7 +83,7 @@ func nSequences(events []nEvent, key, missing string) (sequences [][]nVisit, wit
 			with++
 		}
 		last := &sequences[len(sequences)-1]
-		if n := len(*last); n == 0 || (*last)[n-1].unit != unit {
+		if n := len(*last); arrives[i] && (n == 0 || (*last)[n-1].unit != unit) {
 			*last = append(*last, nVisit{unit, e.at})
 		}
 	}

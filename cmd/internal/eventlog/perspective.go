@@ -77,6 +77,7 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name) // does nothing if r.finder is nil, as does observe below
 	row := CaseRow{Case: id, Events: len(events)}
+	arrives := r.arrivals(trace, events)
 
 	var began *timedEvent // the first event of the current visit
 	for i := range events {
@@ -88,6 +89,9 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			unit = r.countMissing(i, event)
 		default:
 			row.WithUnit++
+		}
+		if arrives != nil && !arrives[i] {
+			unit = noUnit
 		}
 
 		// The finder detects loops and stalls. Give it even the events that name no unit, because they show that the
@@ -110,6 +114,25 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 
 	r.countCase(&row)
 	return row
+}
+
+// arrivals applies [arrivals] to the units that r's rule gives. It returns nil for a case without start events, in
+// which every event can bring the case to its unit.
+func (r *unitCounter) arrivals(trace *Trace, events []timedEvent) []bool {
+	if !hasStarts(events) {
+		return nil
+	}
+
+	const unknownUnit = noUnit - 1
+	units := make([]UnitIndex, len(events))
+	for i := range events {
+		unit, applies := r.unit(trace, &events[i])
+		if applies && unit == noUnit && r.o.Missing != SkipMissing {
+			unit = unknownUnit
+		}
+		units[i] = unit
+	}
+	return arrivals(events, units)
 }
 
 // countMissing handles an event that should name a unit but does not. It counts the event, and applies the user's

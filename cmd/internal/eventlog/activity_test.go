@@ -1,0 +1,81 @@
+package eventlog_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/cmd/internal/eventlog"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/procedures"
+)
+
+func TestStartAndCompletionAreOneActivity(t *testing.T) {
+	for _, c := range []struct {
+		name                          string
+		work                          string // unit, activity, first and last day in March
+		handovers, pingPongs, repeats int
+	}{
+		{"overlapping opinions", "Desk receive 2 2, Fire fire 3 5, Land land 4 6, Chair sign 9 9", 3, 0, 0},
+		{"one opinion inside the other", "Fire fire 2 6, Land land 3 4, Chair sign 9 9", 2, 0, 0},
+		{"the same activity in both offices", "Fire opinion 2 6, Land opinion 3 4", 1, 0, 1},
+		{"two activities in each office", "Fire visit 2 4, Land survey 3 5, Fire fire 6 10, Land land 9 11", 1, 0, 0},
+		{"work while waiting for an opinion", "Desk ask 2 2, Land land 3 10, Desk copy 4 5", 1, 0, 0},
+		{"a real return", "Fire draft 2 4, Land review 5 6, Fire draft 9 9", 2, 1, 1},
+		{"a return without a gap", "Fire draft 2 4, Land review 4 6, Fire draft 6 9", 2, 1, 1},
+		{"a return after parallel work", "Fire fire 2 4, Land land 3 5, Chair read 6 9, Land mend 10 11", 3, 1, 0},
+	} {
+		const header = "case:concept:name,org:group,concept:name,time:timestamp,"
+		rows := header + "began\n"
+		events := header + "lifecycle:transition\n"
+		for work := range strings.SplitSeq(c.work, ", ") {
+			var unit, activity string
+			var first, last int
+			if _, err := fmt.Sscan(work, &unit, &activity, &first, &last); err != nil {
+				t.Fatal(err)
+			}
+			rows += fmt.Sprintf("1,%s,%s,2026-03-%02d,2026-03-%02d\n", unit, activity, last, first)
+			events += fmt.Sprintf("1,%s,%s,2026-03-%02d,START\n", unit, activity, first)
+			events += fmt.Sprintf("1,%s,%s,2026-03-%02d,complete\n", unit, activity, last)
+		}
+
+		for startColumn, text := range map[string]string{"began": rows, "": events} {
+			figures, hasFinding := analyseWithFindings(t, text, startColumn)
+			got := fmt.Sprint(figures.Units[0].Handovers, figures.Units[0].Windows, figures.RepeatedCases, hasFinding)
+			if want := fmt.Sprint(c.handovers, c.pingPongs, c.repeats, c.pingPongs > 0); got != want {
+				t.Errorf("%s: handovers, ping-pongs, repeats and finding = %s, want %s\n%s", c.name, got, want, text)
+			}
+		}
+	}
+}
+
+func analyseWithFindings(t *testing.T, text, startColumn string) (figures *eventlog.Figures, hasPingPong bool) {
+	t.Helper()
+	cal, err := procedures.Calendar("weekdays")
+	if err != nil {
+		t.Fatal(err)
+	}
+	indicators, err := report.IndicatorSet("logs")
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, _, err := eventlog.Open(strings.NewReader(text), "log.csv", eventlog.Options{Start: startColumn})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	analysis := eventlog.NewAnalysis(eventlog.AnalysisOptions{
+		Units:      []eventlog.UnitRule{eventlog.AttributeRule("org:group")},
+		Start:      startColumn,
+		Calendar:   cal,
+		Indicators: indicators,
+		Finding: func(f eventlog.Finding) error {
+			hasPingPong = hasPingPong || f.Indicator == "ping-pong"
+			return nil
+		},
+	})
+	if err := analysis.AddAll(log.Traces()); err != nil {
+		t.Fatal(err)
+	}
+	return analysis.Figures("log.csv"), hasPingPong
+}
