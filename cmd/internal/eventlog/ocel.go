@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"iter"
 	"maps"
@@ -43,8 +42,21 @@ type ocelEvent struct {
 }
 
 type ocelValue struct {
-	Name  string `json:"name"`
-	Value any    `json:"value"`
+	Name  string    `json:"name"`
+	Value *ocelText `json:"value"` // nil for null
+}
+
+// ocelText is the value of an attribute. A value that is not a string keeps its JSON text, because a decoded array or
+// object takes many times the memory that Limits.Buffered would count for it.
+type ocelText string
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (t *ocelText) UnmarshalJSON(data []byte) error {
+	if data[0] == '"' {
+		return json.Unmarshal(data, (*string)(t))
+	}
+	*t = ocelText(data)
+	return nil
 }
 
 // relation is a reference from an OCEL event or object to another object. Qualifier describes the relationship, such as
@@ -193,23 +205,22 @@ func (s *ocelReader) readEvent() error {
 		return err
 	}
 	event.Type = s.names.intern(event.Type)
-	s.buffered += int64(len(event.Time) + 256)
+	s.buffered += int64(len(event.Type) + len(event.Time) + 256)
 
 	for i := range event.Attributes {
 		attr := &event.Attributes[i]
 		attr.Name = s.names.intern(attr.Name)
 		s.keys.note(attr.Name) // s.attributes also notes keys, but never sees an event that belongs to no case
-		// Only strings can be interned. Any other value counts only as the fixed 64 bytes below.
-		if text, ok := attr.Value.(string); ok {
-			attr.Value = s.names.intern(text)
-			s.buffered += int64(len(text))
+		if attr.Value != nil {
+			*attr.Value = ocelText(s.names.intern(string(*attr.Value)))
+			s.buffered += int64(len(*attr.Value))
 		}
-		s.buffered += 64
+		s.buffered += int64(len(attr.Name) + 64)
 	}
 
 	for i, related := range event.Relationships {
 		event.Relationships[i] = relation{s.names.intern(related.Object), s.names.intern(related.Qualifier)}
-		s.buffered += int64(len(related.Object) + 64)
+		s.buffered += int64(len(related.Object) + len(related.Qualifier) + 64)
 	}
 
 	s.events = append(s.events, event)
@@ -229,7 +240,7 @@ func (s *ocelReader) readObject() error {
 	}
 	s.types[o.ID] = s.names.intern(o.Type)
 	s.order = append(s.order, o.ID)
-	s.buffered += int64(2*len(o.ID) + 96)
+	s.buffered += int64(2*len(o.ID) + len(o.Type) + 96)
 	return s.checkBuffered()
 }
 
@@ -330,14 +341,9 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	}
 
 	for _, given := range event.Attributes {
-		attr := Attribute{Key: given.Name}
-		switch value := given.Value.(type) {
-		case nil: // null, or no value at all
-			attr.NoValue = true
-		case string:
-			attr.Text = value
-		default: // a JSON value need not be a string; it may be a number or a boolean, for example
-			attr.Text = fmt.Sprint(value)
+		attr := Attribute{Key: given.Name, NoValue: given.Value == nil}
+		if given.Value != nil {
+			attr.Text = string(*given.Value)
 		}
 		add(attr)
 	}

@@ -73,3 +73,21 @@ func TestOCELReaderRejectsMalformedOrOversizedFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestOCELReaderCountsEveryValueAgainstMemoryLimit(t *testing.T) {
+	array := "[" + strings.Repeat(`{"a":0},`, 1000) + "0]"
+	for _, value := range []string{array, `{"a":` + array + "}", strings.Repeat("9", 8000)} {
+		doc := strings.Replace(ocelDoc, "12", value, 1)
+		traces, _, err := openAll(strings.NewReader(doc), "x.json", Options{Limits: Limits{Buffered: 16_000}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := textOf(traces[0].Events[0].Attrs, "cost"); got != value {
+			t.Errorf("the value %.20s was read as %.20s", value, got)
+		}
+
+		if _, _, err := openAll(strings.NewReader(doc), "x.json", Options{Limits: Limits{Buffered: 8000}}); err == nil {
+			t.Errorf("the value %.20s has %d bytes, but fits in a limit of 8000", value, len(value))
+		}
+	}
+}

@@ -214,7 +214,7 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 			kind = "string"
 		}
 		declared[key] = kind
-		values = append(values, ocelValue{key, attr.Text})
+		values = append(values, ocelValue{key, new(ocelText(attr.Text))})
 	}
 	return values, nil
 }
