@@ -15,13 +15,30 @@ const noFigure = "–"
 
 // RowFigures formats the durations for one step of a case, in the table that shows where the case's time went. It
 // returns the working time that the step used, the time that it was allowed, and the excess. A duration looks like "7 h
-// 15 min". If the step had no time limit, the second result is "–".
+// 15 min". A limit in days reads as declared, as in "1 working day (14 h in this case)". If the step had no time limit,
+// allowed is "–".
 func RowFigures(row *view.BreakdownRow, lang i18n.Lang) (used, allowed, overrun string) {
 	allowed = noFigure
 	if row.AllowedSeconds != nil {
 		allowed = breakdownHours(*row.AllowedSeconds, lang)
 	}
+	if row.Limit != "" {
+		allowed = i18n.T("%s (%s in this case)", row.Limit, allowed).In(lang)
+	}
 	return breakdownHours(row.UsedSeconds, lang), allowed, breakdownHours(row.OverrunSeconds, lang)
+}
+
+// ShareFigures formats one of the shares of breakdown, as in "31 h" and "60%". While the case is pending, hours says
+// "so far" and percent is "", because a party's percentage can fall from 100 to almost nothing within a day.
+func ShareFigures(breakdown *view.TimeBreakdown, share *view.Share, lang i18n.Lang) (hours, percent string) {
+	hours = breakdownHours(share.Seconds, lang)
+	switch {
+	case !breakdown.IsPending:
+		return hours, share.PercentText()
+	case share.Party.Unit == nil: // such as the procedure itself, which has no step
+		return i18n.T("%s so far", hours).In(lang), ""
+	}
+	return i18n.T("%s over the step's limit so far", hours).In(lang), ""
 }
 
 // WaitingRow returns an extra row for the table that shows where a case's time went, step by step. A case may spend
@@ -78,7 +95,8 @@ func (p *Printer) writeBreakdown(breakdown *view.TimeBreakdown) {
 	if len(breakdown.Shares) > 0 { // only a late case has shares
 		p.Line("%s:", Lateness(breakdown, p.Lang))
 		p.Table("  ", 1, mapSlice(breakdown.Shares, func(share view.Share) []string {
-			return []string{share.Party.Title, breakdownHours(share.Seconds, p.Lang), share.PercentText()}
+			hours, percent := ShareFigures(breakdown, &share, p.Lang)
+			return []string{share.Party.Title, hours, percent}
 		})...)
 	}
 	for _, note := range breakdown.Notes {

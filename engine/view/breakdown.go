@@ -22,6 +22,8 @@ type TimeBreakdown struct {
 	// although the case is only 1 hour late.
 	Shares []Share `json:"shares"`
 
+	// IsPending reports that the case has no result yet and has not ended, so that its shares can still change.
+	IsPending bool `json:"-"`
 	// Notes holds sentences for display that explain the delay and the shares, or say that the case is on time.
 	Notes []string `json:"-"`
 	// Rulings holds the journal sequence numbers of the rulings in force. In a ruling, the head of a unit excuses a
@@ -82,6 +84,9 @@ type BreakdownRow struct {
 
 	// Title names the row in the reader's language.
 	Title string `json:"-"`
+	// Limit is the step's time limit as the procedure declares it, such as "2 working days". It is "" if the step has
+	// no fixed limit, or has one in working hours.
+	Limit string `json:"-"`
 	// Note explains how the row was calculated, if the overrun is not simply UsedSeconds minus AllowedSeconds.
 	Note string `json:"-"`
 	// Spans lists the intervals that add up to UsedSeconds.

@@ -167,6 +167,8 @@ var notInJSON = map[string]string{
 	"BreakdownRow.Spans":       "the spans of the breakdown",
 	"BreakdownRow.Requests":    "the breakdown of each of children",
 	"BreakdownRow.Ruling":      "the option rule in next, and the spans of the row",
+	"BreakdownRow.Limit":       "step, and the response of Client.Procedure",
+	"TimeBreakdown.IsPending":  "resolved and ended",
 	"TimeBreakdown.Rulings":    "the entries of history",
 	"TimeBreakdown.Revocable":  "the option rule in next",
 	"Span.Text":                "reason and party",

@@ -26,8 +26,8 @@ const (
 // SLAStatus summarises whether a case is on time, in short phrases that every list of cases displays.
 type SLAStatus struct {
 	Urgency Urgency
-	// Headline is a phrase such as "Overdue by 16 h", "Step late by 3 h" or "4 h left". The durations are in working
-	// time. Headline is zero if the case has ended.
+	// Headline is a phrase such as "Overdue by 2 working days", "Step late by 3 h" or "4 h left". Hours are working
+	// hours. Headline is zero if the case has ended.
 	Headline i18n.Text
 	// Due is a phrase such as "Result due 16/03", followed by the new date that an apology promised, if any. Due is
 	// zero if the case has neither date.
@@ -131,7 +131,7 @@ func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 // The deadline may belong to a step or a wait, and readers must not mistake it for the due date of the applicant's
 // result. The headline then says which it is: "4 h left for the step" or "Waiting until 16/03/2026".
 func (c *Case) describeTimeLeft(cal *calendar.Calendar, deadline, now time.Time) i18n.Text {
-	span := calendar.DurationText(cal.Between(now, deadline))
+	span := timetext.Distance(cal, now, deadline)
 	switch {
 	case deadline.Equal(deref(c.Result.RunningDue())):
 	case c.WaitsFor != "": // show a date, because a wait can last months and is not working time

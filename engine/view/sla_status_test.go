@@ -24,7 +24,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 	}{
 		{
 			view.Case{Suspended: true, Result: view.Deadline{Running: true, Due: march(11, 17), Overdue: true}, AnyOverdue: true},
-			view.Overdue, "Overdue by 9 h", "Quá hạn 9 giờ", "Result due 11/03",
+			view.Overdue, "Overdue by 2 working days", "Quá hạn 2 ngày làm việc", "Result due 11/03",
 		},
 		{
 			view.Case{EarliestDue: march(5, 17), Result: view.Deadline{Running: true, Due: march(13, 8), Overdue: true}, AnyOverdue: true},
@@ -32,7 +32,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 		},
 		{
 			view.Case{EarliestDue: march(4, 17), Result: view.Deadline{Running: true, Due: march(16, 24)}, AnyOverdue: true},
-			view.StepLate, "Step late by 49 h", "Chậm bước 49 giờ", "Result due 16/03",
+			view.StepLate, "Step late by 7 working days", "Chậm bước 7 ngày làm việc", "Result due 16/03",
 		},
 		{
 			view.Case{EarliestDue: march(12, 17), WaitsFor: view.WaitsForApplicant},
@@ -44,7 +44,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 		},
 		{
 			view.Case{EarliestDue: march(2, 17), EarliestDueIsTarget: true, BindingDue: march(17, 17), Result: view.Deadline{Running: true, Due: march(17, 17)}},
-			view.OnTime, "23 h left", "Còn 23 giờ", "Result due 17/03",
+			view.OnTime, "2 working days left", "Còn 2 ngày làm việc", "Result due 17/03",
 		},
 		{view.Case{WaitsFor: view.WaitsForAgency}, view.NoDeadline, "Waiting", "Đang chờ", ""},
 	}

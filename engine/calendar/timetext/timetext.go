@@ -12,8 +12,24 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// TimeLeft describes how much working time (time within office hours) remains before a deadline. It returns a text such
-// as "3 h left" if the deadline is today, and "24 h of working time left" if it is on a later day.
+// Distance describes the time between from and to, one of which is a deadline. It counts working days on the calendar,
+// as time limits do: the first day is left out, and a half day counts as a day. A distance of under eight working hours,
+// or within one day, is given in working hours instead.
+//
+// For example, in an office that works from 08:00 to 17:00 on weekdays, Wednesday 17:00 to Friday 09:00 is "2 working
+// days", and Friday 17:00 to Monday 09:00 is "1 h".
+func Distance(cal *calendar.Calendar, from, to time.Time) i18n.Text {
+	working := cal.Between(from, to)
+
+	// Midnight belongs to the day that it ends. The count is 0 beyond the calendar's range, where only hours are known.
+	days, _ := cal.OpenDays(from.Add(-calendar.Tick), to.Add(-calendar.Tick))
+	if days == 0 || working < 8*time.Hour {
+		return calendar.DurationText(working)
+	}
+	return i18n.T("time_limit::%d working {day|days}", days)
+}
+
+// TimeLeft describes the [Distance] to a deadline, as in "3 h left" or "2 working days left".
 //
 // After the deadline, the text is just "time is up". It does not say "late", because the deadline may only be the end
 // of a waiting period.
@@ -21,23 +37,17 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return i18n.T("time is up")
 	}
-
-	left := calendar.DurationText(cal.Between(now, due))
-	if cal.DueDate(due) != cal.DateOf(now) { // "24 h" alone could be read as elapsed time
-		left = i18n.T("%s of working time", left)
-	}
-	return i18n.T("%s left", left)
+	return i18n.T("%s left", Distance(cal, now, due))
 }
 
-// Overrun describes how long ago a deadline passed, as a phrase to follow a word such as "Overdue". It counts only
-// office hours, and returns a text such as "by 3 h". If the office has been closed ever since the deadline, that count
-// would be zero, so Overrun names the deadline instead: "since 17:00" or "since 6 Mar".
+// Overrun describes the [Distance] from a deadline that has passed, as a phrase to follow a word such as "Overdue": "by
+// 3 h" or "by 2 working days". If the office has been closed ever since, Overrun names the deadline instead: "since
+// 17:00" or "since 6 Mar".
 func Overrun(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	overrun := cal.Between(due, now)
-	if overrun == 0 {
+	if cal.Between(due, now) == 0 {
 		return i18n.T("since %s", describeMoment(cal, due, now))
 	}
-	return i18n.T("countdown::by %s", calendar.DurationText(overrun))
+	return i18n.T("countdown::by %s", Distance(cal, due, now))
 }
 
 // describeMoment formats a deadline briefly. It returns the time of day, such as "17:00", if the deadline is today, and
@@ -49,13 +59,12 @@ func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return ShortDate(cal.DueDate(due))
 }
 
-// TimeSaved describes how early or late a case's result was issued, such as "2 h early" or "late by 3 h". It compares
-// the time of the result with the due time, and counts only office hours.
+// TimeSaved describes the [Distance] between a result and its due time, as in "2 h early" or "late by 3 working days".
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return i18n.T("late %s", Overrun(cal, due, result))
 	}
-	return i18n.T("%s early", calendar.DurationText(cal.Between(result, due)))
+	return i18n.T("%s early", Distance(cal, result, due))
 }
 
 // IsProvisional reports whether a due date may still change, because it falls in a year whose public holidays have not

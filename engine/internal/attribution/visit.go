@@ -37,6 +37,8 @@ type StateVisit struct {
 	// Due is the visit's due date after any recalculations, or zero if it has none. The assignee may have been shown an
 	// earlier date, if the case's total limit left less time than the procedure states for the step.
 	Due time.Time
+	// Limit is the step's time limit as the procedure declares it, or zero if the step has no fixed limit.
+	Limit calendar.Limit
 
 	// Row is the row of the time breakdown that includes this visit's time. It is nil if the whole visit was spent
 	// waiting, or came after the result.
@@ -169,6 +171,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	//     the assignee's.
 	if !c.StepTimer.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = budgetOf(r.history, m, c)
+		visit.Limit = declaredLimit(visit.State, c.StepTimer.LimitIndex)
 		if !visit.splitAt.IsZero() { // the visit began in the middle of the step, so count only from then
 			from := calendar.Later(visit.splitAt, visit.formerDue)
 			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.StepTimer.Pauses)
@@ -289,6 +292,15 @@ func GetsRest(state *procedure.State) bool {
 // nil or has no such limit.
 func getsRestBy(state *procedure.State, index int) bool {
 	return state != nil && index < len(state.Within.Limits) && state.Within.Limits[index].Limit.IsRest
+}
+
+// declaredLimit returns the alternative with the given index among the time limits of state, or zero if that is not a
+// fixed limit.
+func declaredLimit(state *procedure.State, index int) calendar.Limit {
+	if state == nil || index >= len(state.Within.Limits) || getsRestBy(state, index) {
+		return calendar.Limit{}
+	}
+	return state.Within.Limits[index].Limit.Limit
 }
 
 // budgetOf returns the due date of a case's current step, and the working time that the step is allowed. The c and m

@@ -72,8 +72,8 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 	for _, line := range []string{
 		"→ Prevention (brigade): 18 h — through request " + shown.Number + ".1",
 		"Request " + shown.Number + ".1: Prevention (brigade)",
-		"32 h 14 h 18 h",
-		"Late by 2 h of working time: Prevention (brigade) 18 h 100%",
+		"32 h 1 working day (14 h in this case) 18 h",
+		"Late by 2 h of working time: Prevention (brigade) 18 h over the step's limit so far",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), line) {
 			t.Errorf("nothing says %q:\n%s", line, text)
@@ -99,7 +99,7 @@ func TestTimelineShowsSameRequestHoursAsBreakdown(t *testing.T) {
 	if diff := cmp.Diff(want, picture.Lanes); diff != "" {
 		t.Errorf("lanes of the timeline (-want +got):\n%s", diff)
 	}
-	if picture.Heading != "Delay charged to: Prevention (brigade) 100%" {
+	if picture.Heading != "Delay charged so far to: Prevention (brigade) 18 h" {
 		t.Errorf("the heading is %q", picture.Heading)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
@@ -125,6 +126,7 @@ func (w breakdownWriter) write() *view.TimeBreakdown {
 		Steps:       mapSlice(w.shown.Rows, w.row),
 		LateSeconds: seconds(w.shown.Lateness),
 		Shares:      w.shares(),
+		IsPending:   w.isPending(),
 	}
 	doc.Notes = w.notes()
 	return doc
@@ -163,6 +165,7 @@ func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 	// was allowed.
 	if row.HasBudget {
 		doc.AllowedSeconds = new(seconds(row.Allowed))
+		doc.Limit = w.declaredLimit(row)
 	}
 
 	charges := row.Charges
@@ -182,6 +185,21 @@ func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 		})
 	}
 	return doc
+}
+
+// isPending reports whether the case has no result yet and has not ended.
+func (c *Case) isPending() bool { return c.History.Resolved.IsZero() && !c.History.Case.Ended() }
+
+// declaredLimit returns the text for [view.BreakdownRow.Limit].
+func (w breakdownWriter) declaredLimit(row *attribution.Row) string {
+	visit := row.Spans[0].Visit
+	if visit == nil || row.Allowed == 0 {
+		return ""
+	}
+	if visit.Limit == (calendar.Limit{}) || visit.Limit.Unit == calendar.WorkingMinute {
+		return ""
+	}
+	return visit.Limit.Text().In(w.Lang)
 }
 
 // shares lists how much of the case's delay each party caused, largest first. If officers must not be named

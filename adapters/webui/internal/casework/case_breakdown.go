@@ -82,12 +82,9 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 		table.Late = render.Lateness(breakdown, req.Lang)
 	}
 	for _, share := range breakdown.Shares {
-		table.Shares = append(table.Shares, shareLine{
-			Party:   share.Party.Title,
-			Hours:   req.Hours(share.Seconds),
-			Percent: share.PercentText(),
-			Value:   share.Percent,
-		})
+		line := shareLine{Party: share.Party.Title, Value: share.Percent}
+		line.Hours, line.Percent = render.ShareFigures(breakdown, &share, req.Lang)
+		table.Shares = append(table.Shares, line)
 	}
 	return table
 }

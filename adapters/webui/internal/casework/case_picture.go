@@ -49,5 +49,5 @@ func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture 
 func isLateOrPassedRound(c *view.CaseDetail) bool {
 	isLate := c.AnyOverdue || c.Timeline.IsOverdue || len(ui.Deref(c.Breakdown).Shares) > 0
 	isPassing := func(f view.Finding) bool { return f.Family == finding.BuckPassing }
-	return isLate || len(c.Timeline.Loops) > 0 || slices.ContainsFunc(c.Findings, isPassing)
+	return isLate || c.Looping || len(c.Timeline.Loops) > 0 || slices.ContainsFunc(c.Findings, isPassing)
 }

@@ -36,7 +36,8 @@ func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 	}
 
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		`id="breakdown">`, "</small> 36 giờ</td>", "</small> 23 giờ</td>", `<b class="danger">13 giờ</b>`,
+		`id="breakdown">`, "</small> 36 giờ</td>", `<b class="danger">13 giờ</b>`,
+		"</small> 2 ngày làm việc (ở hồ sơ này là 23 giờ)</td>",
 		"Nguyễn Văn An (Một cửa): <b>13 giờ</b> <small>giữ hồ sơ 32 giờ trước khi hồ sơ được chuyển đi</small>",
 		"<span>20/11/2026 09:00 – 20/11/2026 14:00</span> <b>4 giờ</b> <span>Lê Thị Bình (Một cửa)</span>")
 

@@ -122,8 +122,8 @@ func TestCasePageShowsResultReadyTimeSeparatelyFromEndTime(t *testing.T) {
 	p.transition(number, "an", "stamp")
 	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
-		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
+		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
 	p.transition(number, "an", "give")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
-		"<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "Đã trả lúc 11:00 thứ tư 18/11")
+		"<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 5 ngày làm việc</b>", "Đã trả lúc 11:00 thứ tư 18/11")
 }

@@ -72,7 +72,7 @@ func TestCaseListsStillShowCaseDueDateWhenCurrentStepIsLate(t *testing.T) {
 	act.transition(number, "an", "claim")
 	for _, address := range []string{"/", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
 		row := act.row(act.get("an", address), number)
-		act.expect(row, http.StatusOK, `class="warning">Chậm bước 41 giờ`, "Hạn trả 01/12")
+		act.expect(row, http.StatusOK, `class="warning">Chậm bước 6 ngày làm việc`, "Hạn trả 01/12")
 		act.expectNone(row, "Quá hạn", "danger")
 	}
 }
@@ -93,7 +93,7 @@ func TestWorklistSortsCasesByUrgencyWhetherClaimedOrNot(t *testing.T) {
 	for _, address := range []string{"/", "/cases?q=hoa"} {
 		page := act.get("an", address)
 		act.expectRows(page, overdue, unclaimed, stepLate, claimed)
-		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 9 giờ`, "quay lại với tôi")
+		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 2 ngày làm việc`, "quay lại với tôi")
 	}
 	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Quay lại 1 lần")
 }
@@ -159,9 +159,9 @@ func TestCaseListRowShowsTimeLeftForCaseSeparatelyFromTimeLeftForStep(t *testing
 		row := act.row(act.get("an", address), number)
 		times, duty := row, row
 		times.text, duty.text, _ = strings.Cut(row.text, `class="row-duty"`)
-		act.expect(times, http.StatusOK, "Còn 87 giờ", "Hạn trả 01/12")
+		act.expect(times, http.StatusOK, "Còn 10 ngày làm việc", "Hạn trả 01/12")
 		act.expectNone(times, "23 giờ")
-		act.expect(duty, http.StatusOK, "Còn 23 giờ ở bước này")
+		act.expect(duty, http.StatusOK, "Còn 2 ngày làm việc ở bước này")
 	}
 }
 

@@ -72,7 +72,7 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	p.followFigures("chi", week, 5)
 	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
 	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,
-		"Delay charged to: Field (Surveyors) 100%")
+		"Delay charged to: Field (Surveyors) 32 h")
 
 	// The row and its list stay once the case has ended.
 	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
