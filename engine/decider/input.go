@@ -2,9 +2,6 @@ package decider
 
 import (
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -440,9 +437,6 @@ func (d *decider) checkExtensionDates(trans *procedure.Transition) (refused erro
 // character takes four bytes in UTF-8.
 const maxTextBytes = procedure.MaxLength * utf8.UTFMax
 
-// personalNumberDigits is the length of a personal identification number (Luật Căn cước 2023, art. 12).
-const personalNumberDigits = 12
-
 // parseInput converts an input to a value of field f, and reports whether the input is valid. If f is personal data,
 // the result holds only the input's Commitment (a salted hash), so that the value itself stays out of the journal.
 func parseInput(f *procedure.Field, in *journal.Input) (journal.FieldValue, bool) {
@@ -469,53 +463,10 @@ func isFeePaid(field *procedure.Field) bool {
 
 // parseValue parses text as a value of field's type, and reports whether the text is valid.
 func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
-	value := procedure.Value{Type: field.Type}
 	// No type has an empty value: a field without a value is left out of the command. Invalid UTF-8 could not be read
 	// back from the journal.
 	if text == "" || len(text) > maxTextBytes || !utf8.ValidString(text) {
 		return procedure.Value{}, false
 	}
-
-	ok := true
-	switch field.Type {
-	case procedure.Integer, procedure.Money:
-		n, err := strconv.ParseInt(text, 10, 64)
-		if err != nil {
-			return procedure.Value{}, false
-		}
-		value.Int = n
-		// Accept only the canonical form of a number, so refuse "+1" and "01". An audit's replay does not depend on
-		// this check, because it parses the normalised text from FieldValue.Input.
-		isCanonical := strconv.FormatInt(n, 10) == text
-		isNegativeFee := n < 0 && isFeePaid(field)
-		ok = isCanonical && !isNegativeFee
-	case procedure.Decimal:
-		value.Text, ok = procedure.ParseDecimal(text)
-	case procedure.PersonalNumber:
-		value.Text = text
-		ok = len(text) == personalNumberDigits && strings.Trim(text, "0123456789") == ""
-	case procedure.Boolean:
-		ok = text == "true" || text == "false"
-		if text == "true" {
-			value.Int = 1
-		}
-	case procedure.Date:
-		value.Text = text
-		_, ok = calendar.ParseDate(text)
-	case procedure.Instant:
-		at, err := time.Parse(time.RFC3339Nano, text)
-		if err != nil {
-			return procedure.Value{}, false
-		}
-		value.Time = calendar.Truncate(at)
-	case procedure.Enum:
-		value.Text = text
-		ok = slices.Contains(field.Values, text)
-	default:
-		value.Text = text
-	}
-	if !ok {
-		return procedure.Value{}, false
-	}
-	return value, true
+	return field.Parse(text)
 }

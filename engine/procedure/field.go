@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -73,29 +74,11 @@ const (
 // districts.
 const OtherDistrict = "other"
 
-// fieldTypes lists every Type, sorted.
-var fieldTypes = []Type{Boolean, Date, Decimal, District, Enum, Instant, Integer, Money, PersonalNumber, String}
-
 // Text returns a hint on how to write a value of the type, such as "true or false". It is empty for a String, which can
 // be any text, and for an Enum, whose values depend on the field.
 func (t Type) Text() i18n.Text {
-	switch t {
-	case Integer:
-		return i18n.T("a whole number, such as 12")
-	case Money:
-		return i18n.T("a whole amount without separators, such as 150000 (for cents, the procedure needs the type decimal)")
-	case Decimal:
-		return i18n.T("a number of at most 9 digits and 6 decimals, such as 1250.5")
-	case PersonalNumber:
-		return i18n.T("a personal number of 12 digits")
-	case District:
-		return i18n.T("the id of a district of the same province, or other")
-	case Boolean:
-		return i18n.T("true or false")
-	case Date:
-		return i18n.T("a date, such as 2026-12-24")
-	case Instant:
-		return i18n.T("a date and time, such as 2026-12-24T08:30")
+	if hint := typeTable[t].hint; hint != "" {
+		return i18n.T(hint)
 	}
 	return i18n.Text{}
 }
@@ -104,42 +87,15 @@ func (t Type) Text() i18n.Text {
 // 150000". Numbers and dates follow the conventions of the reader's language. [Type.Text] describes the
 // language-independent format instead.
 func (t Type) TypedText() i18n.Text {
-	switch t {
-	case Money:
-		return i18n.T("a whole amount, such as 150,000 or 150000")
-	case Decimal:
-		return i18n.T("a number with a point before its decimals, such as 1,250.5")
-	case Date:
-		return i18n.T("typed::a date, such as 2026-12-24")
+	if hint := typeTable[t].typedHint; hint != "" {
+		return i18n.T(hint)
 	}
 	return t.Text()
 }
 
 // Title returns the display name of the type, such as "whole number". For a String or an unknown type, it returns
 // "text".
-func (t Type) Title() i18n.Text {
-	switch t {
-	case Integer:
-		return i18n.T("whole number")
-	case Money:
-		return i18n.T("amount of money")
-	case Decimal:
-		return i18n.T("decimal number")
-	case PersonalNumber:
-		return i18n.T("personal number")
-	case District:
-		return i18n.T("type::district")
-	case Boolean:
-		return i18n.T("yes or no")
-	case Date:
-		return i18n.T("date")
-	case Instant:
-		return i18n.T("date and time")
-	case Enum:
-		return i18n.T("one of") // the caller appends the values
-	}
-	return i18n.T("text")
-}
+func (t Type) Title() i18n.Text { return i18n.T(cmp.Or(typeTable[t].title, typeTable[String].title)) }
 
 // Value holds the value of a case's field, in the form that conditions and time limits read. Type says which of the
 // other fields is used. The zero Value means that the case has no value for the field. Values can be compared with ==.

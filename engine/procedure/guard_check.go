@@ -274,9 +274,8 @@ func (f Field) accepts(literal ref.Val) bool {
 		case Date:
 			_, err := time.Parse(time.DateOnly, string(value))
 			return err == nil
-		case String, PersonalNumber, District:
-			return true
 		}
+		return celType(f.Type) == types.StringType
 	}
 	return false
 }

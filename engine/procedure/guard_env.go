@@ -214,15 +214,8 @@ func dataField(name string, t Type) *types.FieldType {
 }
 
 func celType(t Type) *types.Type {
-	switch t {
-	case Integer, Money, Decimal:
-		return types.IntType
-	case Boolean:
-		return types.BoolType
-	case Instant:
-		return types.TimestampType
-	case String, Enum, Date, PersonalNumber, District:
-		return types.StringType
+	if info, ok := typeTable[t]; ok {
+		return info.cel
 	}
 	return types.DynType // an unknown type is reported elsewhere, as C04
 }
