@@ -601,7 +601,7 @@ func (d *env) requestableDocuments() (choices []Choice) {
 }
 
 // describeValue sets up the form field for a data value, by copying the title, type, choices and bounds from the
-// procedure's declaration. If onlyFuture is set, a date must instead be today or later, and a time must be after now.
+// procedure's declaration. If onlyFuture is set, a date must also be today or later, and a time must be after now.
 func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture bool, now time.Time) {
 	field.kind = valueField
 	field.Title = declared.Title
@@ -613,8 +613,12 @@ func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture 
 
 	switch {
 	case declared.Type == procedure.String: // the declared Min and Max limit the length, not the value
-	case declared.Type == procedure.Date && onlyFuture:
-		field.Min = d.cal.DateOf(now).String()
+	case declared.Type == procedure.Date:
+		field.Min = d.dateBound(declared.Min, now)
+		field.Max = d.dateBound(declared.Max, now)
+		if onlyFuture {
+			field.Min = max(field.Min, d.cal.DateOf(now).String()) // ISO dates sort as text
+		}
 	case declared.Type == procedure.Instant && onlyFuture:
 		field.Min = now.Add(calendar.Tick).Format(time.RFC3339Nano)
 	default:

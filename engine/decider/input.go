@@ -2,6 +2,7 @@ package decider
 
 import (
 	"slices"
+	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -164,7 +165,7 @@ func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 	if !ok {
 		return d.refuse(casefile.CodeNeeds, textIllTyped(field), in.Name)
 	}
-	if fieldErr := d.brokenLimit(field, in); !fieldErr.IsZero() {
+	if fieldErr := d.brokenLimit(field, in, draft.At); !fieldErr.IsZero() {
 		return d.refuse(casefile.CodeNeeds, textOutOfLimits(field, fieldErr), in.Name)
 	}
 
@@ -174,7 +175,7 @@ func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 
 // brokenLimit returns why an input violates a constraint of field, such as its maximum value or length, or the zero
 // Text if it does not. The input must already have the right type.
-func (d *env) brokenLimit(field *procedure.Field, in *journal.Input) i18n.Text {
+func (d *env) brokenLimit(field *procedure.Field, in *journal.Input, now time.Time) i18n.Text {
 	// Skip the check in two situations:
 	//
 	//   - The input has no text, as with personal data when an audit replays a command.
@@ -183,7 +184,27 @@ func (d *env) brokenLimit(field *procedure.Field, in *journal.Input) i18n.Text {
 	if in.Text == "" || d.cmd.Actor == journal.Parent {
 		return i18n.Text{}
 	}
-	return field.CheckLimits(in.Text)
+	if field.Type != procedure.Date {
+		return field.CheckLimits(in.Text)
+	}
+
+	date, _ := calendar.ParseDate(in.Text)
+	if first, ok := calendar.ParseDate(d.dateBound(field.Min, now)); ok && date < first {
+		return i18n.T("must not be before %s", d.cal.Zone().FormatDate(first))
+	}
+	if last, ok := calendar.ParseDate(d.dateBound(field.Max, now)); ok && date > last {
+		return i18n.T("must not be after %s", d.cal.Zone().FormatDate(last))
+	}
+	return i18n.Text{}
+}
+
+// dateBound returns bound, the Min or Max of a date field, with [procedure.Today] replaced by the district's date at
+// now. For example, at 17:30 UTC on 1 March 2026, today is "2026-03-02" in Viet Nam.
+func (d *env) dateBound(bound string, now time.Time) string {
+	if bound == procedure.Today {
+		return d.cal.DateOf(now).String()
+	}
+	return bound
 }
 
 // copyDocument adds doc, a document handed in with the command, to the entry e. It refuses a document that is unknown,

@@ -163,7 +163,7 @@ func (d *env) boundPromise(field *Field, now time.Time) {
 	switch due := d.dueBeforePromise(now); {
 	case due.IsZero():
 	case field.Type == procedure.Date:
-		field.Min = max(d.cal.DateOf(now), d.firstDateAfter(due)).String()
+		field.Min = max(field.Min, d.cal.DateOf(now).String(), d.firstDateAfter(due).String()) // ISO dates sort as text
 	case field.Type == procedure.Instant:
 		field.Min = calendar.Later(now, due).Add(calendar.Tick).Format(time.RFC3339Nano)
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -12,10 +13,12 @@ import (
 
 // Descriptions of valid values, which complete the message of error C04 after the word "expected".
 var (
-	wantBounded    = i18n.T("a field of type string, integer, money or decimal").String()
+	wantBounded    = i18n.T("a field of type string, integer, money, decimal or date").String()
 	wantLength     = i18n.T("a number of characters from 1 to 4000").String()
 	wantWholeBound = i18n.T("a whole number of at most 15 digits").String()
 	wantAboveMin   = i18n.T("a number no less than min").String()
+	wantDateBound  = i18n.T("a date such as 1900-01-01, or «today»").String()
+	wantAfterMin   = i18n.T("a date no earlier than min").String()
 	wantTextField  = i18n.T("a field of type string").String()
 	wantHelp       = i18n.T("a text that says in words what the pattern allows").String()
 	wantShort      = i18n.T("a pattern of at most 400 characters").String()
@@ -43,6 +46,11 @@ func (c *compiler) checkFieldInput(path string, field *Field) {
 	if isLess(field.Max, field.Min) {
 		c.addError("C04", path+".max", field.Max, wantAboveMin)
 	}
+	first, hasFirst := calendar.ParseDate(field.Min)
+	last, hasLast := calendar.ParseDate(field.Max)
+	if hasFirst && hasLast && last < first {
+		c.addError("C04", path+".max", field.Max, wantAfterMin)
+	}
 
 	if field.Pattern != "" {
 		c.checkPattern(path, field)
@@ -50,8 +58,8 @@ func (c *compiler) checkFieldInput(path string, field *Field) {
 }
 
 // checkBound validates bound, the text of a field's "min" or "max" key, and records error C04 if it does not suit
-// fieldType. For a number the bound limits the value, and for a string it limits the length. Other types cannot have
-// bounds. An empty bound means that the key is absent.
+// fieldType. For a number or a date the bound limits the value, and for a string it limits the length. Other types
+// cannot have bounds. An empty bound means that the key is absent.
 func (c *compiler) checkBound(path, bound string, fieldType Type) {
 	if bound == "" {
 		return
@@ -72,6 +80,10 @@ func (c *compiler) checkBound(path, bound string, fieldType Type) {
 	case Decimal:
 		if _, ok := ParseDecimal(bound); !ok {
 			c.addError("C04", path, bound, Decimal.Text().String())
+		}
+	case Date:
+		if _, isDate := calendar.ParseDate(bound); !isDate && bound != Today {
+			c.addError("C04", path, bound, wantDateBound)
 		}
 	default:
 		c.addError("C04", path, bound, wantBounded)

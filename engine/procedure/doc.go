@@ -44,7 +44,7 @@
 //	procedure = {"classes": [NAME], "clocks": {NAME: timer}, "confidential": true, "data": {NAME: field},
 //	             "documents": [NAME], "files": {DOCUMENT: files}, "language": INT, "loop_policy": {"at_most": INT},
 //	             "open": move, "procedure": NAME, "roles": [NAME], "states": {NAME: state}, "version": INT}
-//	field     = {"by": WORD, "max": NUMBER, "min": NUMBER, "pattern": REGEXP, "personal": true, "search": true,
+//	field     = {"by": WORD, "max": BOUND, "min": BOUND, "pattern": REGEXP, "personal": true, "search": true,
 //	             "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}
 //	timer     = {"deadline": false, "paused_in": [STATE], "starts": [STATE or EVENT], "stops": [STATE],
@@ -65,6 +65,7 @@
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
 //	guarded   = limit with "when": CEL and, from its timer, "due_at": "midnight" and "roll_forward": true
 //	limit     = {"cut": "HH:MM", "n": INT, "of": INT, "unit": UNIT} | {"until": FIELD} | {"rest": true}
+//	BOUND     = NUMBER | "YYYY-MM-DD" | "today"
 //	OFFICE    = ROLE | FIELD
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"
 //

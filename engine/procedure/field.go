@@ -22,7 +22,7 @@ type Field struct {
 	// Titles maps each of Values to its title. It is empty if the file gives no titles.
 	Titles map[string]i18n.Text
 	// Min and Max are inclusive bounds for a number, or for the length of a String in characters. Each is a number such
-	// as "-5" or "0.5", or "" for no bound.
+	// as "-5" or "0.5", or "" for no bound. The bounds of a Date are dates such as "1900-01-01", or [Today].
 	Min, Max string
 	// Pattern, if not empty, is a regular expression that the whole of a String must match. See [Field.CheckLimits].
 	Pattern string

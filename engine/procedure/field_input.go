@@ -13,6 +13,10 @@ import (
 // MaxLength is the maximum number of characters in the value of a [String] field.
 const MaxLength = 4000
 
+// Today, as the Min or Max of a [Date] field, stands for the date on which a value is entered, in the district's time
+// zone.
+const Today = "today"
+
 // fillers lists the valid non-empty values of [Field.By], sorted.
 var fillers = []string{ByApplicant, ByOffice, ByParent}
 
@@ -55,7 +59,7 @@ func (f *Field) Length() (least, most int) {
 
 // CheckLimits validates value against the field's Min, Max and Pattern. It returns a message such as "must be at least
 // 2", or the zero Text if value is valid. The message never includes the value. The caller must already have checked
-// that value is of the field's type.
+// that value is of the field's type. The bounds of a [Date] are not checked here, because they can depend on [Today].
 func (f *Field) CheckLimits(value string) i18n.Text {
 	if f.Type == String {
 		return f.checkText(value)

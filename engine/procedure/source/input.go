@@ -14,7 +14,7 @@ import (
 // Descriptions of valid values, which complete the message "expected ..." of an invalid-value error (C04). Each has the
 // form "Vietnamese | English".
 var (
-	wantBound   = i18n.T("a number, such as 12 or 0.5").String()
+	wantBound   = i18n.T("a number such as 12 or 0.5, a date such as 1900-01-01, or «today»").String()
 	wantSize    = i18n.T("a size such as «5 MB» or «500 KB»").String()
 	wantPattern = i18n.T("a regular expression in single quotes").String()
 )
@@ -22,6 +22,8 @@ var (
 var (
 	// plainNumber matches a decimal number that all YAML parsers read in the same way, such as 12, -3 or 0.5.
 	plainNumber = regexp.MustCompile(`^-?(?:0|[1-9]\d{0,17})(?:\.\d{1,18})?$`)
+	// plainDate matches the form of a date such as 1900-01-01. The date need not exist.
+	plainDate = regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
 	// sizeForm matches a file size such as "5 MB", and captures the number and the unit.
 	sizeForm = regexp.MustCompile(`^([1-9]\d{0,8}) ?(KB|MB)$`)
 )
@@ -32,10 +34,11 @@ func isBound(path string) bool {
 	return (key == "min" || key == "max") && parentPath(parentPath(path)) == "data"
 }
 
-// bound parses the minimum or maximum of a field, and returns the number as text. If the value is not a plain decimal
-// number, bound records an error and returns "".
+// bound parses the minimum or maximum of a field, and returns it as text. If the value is not a plain decimal number, a
+// date or "today", bound records an error and returns "".
 func (r *reader) bound(n *node, path string) string {
-	if n.kind == invalidNode || !plainNumber.MatchString(n.text) {
+	isWellFormed := plainNumber.MatchString(n.text) || plainDate.MatchString(n.text) || n.text == procedure.Today
+	if n.kind == invalidNode || !isWellFormed {
 		r.expected(n, path, wantBound)
 		return ""
 	}

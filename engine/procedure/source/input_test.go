@@ -25,6 +25,7 @@ data:
   depth: {type: decimal, min: -0.5, max: 120, by: applicant, title: Depth, help: In metres}
   plot: {type: string, max: 12, pattern: '[A-Z]{2}\d+|none', title: Plot, help: Such as AB12}
   protected: {type: boolean, by: office, title: Protected area}
+  dug: {type: date, min: "1900-01-01", max: today, title: Dug on}
 steps:
   check: {owner: officer, duty: Check, decides: true}
 `
@@ -117,6 +118,8 @@ func TestHelpAffectsTextsHashAndOtherFormKeysAffectRulesHash(t *testing.T) {
 		{"500 KB", "2 MB", true, false},
 		{"min: -0.5", "min: 0", true, false},
 		{"max: 12,", "max: 13,", true, false},
+		{"max: today", "max: 2030-01-01", true, false},
+		{`"1900-01-01"`, "1900-01-01", false, false},
 		{"|none", "", true, false},
 		{"by: applicant, ", "", true, false},
 		{"[xlsx, pdf]", "[pdf, xlsx]", false, false},
@@ -172,6 +175,13 @@ func TestInvalidFormKeysAreReported(t *testing.T) {
 		{"min: -0.5", "min: 121", "C04 data.depth.max"},
 		{"type: decimal", "type: integer", "C04 data.depth.min"},
 		{"by: office", "max: 1, by: office", "C04 data.protected.max"},
+		{"max: 120", "max: today", "C04 data.depth.max"},
+		{"decimal, min: -0.5, max: 120", "date, min: 1900-01-01, max: today", ""},
+		{"decimal, min: -0.5, max: 120", `date, min: today, max: "2030-12-31"`, ""},
+		{"decimal, min: -0.5, max: 120", "date, max: 2030", "C04 data.depth.max"},
+		{"decimal, min: -0.5, max: 120", "date, max: 2030-02-30", "C04 data.depth.max"},
+		{"decimal, min: -0.5, max: 120", "date, max: tomorrow", "C04 data.depth.max"},
+		{"decimal, min: -0.5, max: 120", "date, min: 2030-01-02, max: 2030-01-01", "C04 data.depth.max"},
 		{"max: 12,", "max: 4001,", "C04 data.plot.max"},
 		{"max: 120", "pattern: a", "C04 data.depth.pattern"},
 		{"|none", "(?i)", "C04 data.plot.pattern"},
@@ -182,7 +192,7 @@ func TestInvalidFormKeysAreReported(t *testing.T) {
 		{"by: applicant", "from_parent: true", "C01 data.depth.from_parent"},
 		{"by: office, ", "", "C70 data.protected"},
 		{"by: office", "by: applicant", ""},
-		{"online: true", "online: true\nneeds: [plan, depth, plot, protected]", "C70 needs"},
+		{"online: true", "online: true\nneeds: [plan, depth, plot, protected, dug]", "C70 needs"},
 	} {
 		if got := lint(edited(t, well, tc[0], tc[1])); got != tc[2] {
 			t.Errorf("%s: got %q, want %q", tc[1], got, tc[2])
@@ -304,5 +314,13 @@ func TestLintForUnissuedDocumentsExemptsTemplatesBuiltInDraftDocument(t *testing
 	file = edited(t, file, "documents:", "documents:\n  bill: Bill", "duty: Check", "duty: Check, needs: [bill]")
 	if got := lint(file); got != "C71 steps.check" {
 		t.Errorf("lint with a bill = %q; want C71 steps.check", got)
+	}
+}
+
+func TestRestOfTheTotalWithoutTotalIsNotSuggestedAsItsOwnRemedy(t *testing.T) {
+	_, _, diags := Procedure("p.yaml", []byte(edited(t, drilling, "30 days", "rest of the total")), nil)
+	got := formatDiagnostics(diags)
+	if strings.Count(got, "rest of the total") != 2 || !strings.Contains(got, "has no total to share") { // once in each language
+		t.Errorf("got %s, want one error that names the missing total", got)
 	}
 }
