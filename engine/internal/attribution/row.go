@@ -20,7 +20,7 @@ import (
 //   - the time spent on a delegated step after a unit head has taken it back from the other office.
 type Row struct {
 	// Step is the name of the state, or "" for time outside any step. Some steps have no fixed budget, but share
-	// whatever remains of the case's total time. They share one row too, which is named after the first of them.
+	// whatever remains of the case's total time. They share one row too, named after the step that took longest.
 	Step string
 	// Spans points into Breakdown.Spans. It is never empty.
 	Spans []*Span
@@ -97,7 +97,7 @@ func (a *Breakdown) addRows() {
 		key := keyOf(span, gapStart)
 		row := rows[key]
 		if row == nil {
-			row = &Row{Step: span.Step()}
+			row = &Row{}
 			rows[key] = row
 			a.Rows = append(a.Rows, row)
 		}
@@ -110,6 +110,26 @@ func (a *Breakdown) addRows() {
 			span.Visit.Row = row
 		}
 	}
+
+	for _, row := range a.Rows {
+		row.Step = row.longestStep()
+	}
+}
+
+// longestStep returns the step that used the most of r's time, over all its visits. The earlier step wins a tie.
+func (r *Row) longestStep() string {
+	used := map[string]time.Duration{}
+	for _, span := range r.Spans {
+		used[span.Step()] += span.Time
+	}
+
+	longest := r.Spans[0].Step()
+	for _, span := range r.Spans {
+		if used[span.Step()] > used[longest] {
+			longest = span.Step()
+		}
+	}
+	return longest
 }
 
 // RowOf returns the row in which the given span is totalled. The span must point into a.Spans. It returns nil for time
