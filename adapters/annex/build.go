@@ -26,6 +26,16 @@ type builder struct {
 	open, answered *questions
 }
 
+func newBuilder(report *Report, opts *Options) builder {
+	return builder{
+		report:   report,
+		opts:     opts,
+		names:    newNamer("-", opts.Catalogue.names()),
+		open:     newQuestions(),
+		answered: newQuestions(),
+	}
+}
+
 // build converts each table in the worksheet into a procedure, and returns the import report. The second argument lists
 // the source file's hidden sheets and rows, which the report shows as left out.
 //
@@ -43,13 +53,7 @@ func (w *Worksheet) build(ctx context.Context, hidden []omission, opts *Options)
 	report.Actors = structure.listActors()
 	report.Readings = structure.readings(len(w.Rows))
 
-	b := &builder{
-		report:   report,
-		opts:     opts,
-		names:    newNamer("-", opts.Catalogue.names()),
-		open:     newQuestions(),
-		answered: newQuestions(),
-	}
+	b := newBuilder(report, opts)
 	for _, part := range hidden {
 		b.leaveOut(part.line, part.why)
 	}

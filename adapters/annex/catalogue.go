@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -35,20 +36,22 @@ type published struct {
 	table *table
 }
 
-// LoadCatalogue loads the published procedures that an import may amend, for use as Options.Catalogue. It takes a list
-// of all published versions, and a function that fetches one version, such as the Procedure method of an engine client.
-// It returns the first error from that function.
+// LoadCatalogue loads the published procedures that an import may amend, for use as Options.Catalogue. listed has all
+// published versions, and find fetches one of them, as the Procedure method of an engine client does. from is the date
+// on which the import takes effect, or today if that is later. LoadCatalogue returns the first error from find.
 //
-// Only the highest official version of each procedure is loaded, because amendments are based on it. A version is
-// official if one of these holds:
+// One version of each procedure is loaded, on which amendments are based: the highest official version that does not
+// start after from. For example, a fee that changes in May must not bring forward a limit that is scheduled for July.
+// A version is official if one of these holds:
 //
 //   - A district runs it, or is scheduled to.
 //   - It cites a legal decision, and has not been withdrawn.
 //
-// If no version is official, the highest version is loaded.
+// If all official versions start later, the highest of them is loaded. If none is official, the highest version is.
 func LoadCatalogue(
 	ctx context.Context,
 	listed view.Catalogue,
+	from calendar.Date,
 	find func(ctx context.Context, name string, version int) (view.Procedure, error),
 ) (Catalogue, error) {
 	versionsOf := map[string][]view.CatalogueVersion{}
@@ -60,23 +63,12 @@ func LoadCatalogue(
 	for _, name := range slices.Sorted(maps.Keys(versionsOf)) {
 		versions := versionsOf[name]
 
-		// An amendment must not inherit from a later version that was withdrawn or was only a draft. A version that
-		// cites a decision is official even if no district runs it, as can happen with a provincial procedure.
-		last := versions[len(versions)-1]
-		base := last
-		for _, v := range versions {
-			hasEffectiveDecision := v.Decision != "" && !v.IsWithdrawn
-			if v.IsAdopted || hasEffectiveDecision {
-				base = v
-			}
-		}
-
-		doc, err := find(ctx, name, base.Version)
+		base, file, err := baseVersion(ctx, versions, from, find)
 		if err != nil {
 			return Catalogue{}, err
 		}
 		// An amendment gets the highest version number plus one, even if it is based on an earlier version.
-		added := catalogue.add(doc.File, last.Version+1, base.IsAdopted)
+		added := catalogue.add(file, versions[len(versions)-1].Version+1, base.IsAdopted)
 		added.isWithdrawn = base.IsWithdrawn
 		// Record the earlier decisions, so that an import can detect that its annex has been superseded.
 		for _, v := range versions {
@@ -86,6 +78,54 @@ func LoadCatalogue(
 		}
 	}
 	return catalogue, nil
+}
+
+// baseVersion chooses the version that an import amends, as [LoadCatalogue] describes, and returns it with its file.
+// versions must be in ascending order.
+func baseVersion(
+	ctx context.Context,
+	versions []view.CatalogueVersion,
+	from calendar.Date,
+	find func(ctx context.Context, name string, version int) (view.Procedure, error),
+) (base view.CatalogueVersion, file []byte, err error) {
+	// An amendment must not inherit from a later version that was withdrawn or was only a draft. A version that cites
+	// a decision is official even if no district runs it, as can happen with a provincial procedure.
+	candidates := filter(versions, func(v view.CatalogueVersion) bool {
+		return v.IsAdopted || (v.Decision != "" && !v.IsWithdrawn)
+	})
+	if len(candidates) == 0 {
+		candidates = versions[len(versions)-1:]
+	}
+
+	for i, v := range slices.Backward(candidates) {
+		doc, err := find(ctx, v.Procedure, v.Version)
+		if err != nil {
+			return view.CatalogueVersion{}, nil, err
+		}
+		if hasStarted(v, candidates[:i], doc.File, from) {
+			return v, doc.File, nil
+		}
+		if file == nil {
+			base = v
+			file = doc.File
+		}
+	}
+	return base, file, nil
+}
+
+// hasStarted reports whether version v, whose procedure file is file, starts no later than date. lower lists the
+// procedure's lower versions.
+func hasStarted(v view.CatalogueVersion, lower []view.CatalogueVersion, file []byte, date calendar.Date) bool {
+	isRunning := func(v view.CatalogueVersion) bool { return len(v.Districts) > 0 }
+	switch {
+	case isRunning(v):
+		return true
+	case len(v.UnderWay) > 0:
+		return slices.ContainsFunc(v.UnderWay, func(a view.Adoption) bool { return a.From <= date })
+	case v.IsAdopted && slices.ContainsFunc(lower, isRunning): // it was scheduled, but a higher version took its place
+		return false
+	}
+	return source.ReadHeading(file).From <= date
 }
 
 // add parses a published procedure file and adds it to the catalogue. The second argument is the procedure's first free

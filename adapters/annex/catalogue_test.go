@@ -2,14 +2,18 @@ package annex
 
 import (
 	"bytes"
+	"context"
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func TestLoadCatalogueGivesImportTheProceduresPublishedInEngineStore(t *testing.T) {
@@ -35,7 +39,7 @@ func TestLoadCatalogueGivesImportTheProceduresPublishedInEngineStore(t *testing.
 		if err != nil {
 			t.Fatal(err)
 		}
-		catalogue, err := LoadCatalogue(ctx, listed, eng.Operator().Procedure)
+		catalogue, err := LoadCatalogue(ctx, listed, 0, eng.Operator().Procedure)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,5 +81,45 @@ func TestLoadCatalogueGivesImportTheProceduresPublishedInEngineStore(t *testing.
 	older := read(goats, decision)
 	if len(older.Lost) != 1 || !strings.Contains(older.Lost[0], "later decision 9/QĐ-UBND") {
 		t.Errorf("the older annex loses %q", older.Lost)
+	}
+}
+
+func TestImportAmendsVersionThatHasStartedByItsDate(t *testing.T) {
+	may, july := calendar.DateOf(2026, 5, 5), calendar.DateOf(2026, 7, 1)
+	type versions = []view.CatalogueVersion
+	var (
+		running   = view.CatalogueVersion{IsAdopted: true, Districts: []string{"ward"}}
+		scheduled = view.CatalogueVersion{IsAdopted: true, UnderWay: []view.Adoption{{From: july}}}
+		replaced  = view.CatalogueVersion{IsAdopted: true}
+		dated     = view.CatalogueVersion{Decision: "9/QĐ-UBND"} // not adopted; its file says July
+	)
+	for name, test := range map[string]struct {
+		versions versions
+		from     calendar.Date
+		want     int
+	}{
+		"before the schedule": {versions{running, scheduled}, may, 1},
+		"on its day":          {versions{running, scheduled}, july, 2},
+		"no other":            {versions{scheduled}, may, 1},
+		"replaced schedule":   {versions{running, replaced, scheduled}, may, 1},
+		"before its own date": {versions{running, dated}, may, 1},
+		"on its own date":     {versions{running, dated}, july, 2},
+	} {
+		for i := range test.versions {
+			test.versions[i].Version = i + 1
+		}
+		find := func(_ context.Context, _ string, version int) (view.Procedure, error) {
+			file := fmt.Sprintf("language: 1\nprocedure: well\ntitle: Well\nversion: %d\n", version)
+			if test.versions[version-1].Decision != "" {
+				file += "legal: {from: '2026-07-01'}\n"
+			}
+			return view.Procedure{File: []byte(file)}, nil
+		}
+
+		catalogue, err := LoadCatalogue(t.Context(), view.Catalogue{Procedures: test.versions}, test.from, find)
+		must(t, err)
+		if got := catalogue.procedures[0]; got.Version != test.want || got.next != len(test.versions)+1 {
+			t.Errorf("%s: version %d amends version %d, want it to amend %d", name, got.next, got.Version, test.want)
+		}
 	}
 }

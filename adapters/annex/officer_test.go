@@ -228,7 +228,7 @@ func catalogueOf(t *testing.T, p annex.Procedure) annex.Catalogue {
 		{VersionRef: view.VersionRef{Procedure: p.Name, Version: 1}, IsAdopted: true},
 	}}
 	find := func(context.Context, string, int) (view.Procedure, error) { return view.Procedure{File: p.Text}, nil }
-	catalogue, err := annex.LoadCatalogue(t.Context(), listed, find)
+	catalogue, err := annex.LoadCatalogue(t.Context(), listed, 0, find)
 	must(t, err)
 	return catalogue
 }

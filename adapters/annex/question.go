@@ -21,6 +21,9 @@ type Question struct {
 	Lines []int `json:"lines"`
 	// Text is the question, in the language of the report.
 	Text string `json:"text"`
+	// Answer is set only for a catalogue sheet. It is the time limit or code that the worksheet holds for the rows: the
+	// importer's proposal, or what the user wrote. It may be "".
+	Answer string `json:"-"`
 	// Rows lists the rows in question, as indexes into Worksheet.Rows.
 	Rows []int `json:"-"`
 	// Procedures lists the affected procedures, as indexes into Report.Procedures.
@@ -37,6 +40,7 @@ const (
 	QuestionWait    = "wait"    // a waiting period may really be an office's work
 	QuestionDecides = "decides" // it is unclear which step signs the result, or the steps seem out of order
 	QuestionAmends  = "amends"  // it is unclear whether the table amends a published procedure
+	QuestionCode    = "code"    // a row of a catalogue sheet has no valid national code
 )
 
 // question asks the user about one row that the importer may have misunderstood. Questions of the same kind about the
@@ -46,8 +50,9 @@ type question struct {
 	row  *entry
 	// words identifies the subject, so that duplicate questions can be merged. It is usually the text that caused the
 	// question, in lower case.
-	words string
-	text  i18n.Text
+	words  string
+	text   i18n.Text
+	answer string // see Question.Answer
 	// isAnswered is true if the user has already accepted or corrected the row.
 	isAnswered bool
 }
@@ -429,7 +434,8 @@ func (q *questions) add(found question, procedure int, lang i18n.Lang) {
 	if !isAsked {
 		position = len(q.list)
 		q.positions[key] = position
-		q.list = append(q.list, Question{Code: found.code, Lines: []int{}, Text: found.text.In(lang)})
+		added := Question{Code: found.code, Lines: []int{}, Text: found.text.In(lang), Answer: found.answer}
+		q.list = append(q.list, added)
 	}
 
 	question := &q.list[position]

@@ -25,6 +25,7 @@ type Report struct {
 	// WorksheetFile is the path of the worksheet. Save sets it.
 	WorksheetFile string `json:"worksheet"`
 	// Procedures lists the procedures that compile, including those that are withheld because of an open question.
+	// A row of a catalogue sheet whose time limit or code is in question is listed too, without a Name or Text.
 	Procedures []Procedure `json:"procedures"`
 	// Actors lists each distinct text that names who performs a step.
 	Actors []Actor `json:"actors"`
@@ -35,10 +36,11 @@ type Report struct {
 	// IgnoredColumns lists the headings of the columns in a catalogue sheet that were not imported.
 	IgnoredColumns []string `json:"ignored_columns,omitempty"`
 
-	// Worksheet holds the imported rows, with their guessed meanings and open questions. It is nil for a catalogue
-	// sheet.
+	// IsList reports that the file is a catalogue sheet, or the worksheet of one.
+	IsList bool `json:"-"`
+	// Worksheet holds the imported rows, with their guessed meanings and open questions.
 	Worksheet *Worksheet `json:"-"`
-	// Readings[i] describes how Worksheet.Rows[i] was interpreted.
+	// Readings[i] describes how Worksheet.Rows[i] was interpreted. It is nil for a catalogue sheet.
 	Readings []Reading `json:"-"`
 	// Answered lists the questions that the user has already answered.
 	Answered []Question `json:"-"`
@@ -194,15 +196,16 @@ func (r *Report) Withheld() (count int) {
 }
 
 // Save writes each imported procedure to a YAML file in the folder. It skips procedures that have an open question
-// (IsWithheld) or no Text. It also writes the report's Worksheet, if there is one, to the given path. That path
-// defaults to worksheet.xlsx in the folder. Save creates missing folders, and records the paths in the report.
+// (IsWithheld) or no Text. It also writes the report's Worksheet to the path worksheet, which defaults to
+// worksheet.xlsx in the folder. For a catalogue sheet, the default applies only if there is something to answer in the
+// worksheet. Save creates missing folders, and records the paths in the report.
 //
 // Save never overwrites a file. If a path already holds different content, Save writes nothing and returns an error. As
 // an exception, if the worksheet's path holds the very file that was imported, Save leaves that file alone and carries
 // on. If a write fails, the files that were already written remain.
 func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 	var files []outputFile
-	if r.Worksheet != nil {
+	if !r.IsList || worksheet != "" || r.Worksheet.hasQuestions() {
 		r.WorksheetFile = cmp.Or(worksheet, filepath.Join(folder, "worksheet.xlsx"))
 		sheet, err := r.Worksheet.File(r.WorksheetFile, lang)
 		if err != nil {
@@ -356,7 +359,8 @@ func (out *reportPrinter) procedure(p *Procedure) {
 
 	switch {
 	case p.IsWithheld:
-		out.tr("line %d: the procedure %s is held back until you answer the questions about it", p.Line, p.Name)
+		name := cmp.Or(p.Name, "«"+shorten(p.Title, 120)+"»")
+		out.tr("line %d: the procedure %s is held back until you answer the questions about it", p.Line, name)
 		return // omit the details, because the user's answers may still change them
 	case p.IsUnchanged:
 		out.tr("line %d: %s is unchanged", p.Line, p.Name)
@@ -404,6 +408,9 @@ func (out *reportPrinter) question(question Question) {
 	} else {
 		out.tr("  line %s: %s", shorten(strings.Join(lines, ", "), 60), question.Text)
 	}
+	if question.Code == QuestionTime && question.Answer != "" {
+		out.tr("    Proposed limit: %s", shorten(question.Answer, 120))
+	}
 }
 
 // summary appends the closing lines of the report: the number of procedures with each outcome, and instructions for
@@ -421,13 +428,15 @@ func (out *reportPrinter) summary(r *Report) {
 	}
 
 	out.paragraph("Written: %d. Unchanged: %d. Held back: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
-	if r.Worksheet == nil {
+	switch {
+	case r.IsList && !r.Worksheet.hasQuestions():
 		out.tr("Line numbers refer to rows of the sheet. To correct a row, change it in the sheet and import the sheet again.")
 		return
-	}
-	if r.Withheld() > 0 {
+	case r.IsList:
+		out.tr("Answer the questions in %s: fill in any missing code, correct the column «Proposed limit», and put x in the column «checked» of each row that you have answered. Then import that file.", r.WorksheetFile)
+	case r.Withheld() > 0:
 		out.tr("Answer the questions in %s: correct each row that has a question, or put x in its column «checked». Then import that file.", r.WorksheetFile)
-	} else {
+	default:
 		out.tr("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
 	}
 	if len(r.flags) > 0 {

@@ -14,6 +14,7 @@ const (
 	codeColumn = iota
 	titleColumn
 	limitColumn
+	answerColumn // the column that a worksheet adds, for the time limit to import
 	feeColumn
 	sectorColumn
 	decisionColumn
@@ -28,6 +29,7 @@ var headingStarts = [][]string{
 	codeColumn:      {"ma tthc", "ma thu tuc", "ma so", "ma ho so", "so ho so", "code", "national code"},
 	titleColumn:     {"ten thu tuc", "ten tthc", "title"},
 	limitColumn:     {"thoi han", "thoi gian giai quyet", "thoi gian thuc hien", "time limit"},
+	answerColumn:    {"de xuat thoi han", "proposed limit"},
 	feeColumn:       {"phi", "le phi", "muc phi", "fee", "fees"},
 	sectorColumn:    {"linh vuc", "sector"},
 	decisionColumn:  {"quyet dinh", "decision"},
@@ -131,6 +133,7 @@ func joinHeadings(upper, lower []string) (headings []string) {
 // listTable describes the columns of one table in a list of procedures. A list may consist of several tables with
 // different columns.
 type listTable struct {
+	line       int // the line of the headings
 	headings   []string
 	columns    []int // the index in headings for each kind of column, such as feeColumn, or -1
 	repealLine int   // the line of the headings if they mark the procedures as repealed, or 0
@@ -140,7 +143,7 @@ type listTable struct {
 // newListTable parses the heading row of a table in a list of procedures. If required columns are missing or
 // duplicated, the result's diagnostic field says so.
 func newListTable(r officefile.Row) *listTable {
-	table := &listTable{columns: columnsOf(r.Cells)}
+	table := &listTable{line: r.Line, columns: columnsOf(r.Cells)}
 	for _, cell := range r.Cells {
 		table.headings = append(table.headings, shorten(cleanCell(cell), 120))
 	}
@@ -163,6 +166,9 @@ func newListTable(r officefile.Row) *listTable {
 	}
 	return table
 }
+
+// heading returns the heading of a kind of column, such as feeColumn, or "" if the table has no such column.
+func (t *listTable) heading(column int) string { return row{cells: t.headings}.cell(t.columns[column]) }
 
 // checkDistinctColumns returns an error if the table has two columns of codes, titles, time limits or fees. Such a
 // table often shows old and new values side by side, so using the first column could import an obsolete value.

@@ -26,7 +26,7 @@ func readList(t *testing.T, content string, opts Options) *Report {
 	opts.Lang = i18n.EN
 	report, err := Read(t.Context(), []byte(content), opts)
 	must(t, err)
-	if report.Worksheet != nil {
+	if !report.IsList {
 		t.Fatalf("the list was read as an annex:\n%s", content)
 	}
 	return report
@@ -38,7 +38,9 @@ func wantRows(t *testing.T, report *Report, titles string, leftOut ...string) {
 	t.Helper()
 	var imported, reported []string
 	for _, p := range report.Procedures {
-		imported = append(imported, p.Title)
+		if !p.IsWithheld {
+			imported = append(imported, p.Title)
+		}
 	}
 	for _, left := range report.LeftOut {
 		reported = append(reported, fmt.Sprintf("%d: %s", left.Line, left.Why))
@@ -84,8 +86,8 @@ Khoan giếng (1.900007, 1.900008);3 ngày làm việc;Không
 Xây bể;3 ngày làm việc;Không
 Xây kè
 `, Options{Division: "Phòng Kinh tế"})
-	wantRows(t, report, "Đào giếng, Lấp giếng, Nạo vét giếng",
-		"5: the row has several national codes", "6: the row has no national code", "7: the row has no national code")
+	wantRows(t, report, "Đào giếng, Lấp giếng, Nạo vét giếng", "5: the row has several national codes")
+	newRegistry(t).wantQuestions(report, "code code")
 	wantParts(t, allTexts(report), "code: [1.900004]", "code: [1.900005]", "code: [1.900006]")
 }
 
@@ -235,8 +237,40 @@ func TestProcedureListWithColumnHeadingsSpanningTwoRowsIsImported(t *testing.T) 
 func TestFileWithProcedureListFollowedByStepTableIsImportedFromStepTable(t *testing.T) {
 	report, err := Read(t.Context(), []byte(printedHeading+digRow+"\n"+goats), Options{Lang: i18n.EN})
 	must(t, err)
-	if report.Worksheet == nil {
+	if report.IsList {
 		t.Fatal("the annex was read as a list")
 	}
 	wantParts(t, allTexts(report), "Kiểm đếm đàn dê")
+}
+
+func TestCaptionThatNamesBothLevelsCountsForBoth(t *testing.T) {
+	for caption, want := range map[string]string{
+		"THỦ TỤC DÙNG CHUNG (CẤP TỈNH, XÃ)": "commune province",
+		"THỦ TỤC DÙNG CHUNG (TỈNH/XÃ)":      "commune province",
+		"Cấp xã và tỉnh (02 thủ tục)":       "commune province",
+		"CẤP TỈNH, HUYỆN, XÃ":               "commune province",
+		"CẤP THÀNH PHỐ VÀ CẤP XÃ":           "commune province",
+		"CẤP XÃ, TỈNH NGHỆ AN":              "commune",
+		"CẤP TỈNH - XÃ HỘI, AN TOÀN BỨC XẠ": "province",
+	} {
+		var got []string
+		for _, level := range []string{commune, province} {
+			list := printedHeading + "A;CẤP TỈNH\nB;" + caption + "\n" + digRow
+			if len(readList(t, list, Options{Level: level}).Procedures) == 1 {
+				got = append(got, level)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s counts for %q, want %q", caption, got, want)
+		}
+	}
+}
+
+func TestGeneralNameOfDivisionIsRefusedOnceAsDefaultAndIgnoredInCell(t *testing.T) {
+	list := printedHeading + strings.ReplaceAll(digRow+fillRow, "Phòng Kinh tế", "Phòng chuyên môn")
+	_, err := Read(t.Context(), []byte(list), Options{Division: "Phòng chuyên môn"})
+	if !strings.HasPrefix(fmt.Sprint(err), "«Phòng chuyên môn» is too general") {
+		t.Errorf("got %v, want an error about the general name", err)
+	}
+	wantRows(t, readList(t, list, Options{Division: "Văn phòng"}), "Đào giếng, Lấp giếng")
 }

@@ -46,6 +46,9 @@ func checkSheet(t *testing.T, content []byte) *Report {
 	}
 	must(t, err)
 	for _, p := range report.Procedures {
+		if p.IsWithheld {
+			continue
+		}
 		must(t, lint(p.Text))
 		_, _, diags := source.Lint("", p.Text, nil)
 		for _, diag := range diags {
@@ -59,7 +62,7 @@ func checkSheet(t *testing.T, content []byte) *Report {
 	again, err := Read(t.Context(), content, opts)
 	must(t, err)
 	for _, p := range again.Procedures {
-		if !p.IsUnchanged || p.Note != "" {
+		if !p.IsWithheld && (!p.IsUnchanged || p.Note != "") {
 			t.Fatalf("row %d changes again: %s\n%s", p.Line, p.Note, p.Text)
 		}
 	}
@@ -73,10 +76,11 @@ func FuzzCatalogueSheet(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rows string) { checkSheet(t, []byte(listHeading+rows)) })
 }
 
-func TestSampleCatalogueSheetImports82ProceduresAndLeavesOut218Rows(t *testing.T) {
+func TestSampleCatalogueSheetImports82ProceduresAndAsksAbout24Rows(t *testing.T) {
 	content, err := os.ReadFile(testenv.Shared(t, "definitions/province/catalogue.csv"))
 	must(t, err)
-	if report := checkSheet(t, content); len(report.Procedures) != 82 || len(report.LeftOut) != 218 {
+	report := checkSheet(t, content)
+	if len(report.Procedures) != 82+24 || report.Withheld() != 24 || len(report.LeftOut) != 194 {
 		t.Error(report.Text(i18n.EN))
 	}
 }
@@ -89,16 +93,12 @@ func TestCatalogueSheetIsFoundBelowTitleInWorkbook(t *testing.T) {
 
 func TestInvalidCatalogueSheetRowIsSkippedAndReportedWithRowNumberAndReason(t *testing.T) {
 	for row, want := range map[string]string{
-		"1.00008;A;;;Phòng Kinh tế;1 ngày":                 "all its digits",
-		"1.900077;A;;;Phòng Kinh tế;1 ngày":                "row 2 describes",
-		"1.000001;;;;Phòng Kinh tế;1 ngày":                 "title is missing",
-		"1.000001;A;;;;1 ngày":                             "does not name the division",
-		"1.000001;A;;;Phòng Tư pháp;1 ngày":                "no unit «Phòng Tư pháp»",
-		"1.000001;A;;;Phòng Kinh tế;":                      "limit is missing",
-		"1.000001;A;;;Phòng Kinh tế;1":                     "«1» is not",
-		"1.000001;A;;;Phòng Kinh tế;\"3 ngày; 5 ngày\"":    "«3 ngày; 5 ngày» is not",
-		"1.000001;A;;;Phòng Kinh tế;1 ngày (trước 15 giờ)": "(trước 15 giờ)» is not",
-		"1.000001;A;;;Phòng Kinh tế;1 ngày;70;000;Đơn":     "more cells",
+		"1.900077;A;;;Phòng Kinh tế;1 ngày":            "row 2 describes",
+		"1.000001;;;;Phòng Kinh tế;1 ngày":             "title is missing",
+		"1.000001;A;;;;1 ngày":                         "does not name the division",
+		"1.000001;A;;;Phòng Tư pháp;1 ngày":            "no unit «Phòng Tư pháp»",
+		"1.000001;A;;;Phòng Kinh tế;":                  "limit is missing",
+		"1.000001;A;;;Phòng Kinh tế;1 ngày;70;000;Đơn": "more cells",
 	} {
 		standard := Catalogue{divisions: []view.Choice{{Value: "economy", Title: "Phòng Kinh tế, Hạ tầng và Đô thị"}}}
 		report, err := Read(t.Context(), []byte(listHeading+goatsRow+row), Options{Lang: i18n.EN, Catalogue: standard})
@@ -167,7 +167,7 @@ func TestSheetRowAmendsProcedureCompletelyOrNotAtAll(t *testing.T) {
 	for old, bad := range map[string]string{"9 Ngày làm việc": "7", "Phòng Kinh tế": "Phòng Tư pháp"} {
 		report, err := Read(t.Context(), []byte(listHeading+r.changed(goatsRow, old, bad, "20.000", "30.000")), opts)
 		must(t, err)
-		if len(report.Procedures) > 0 || len(report.LeftOut) != 1 {
+		if len(allTexts(report)) > 0 || len(report.LeftOut)+report.Withheld() != 1 {
 			t.Errorf("%s gives\n%s", bad, report.Text(i18n.EN))
 		}
 	}

@@ -13,6 +13,8 @@ import (
 // Worksheet is an editable copy of an annex (a document with tables of procedure steps). It holds the original cells,
 // together with the importer's guess at what each row and column means. The user corrects wrong guesses in the
 // worksheet, and then imports the worksheet instead of the annex.
+//
+// The worksheet of a catalogue sheet has only rows of [KindHeading] and [KindProcedure].
 type Worksheet struct {
 	// Rows begins with the [KindActor] rows, which give the office and role of each party that performs a step. The
 	// rows of the annex follow. Directly below each table heading is a [KindColumns] row, which says what each column
@@ -39,6 +41,7 @@ type Row struct {
 	//   - In an actor row, it is where the actor works. "" means the office that runs the procedure.
 	//   - In a step, it overrides the actor's office.
 	//   - In a title, it is the office that runs a provincial procedure.
+	//   - In a row of a catalogue sheet, it is the level of government: "commune" or "province".
 	At string
 	// Owner is a role within the office. An actor row sets it, and a step can override it. For a waiting period, it
 	// instead says what the case waits for: "applicant" or "date".
@@ -73,10 +76,11 @@ const (
 	KindNote        Kind = "note"        // any other text
 	KindColumns     Kind = "columns"     // gives the meaning of each column of the heading above it
 	KindActor       Kind = "actor"       // maps a text that names who acts to an office and a role
+	KindProcedure   Kind = "procedure"   // a row of a catalogue sheet
 )
 
-// Kinds lists the kinds that a row from the imported document can have. It omits [KindColumns] and [KindActor], whose
-// rows the importer adds.
+// Kinds lists the kinds that a row from an annex can have. It omits [KindColumns] and [KindActor], whose rows the
+// importer adds.
 var Kinds = []Kind{KindTitle, KindHeading, KindPhase, KindStep, KindAlternative, KindWait, KindTotal, KindNote}
 
 // Values for the cells in a row of [KindColumns]. They say what each column of a table contains: the step's number, its
@@ -149,11 +153,18 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 		return nil, officefile.ErrLarge
 	}
 
+	hasKind := func(kind Kind) bool {
+		return slices.ContainsFunc(records, func(record []string) bool {
+			return len(record) > kindColumn && Kind(record[kindColumn]) == kind
+		})
+	}
+	isOfList := hasKind(KindProcedure) && !hasKind(KindStep)
+
 	sheet := &Worksheet{}
 	stepRow := 0     // the spreadsheet row of the current procedure's most recent step
 	decidingRow := 0 // the spreadsheet row of the current procedure's deciding step
 	for i := 1; i < len(records); i++ {
-		parser := newRowParser(records[i], i+1)
+		parser := newRowParser(records[i], i+1, isOfList)
 		parsed := parser.row()
 
 		if parsed.Kind == KindStep {
@@ -189,18 +200,34 @@ type rowParser struct {
 	marks  []string // the leading cells, one for each of markColumns
 	cells  []string // the remaining cells, without trailing empty cells
 	err    error    // describes the first invalid cell, or is nil
+
+	isOfList bool // the worksheet is that of a catalogue sheet
 }
 
-func newRowParser(record []string, number int) *rowParser {
+func newRowParser(record []string, number int, isOfList bool) *rowParser {
 	texts := make([]string, len(markColumns))
 	for column, text := range record[:min(len(record), len(markColumns)+maxColumns)] {
-		if column < len(markColumns) {
+		switch {
+		case column < len(markColumns):
 			texts[column] = cleanCell(text)
-		} else {
+		case isOfList: // keep the whole cell with its lines, because each line may name a document
+			texts = append(texts, strings.TrimSpace(unguardLines(text)))
+		default:
 			texts = append(texts, cleanCell(text))
 		}
 	}
-	return &rowParser{number: number, marks: texts[:len(markColumns)], cells: trimCells(texts[len(markColumns):])}
+
+	marks, cells := texts[:len(markColumns)], texts[len(markColumns):]
+	return &rowParser{number: number, marks: marks, cells: trimCells(cells), isOfList: isOfList}
+}
+
+// unguardLines removes from each line of cell the apostrophes that [formulaGuard] matches.
+func unguardLines(cell string) string {
+	var text strings.Builder
+	for line := range strings.Lines(cell) {
+		text.WriteString(formulaGuard().ReplaceAllString(line, "$1$2"))
+	}
+	return text.String()
 }
 
 // trimCells returns cells without its trailing empty strings.
@@ -226,7 +253,8 @@ func (p *rowParser) row() Row {
 	}
 
 	isAdded := parsed.Kind == KindColumns || parsed.Kind == KindActor
-	if parsed.Kind != "" && !isAdded && !slices.Contains(Kinds, parsed.Kind) {
+	isListed := p.isOfList && parsed.Kind == KindProcedure
+	if parsed.Kind != "" && !isAdded && !isListed && !slices.Contains(Kinds, parsed.Kind) {
 		p.refuse("kind", i18n.T("«%s» is not a kind of row; choose another, or leave the cell empty", p.excerpt("kind")))
 	}
 	if parsed.At != "" && !isName(parsed.At) {

@@ -76,6 +76,13 @@ func (w *Worksheet) markLayout(translate func(glossary, string) string) []render
 		"checked":  {Width: 9, Choices: []string{tick}},
 		"question": {Width: 32},
 	}
+	if w.isOfList() { // hide the marks that only describe steps
+		for _, name := range []string{"kind", "at", "owner", "decides", "issues"} {
+			layouts[name] = render.TextColumn{Width: layouts[name].Width, IsHidden: true}
+		}
+		layouts["question"] = render.TextColumn{Width: 48}
+	}
+
 	var columns []render.TextColumn
 	for _, name := range markColumns {
 		column := layouts[name]
@@ -170,7 +177,7 @@ func rowLayout(r Row, cells []string) render.TextRow {
 
 	// Do not merge cells in these kinds of row, because the user may have to fill in an empty cell. In other rows, a
 	// long text may be merged with the empty cells after it.
-	isTabular := slices.Contains([]Kind{KindStep, KindAlternative, KindHeading, KindColumns}, r.Kind)
+	isTabular := slices.Contains([]Kind{KindStep, KindAlternative, KindHeading, KindColumns, KindProcedure}, r.Kind)
 	if !isTabular {
 		layout.SpansFrom = len(markColumns)
 	}

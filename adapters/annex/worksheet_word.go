@@ -26,7 +26,7 @@ var (
 	kindWords = glossary{
 		"title": "tên thủ tục", "heading": "tiêu đề bảng", "phase": "giai đoạn", "step": "bước",
 		"alternative": "trường hợp", "wait": "chờ", "total": "tổng", "note": "ghi chú",
-		"columns": "ý nghĩa cột", "actor": "người thực hiện",
+		"columns": "ý nghĩa cột", "actor": "người thực hiện", "procedure": "thủ tục",
 	}
 	meaningWords = glossary{"number": "số thứ tự", "duty": "công việc", "actor": "người thực hiện", "time": "thời hạn"}
 	officeWords  = glossary{"commune": "cấp xã"}

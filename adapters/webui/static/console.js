@@ -30,7 +30,7 @@ document.addEventListener("keydown", (e) => {
   e.preventDefault();
   act();
 });
-document.querySelector(":is(form.do, .kind[open]) :is(input:not([type=hidden]), textarea, select), .do .act")?.focus();
+document.querySelector(":is(form.do, .kind[open]) :is(input:not([type=hidden]), textarea, select), input[form=sheet], .do .act")?.focus();
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());

@@ -24,7 +24,7 @@ func TestPastedProcedureSpreadsheetCanBePreviewedAndPublishedInBrowser(t *testin
 	}
 
 	read(sheet)
-	b.Expect("2 new procedures; 1 row left out", "Row 3: Đổi thẻ", "«3» is not just one time limit")
+	b.Expect("2 new procedures; 1 row needs an answer", "Row 3: Đổi thẻ", "«3» states no time limit")
 	b.Inspect("catalogue-sheet")
 	if files := act.publishedFiles(); len(files) > 0 {
 		t.Fatalf("the preview has published %v", files)
@@ -63,7 +63,7 @@ func TestProcedureSpreadsheetImportListsAtMost100ProblemsAndCountsRest(t *testin
 
 	// The last row has a reason of its own, which the others must not hide.
 	sheet := "Code,Title,Sector,Decision,Division,Time limit,Fee,Documents\n" +
-		strings.Repeat("x,Đổi thẻ\n", 129) + "1.900001,Đào giếng\n"
+		strings.Repeat("1.900002 1.900003,Đổi thẻ\n", 129) + "1.900001,Đào giếng\n"
 	expectListed(sheet, "Đổi thẻ", 99, "Đào giếng", "và 30 mục khác")
 
 	worksheet := "line,key,kind,at,owner,decides,issues,checked,question\n" +
