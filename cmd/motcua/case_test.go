@@ -207,11 +207,11 @@ func TestCaseCommandsWorkWithUsersOwnProcedureAndDistrictFiles(t *testing.T) {
 		must(t, os.WriteFile(path, []byte(text), 0o600))
 		return path
 	}
-	proc := write("my.yaml", ownProcedure)
+	write("my.yaml", ownProcedure)
 	ward := write("ward.yaml", ownDistrict)
 	d.ok("migrate", "--virtual-clock")
 	d.ok("district", "load", ward)
-	v := d.get("case", "open", proc, "--as", "an", "--at", "2026-03-02T09:00")
+	v := d.get("case", "open", "tiny", "--as", "an", "--at", "2026-03-02T09:00")
 	id := v["id"].(string)
 	if v["earliest_due"] != "2026-03-03T10:00:00Z" || v["procedure"] != "tiny" {
 		t.Fatalf("opened: %v", v)
@@ -231,7 +231,7 @@ func TestCaseCommandsWorkWithUsersOwnProcedureAndDistrictFiles(t *testing.T) {
 	d.ok("case", "do", id, "release", "--as", "chi", "--at", "2026-03-02T11:40")
 	d.ok("case", "do", id, "finish", "--as", "chi", "--at", "2026-03-02T11:50")
 	changed := write("other.yaml", strings.Replace(ownProcedure, "within: 1 working day", "within: 2 working days", 1))
-	if status, _, errs := d.run("case", "open", changed, "--as", "an"); status != 2 || !strings.Contains(errs, "C40") {
+	if status, _, errs := d.run("catalogue", "adopt", changed); status != 2 || !strings.Contains(errs, "C40") {
 		t.Errorf("the version with other content: exit %d, %s", status, errs)
 	}
 	if v := d.get("audit", "replay"); v["ok"] != true {

@@ -47,12 +47,17 @@ func pathExists(path string) bool {
 // existing file, and for any argument that contains a dot, a slash or a backslash.
 func isPath(arg string) bool { return isFile(arg) || strings.ContainsAny(arg, `./\`) }
 
+func isYAML(path string) bool {
+	ext := filepath.Ext(path)
+	return ext == ".yaml" || ext == ".yml"
+}
+
 // yamlFiles returns the sorted paths of the YAML files directly inside a folder. It returns nil if the folder cannot be
 // read.
 func yamlFiles(folder string) (files []string) {
 	entries, _ := os.ReadDir(folder)
 	for _, e := range entries {
-		if ext := filepath.Ext(e.Name()); ext == ".yaml" || ext == ".yml" {
+		if isYAML(e.Name()) {
 			files = append(files, filepath.Join(folder, e.Name()))
 		}
 	}

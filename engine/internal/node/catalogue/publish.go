@@ -1,6 +1,7 @@
 package catalogue
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -41,9 +42,9 @@ func (e *LockedError) Text() i18n.Text {
 // A child's file is searched for in these places, in order:
 //
 //   - the given files;
-//   - the first Lookup, if not nil, which typically searches the folders of those files;
+//   - local, if not nil, which typically searches the folders of those files, but never replaces a published version;
 //   - the store;
-//   - the second Lookup, if not nil, which supplies the built-in procedures.
+//   - shipped, if not nil, which supplies the built-in procedures.
 //
 // If the files are invalid, the error is a *source.DuplicateError, a *LockedError or a *source.Error. The
 // knownDiagnostics argument holds problems that the caller has already found. A *source.Error lists those first.
@@ -74,7 +75,7 @@ func (m *Machines) Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
-	pub.lookup = firstOf(inFiles, local, latestIn(stored), shipped)
+	pub.lookup = firstOf(inFiles, preferStored(stored, local), latestIn(stored), shipped)
 
 	pub.startCompiling(files)
 	compiled = make([]Published, len(files))
@@ -104,6 +105,46 @@ func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Look
 	}
 	machine, def, diags := source.Lint(f.Name, f.Text, firstOf(latestIn(all), shipped))
 	return Published{Machine: machine, Definition: def, Warnings: diags}, nil
+}
+
+// Differs reports whether file has other rules or texts than published, or does not compile. Comments and layout make
+// no difference.
+func (m *Machines) Differs(ctx context.Context, file source.File, published Published) (bool, error) {
+	all, err := m.definitions(ctx)
+	if err != nil {
+		return false, err
+	}
+	isSameFile := func(def store.Definition) bool {
+		return def.TextsHash == published.TextsHash && bytes.Equal(def.Source, file.Text)
+	}
+	if slices.ContainsFunc(all, isSameFile) { // the usual case, which needs no compiling
+		return false, nil
+	}
+
+	machine, _, _ := source.Published(file.Name, file.Text, latestIn(all))
+	return machine == nil || machine.RulesHash != published.RulesHash || machine.TextsHash != published.TextsHash, nil
+}
+
+// Unstored returns those of defs that would change the catalogue: new versions, and other texts for published ones.
+func (m *Machines) Unstored(ctx context.Context, defs []store.Definition) (unstored []store.Definition, err error) {
+	if len(defs) == 0 {
+		return nil, nil
+	}
+	all, err := m.definitions(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	currentTexts := map[string]string{}
+	for _, def := range all {
+		currentTexts[def.RulesHash] = def.TextsHash
+	}
+	for _, def := range defs {
+		if currentTexts[def.RulesHash] != def.TextsHash {
+			unstored = append(unstored, def)
+		}
+	}
+	return unstored, nil
 }
 
 // Declares returns the procedure name and version number that a procedure file declares, without compiling the file.
@@ -374,6 +415,29 @@ func latestIn(all []store.Definition) source.Lookup {
 			if def.Procedure == name && versionOf(def) >= highest {
 				text = def.Source
 				highest = versionOf(def)
+			}
+		}
+		return text, nil
+	}
+}
+
+// preferStored wraps local, which finds the files that lie beside those being published. If such a file declares a
+// version that is in stored, the result finds the stored file instead, so that edits to a draft are not published by
+// accident. It returns nil if local is nil.
+func preferStored(stored []store.Definition, local source.Lookup) source.Lookup {
+	if local == nil {
+		return nil
+	}
+	return func(name string) ([]byte, error) {
+		text, err := local(name)
+		if err != nil {
+			return nil, err
+		}
+
+		heading := source.ReadHeading(text)
+		for _, def := range slices.Backward(stored) {
+			if def.Procedure == heading.Name && versionOf(def) == heading.Version {
+				return def.Source, nil
 			}
 		}
 		return text, nil

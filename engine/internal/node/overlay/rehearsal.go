@@ -180,6 +180,14 @@ func (s *Rehearsal) PutDefinitions(_ context.Context, more []store.Definition) e
 	return nil
 }
 
+// LaterDefinitions returns the definitions that the dry run has published, and any that it has read from the underlying
+// store since it published the first.
+func (s *Rehearsal) LaterDefinitions() []store.Definition {
+	s.definitionsMu.Lock()
+	defer s.definitionsMu.Unlock()
+	return slices.Clone(s.laterDefinitions)
+}
+
 // ListDefinitions implements [store.Definitions]. It returns the procedure definitions of the underlying store and of
 // the dry run, skipping the given number of them.
 //
