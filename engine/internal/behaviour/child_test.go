@@ -95,6 +95,22 @@ func TestCommandOnParentCaseFirstAppliesPendingTimeoutOfChildCase(t *testing.T) 
 	c.CheckAudit()
 }
 
+func TestCommandOnParentFiresTimerOfChildThatAnotherNodeOpened(t *testing.T) {
+	first := VirtualCity(t)
+	parent := first.Open("").Case // the first node caches the parent without a child
+
+	second := AnotherNode(t, first.Store, nil)
+	second.MustDo(parent, "consult", "an", Monday.Add(time.Hour))
+	Must(t, second.RunOnce(t.Context()))
+	child := second.Row("ward", parent).Children[0].ID
+
+	first.MustDo(parent, "sign", "chi", Monday.AddDate(0, 0, 4))
+	if got := first.Row("police", child).State; got != "silent" {
+		t.Errorf("the child is in state %s, want silent", got)
+	}
+	first.CheckAudit()
+}
+
 func TestWithdrawingParentCaseNotifiesAndStopsItsChildCase(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
