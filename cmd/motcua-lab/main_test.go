@@ -41,11 +41,12 @@ func exits(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// runIn runs the program with no terminal and an empty environment.
+// runIn runs the program with no terminal and a Vietnamese locale.
 func runIn(t *testing.T, args ...string) (status int, out, errs string) {
 	t.Helper()
 	var o, e strings.Builder
-	status = program.Run(args, strings.NewReader(""), &o, &e, func(string) string { return "" })
+	env := map[string]string{"LANG": "vi_VN.UTF-8"}
+	status = program.Run(args, strings.NewReader(""), &o, &e, func(name string) string { return env[name] })
 	return status, o.String(), e.String()
 }
 

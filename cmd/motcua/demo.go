@@ -39,8 +39,13 @@ func demoCmd(app *app) *cobra.Command {
 			"compares. Further\ndistricts are copies of the wards. If you ask for fewer than three, the remaining " +
 			"wards only answer\nrequests from the others."),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
-		Args:    cobra.NoArgs,
-		RunE:    cli.Interruptible(demo.run),
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return suggestDemo(args[0])
+			}
+			return nil
+		},
+		RunE: cli.Interruptible(demo.run),
 	}
 
 	flags := app.Flags(cmd)
@@ -146,9 +151,10 @@ func (d *demo) summarise(
 func (d *demo) printNextSteps(story *render.Story) {
 	var dbFlag string
 	switch {
-	case !d.keep: // the city was only in memory, so it must be simulated again into a file
-		dbFlag = " --db city.db"
-		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Tr("Try next:"), d.sample.Seed, dbFlag)
+	case !d.keep: // saving a city is slow, so suggest a short simulation, which then prints its own case numbers
+		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("To see the sample city in a browser, run motcua serve --demo."))
+		fmt.Fprintf(d.Err, "%s\n  motcua demo --weeks 2 --db city.db\n", d.Tr("To explore it in the terminal:"))
+		return
 	case cli.IsPostgres(d.DB): // do not print the URL, which may contain a password
 		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Set MOTCUA_DB to the URL that you gave with --db, and then try:"))
 	default:

@@ -86,9 +86,6 @@ func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 			t.Errorf("nothing says %q:\n%s", want, out)
 		}
 	}
-	if !strings.Contains(errs, "# A citizen sent from ward to ward") {
-		t.Errorf("want the transferred case among the next steps:\n%s", errs)
-	}
 	t.Setenv(envClockShift, "4800h")
 	if _, later, _ := run("", "demo", "--lang", "en"); later != out {
 		t.Errorf("in 200 days it prints:\n%s", later)
@@ -138,12 +135,9 @@ func TestDemoCommandPrintsEnglishSummaryToStdoutAndSuggestedCommandsToStderr(t *
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}
 	}
-	for _, want := range []string{
-		"\nTry next:\n  motcua demo --seed 1 --db city.db\n  motcua case list", "  motcua audit replay --db city.db\n",
-	} {
-		if !strings.Contains(errs, want) || strings.Contains(out, "motcua case list") {
-			t.Errorf("nothing says %q, or on standard output:\n%s", want, errs)
-		}
+	const last = "\n  motcua demo --weeks 2 --db city.db\n"
+	if !strings.HasSuffix(errs, last) || !strings.Contains(errs, "serve --demo") || strings.Contains(out, last) {
+		t.Errorf("want only standard error to suggest serve --demo, and to end with %q:\n%s", last, errs)
 	}
 }
 

@@ -3,7 +3,7 @@
 // authors and auditors.
 //
 //	motcua serve --demo
-//	motcua case list --any-overdue --lang en
+//	motcua case list --any-overdue
 //
 // The guides are in the folder docs, and docs/reference/commands.md describes every command and flag. Benchmarks and
 // scored simulations are in a separate program, motcua-lab.

@@ -14,6 +14,7 @@ type section struct{ file, heading string }
 // These sections have commands that need more than an empty folder, so each has a test of its own.
 var (
 	tryItSection   = section{"../../README.md", "Try it"}
+	permitSection  = section{"../../README.md", "A procedure is a state machine"}
 	goGetSection   = section{"docs/go.md", "Embed motcua in Go"}
 	appRoleSection = section{"docs/go.md", "10. Switch to PostgreSQL"}
 	dumpSection    = section{"docs/reference/postgresql.md", "Backups"}
@@ -23,7 +24,7 @@ var (
 
 // testedElsewhere lists the sections whose commands [TestGuideCommandsPrintDocumentedOutput] does not run, because another test covers them.
 var testedElsewhere = []section{
-	tryItSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
+	tryItSection, permitSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestTypeScriptGuideWorksAsWritten
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block

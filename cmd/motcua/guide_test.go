@@ -119,7 +119,7 @@ func followGuide(t *testing.T, guide string) (diags []string) {
 	shell := exec.CommandContext(ctx, "bash", "-c", script)
 	shell.WaitDelay = time.Second // what it started may outlive it
 	shell.Dir = t.TempDir()
-	shell.Env = append(os.Environ(), "MOTCUA_LANG=vi", "MOTCUA_DB=motcua.db", "MOTCUA_LISTEN="+address, envClockShift+"="+shift)
+	shell.Env = append(os.Environ(), "MOTCUA_DB=motcua.db", "MOTCUA_LISTEN="+address, envClockShift+"="+shift)
 	out, err := shell.CombinedOutput()
 	printed := strings.Split(string(out), endOfStep)
 	for i, s := range all {

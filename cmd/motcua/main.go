@@ -34,14 +34,14 @@ tamper-evident audit trail.
 
 Commands work directly on the database, so they show all data. Use --as to act as an officer, or to see
 only what that officer may see. The language comes from --lang, MOTCUA_LANG or the locale; the default
-is Vietnamese.
+is English, or Vietnamese on Windows.
 
 The exit status is 0 on success, 1 if a command is refused or an audit or comparison fails, 2 for invalid
 usage or input (including errors that procedure lint finds), and 3 if the database or the machine fails.`)
-		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua case list --any-overdue"
+		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua serve --demo permit.yaml\n  motcua case list --any-overdue"
 		app.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 
-		cli.AddSection(root, app.Tr("Start"), serveCmd(app), demoCmd(app))
+		cli.AddSection(root, app.Tr("Start"), serveCmd(app))
 		cli.AddSection(root, app.Tr("Work"), caseCmd(app))
 		cli.AddSection(root, app.Tr("Define"),
 			procedureCmd(app), catalogueCmd(app), districtCmd(app), calendarCmd(app))
@@ -49,7 +49,7 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 		cli.AddSection(root, app.Tr("Operate"),
 			migrateCmd(app), backupCmd(app), restoreCmd(app), recoverCmd(app),
 			officerCmd(app), tokenCmd(app), webhookCmd(app), versionCmd(app))
-		root.AddCommand(languageTopic(app))
+		root.AddCommand(demoCmd(app), languageTopic(app))
 
 		app.addCompletions(root)
 	},

@@ -12,10 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// run runs the program in this process, with no terminal and an empty environment.
+// vietnameseLocale is an environment in which only LANG is set.
+func vietnameseLocale(name string) string { return map[string]string{"LANG": "vi_VN.UTF-8"}[name] }
+
+// run runs the program in this process, with no terminal and a Vietnamese locale.
 func run(stdin string, args ...string) (status int, out, errs string) {
 	var o, e strings.Builder
-	status = program.Run(args, strings.NewReader(stdin), &o, &e, func(string) string { return "" })
+	status = program.Run(args, strings.NewReader(stdin), &o, &e, vietnameseLocale)
 	return status, o.String(), e.String()
 }
 

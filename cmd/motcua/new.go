@@ -2,16 +2,19 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -24,20 +27,66 @@ var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 // the command to suggest afterwards, such as "procedure lint "; the caller appends the file's name.
 type skeletonFunc func(name string) (text []byte, next string, err error)
 
-// starterFunc generates the text of a starter file whose content depends on the country. Its results are as for
-// [skeletonFunc]. The second argument names the country's working calendar. If isPlain is true, the file must be in
-// English and contain nothing specific to Viet Nam.
-type starterFunc func(name, calendar string, isPlain bool) (text []byte, next string, err error)
+// starterPlace is the country for which a starter file is written. It is inferred from a working calendar.
+type starterPlace struct {
+	calendar     *calendar.Calendar
+	calendarName string // a built-in name, or a file
+	isPlain      bool   // the file must be in English, and contain nothing specific to Viet Nam
+}
 
-// procedureNewCmd builds `motcua procedure new`, which writes a commented starter procedure that passes lint.
+// procedureNewCmd builds `motcua procedure new`, which writes a commented starter procedure that passes lint, and a
+// scenario that tests it.
 func procedureNewCmd(app *app) *cobra.Command {
-	return app.newStarterCommand(app.Tr("Create NAME.yaml with a starter procedure"),
-		func(name, _ string, isPlain bool) ([]byte, string, error) {
-			if isPlain {
-				return procedures.PlainSkeleton(name), "procedure lint ", nil
-			}
-			return procedures.Skeleton(name, app.Lang), "procedure lint ", nil
-		})
+	cmd := &cobra.Command{
+		Use:   "new NAME",
+		Short: app.Tr("Create NAME.yaml with a starter procedure, and a scenario that tests it"),
+		Args:  cobra.ExactArgs(1),
+	}
+	var chosen string
+	app.addStarterCalendarFlag(cmd, &chosen)
+
+	cmd.RunE = func(cmd *cobra.Command, args []string) error { return app.newProcedure(cmd.Context(), args[0], chosen) }
+	return cmd
+}
+
+func (a *app) newProcedure(ctx context.Context, arg, calendarName string) error {
+	name, err := starterName(arg)
+	if err != nil {
+		return err
+	}
+	place, err := a.starterPlace(calendarName)
+	if err != nil {
+		return err
+	}
+
+	file := name + ".yaml"
+	text := procedures.Skeleton(name, a.Lang)
+	if place.isPlain {
+		text = procedures.PlainSkeleton(name)
+	}
+	if err := writeNew(file, text); err != nil {
+		return err
+	}
+	written := map[string]string{"file": file}
+	message := a.wroteStarter(file, "procedure lint ")
+
+	if scenario := name + "." + scenarioSuffix; !pathExists(scenario) {
+		script, err := a.starterScenario(ctx, name, place)
+		if err != nil {
+			return err
+		}
+		if err := writeNew(scenario, script); err != nil {
+			return err
+		}
+		written["scenario"] = scenario
+		message += a.wroteStarter(scenario, "procedure test ")
+	}
+
+	demo := "motcua serve --demo " + file
+	if calendarName != "" {
+		demo += " --calendar " + shellQuote(calendarName)
+	}
+	return a.PrintEither(written, message+a.Tr("to try it in a browser: %s", demo)+"\n")
 }
 
 // calendarNewCmd builds `motcua calendar new`, which writes a starter working calendar. By default the calendar covers
@@ -78,10 +127,17 @@ func calendarNewCmd(app *app) *cobra.Command {
 // The built-in procedures do not suit other countries. To get an English file for another country, the user must first
 // put a procedure in the folder.
 func districtNewCmd(app *app) *cobra.Command {
-	return app.newStarterCommand(app.Tr("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
-		func(name, calendar string, isPlain bool) ([]byte, string, error) {
+	var chosen string
+	cmd := app.newFileCommand(app.Tr("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
+		func(name string) ([]byte, string, error) {
+			place, err := app.starterPlace(chosen)
+			if err != nil {
+				return nil, "", err
+			}
+
+			calendar := place.calendar.Name()
 			definitions := proceduresInFolder()
-			if !isPlain {
+			if !place.isPlain {
 				return procedures.DistrictSkeleton(name, app.Lang, calendar, definitions...), "district load ", nil
 			}
 
@@ -90,6 +146,9 @@ func districtNewCmd(app *app) *cobra.Command {
 			}
 			return procedures.PlainDistrictSkeleton(name, calendar, definitions...), "district load ", nil
 		})
+
+	app.addStarterCalendarFlag(cmd, &chosen)
+	return cmd
 }
 
 // proceduresInFolder returns the procedures in the current folder that parse without errors.
@@ -104,38 +163,32 @@ func proceduresInFolder() (found []*procedure.Definition) {
 	return found
 }
 
-// newStarterCommand builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The
-// first argument is the subcommand's one-line help.
-//
-// The file's content depends on the country, which is inferred from a working calendar. The subcommand uses the
-// calendar named by --calendar, or else a calendar in the current folder, or else Viet Nam's. If neither the country
-// nor the user's language is Vietnamese, it asks the starter function for a plain English file.
-func (a *app) newStarterCommand(short string, starter starterFunc) *cobra.Command {
-	var chosen string
-	cmd := a.newFileCommand(short, func(name string) ([]byte, string, error) {
-		cal, err := loadCalendar(cmp.Or(chosen, calendarInFolder(), "vietnam"))
-		if err != nil {
-			return nil, "", err
-		}
-		isPlain := a.Lang.Known() != i18n.VI && !cal.Zone().IsVietnam()
-		return starter(name, cal.Name(), isPlain)
-	})
-
-	a.Flags(cmd).Add(&chosen, "--calendar NAME|FILE", "Use this calendar, and the conventions of its country, such as england (default: the calendar in this folder, or vietnam)")
-	return cmd
+// starterPlace returns the country of the named calendar. If calendarName is empty, it uses a calendar in the current
+// folder, or else Viet Nam's.
+func (a *app) starterPlace(calendarName string) (starterPlace, error) {
+	calendarName = cmp.Or(calendarName, calendarInFolder("."), "vietnam")
+	cal, err := loadCalendar(calendarName)
+	if err != nil {
+		return starterPlace{}, err
+	}
+	isPlain := a.Lang.Known() != i18n.VI && !cal.Zone().IsVietnam()
+	return starterPlace{calendar: cal, calendarName: calendarName, isPlain: isPlain}, nil
 }
 
-// calendarInFolder returns the name of a working calendar's file in the current folder, or "" if there is none. A
-// calendar called NAME counts only if its file is NAME.yaml, because that is where a district's configuration looks for
-// it.
-func calendarInFolder() (found string) {
-	for _, file := range yamlFiles(".") {
+func (a *app) addStarterCalendarFlag(cmd *cobra.Command, chosen *string) {
+	a.Flags(cmd).Add(chosen, "--calendar NAME|FILE", "Use this calendar, and the conventions of its country, such as england (default: the calendar in this folder, or vietnam)")
+}
+
+// calendarInFolder returns the path of a working calendar's file in folder, or "" if there is none. A calendar called
+// NAME counts only if its file is NAME.yaml, because that is where a district's configuration looks for it.
+func calendarInFolder(folder string) (found string) {
+	for _, file := range yamlFiles(folder) {
 		text, _ := os.ReadFile(file) // an unreadable file is skipped below
 		cal, err := source.Calendar(file, text)
 		if err != nil {
 			continue
 		}
-		if file == cal.Name()+".yaml" {
+		if filepath.Base(file) == cal.Name()+".yaml" {
 			found = file
 		}
 	}
@@ -151,10 +204,9 @@ func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command
 		Short: short,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			name := strings.TrimSuffix(args[0], ".yaml")
-			// The name is also used inside the file, where a procedure's name is limited to 64 characters.
-			if !validName.MatchString(name) || len(name) > 64 {
-				return cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
+			name, err := starterName(args[0])
+			if err != nil {
+				return err
 			}
 
 			text, next, err := skeleton(name)
@@ -166,10 +218,23 @@ func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command
 				return err
 			}
 
-			message := a.Tr("wrote ") + file + a.Tr("; next: motcua ") + next + file
-			return a.PrintEither(map[string]string{"file": file}, message+"\n")
+			return a.PrintEither(map[string]string{"file": file}, a.wroteStarter(file, next))
 		},
 	}
+}
+
+func starterName(arg string) (string, error) {
+	name := strings.TrimSuffix(arg, ".yaml")
+	// The name is also used inside the file, where a procedure's name is limited to 64 characters.
+	if !validName.MatchString(name) || len(name) > 64 {
+		return "", cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
+	}
+	return name, nil
+}
+
+// wroteStarter returns the line that announces file, and suggests running the command next on it.
+func (a *app) wroteStarter(file, next string) string {
+	return a.Tr("wrote ") + file + a.Tr("; next: motcua ") + next + file + "\n"
 }
 
 // writeNew creates a file with the given text. It returns an error if the file already exists.

@@ -26,6 +26,9 @@ e-mail address is set in the district file.`),
 		Example: "  motcua officer notifications --as an\n  motcua officer notifications --as an --topics digest,reminder --write-in en",
 		Args:    cobra.NoArgs,
 		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
+			if err := s.useServerLanguage(ctx); err != nil {
+				return err
+			}
 			if err := s.within(ctx, &officer.district); err != nil {
 				return err
 			}
@@ -56,6 +59,17 @@ e-mail address is set in the district file.`),
 	flags.Add(&language, "--write-in "+cli.LanguageChoices(), "Write notifications in this language")
 	flags.Add(&phone, "--phone VALUE", "Send to this number by chat or SMS instead of e-mail; \"\" removes it")
 	return cmd
+}
+
+// useServerLanguage gives the session an engine with the default language of a real server. An officer who has chosen
+// no language gets that default, so the terminal's language must be neither shown nor saved as the officer's.
+func (s *session) useServerLanguage(ctx context.Context) (err error) {
+	s.engine, err = s.app.newEngine(ctx, s.store, nil, s.app.ServerLang)
+	if err != nil {
+		return err
+	}
+	s.Client = s.engine.Operator().InLanguage(s.app.Lang)
+	return nil
 }
 
 // parseTopics splits a list of notification topics, such as "digest,reminder", at commas and spaces. It does not

@@ -20,8 +20,8 @@ import (
 )
 
 func procedureCmd(app *app) *cobra.Command {
-	return cli.Group("procedure", app.Tr("Check, show, draw and create procedure files"),
-		procedureLintCmd(app), procedureShowCmd(app), procedureGraphCmd(app),
+	return cli.Group("procedure", app.Tr("Check, test, show, draw and create procedure files"),
+		procedureLintCmd(app), procedureTestCmd(app), procedureShowCmd(app), procedureGraphCmd(app),
 		procedureNewCmd(app), procedureImportCmd(app), procedureSchemaCmd(app))
 }
 

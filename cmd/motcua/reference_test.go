@@ -21,10 +21,10 @@ func TestCommandReferencePageMatchesProgramsHelpText(t *testing.T) {
 	page.WriteString("# Commands and flags\n\nThis page is generated from the program's help. `motcua COMMAND --help` prints the same text.\n")
 	root := newRoot()
 	describeCommand(&page, "##", root)
-	for _, section := range root.Groups() {
+	for _, section := range append(root.Groups(), &cobra.Group{Title: "Other commands"}) {
 		fmt.Fprintf(&page, "\n## %s\n", section.Title)
 		for _, words := range allVerbs()[1:] {
-			if top, _, _ := root.Find(words[:1]); top.GroupID == section.ID {
+			if top, _, _ := root.Find(words[:1]); top.GroupID == section.ID && !top.IsAdditionalHelpTopicCommand() {
 				c, _, _ := root.Find(words)
 				describeCommand(&page, "###", c)
 			}

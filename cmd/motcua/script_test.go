@@ -59,6 +59,7 @@ func runScripts(t *testing.T, empty string) {
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise each command takes a second longer under -race
 			env.Setenv("GOGC", "400")                 // commands are too short for collection to pay off
 			env.Setenv("GOMAXPROCS", "1")             // the scripts run in parallel; more threads only slow the start
+			env.Setenv("LANG", "vi_VN.UTF-8")
 			if empty == "" {
 				env.Setenv(envClockShift, shiftToFixedTime())
 			} else {

@@ -56,11 +56,7 @@ func (a *App) usage(cmd *cobra.Command) string {
 	out := render.NewPrinter(a.Lang)
 	out.Line("%s", out.Tr("Usage:"))
 	if cmd.Runnable() { // false for cobra's "completion", which only has subcommands
-		line := translatePlaceholders(cmd.UseLine()).In(a.Lang)
-		if cmd.HasAvailableFlags() { // replace the English "[flags]" that cobra usually appends
-			line = strings.TrimSuffix(line, "[flags]") + out.Tr("[flags]")
-		}
-		out.Line("  %s", line)
+		out.Line("  %s", usageLine(cmd).In(a.Lang))
 	}
 	if cmd.HasAvailableSubCommands() {
 		out.Line("  %s %s", cmd.CommandPath(), out.Tr("[command]"))
@@ -87,6 +83,15 @@ func (a *App) usage(cmd *cobra.Command) string {
 		out.Line("\n%s", out.Tr("Use \"%s [command] --help\" for more information about a command.", cmd.CommandPath()))
 	}
 	return out.String()
+}
+
+// usageLine returns the syntax of cmd, such as "motcua case show CASE [flags]".
+func usageLine(cmd *cobra.Command) i18n.Text {
+	syntax := translatePlaceholders(strings.TrimSuffix(cmd.UseLine(), " [flags]"))
+	if !cmd.HasAvailableFlags() {
+		return syntax
+	}
+	return i18n.Join([]i18n.Text{syntax, i18n.T("[flags]")}, " ")
 }
 
 // printSubcommands prints the subcommands of cmd for its help, grouped by section. Subcommands without a section come
@@ -233,10 +238,6 @@ var cobraErrors = []struct {
 	{regexp.MustCompile(`^flag needs an argument: (?:'.*' in )?(.*)`), "flag needs an argument: $1"},
 	{regexp.MustCompile(`(?s)^invalid argument (".*") for "(.*)" flag: .*`), "invalid argument $1 for \"$2\" flag"},
 	{regexp.MustCompile(`^bad flag syntax: (.*)`), "bad flag syntax: $1"},
-	{regexp.MustCompile(`^accepts (\d+) arg\(s\), received (\d+)`), "accepts $1 arg(s), received $2"},
-	{regexp.MustCompile(`^requires at least (\d+) arg\(s\), only received (\d+)`), "requires at least $1 arg(s), only received $2"},
-	{regexp.MustCompile(`^accepts at most (\d+) arg\(s\), received (\d+)`), "accepts at most $1 arg(s), received $2"},
-	{regexp.MustCompile(`^accepts between (\d+) and (\d+) arg\(s\), received (\d+)`), "accepts between $1 and $2 arg(s), received $3"},
 	{regexp.MustCompile(`^required flag\(s\) (.*) not set`), "required flag(s) $1 not set"},
 	{regexp.MustCompile(`^if any flags in the group \[.*\] are set none of the others can be; \[(.*)\] were all set`), "these flags cannot be used together: $1"},
 	{regexp.MustCompile(`^if any flags in the group \[(.*)\] are set they must all be set; missing \[(.*)\]`), "the flags $1 must be used together; missing $2"},
@@ -247,11 +248,7 @@ var cobraErrors = []struct {
 // to a user.
 var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 
-// argumentCount matches cobra's error for a wrong number of arguments. It captures the maximum number and the number
-// received.
-var argumentCount = regexp.MustCompile(`^accepts .*(\d) arg\(s\), received (\d)$`)
-
-// translateUsageError turns a usage error from cobra or pflag into a translated message that ends with a hint, such as
+// translateUsageError turns a usage error from cobra or pflag into a translated message that ends with the hint
 // "see --help". In English, or if no translation matches, it keeps the library's wording, which can be more specific.
 // Go's own details, such as "strconv.ParseInt: …", are removed.
 func translateUsageError(err error) i18n.Text {
@@ -265,14 +262,5 @@ func translateUsageError(err error) i18n.Text {
 		}
 		return goDetail.ReplaceAllString(err.Error(), "")
 	})
-
-	hint := i18n.T("see --help")
-	if match := argumentCount.FindStringSubmatch(err.Error()); match != nil {
-		accepted, received := match[1], match[2] // single digits, so they compare as strings
-		if received > accepted {
-			// The likely cause is a value that the shell has split at its spaces.
-			hint = i18n.T("put a value with spaces in quotes, or see --help")
-		}
-	}
-	return i18n.T("%s; %s", problem, hint)
+	return i18n.T("%v; see --help", problem)
 }

@@ -28,7 +28,7 @@ func TestUsageErrorsAreTranslated(t *testing.T) {
 	}
 	for _, line := range []string{
 		"nothing", "verb x --what", "verb x -y", "verb x -n", "verb x --number", "verb x --number=y", "verb x --=",
-		"verb", "verb exact", "verb least", "verb most x",
+		"verb exact", "verb least", "verb most x",
 		"verb x --one --two", "verb x --two", "verb x",
 	} {
 		a := &App{Lang: i18n.VI, Out: io.Discard, Err: io.Discard, Getenv: func(string) string { return "" }}

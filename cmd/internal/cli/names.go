@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file deals with commands and flags that were mistyped.
+// This file deals with commands, arguments and flags that were mistyped.
 
 // checkCommand returns an error, with suggestions, if args name a command or help topic that does not exist. It runs
 // before cobra, which handles a mistyped command badly: cobra complains about the flags that follow it, or prints the
@@ -79,6 +79,34 @@ func commandWords(root *cobra.Command, args []string) (words []string) {
 		}
 	}
 	return words
+}
+
+// explainArguments makes every command below parent answer a wrong number of arguments with its usage line.
+func explainArguments(parent *cobra.Command) {
+	for _, sub := range parent.Commands() {
+		explainArguments(sub)
+		if validate := sub.Args; validate != nil && !sub.HasSubCommands() {
+			sub.Args = func(cmd *cobra.Command, args []string) error { return checkArguments(cmd, args, validate) }
+		}
+	}
+}
+
+func checkArguments(cmd *cobra.Command, args []string, validate cobra.PositionalArgs) error {
+	err := validate(cmd, args)
+	if err == nil {
+		return nil
+	}
+
+	problem := i18n.T("an argument is missing")
+	for i, arg := range args {
+		if wasComplete := validate(cmd, args[:i]) == nil; wasComplete {
+			problem = i18n.T("unexpected argument %q; put a value with spaces in quotes", arg)
+		}
+	}
+	if explained, ok := errors.AsType[*ExitError](err); ok {
+		problem = explained.Message
+	}
+	return BadInput("%v\nUsage: %v", problem, usageLine(cmd))
 }
 
 // suggestFlag rewrites cobra's error for an unknown long flag so that it suggests similarly spelled flags. Other errors

@@ -31,8 +31,10 @@ type Backend struct {
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
 	// Docs holds the documentation that the web UI shows, or is nil.
 	Docs fs.FS
-	// DemoClock controls the simulation if the server runs the demo. Otherwise it is nil.
+	// DemoClock controls the simulation if the server runs the sample city. Otherwise it is nil.
 	DemoClock *DemoClock
+	// DemoProcedure names the procedure that a demo runs instead of the sample city, if any.
+	DemoProcedure string
 
 	// The remaining fields are used for metrics and alerts.
 	Version  string

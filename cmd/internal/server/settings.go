@@ -40,7 +40,7 @@ type Settings struct {
 	OpenID         httpapi.OpenID
 	OpenIDTitle    string
 	Language       i18n.Lang // the default language of responses
-	Demo           bool      // the engine comes from [StartDemo], and anyone can sign in as anyone
+	Demo           bool      // the cases are samples, and anyone can sign in as anyone
 
 	// ApplicantOpenID is the OpenID provider with which applicants sign in. If its Issuer is empty, applying online is
 	// disabled, except in a demo.

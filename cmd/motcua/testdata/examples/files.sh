@@ -2,6 +2,8 @@
 
 motcua procedure new permit
 motcua procedure lint permit.yaml --strict
+motcua procedure test .
+motcua procedure test permit.scenario.txt --update
 motcua procedure show birth-registration
 motcua procedure graph birth-registration --format svg > birth.svg
 motcua procedure schema > procedure.schema.json

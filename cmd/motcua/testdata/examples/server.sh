@@ -38,3 +38,8 @@ unset MOTCUA_DB
 motcua serve --demo &
 await answers
 stop $!
+
+motcua procedure new permit
+motcua serve --demo permit.yaml &
+await answers
+stop $!
