@@ -44,6 +44,17 @@ func TestEveryFieldAndDocumentAskedOfApplicantHasBilingualHelpText(t *testing.T)
 	}
 }
 
+// Forms add these words to the title of an optional document.
+func TestNoDocumentTitleSaysIfAny(t *testing.T) {
+	for _, m := range machines(t) {
+		for _, document := range m.Documents {
+			if title := document.Title; strings.Contains(title.VI, "nếu có") || strings.Contains(title.EN, "if any") {
+				t.Errorf("%s: %s has the title %q", m.Name, document.Name, title)
+			}
+		}
+	}
+}
+
 func TestEveryOnlineProcedureCanRequestMissingDocumentsInFirstState(t *testing.T) {
 	for _, m := range machines(t) {
 		if slices.Contains(m.Open.By, procedure.ByApplicant) && !decider.MayOpenIncomplete(m) {

@@ -30,7 +30,7 @@ documents:
     title: Đơn đăng ký đất đai (mẫu 15) | Application (form 15)
     help: "Điền theo mẫu, ký tên, rồi chụp hoặc quét đủ các trang. | Fill in the prescribed form, sign it, and photograph or scan every page."
   land_papers:
-    title: "Giấy tờ về quyền sử dụng đất, nếu có | Papers on the land, if any"
+    title: Giấy tờ về quyền sử dụng đất | Papers on the land
     help: "Giấy tờ cho thấy nguồn gốc và thời điểm bắt đầu sử dụng đất. | Papers that show how and when you came to use the land."
   site_record: Biên bản kiểm tra hiện trạng | Record of the site visit
   posting_record: Biên bản kết thúc niêm yết | Record of the posting
