@@ -55,8 +55,8 @@ type Summary struct {
 	//   - "desk/": a unit
 	//   - "?", only at the start: a supervisor has yet to confirm a correction of the case
 	AwaitsAnswerFrom string
-	// WorklistRow holds further data for counting and sorting the case in an officer's list of pending work. The store
-	// does not interpret it. It is "" if the case has ended or is confidential.
+	// WorklistRow holds further data for lists, which the store does not interpret: how to count and sort an open case
+	// in an officer's pending work or, for a confidential case, only who may read it. It is "" for other ended cases.
 	WorklistRow string
 
 	// Figures are the statistics that the case adds to the [Totals] of one reporting period. CountsIn names that period

@@ -96,7 +96,7 @@ func TestSimilarCasesMatchesBothOldAndCorrectedApplicantName(t *testing.T) {
 	for name, want := range map[string][]string{"Trần Thị B": {first.Number}, "trần thị bê": {first.Number}, "Trần Thị Bê Ba": nil} {
 		o := openLicence(3, time.Time{})
 		o.Applicant, o.Input["name"] = name, name
-		delete(o.Input, "form") // the same file would match under any name
+		o.Input["form"] = engine.OnPaper // the same file would match under any name
 		wantSimilar(t, c.Client, o, want...)
 	}
 }

@@ -10,15 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/txn"
 )
 
-// decide runs the decider, which turns cmd into journal entries, and leaves the outcome in tx for the commit.
+// assignAutomatically completes the decision in tx if the case needs an officer to be chosen for it.
 //
 // Some units assign their cases automatically to the least busy officer. The decider may not read other cases, so it
 // only lists the candidates. This method then picks one and runs the decider again. The choice is not part of the hash
 // that identifies a retry, so a retry is recognised even if workloads have changed.
-func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *decider.Command, now time.Time) (err error) {
-	cmd.AssignedOfficer = "" // clear the choice of an earlier attempt that lost to another writer
-	tx.Decide(cmd)
-
+func (x executor) assignAutomatically(
+	ctx context.Context, tx *txn.Txn, cmd *decider.Command, now time.Time,
+) (err error) {
 	candidates := tx.Candidates()
 	if len(candidates) == 0 {
 		return nil

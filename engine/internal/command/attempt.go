@@ -170,7 +170,15 @@ func (x executor) decideAndCommit(
 		return false, err
 	}
 	cmd.Unchanged = slices.DeleteFunc(cmd.Unchanged, sub.supplementsOnPaper)
-	if err := x.decide(limited, tx, cmd, sub.now); err != nil {
+
+	cmd.AssignedOfficer = "" // clear the choice of an earlier attempt that lost to another writer
+	tx.Decide(cmd)
+	if sub.newCase != nil && tx.IsAccepted() {
+		if err := x.recordSimilar(limited, sub, cmd, tx); err != nil {
+			return false, err
+		}
+	}
+	if err := x.assignAutomatically(limited, tx, cmd, sub.now); err != nil {
 		return false, err
 	}
 	return tx.Commit(limited, sub.private)

@@ -3,6 +3,7 @@ package record
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -50,10 +51,13 @@ func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
 // pending work can count and sort the case without loading it. Times are in UTC, because an audit recomputes the text
 // and compares it.
 //
-// The result is "" for an ended case. It is also "" for a confidential case, because only its journal shows who may see
-// it.
+// For a confidential case, the result only lists the officers who were given access; see [NamesReader]. For any other
+// case that has ended, it is "".
 func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string, error) {
-	if file.Ended() || machine.Confidential {
+	if machine.Confidential {
+		return strings.Join(file.GrantedOfficers(), " "), nil
+	}
+	if file.Ended() {
 		return "", nil
 	}
 
@@ -82,6 +86,13 @@ func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string,
 
 	text, err := json.Marshal(outline)
 	return string(text), err
+}
+
+// NamesReader reports whether the summary of a confidential case says that officer was given access, and was not
+// excluded. That is no permission to read the case, because the officer may since have lost their role. A summary that
+// was written before release 0.8.0 names nobody.
+func NamesReader(summary *store.Summary, officer string) bool {
+	return slices.Contains(strings.Fields(summary.WorklistRow), officer)
 }
 
 // ListedStatus returns a case's status, including its due dates, for officers' lists of pending work.

@@ -241,6 +241,11 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 //   - Cases whose key is Query.Text. A key is an identifier that a client chose when opening the case.
 //   - Cases that continue an earlier case, as after a transfer, if Query.Text is the earlier case's key or number.
 func (b *builder) collectFromSummaries(ctx context.Context, district string) error {
+	return b.collectExcept(ctx, district, nil)
+}
+
+// collectExcept is like collectFromSummaries, but skips the cases in hidden without loading them.
+func (b *builder) collectExcept(ctx context.Context, district string, hidden map[uuid.UUID]bool) error {
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
 	}
@@ -253,7 +258,9 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 		return err
 	}
 
-	b.separateEnded(b.addStream(district, setOf(slices.Concat(changed, keyed))))
+	skipped := setOf(slices.Concat(changed, keyed))
+	maps.Copy(skipped, hidden)
+	b.separateEnded(b.addStream(district, skipped))
 
 	// Cases with stale summaries bypass the streams, so they have not been filtered by the search text. There can be
 	// many such cases in a query about the past, or if no server is writing summaries. One search of the index is then
@@ -271,6 +278,7 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 
 	firstNew := len(b.loaded)
 	toLoad := store.Distinct(append(changed, keyed...), len(changed)+len(keyed))
+	toLoad = slices.DeleteFunc(toLoad, func(id uuid.UUID) bool { return hidden[id] })
 	if err := b.collectByID(ctx, district, toLoad); err != nil {
 		return err
 	}

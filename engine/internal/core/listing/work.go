@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -96,22 +95,12 @@ func (b *builder) keepLoadedWork(work *workload, district string) {
 // Such a case may be stuck until that officer grants somebody access to it. Whether it is stuck depends on the current
 // staff, so it cannot be seen from the case's stored summary.
 func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.District, ids map[uuid.UUID]bool) error {
-	names, err := b.Node.Machines.Confidential(ctx)
+	names, err := b.rights.ConfidentialProcedures(ctx, district.ConfigLog.District)
 	if err != nil {
-		return errmap.Wrap(err)
+		return err
 	}
 
-	org := district.Organisation()
 	for _, name := range names {
-		// Skip the procedures that the district has never run, to save a query for each. The exception is a request for
-		// advice (an opinion) from another district. Such a case is opened here, but belongs to a procedure that the
-		// other district runs.
-		adoptedName, opinion := procedure.SplitRequest(name)
-		mayBeAsked := opinion != "" && (org.Province() != "" || len(org.Answers()) > 0)
-		if !mayBeAsked && len(district.ConfigLog.Timeline.Versions(adoptedName)) == 0 {
-			continue
-		}
-
 		filter := store.SummaryQuery{District: district.ConfigLog.District, Procedure: name, Status: store.Open}
 		for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
 			if err != nil {

@@ -129,6 +129,9 @@ func (tx *Txn) Decide(cmd *decider.Command) {
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 
+// IsAccepted reports whether the last call to [Txn.Decide] accepted its command.
+func (tx *Txn) IsAccepted() bool { return tx.rejected == nil }
+
 // Candidates returns the officers to whom the case could be assigned automatically after the last call to [Txn.Decide].
 // The caller picks one and calls Decide again; see [decider.Decision.Candidates]. The result is empty if the command
 // was rejected or no automatic assignment is needed.
