@@ -240,3 +240,48 @@ func TestCaseStaysReadableWithoutConsultationAnswerWhileAnsweringDistrictIsDown(
 	q.store.Inject(storetest.Fault{District: "brigade"})
 	q.mustWithhold("chi", ref, errs.ErrUnavailable)
 }
+
+func TestObjectionNamesOfficeAndDayEvenIfItsReasonCannotBeRead(t *testing.T) {
+	const reason = "Thiếu lối thoát"
+	q := newQuestioning(t, "safety", "answers: [ward]\n")
+	object := engine.Command{Event: "object", Actor: "an", Input: map[string]any{engine.KeyReason: reason}}
+	Must(t, q.do("brigade", q.request().ID, object))
+	title := q.request().DistrictTitle + " objected on 02/03/2026, and the objection stands"
+	want := func(reader string, got view.Child, reason string) {
+		t.Helper()
+		if got.Objection != title || got.ObjectionReason != reason {
+			t.Errorf("%s reads %q and %q, want %q and %q", reader, got.Objection, got.ObjectionReason, title, reason)
+		}
+	}
+
+	want("the asker", q.shownTo("ward", "chi", q.parent).Children[0], reason)
+	want("the applicant", q.shownTo("ward", "chi", q.parent).ForApplicant(nil).Children[0], "")
+	want("another unit", q.shownTo("ward", "dung", q.parent).Children[0], "")
+
+	q.erase("ward", "an", q.parent, engine.KeyReason)
+	want("after an erasure, the asker", q.shownTo("ward", "chi", q.parent).Children[0], "")
+
+	q.store.Inject(storetest.Fault{District: "brigade"})
+	want("during an outage, the asker", q.shownTo("ward", "chi", q.parent).Children[0], "")
+	listed, err := q.AsOfficer("ward", "chi").Cases(t.Context(), view.Query{IDs: []string{q.parent}, Details: true})
+	Must(t, err)
+	if !listed.Cases[0].ObjectionStands {
+		t.Error("the list marks the objection only if it can read the request")
+	}
+}
+
+func TestReasonOfChildWithOwnProcedureIsShownOnlyToItsReaders(t *testing.T) {
+	c := VirtualCity(t)
+	parent, child := c.Consult(Monday.Add(time.Hour))
+	object := engine.Command{Event: "object", Actor: "dung", Input: anyReason}
+	Must(t, ErrOf(c.InDistrict("police").Do(t.Context(), child, object)))
+	Must(t, c.RunOnce(t.Context()))
+
+	for client, want := range map[*engine.Client]string{c.Operator(): "because", c.AsOfficer("ward", "chi"): ""} {
+		detail, err := client.Case(t.Context(), parent)
+		Must(t, err)
+		if got := detail.Children[0]; got.Objection == "" || got.ObjectionReason != want {
+			t.Errorf("the objection is %q with the reason %q, want %q", got.Objection, got.ObjectionReason, want)
+		}
+	}
+}

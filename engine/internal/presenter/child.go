@@ -15,9 +15,6 @@ import (
 
 // Child describes the child case c.File.Children[i], using what the parent has recorded about it. The caller adds
 // anything that requires loading the child itself, such as the current state of an open child.
-//
-// A child often asks another office for its opinion. If that office has objected and the objection is still in force,
-// the description says so.
 func (c *Case) Child(i int) view.Child {
 	child := &c.File.Children[i]
 	doc := view.Child{
@@ -49,19 +46,32 @@ func (c *Case) Child(i int) view.Child {
 	if child.Open() && c.File.Suspended() {
 		doc.Due = nil
 	}
-	if !doc.ObjectionStands {
-		return doc
+	return doc
+}
+
+// AddObjection adds to doc, the description of child, who objected and when. It also adds the office's reason, if that
+// was copied to c and is in c.Private. doc.DistrictTitle must be set.
+func (c *Case) AddObjection(doc *view.Child, child *casefile.Child) {
+	var office string
+	switch {
+	case child.AtDesk != "": // child.Unit has only recorded the other office's answer
+		office = c.Machine.RequestTitle(child.Name).In(c.Lang)
+	case child.Unit != "" && child.District == c.File.District:
+		office = c.UnitTitleAt(child.Unit, child.EndedAt)
+	default:
+		office = cmp.Or(doc.DistrictTitle, child.District)
 	}
 
-	day := c.dayOf(child.EndedAt)
-	doc.Objection = c.tr("objected on %s, and the objection stands", day)
-	// Name the objecting unit if the request specified one. Skip a unit of another district, because its title is not
-	// in this district's configuration.
-	if child.Unit != "" && child.District == c.File.District {
-		unit := c.UnitTitleAt(child.Unit, child.EndedAt)
-		doc.Objection = c.tr("%s objected on %s, and the objection stands", unit, day)
+	doc.Objection = c.tr("%s objected on %s, and the objection stands", office, c.dayOf(child.EndedAt))
+	doc.ObjectionReason = c.reasons()[child.EndedSeq]
+}
+
+// RefusalReason returns the reason for which the case was refused, or "" if c.Private holds none.
+func (c *Case) RefusalReason() string {
+	if refusal := c.refusal(); refusal != nil {
+		return c.reasons()[refusal.Seq]
 	}
-	return doc
+	return ""
 }
 
 // adviserTitle returns the title of the unit that is asked for its opinion in a child case. For a unit in another

@@ -111,6 +111,41 @@ func putsQuestion(entry *journal.Entry) bool {
 	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
 }
 
+// addAnswer adds to doc, the description of child, the files of the other office's answer and any standing objection.
+func (c reader) addAnswer(
+	ctx context.Context, doc *view.Child, parent *presenter.Case, child *casefile.Child,
+) (err error) {
+	doc.AnswerFiles, err = c.answerFiles(ctx, parent, child)
+	if err != nil {
+		return err
+	}
+	if !doc.ObjectionStands {
+		return nil
+	}
+	parent.AddObjection(doc, child)
+
+	// The reason for an opinion is copied to the parent. A child with a procedure of its own keeps its reason, which is
+	// then shown only to officers who may read both cases.
+	_, request := procedure.SplitRequest(child.Procedure)
+	isOfficer := c.Who.Service == nil && !c.Applicant.IsSet()
+	if request != "" || !isOfficer || !doc.IsVisible || !parent.IsReadable {
+		return nil
+	}
+
+	refused, err := c.Read.Case(ctx, record.CaseKey(child.District, child.ID))
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) { // the parent must stay readable
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := c.Read.AddPrivate(ctx, refused); err != nil {
+		return err
+	}
+	doc.ObjectionReason = refused.RefusalReason()
+	return nil
+}
+
 // answerFiles lists the files that another office attached when it gave its opinion on a case. The office answers in
 // the given child case.
 //
