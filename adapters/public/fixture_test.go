@@ -130,12 +130,12 @@ func newFixture(t *testing.T) *fixture {
 	return f
 }
 
-func newEmptyFixture(t *testing.T) *fixture {
+func newEmptyFixture(t *testing.T, plugins ...engine.Plugin) *fixture {
 	stored := memory.New(memory.Config{Virtual: true})
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: stored, Attachments: &memory.Attachments{},
 		Calendars: procedures.Calendar, Procedures: procedures.Load,
-		Builtins: engine.AllBuiltins(),
+		Builtins: engine.AllBuiltins(), Plugins: plugins,
 	})
 	f := &fixture{Engine: eng, t: t, store: stored}
 	f.check(err)

@@ -30,11 +30,12 @@
 //
 // An applicant is notified if the case's field [procedure.Phone] contains an e-mail address or a telephone number. The
 // engine stores what the applicant was last told, and at which address. If that no longer matches the case, the engine
-// sends an update during working hours, at least ten minutes after the case's last entry. Until then, the case shows
-// that the applicant has not been informed.
+// sends an update during working hours, at least ten minutes after the case last changed. Until then, the case shows
+// that the applicant has not been informed. A request whose deadline would pass before the office opens is sent outside
+// working hours too.
 //
-// Applicants thus hear about a request for documents, a new due date and the result, and hear again if any of these
-// stops being true. There are three special cases:
+// Applicants thus hear whenever the case starts to wait for them, has a new due date or has a result, and hear again if
+// any of these stops being true. There are three special cases:
 //
 //   - When the applicant's address is corrected, the current status is sent to the new address.
 //   - When a case is withdrawn or voided, or its result is collected, the applicant is notified only if an earlier

@@ -45,7 +45,7 @@ const (
 // statusOf returns what an applicant needs to know about their case now. The status is the first of these that applies:
 //
 //   - The case has ended, which includes being voided or transferred.
-//   - The applicant has been asked for something, such as documents or a fee.
+//   - The applicant has been asked for something, such as documents, a fee or a confirmation.
 //   - The result is ready for collection.
 //   - The case is in progress.
 func statusOf(d *presenter.Case, progress *presenter.Progress) status {
@@ -61,7 +61,7 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	}
 
 	// Find the journal entry, in this case or a child case, that asked the applicant for something. If there is none
-	// (0), the case counts as ready or in progress, even if it is waiting.
+	// (0), the case counts as ready or in progress.
 	waiting := d.FirstWaiting()
 	request := awaitedRequest(waiting)
 	if request == 0 && progress.IsReady {
@@ -89,26 +89,16 @@ func lastDecision(d *presenter.Case) int64 {
 	return 0
 }
 
-// awaitedRequest finds the request that the applicant has yet to answer, and returns the sequence number of its journal
-// entry. The request can be for documents, a fee or a response to a legal notice. A notice counts as a request only
-// while the case is undecided.
-//
-// The result is 0 if the case is not waiting for the applicant, or if the requested documents have arrived. It is also
-// 0 if the case entered its current state without any request, as when a result awaits collection.
+// awaitedRequest returns the sequence number of the journal entry with which the case began to wait for the applicant:
+// the latest request for documents, or else the transition into the current state. The result is 0 if the case is not
+// waiting for the applicant, or if the requested documents have arrived.
 func awaitedRequest(d *presenter.Case) int64 {
 	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
 		return 0
 	}
 	for _, e := range slices.Backward(d.History.Entries) {
-		switch {
-		case asksForDocuments(e.Entry):
+		if asksForDocuments(e.Entry) || e.Kind.ChangesState() {
 			return e.Seq
-		case e.Kind.ChangesState() && d.Machine.State(d.File.State).IsPayment():
-			return e.Seq
-		case e.Kind.ChangesState() && slices.Contains(e.Issued, procedure.Notice) && d.History.Resolved.IsZero():
-			return e.Seq
-		case e.Kind.ChangesState():
-			return 0
 		}
 	}
 	return 0

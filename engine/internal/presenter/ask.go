@@ -43,9 +43,11 @@ func (c *Case) AskTitle() string {
 	// A fee can be due outside a payment state, and a payment state may have no amount set.
 	case fee != nil || state.IsPayment():
 		return c.tr("Pay the fee")
-	// The state has a nationally defined status, whose name suits applicants better than the state's title.
+	// Do not use the names of these national statuses, which say what the office does: it "demands a payment".
+	case state.NationalStatus == statusToPay:
+		return c.tr("Pay the amount that is due")
 	case state.NationalStatus.NeedsApplicant():
-		return state.NationalStatus.Text().In(c.Lang)
+		return c.tr("Send the missing documents")
 	// Use the state's title only if it has one of its own. Otherwise Title is a copy of Duty, the description of the
 	// work, which is written for officers.
 	case state.Title != state.Duty:

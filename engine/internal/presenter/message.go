@@ -139,7 +139,8 @@ func (c *Case) refusalMessage() string {
 	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:
 		return refused + " " + c.tr("The written refusal will be sent to you by post.")
 	default:
-		return refused + " " + c.tr("Please bring your receipt to collect the written refusal from: %s.", c.collectFrom())
+		come := c.tr("Please bring your receipt to collect the written refusal from: %s.", c.collectFrom())
+		return refused + " " + c.withDeadline(come, c)
 	}
 }
 
@@ -147,6 +148,7 @@ func (c *Case) refusalMessage() string {
 // post. It is used while the case is still open, waiting for the result or the refusal to be handed over.
 func (c *Case) readyMessage() string {
 	come := c.tr("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
+	come = c.withDeadline(come, c)
 	switch {
 	case c.isRefused():
 		return c.refusalMessage()
@@ -237,18 +239,20 @@ func (c *Case) onBehalfMessage() string {
 // the case and its child cases need several things from the applicant, it describes the one that is due first.
 func (c *Case) waitMessage() string {
 	waiting := c.FirstWaiting()
-	lacksDocuments := len(waiting.File.Lacks) > 0
-
-	message := c.tr("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle()))
-	if lacksDocuments {
-		message = c.tr("We need more from you before we can continue.")
+	if len(waiting.File.Lacks) > 0 {
+		return c.withDeadline(c.tr("We need more from you before we can continue."), waiting)
 	}
+	return c.withDeadline(c.tr("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle())), waiting)
+}
 
+// withDeadline completes message, which asks the applicant to do something, with any deadline and what happens after
+// it. Both come from waiting, which is c or one of its descendants.
+func (c *Case) withDeadline(message string, waiting *Case) string {
 	due := waiting.AwaitedBy()
 	switch {
 	case due.IsZero():
 		return message
-	case lacksDocuments:
+	case len(waiting.File.Lacks) > 0:
 		message += " " + c.tr("Please supply what is missing by %s.", c.DueInWords(due))
 	default:
 		message += " " + c.tr("Please do so by %s.", c.DueInWords(due))
@@ -259,7 +263,7 @@ func (c *Case) waitMessage() string {
 // expiryMessage tells the applicant what happens if they do not respond in time, such as "Otherwise the case will be
 // closed." The argument is the case that needs the response, which is either c or one of its descendants.
 //
-// The result is "" if that case stays in its state when the time runs out, or if what happens depends on a condition.
+// The result is "" if that case stays in its state when the time runs out, or if a condition decides whether it ends.
 func (c *Case) expiryMessage(waiting *Case) string {
 	transitions := waiting.Machine.State(waiting.File.State).Transitions
 	i := slices.IndexFunc(transitions, func(transition *procedure.Transition) bool {
@@ -269,11 +273,21 @@ func (c *Case) expiryMessage(waiting *Case) string {
 		return ""
 	}
 
-	transition, branch := transitions[i], transitions[i].Branches[0]
+	transition := transitions[i]
+	var ends, continues bool
+	for _, branch := range transition.Branches {
+		if branch.To == "" {
+			return ""
+		}
+		isFinal := waiting.Machine.State(branch.To).Final()
+		ends = ends || isFinal
+		continues = continues || !isFinal
+	}
+
 	switch {
-	case transition.When != nil, branch.When != nil, branch.To == "":
+	case transition.When != nil, ends && continues:
 		return ""
-	case waiting.Machine.State(branch.To).Outcome == "": // the target state is not final
+	case continues:
 		return c.tr("If you have not answered by then, we will record «%s» and continue without your answer.", transition.Title)
 	case waiting.File.ID == c.File.ID:
 		return c.tr("Otherwise the case will be closed.")
