@@ -12,9 +12,9 @@ func TestCityReportHeadlineCountsOverdueCasesButNotLateChildCases(t *testing.T) 
 	ward := report.DistrictCount{Cases: 1, ResultOverdue: 1}
 	landOffice := report.DistrictCount{Children: 1, StepLate: 1}
 	for want, districts := range map[string][]report.DistrictCount{
-		"2 cases are overdue today.": {ward, ward},
-		"1 case is overdue today.":   {ward, landOffice},
-		"Nothing is overdue today.":  {{Cases: 1}, {Children: 1}},
+		"2 cases are overdue.": {ward, ward},
+		"1 case is overdue.":   {ward, landOffice},
+		"No case is overdue.":  {{Cases: 1}, {Children: 1}},
 	} {
 		p := NewPrinter(i18n.EN)
 		p.writeCityHeadline(&report.City{Period: "2026-W47", Districts: districts})
@@ -24,13 +24,14 @@ func TestCityReportHeadlineCountsOverdueCasesButNotLateChildCases(t *testing.T) 
 	}
 }
 
-func TestCityReportTableShowsLateStepsOfOfficeThatHasOnlyChildCases(t *testing.T) {
-	p := NewPrinter(i18n.EN)
-	p.writeCityTable(&report.City{Districts: []report.DistrictCount{
-		{Title: "East", Cases: 1, ResultOverdue: 1},
-		{Title: "Land office", Children: 9, StepLate: 7},
-	}})
-	if got := strings.TrimSpace(p.String()); !strings.Contains(got, "Step late\n") || !strings.HasSuffix(got, " 7") {
-		t.Errorf("the last row lacks the 7 late requests:\n%s", got)
+func TestCityReportNamesDistrictThatMissedMostOnlyIfThereIsNoTie(t *testing.T) {
+	east := report.DistrictCount{Title: "East", Counts: report.Counts{OnTime: 3, Missed: 2}}
+	for missedInWest, want := range map[int]bool{1: true, 2: false} {
+		west := report.DistrictCount{Title: "West", Counts: report.Counts{Missed: missedInWest}}
+		p := NewPrinter(i18n.EN)
+		p.writeCityHeadline(&report.City{Period: "2026-W47", Districts: []report.DistrictCount{east, west}})
+		if got := p.String(); strings.Contains(got, "East missed the most due dates: 2 of its 5.") != want {
+			t.Errorf("West missed %d, and the headline is %q", missedInWest, got)
+		}
 	}
 }

@@ -54,6 +54,11 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 	}
 
 	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
+	notes = append(notes,
+		p.Tr("Original due date met here: this district granted or refused the application by the first date that the applicant was given. A district that transfers an application counts as having missed that date, unless it transferred the application promptly."),
+		p.Tr("Step late: cases that are past the limit of a step today, but not past the applicant's due date."),
+		p.Tr("A late request counts as step late at the office that was asked. The application is overdue only in its own district."),
+	)
 	if len(city.Missing) > 0 {
 		notes = append(notes, strings.TrimSpace(missingText(city.Missing, p.Lang)))
 	}
@@ -69,21 +74,24 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 // periodicColumns defines the columns of the periodic report, which counts a district's cases in a period. Each element
 // has the column's title, and a function that reports whether a case is counted in the column.
 //
-// The columns are modelled on form II.06a of Circular 01/2020/TT-VPCP. They balance: carried over + received = resolved
-// + ended otherwise + remaining.
+// The columns are modelled on form II.06a of Circular 01/2020/TT-VPCP. They balance: received = resolved + pending +
+// ended otherwise.
 var periodicColumns = []struct {
 	title  i18n.Text
 	counts func(*report.CaseRow) bool
 }{
-	{i18n.T("Carried over"), func(r *report.CaseRow) bool { return r.IsCarriedOver }},
-	{i18n.T("in_period::Received"), func(r *report.CaseRow) bool { return r.IsNew }},
-	{i18n.T("Resolved"), func(r *report.CaseRow) bool { return r.IsResolved }},
-	{i18n.T("On time"), func(r *report.CaseRow) bool { return r.IsResolved && !r.IsLate }},
-	{i18n.T("prescribed::Late"), func(r *report.CaseRow) bool { return r.IsLate }},
+	{i18n.T("Received: total"), func(r *report.CaseRow) bool { return r.IsCounted() }},
+	{i18n.T("Received: online"), func(r *report.CaseRow) bool { return r.IsNew && r.IsOnline }},
+	{i18n.T("Received: counter or post"), func(r *report.CaseRow) bool { return r.IsNew && !r.IsOnline }},
+	{i18n.T("Received: carried over"), func(r *report.CaseRow) bool { return r.IsCarriedOver }},
+	{i18n.T("Resolved: total"), func(r *report.CaseRow) bool { return r.IsResolved }},
+	{i18n.T("Resolved: early"), func(r *report.CaseRow) bool { return r.IsEarly }},
+	{i18n.T("Resolved: on time"), func(r *report.CaseRow) bool { return r.IsResolved && !r.IsEarly && !r.IsLate }},
+	{i18n.T("Resolved: late"), func(r *report.CaseRow) bool { return r.IsLate }},
+	{i18n.T("Pending: total"), func(r *report.CaseRow) bool { return r.IsRemaining }},
+	{i18n.T("Pending: in time"), func(r *report.CaseRow) bool { return r.IsRemaining && !r.IsOverdue }},
+	{i18n.T("Pending: overdue"), func(r *report.CaseRow) bool { return r.IsOverdue }},
 	{i18n.T("Ended otherwise"), func(r *report.CaseRow) bool { return r.IsDropped }},
-	{i18n.T("Remaining"), func(r *report.CaseRow) bool { return r.IsRemaining }},
-	{i18n.T("Overdue now"), func(r *report.CaseRow) bool { return r.IsOverdue && !r.IsStepLate }},
-	{i18n.T("Step late"), func(r *report.CaseRow) bool { return r.IsStepLate }},
 }
 
 // periodicSheet returns the spreadsheet tab with a district's periodic report, which counts the cases that were
@@ -136,6 +144,13 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 		countPeriodic(c, ofField)
 		countPeriodic(c, ofProcedure)
 	}
+
+	// The notes go under the procedures, because that column is wide already.
+	result.rows = append(result.rows, nil,
+		[]any{"", p.Tr("The columns are modelled on form II.06a of Circular 01/2020/TT-VPCP. Pending cases are counted at the end of the period.")},
+		[]any{"", p.Tr("This sheet counts results, whereas the overview's on-time rate also counts withdrawals and late cases that are still open.")},
+		[]any{"", p.Tr("A transferred application counts as received at the counter. If it was already late, only the sending district counts it.")},
+	)
 	return result
 }
 

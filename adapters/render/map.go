@@ -407,17 +407,6 @@ func (s *mapSubject) usualBudget(step procedure.Step) string {
 	return procedure.Budget{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
 }
 
-// measuredBudget returns a label such as "budget 12 h" for a step in the flowchart, or "" if the map has no such
-// statistic. The label gives the working time that past cases most often had available for the step. This can exceed
-// the limit that the procedure states, because a limit in days runs until the end of a working day.
-func (s *mapSubject) measuredBudget(step procedure.Step) string {
-	seconds := deref(s.Figures.Step(step.Name).AllowedSeconds)
-	if seconds == 0 {
-		return ""
-	}
-	return s.tr("map::budget %s", s.duration(seconds))
-}
-
 // ending returns the flowchart's label for a final state. If the map has statistics, the label includes the number of
 // times that cases ended there, as in "Refused (4)", and can link to those cases.
 func (s *mapSubject) ending(state *procedure.State) MapLink {

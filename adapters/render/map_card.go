@@ -24,7 +24,7 @@ const (
 
 	tagHeight      = 18
 	numberOverhang = 7  // how far the step's number sticks out to the left of its card
-	bulletHeight   = 37 // the height of a step's bar chart, including the label above the bar
+	bulletHeight   = 24 // the height of a step's bar chart
 )
 
 // mapCard is a box in a process map (the flowchart of a procedure), with its position and contents. A card shows either
@@ -284,7 +284,7 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 	}
 
 	return joinPhrases(". ", card.Number, card.Duty.In(d.Lang), d.roleTitle(roleOf(card.Step)), d.stepNote(card.Step),
-		d.overrunText(card), card.queue.Text, times, d.limitText(card), d.measuredBudget(card.Step))
+		d.overrunText(card), card.queue.Text, times, d.limitText(card))
 }
 
 // drawDots draws dots that stand for the cases now in a step. The dots go in the step's box on a process map, starting
@@ -366,10 +366,6 @@ func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 		d.printf(`<path class="m-cut" d="M%d %dl-5 16m10 -16l-5 16"/>`, room.end-cutInset, band.start-2)
 	}
 	d.line("m-limit", box{x: around(room.middle(), 0), y: band.grow(4)})
-
-	// Write the time budget above its mark, because the Vietnamese text would not fit beside the mark.
-	name := wrap("m-note", d.measuredBudget(card.Step), room.length(), 1)
-	d.writeLines(name, room.middle(), top, alignMiddle)
 }
 
 // connector is a small clickable tag on a step's box in a process map, such as "B2". The map is split into several

@@ -95,7 +95,7 @@ func (t transitionTable) stepGroup(step procedure.Step) TransitionGroup {
 
 	group := TransitionGroup{
 		Title: step.Number + ". " + step.Duty.In(t.Lang),
-		Notes: []string{joinPhrases(" · ", assignee, t.drawn.measuredBudget(step), limit)},
+		Notes: []string{joinPhrases(" · ", assignee, limit)},
 	}
 	if len(step.Steps) > 1 { // list the other office's own steps in order
 		duty := func(there procedure.OfficeStep) string { return there.Duty.In(t.Lang) }

@@ -130,7 +130,7 @@ func TestDemoCommandPrintsSameDistrictRowsAsOverviewOfDemoServer(t *testing.T) {
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoCommandPrintsEnglishSummaryToStdoutAndSuggestedCommandsToStderr(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Current assignee:", "Overdue now", "Step late"} {
+	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Current assignee:", "Overdue now", "In a loop"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}

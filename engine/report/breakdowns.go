@@ -21,15 +21,6 @@ import (
 type periodSums struct {
 	steps   map[stepKey]attribution.Amounts
 	parties map[unique.Handle[attribution.Party]]*partySum
-	// largest holds, for each step, the district with the largest overrun (time beyond the limit). In a tie, the first
-	// district wins.
-	largest map[stepKey]districtOverrun
-}
-
-// districtOverrun is the time by which one district's cases exceeded the limit of a step.
-type districtOverrun struct {
-	district string
-	overrun  time.Duration
 }
 
 // partySum totals the delay statistics of one party that can be blamed for delay, such as a unit or an outside body.
@@ -62,7 +53,6 @@ func (o *overview) sumPeriod() *periodSums {
 	sums := &periodSums{
 		steps:   map[stepKey]attribution.Amounts{},
 		parties: map[unique.Handle[attribution.Party]]*partySum{},
-		largest: map[stepKey]districtOverrun{},
 	}
 
 	lines := map[figureKey]attribution.Amounts{}
@@ -84,20 +74,11 @@ func (o *overview) sumPeriod() *periodSums {
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)
 			case key.Step.Value().step != "":
-				sums.addStep(district, key.Step, amounts)
+				sums.steps[key.Step] = sums.steps[key.Step].Plus(amounts)
 			}
 		}
 	}
 	return sums
-}
-
-// addStep adds one district's total for a step to s, and keeps track of the district with the largest overrun in that
-// step. It must be called only once for each district and step.
-func (s *periodSums) addStep(district string, step stepKey, amounts attribution.Amounts) {
-	s.steps[step] = s.steps[step].Plus(amounts)
-	if amounts.Overrun > s.largest[step].overrun {
-		s.largest[step] = districtOverrun{district: district, overrun: amounts.Overrun}
-	}
 }
 
 // addParty adds delay statistics to the total of one party, key.Party. A party is whoever the time is charged to, such

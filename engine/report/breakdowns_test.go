@@ -95,7 +95,7 @@ func TestOverviewRanksDistrictsByMissedDueDatesAndPraisesNoDistrictThatMissedOne
 	if got := fmt.Sprint(doc.Praised); got != "[brisk]" {
 		t.Errorf("praised: %s", got)
 	}
-	wantText(t, doc, "shelving 32 8/32", "brisk All 32 on time 32 32/32")
+	wantText(t, doc, "shelving missed the most due dates: 24 of its 32.", "brisk had all 32 applications on time.")
 }
 
 // The office keeps every case for too long. In March it makes 18 of 24 late, and in April 2 of 24, each with an overrun
@@ -127,7 +127,7 @@ func TestBottleneckCountsOnlyOverrunOfLateCases(t *testing.T) {
 	if diff := cmp.Diff(want, april.Bottlenecks); diff != "" {
 		t.Errorf("bottlenecks of April (-want +got):\n%s", diff)
 	}
-	wantText(t, april, "Bottleneck: Sign (Permit), 68 h of overrun", "Desk 24 steps done, without making any case late")
+	wantText(t, april, "Bottleneck: Sign (Permit) ran over its limit in", "Desk did 20 or more steps, made no case late")
 
 	for _, period := range []view.Period{"2026-Q1", "2026-Q2"} {
 		if doc := overviewIn(c, "ward", period); fmt.Sprint(doc.Praised) != "[desk]" {

@@ -7,14 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // CaseRow describes one case for a district's periodic report. The embedded Flow says how the report counts the case:
 // as carried over or new, and as resolved, dropped or remaining.
-//
-// Flow is zero for a case that the report does not count, such as a child case or a case of another period. Such a case
-// has a row only if IsOverdue is true.
 type CaseRow struct {
 	Number, Procedure, Status string
 	// Field is the procedure's sector, such as "Domestic trade", or "" if it has none.
@@ -25,8 +23,9 @@ type CaseRow struct {
 	Received, Due, Decided, HandedOver calendar.Date
 
 	finding.Flow
-	IsOverdue  bool // an office is now past one of the case's time limits
-	IsStepLate bool // IsOverdue is true, but the applicant's due date has not passed
+	IsOnline  bool // the applicant or a program opened the case; false for a case that came by transfer
+	IsEarly   bool // IsResolved is true, and the result came ahead of the due date
+	IsOverdue bool // IsRemaining is true, and the case had missed a due date by the end of the period
 }
 
 // rowOfCase returns a case's row in the periodic report for an inclusive range of dates. The case's History must be
@@ -41,6 +40,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		return cal.DateOf(t)
 	}
 
+	opener := own.History.Entries[0].Actor
 	row := CaseRow{
 		Number:     summary.Number,
 		Procedure:  summary.Title,
@@ -50,8 +50,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		Received:   date(own.File.CountsFrom()),
 		Decided:    date(own.History.Decided()),
 		HandedOver: date(own.History.HandedOver()),
-		IsOverdue:  summary.AnyOverdue,
-		IsStepLate: summary.IsStepLate(),
+		IsOnline:   (opener == journal.Applicant || opener == journal.Program) && !own.File.CameByTransfer(),
 	}
 	if due, _ := presenter.PromisedDue(own.File.Timers); !due.IsZero() { // zero if no timer has set a date
 		row.Due = cal.DueDate(due)
@@ -73,6 +72,8 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	// The report counts only applications, so any other case keeps the zero Flow.
 	if counted.IsApplication {
 		row.Flow = counted.Flow
+		row.IsEarly = counted.IsEarly()
+		row.IsOverdue = counted.RemainsLate()
 	}
 	return row
 }

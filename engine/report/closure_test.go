@@ -75,7 +75,7 @@ func TestOfficeClosureRecordedLaterUpdatesLateCaseCountsInEarlierMonthsReport(t 
 
 	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
 	Must(t, err)
-	if got, want := overview.Districts[0].Counts, (report.Counts{Received: 4, OnTime: 2, Missed: 1, OriginalDueCases: 3}); got != want {
+	if got, want := overview.Districts[0].Counts, (report.Counts{Received: 4, OnTime: 2, Postponed: 2, Missed: 1, OriginalDueCases: 3}); got != want {
 		t.Errorf("the overview has %+v, want %+v", got, want)
 	}
 	c.CheckAudit()

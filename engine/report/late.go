@@ -9,9 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lateCase is an open case that has missed the applicant's due date or the time limit of a step. It holds both the
-// case's summary and the loaded case.
-type lateCase struct {
+// openCase holds an open case both as a summary and as a loaded case.
+type openCase struct {
 	view.Case
 	own *presenter.Case
 }
@@ -48,11 +47,11 @@ func (o *overview) addLate(ctx context.Context) error {
 
 // lateCases returns a district's open cases that have missed the applicant's due date or the time limit of a step, in
 // no particular order. It does not compute the cases' histories.
-func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
-	var cases []*lateCase
+func (o *overview) lateCases(ctx context.Context, district string) ([]*openCase, error) {
+	var cases []*openCase
 	query := view.Query{AnyOverdue: true, Open: true, Order: view.ByDue}
 	err := o.List.Each(ctx, district, query, func(own *presenter.Case) bool {
-		cases = append(cases, &lateCase{Case: own.Summary(), own: own})
+		cases = append(cases, &openCase{Case: own.Summary(), own: own})
 		return true
 	})
 	return cases, err
@@ -61,7 +60,7 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 // compareLate orders late cases, most urgent first, as [view.CompareUrgency] does. In a tie, the case with the earliest
 // due date of any kind comes first, such as the case whose step became late first. Remaining ties are broken by id, so
 // that the order is deterministic.
-func (o *overview) compareLate(a, b *lateCase) int {
+func (o *overview) compareLate(a, b *openCase) int {
 	byUrgency := view.CompareUrgency(&a.Case, &b.Case, o.At)
 	byDue := presenter.CompareTimes(deref(a.EarliestDue), deref(b.EarliestDue))
 	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
@@ -70,7 +69,7 @@ func (o *overview) compareLate(a, b *lateCase) int {
 // divideLate splits a district's late cases into two counts. It sets d.ResultOverdue to the number that are past the
 // applicant's due date. It sets d.StepLate to the number that have only missed the deadline of a step. The list must
 // contain all of the district's late cases.
-func (d *DistrictCount) divideLate(cases []*lateCase) {
+func (d *DistrictCount) divideLate(cases []*openCase) {
 	d.StepLate = 0
 	for _, c := range cases {
 		if c.IsStepLate() {
@@ -82,7 +81,7 @@ func (d *DistrictCount) divideLate(cases []*lateCase) {
 
 // addMostUrgent appends the most urgent late cases of a single district to the overview's list, o.doc.AnyOverdue. The
 // cases must already be sorted with the most urgent first.
-func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
+func (o *overview) addMostUrgent(ctx context.Context, cases []*openCase) error {
 	// A caller who asks for urgent cases wants to work through them, and gets a longer list than the usual short
 	// sample.
 	limit := maxOverdue

@@ -38,22 +38,21 @@ func threeWeeks(t *testing.T) (c *City, shelved string) {
 }
 
 func weekFigures(w report.WeekCount) string {
-	return fmt.Sprintf("%s: %d received, %d on time, %d missed, %d pending, %d overdue, %d h",
-		w.Week, w.Received, w.OnTime, w.Missed, w.Pending, w.ResultOverdue, w.OverrunSeconds/3600)
+	return fmt.Sprintf("%s: %d received, %d on time, %d missed", w.Week, w.Received, w.OnTime, w.Missed)
 }
 
 // workloads describes the units of an overview, each followed by its officers and any remainder.
 func workloads(doc report.City) (rows []string) {
-	add := func(name string, held report.Workload, overrun int64) {
-		rows = append(rows, fmt.Sprintf("%s %d/%d %d h", name, held.ResultOverdue, held.Pending, overrun/3600))
+	add := func(name string, held report.Workload, overrun string) {
+		rows = append(rows, fmt.Sprintf("%s %d/%d%s", name, held.ResultOverdue, held.Pending, overrun))
 	}
 	for _, unit := range doc.Units {
-		add(unit.Unit, unit.Workload, unit.OverrunSeconds)
+		add(unit.Unit, unit.Workload, fmt.Sprintf(" %d h", unit.OverrunSeconds/3600))
 		for _, officer := range unit.Officers {
-			add("- "+officer.Officer, officer.Workload, officer.OverrunSeconds)
+			add("- "+officer.Officer, officer.Workload, "")
 		}
 		if rest := unit.Remainder; rest != nil {
-			add("- rest", rest.Workload, rest.OverrunSeconds)
+			add("- rest", *rest, "")
 		}
 	}
 	return rows
@@ -62,9 +61,9 @@ func workloads(doc report.City) (rows []string) {
 func TestWeeklyOverviewFiguresIncludePendingAndOverdueCasesAsWellAsFinishedOnes(t *testing.T) {
 	c, _ := threeWeeks(t)
 	want := []string{
-		"2026-W10: 3 received, 1 on time, 0 missed, 2 pending, 0 overdue, 0 h",
-		"2026-W11: 0 received, 0 on time, 2 missed, 2 pending, 2 overdue, 154 h",
-		"2026-W12: 1 received, 0 on time, 0 missed, 2 pending, 1 overdue, 0 h",
+		"2026-W10: 3 received, 1 on time, 0 missed",
+		"2026-W11: 0 received, 0 on time, 2 missed",
+		"2026-W12: 1 received, 0 on time, 0 missed",
 	}
 
 	for _, when := range []string{"before the summaries are written", "afterwards"} {
@@ -87,26 +86,15 @@ func TestWeeklyOverviewFiguresIncludePendingAndOverdueCasesAsWellAsFinishedOnes(
 	}
 }
 
-func TestWeeklyFiguresIncludeOverdueCasesWhenQueriedExactlyAtEndOfWeek(t *testing.T) {
-	c, _ := threeWeeks(t)
-	Must(t, c.Advance(t.Context(), march(23, 0)))
-
-	// Binh's case is overdue. The one that waits for an opinion is not due before the evening of this Monday.
-	week := overviewIn(c, "ward", "2026-W12").Weeks[2]
-	if week.Workload != (report.Workload{Pending: 2, ResultOverdue: 1}) {
-		t.Errorf("week = %q, want 2 pending and 1 overdue", weekFigures(week))
-	}
-}
-
 func TestOverviewListsOpenCasesUnderCurrentAssigneeButDelayUnderWhoeverCausedIt(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for period, want := range map[view.Period][]string{
 		"2026-W11": {
-			"desk 1/1 81 h", "- binh 1/1 81 h", "- an 0/0 0 h", "- rest 0/0 0 h",
-			"office 0/0 73 h", "- chi 0/0 0 h", "- dung 0/0 0 h", "- rest 0/0 73 h",
+			"desk 1/1 81 h", "- binh 1/1", "- an 0/0", "- rest 0/0",
+			"office 0/0 73 h", "- chi 0/0", "- dung 0/0", "- rest 0/0",
 		},
 		// No case counts in this week, but the desk holds an overdue one.
-		"2026-W12": {"desk 1/1 0 h", "- binh 1/1 0 h", "- an 0/0 0 h", "- rest 0/0 0 h"},
+		"2026-W12": {"desk 1/1 0 h", "- binh 1/1", "- an 0/0", "- rest 0/0"},
 	} {
 		if diff := cmp.Diff(want, workloads(overviewIn(c, "ward", period))); diff != "" {
 			t.Errorf("workloads of %s (-want +got):\n%s", period, diff)
@@ -125,7 +113,7 @@ func TestOverviewListsOpenCasesUnderCurrentAssigneeButDelayUnderWhoeverCausedIt(
 	if held := c.FindCases("ward", view.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
 		t.Errorf("the list behind the desk's figure has %d cases", len(held))
 	}
-	wantText(t, doc, "Total · 0/2 0.0% 0/2 0.0% 1 · 154 h", "Bottleneck: Check", "share of the delay: binh (Desk) 100%")
+	wantText(t, doc, "Total 1 2 2 of 2 ·", "Bottleneck: Check", "Now with: binh")
 }
 
 func TestOverviewShowsOfficersRowOnlyToCallersAllowedToReadTheirWorkLog(t *testing.T) {
@@ -167,10 +155,10 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 		Must(t, c.RunOnce(t.Context()))
 
 		for _, period := range []view.Period{"2026-W11", "2026-03"} {
-			doc := overviewIn(c, "ward", period)
-			binh := doc.Unit("ward", "desk").Officers[0]
-			if binh.Officer != "binh" || binh.Cases != 1 || binh.OverrunSeconds != test.hours*3600 || doc.InPeriod.Missed != 2 {
-				t.Errorf("%s, %s: %+v, and %d missed their due date", fate, period, binh, doc.InPeriod.Missed)
+			charged := c.FindCases("ward", view.Query{Report: view.ReportFilter{OverrunIn: period, Charged: "binh"}})
+			missed := overviewIn(c, "ward", period).Total().Missed
+			if len(charged) != 1 || charged[0].OverrunSeconds != test.hours*3600 || missed != 2 {
+				t.Errorf("%s, %s: %+v, and %d missed their due date", fate, period, charged, missed)
 			}
 		}
 	}
@@ -203,8 +191,8 @@ func TestOverviewOmitsConfidentialCaseFromWeeklyFiguresAndQueues(t *testing.T) {
 	c.Open("")
 
 	doc := overviewIn(c, "ward", "")
-	if len(doc.Queues) != 0 || len(doc.Units) != 0 || doc.InPeriod != (report.WeekCount{Week: "2026-W07..2026-W10"}) {
-		t.Errorf("queues %+v, units %+v, in the period %+v", doc.Queues, doc.Units, doc.InPeriod)
+	if len(doc.Queues) != 0 || len(doc.Units) != 0 || *doc.Pending != 0 || doc.Total().Counts != (report.Counts{}) {
+		t.Errorf("queues %+v, units %+v, in the period %+v", doc.Queues, doc.Units, doc.Total())
 	}
 }
 

@@ -90,6 +90,11 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 	for _, body := range overview.Bodies {
 		unitSeconds = append(unitSeconds, body.OverrunSeconds)
 	}
+	for _, lost := range overview.Lost {
+		if lost.Party.Unit == nil && lost.Party.Agency == nil {
+			unitSeconds = append(unitSeconds, lost.Seconds)
+		}
+	}
 	if overview.OtherWaits.Pending > 0 {
 		unitSeconds = append(unitSeconds, 0)
 	}

@@ -22,8 +22,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// licenceFiles describes a ward in which each step of the licence has its own unit with one officer. A step's whole
-// overrun is therefore that officer's.
+// licenceFiles describes a ward in which each step of the licence has its own unit with one officer.
 var licenceFiles = fstest.MapFS{
 	"ward.yaml": {Data: []byte(`language: 1
 district: ward
@@ -147,7 +146,7 @@ func loggedSteps(t *testing.T, file []byte) (traces [][]loggedStep) {
 }
 
 // figuresFromLog counts the figures of an overview from the steps of a log. It shares no code with the engine.
-func figuresFromLog(traces [][]loggedStep, firstMonday, now time.Time) map[string]int {
+func figuresFromLog(traces [][]loggedStep, now time.Time) map[string]int {
 	figures := map[string]int{}
 	weekOf := func(at time.Time) string {
 		year, week := at.In(hanoi).ISOWeek()
@@ -164,31 +163,22 @@ func figuresFromLog(traces [][]loggedStep, firstMonday, now time.Time) map[strin
 		}
 
 		figures[weekOf(received)+" received"]++
-		countsIn := ""
 		switch {
 		case end.After(due):
-			countsIn = weekOf(due)
-			figures[countsIn+" missed"]++
+			figures[weekOf(due)+" missed"]++
 		case !isPending:
-			countsIn = weekOf(end)
-			figures[countsIn+" on time"]++
+			figures[weekOf(end)+" on time"]++
 		}
 
-		hold := func(what string, at time.Time) {
+		hold := func(what string) {
 			figures[what+" pending"]++
-			if at.After(due) {
+			if now.After(due) {
 				figures[what+" overdue"]++
 			}
 		}
-		for weekEnd := firstMonday.AddDate(0, 0, 7); weekEnd.Before(now); weekEnd = weekEnd.AddDate(0, 0, 7) {
-			if received.Before(weekEnd) && end.After(weekEnd) {
-				hold(weekOf(weekEnd.Add(-time.Hour)), weekEnd)
-			}
-		}
 		if isPending {
-			hold(weekOf(now), now)
-			hold("step "+last.state, now)
-			hold("unit "+last.unit, now)
+			hold("step " + last.state)
+			hold("unit " + last.unit)
 		}
 
 		for i, step := range steps {
@@ -201,7 +191,6 @@ func figuresFromLog(traces [][]loggedStep, firstMonday, now time.Time) map[strin
 			}
 			for at := step.due; at.Before(left); at = at.Add(time.Hour) {
 				if isOfficeHour(at) {
-					figures[countsIn+" excess"] += 3600
 					figures["unit "+step.unit+" excess"] += 3600
 				}
 			}
@@ -210,7 +199,7 @@ func figuresFromLog(traces [][]loggedStep, firstMonday, now time.Time) map[strin
 	return figures
 }
 
-// figuresOfOverview names the figures of an overview as figuresFromLog does. A unit has those of its officer.
+// figuresOfOverview names the figures of an overview as figuresFromLog does.
 func figuresOfOverview(doc *report.City) map[string]int {
 	figures := map[string]int{}
 	add := func(what string, named map[string]int) {
@@ -224,7 +213,6 @@ func figuresOfOverview(doc *report.City) map[string]int {
 	for _, w := range doc.Weeks {
 		add(string(w.Week), map[string]int{
 			"received": w.Received, "on time": w.OnTime, "missed": w.Missed,
-			"pending": w.Pending, "overdue": w.ResultOverdue, "excess": int(w.OverrunSeconds),
 		})
 	}
 	for _, q := range doc.Queues {
@@ -232,7 +220,6 @@ func figuresOfOverview(doc *report.City) map[string]int {
 	}
 	for _, u := range doc.Units {
 		add("unit "+u.Unit, map[string]int{"pending": u.Pending, "overdue": u.ResultOverdue, "excess": int(u.OverrunSeconds)})
-		add("unit "+u.Unit, map[string]int{"excess that is not its officer's": int(u.OverrunSeconds - u.Officers[0].OverrunSeconds)})
 	}
 	return figures
 }
@@ -265,8 +252,8 @@ func TestOverviewFiguresMatchCountsFromExportedEventLog(t *testing.T) {
 	}
 	var file bytes.Buffer
 	check((&eventlog.Export{Store: st, Machine: findMachine}).XES(ctx, &file))
-	want := figuresFromLog(loggedSteps(t, file.Bytes()), monday, now)
-	if want["2026-W13 missed"] == 0 || want["2026-W13 on time"] == 0 || want["2026-W15 overdue"] == 0 {
+	want := figuresFromLog(loggedSteps(t, file.Bytes()), now)
+	if want["2026-W13 missed"] == 0 || want["2026-W13 on time"] == 0 || want["step examine overdue"]+want["step sign overdue"] == 0 {
 		t.Fatalf("the cases show too little: %v", want)
 	}
 

@@ -42,8 +42,7 @@ func (c *counted) selects(q url.Values) bool {
 }
 
 var (
-	// A link that counts findings gives the number of their cases second, if that differs.
-	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(?:\d+[^<\d]* in )?(\d+)`)
+	figureLink = regexp.MustCompile(`<a href="/cases\?([^"]*)"[^>]*>[^<\d]*(\d+)`)
 	caseLink   = regexp.MustCompile(`<p class="row-case">\s*<a href="/cases/([^"]+)"`)
 )
 
@@ -78,7 +77,7 @@ func checkOverview(w *world, details []view.CaseDetail) {
 			}
 		}
 		checkOverviewPage(w, ward, behind)
-		checkWorkbook(w, ward, sum, behind)
+		checkWorkbook(w, ward, sum)
 	}
 }
 
@@ -93,27 +92,16 @@ func checkOverviewPage(w *world, ward string, behind func(query string) []string
 			number, _ := url.PathUnescape(row[1])
 			listed = append(listed, number)
 		}
-		if strings.Contains(query, "looping") { // this filter keeps the confidential cases, which are in no figure
-			listed = filter(listed, func(number string) bool {
-				return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
-			})
-		}
-		if strings.Contains(query, "overrun_in") { // the figure is an amount of time
-			if len(listed) == 0 {
-				w.fail("a figure of the overview's page is not a count of its cases: %s has excess and opens no case", query)
-			}
-			continue
-		}
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(on_time_in|passed_in|missed_in|received_in|found_in|looping|pending|pending_after)=`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(on_time_in|postponed_in|overrun_in|passed_in|missed_in|received_in|found_in|looping|pending|pending_after)=`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}
 	}
 }
 
-// checkWorkbook compares the rows of a ward's workbook with the cases, and its other sheets with the rows.
-func checkWorkbook(w *world, ward string, sum report.DistrictCount, behind func(query string) []string) {
+// checkWorkbook compares the totals of a ward's workbook with the overview, and its periodic report with its rows.
+func checkWorkbook(w *world, ward string, sum report.DistrictCount) {
 	book, err := excelize.OpenReader(w.get(cityAuditor, "/city/excel?district="+ward).Body)
 	w.check(err)
 	defer book.Close()
@@ -139,11 +127,6 @@ func checkWorkbook(w *world, ward string, sum report.DistrictCount, behind func(
 		slices.Sort(numbers)
 		return numbers
 	}
-	for column, query := range map[string]string{"Overdue now": "result_overdue", "Step late": "step_late"} {
-		if got := marked(column, func(map[string]string) bool { return true }); !slices.Equal(got, behind(query)) {
-			w.fail("the workbook marks other cases: under %q it has %q, for %q", column, got, behind(query))
-		}
-	}
 	for column, want := range map[string]int{"On time": sum.OnTime, "Late": sum.Missed, "Overdue now": sum.ResultOverdue} {
 		if got := sheet("Totals")[0][column]; got != strconv.Itoa(want) {
 			w.fail("a total of the workbook is not a count of its cases: %q is %s, for %d", column, got, want)
@@ -166,7 +149,7 @@ func checkWorkbook(w *world, ward string, sum report.DistrictCount, behind func(
 				w.fail("a figure of the periodic report is not a count of its rows: %q is %d in %v", column, n[column], line)
 			}
 		}
-		if n["Carried over"]+n["Received"] != n["Resolved"]+n["Ended otherwise"]+n["Remaining"] {
+		if n["Received: total"] != n["Resolved: total"]+n["Pending: total"]+n["Ended otherwise"] {
 			w.fail("the periodic report does not balance: %v", line)
 		}
 	}

@@ -18,13 +18,12 @@ type Review struct {
 	// problem.
 	Open       []finding.Finding
 	Unanswered map[finding.Family]int
-	// Blamed lists the units that passed the buck in the period. The report leaves them out when it names the units
-	// that performed well.
+	// Blamed lists the units that a finding in Found names. The overview does not praise them.
 	Blamed []string
 }
 
 // Review collects the case's findings (suspicious patterns, such as buck-passing) for the report on a period. It also
-// notes which findings nobody has explained yet, and which units passed the buck. The period includes both of the given
+// notes which findings nobody has explained yet, and which units they name. The period includes both of the given
 // times. c.History must be loaded.
 func (c *Case) Review(from, to time.Time) (Review, error) {
 	row := finding.RowOf(c.History, c.Replacement, from, to)
@@ -46,21 +45,17 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	// (IsRoute), because it blames nobody.
 	keepsEarlierFindings := isCurrentPeriod && row.IsRemaining
 	for i, f := range found {
-		aroseInPeriod := !f.At.Before(from)
-		if aroseInPeriod || keepsEarlierFindings {
-			review.Found = append(review.Found, f)
-			if !f.IsRoute() && !finding.IsAnswered(found, i, answers) {
-				review.Open = append(review.Open, f)
-				review.Unanswered[f.Family]++
-			}
+		if f.At.Before(from) && !keepsEarlierFindings {
+			continue
 		}
 
-		// The report praises units for speed, but passing the buck can make a unit look fast. So such a unit gets no
-		// praise for the period in which the finding arose.
-		if aroseInPeriod && f.Family == finding.BuckPassing {
-			for _, party := range f.Parties {
-				review.Blamed = append(review.Blamed, party.Unit)
-			}
+		review.Found = append(review.Found, f)
+		if !f.IsRoute() && !finding.IsAnswered(found, i, answers) {
+			review.Open = append(review.Open, f)
+			review.Unanswered[f.Family]++
+		}
+		for _, party := range f.Parties {
+			review.Blamed = append(review.Blamed, party.Unit)
 		}
 	}
 	return review, nil

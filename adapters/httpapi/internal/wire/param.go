@@ -69,8 +69,8 @@ type ListParams struct {
 	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with overrun_in, only that body's overrun"`
 	StepLate      bool     `query:"step_late" doc:"Only cases that are past the time limit of their current step, but not overdue"`
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
-	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only cases that were pending at the end of this period"`
-	WasOverdue    bool     `query:"was_overdue" doc:"With pending_after: only cases that were overdue at the end of that period"`
+	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only applications that were pending at the end of this period"`
+	PostponedIn   string   `query:"postponed_in" maxLength:"18" doc:"Only applications that were on time in this period, but missed their original due date after a postponement"`
 	MeasuredIn    string   `query:"measured_in" maxLength:"18" doc:"Only cases that the process map measures for this period"`
 	From          string   `query:"moved_from" maxLength:"128" doc:"With measured_in: only cases that made a transition from this state"`
 	To            string   `query:"moved_to" maxLength:"128" doc:"With measured_in: only cases that made a transition to this state"`

@@ -2,49 +2,34 @@ package overview
 
 import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// findingsLine is the summary of findings on a district's overview page. A finding is a suspicious pattern in the
-// journals, such as buck-passing, that somebody should explain.
+// findingsLine is the line "To review" of a district's overview.
 type findingsLine struct {
-	// Total counts the findings that nobody has explained yet, and Families breaks that count down by kind. Each figure
-	// links to the cases.
-	Total    ui.Figure
-	Families []ui.Figure
-	Circling ui.Figure // the cases that are going back and forth between offices
-	StepLate ui.Figure
+	Unanswered ui.Figure // the cases with a finding that nobody has explained yet
+	AuditURL   string    // "" if the user may not see the Audit page
 
 	// Patterns lists suspicious trends across many cases of one unit. Nobody is required to explain these.
 	Patterns          []report.UnitPatterns
 	ArePatternsUnread bool
 }
 
-// findings builds the overview's summary of findings. A finding is a suspicious pattern in the journals, such as
-// buck-passing, that somebody should explain.
-//
-// The summary counts the unanswered findings, the cases that are going back and forth, and the cases with a late step.
-// It also lists the patterns that span many cases of one unit.
 func (b *overviewBuilder) findings() *findingsLine {
-	total := b.doc.Total()
-	line := &findingsLine{
-		Circling: b.count(total.Looping, view.Query{Looping: true}),
-		StepLate: b.count(total.StepLate, view.Query{Report: view.ReportFilter{StepLate: true}}),
+	line := &findingsLine{}
+	if b.Can(auth.OpAudit, b.district.District) {
+		line.AuditURL = ui.PeriodURL("/audit", b.district.District, b.doc.Period)
 	}
 
-	findings := 0
 	cases := map[string]bool{} // a set, because one case can have several kinds of finding
 	for _, family := range b.doc.Families {
-		findings += family.Unanswered
 		for _, key := range family.UnansweredCases {
 			cases[key] = true
 		}
 
-		if family.Unanswered > 0 {
-			line.Families = append(line.Families, b.unanswered(&family))
-		}
 		// List these patterns separately, because they belong to units and not to cases. IsOmitted means that the
 		// report could not search for them, as when the district's log is corrupt.
 		if family.Family == finding.OfficePatterns {
@@ -53,19 +38,7 @@ func (b *overviewBuilder) findings() *findingsLine {
 		}
 	}
 
-	line.Total = b.count(findings, view.Query{Report: view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}})
-	line.Total.Text = b.InCases(b.Tr("%d unanswered {finding|findings}", findings), findings, len(cases))
+	unanswered := view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}
+	line.Unanswered = b.count(len(cases), view.Query{Report: unanswered})
 	return line
-}
-
-// unanswered counts the findings of one kind that nobody has explained yet, and links to their cases. A finding is a
-// suspicious pattern in the journals, such as buck-passing. The text has the form "TITLE (5 in 3 cases)".
-func (b *overviewBuilder) unanswered(family *report.FamilyCount) ui.Figure {
-	query := view.Query{
-		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: family.Family, Unanswered: true},
-	}
-	counted := b.count(family.Unanswered, query)
-	count := b.InCases(counted.Text, counted.N, len(family.UnansweredCases))
-	counted.Text = b.Tr("%s (%s)", family.Family.Title(), count)
-	return counted
 }

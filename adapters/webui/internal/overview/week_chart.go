@@ -14,10 +14,9 @@ import (
 type weekChart struct {
 	Title string
 	Tone  string // the colour of the bars and of a non-zero Figure: "danger", "warning" or ""
-	// Figure is the headline number. Whole is an optional total after it, such as "of 64" in "6 of 64". Note is an
-	// optional remark, such as "now".
-	Figure, Whole ui.Figure
-	Note          string
+	// Figure is the headline number, and Note an optional remark after it, such as "in the last 4 weeks".
+	Figure ui.Figure
+	Note   string
 
 	Bars        []weekBar
 	First, Last string // the labels below the first and last bars; First is "" if there is only one bar

@@ -52,6 +52,7 @@ var costQueries = map[string][]string{
 	"/cases": {
 		"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50",
 		"on_time_in=2026-11", "overrun_in=2026-11&charged=an", "step_late", "received_in=2026-11",
+		"postponed_in=2026-11",
 		"pending_after=2026-11", "passed_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11",
 	},
 	"/cases.xlsx":                {"procedure=permit&received_in=2026-11"},

@@ -75,12 +75,13 @@ var withoutCounts = []string{
 	`<summary.*?</summary>`,                      // that of an exception has its links below it
 	`<table class="transitions">.*|<ul class="lines muted">.*?</ul>|<p class="eyebrow">.*?</p>`,
 	`<g class="m-number".*?</g>|<p class="week-axis">.*?</p>`,
+	`<small class="whole">.*?</small>|<p class="card-foot praise">.*?</p>`,
 	`<th .*?</th>`, // titles
 	markup.String(),
 	`\b\d+([/:-]\d+)+|\d+ (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\w*|\b20\d\d\b`,
 	`[\d.]+ ?(%|h\b|min|(working )?(hour|day)s?|districts?)|present on \d+ of`,
 	`(?i)(steps?|usually|median is|sent back) [A-Z]?[\d.]+|×[\d.]+`,
-	`\b0( of \d+)?\b|Last 4 weeks|\d+ steps done, without making any case late`,
+	`\b0( of \d+)?\b|[Ll]ast 4 weeks|weeks? \d+(( to |–)\d+)?|\d+ loops?`,
 }
 
 // expectNoBareCount fails if a page has a number that is not a link, unless it is known to count no cases.
@@ -153,7 +154,7 @@ func TestOverviewRowOfExternalAgencyLinksToCasesWaitingForIt(t *testing.T) {
 	p.fileCase("Lý Thu")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 11)))
 
-	p.followFigures("chi", "/city", 8)
+	p.followFigures("chi", "/city", 7)
 	for _, title := range []string{"Tax+office", "C%C6%A1+quan+thu%E1%BA%BF"} {
 		if got := p.listed("chi", "/cases?agency="+title); len(got) != 1 || !strings.HasSuffix(waiting, got[0]) {
 			t.Errorf("%s is awaited by %q", title, got)

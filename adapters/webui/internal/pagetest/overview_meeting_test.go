@@ -17,7 +17,8 @@ import (
 )
 
 var (
-	lineOfPage = regexp.MustCompile(`(?s)<tr[ >].*?</tr>|<h1>.*?</h1>|<h2>[^<]*</h2>\s*<p>.*?</p>`)
+	lineOfPage = regexp.MustCompile(`(?s)<tr[ >].*?</tr>|<h1>.*?</h1>|<p class="standfirst">.*?</p>|<h2>[^<]*</h2>\s*<p>.*?</p>`)
+	linkTag    = regexp.MustCompile(`<a [^>]*>|</a>`)
 	drawing    = regexp.MustCompile(`(?s)<svg.*?</svg>`)
 )
 
@@ -35,7 +36,7 @@ func (act *fixture) expectLines(page response, want ...string) {
 	act.t.Helper()
 	var lines []string
 	for _, line := range lineOfPage.FindAllString(page.text, -1) {
-		words := markup.ReplaceAllString(drawing.ReplaceAllString(strings.ReplaceAll(line, "</a>", ""), ""), " ")
+		words := markup.ReplaceAllString(drawing.ReplaceAllString(linkTag.ReplaceAllString(line, ""), ""), " ")
 		lines = append(lines, strings.Join(strings.Fields(words), " "))
 	}
 	for _, line := range want {
@@ -64,32 +65,29 @@ func newWardAtMeeting(t *testing.T) (p *fixture, overdue string) {
 	return p, overdue
 }
 
-const leadersAtMeeting = "Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 49 h"
+const leadersAtMeeting = "Leaders 1 1 1 of 2 0"
 
 func TestOverviewPageShowsFiguresOfLastFourWeeksByDefault(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	const scope = "?district=xa-a&period=2026-W45..2026-W48"
 	page := p.getInEnglish("chi", "/city")
 	p.expect(page, http.StatusOK,
-		"<summary>Last 4 weeks", "/procedures/permit"+scope, "/officers/chi"+scope, "/cases/"+overdue, "Delay (")
+		"<summary>Last 4 weeks", "/procedures/permit"+scope, "/officers/chi"+scope, "/cases/"+overdue, "/audit"+scope)
 	p.expectLines(page,
-		"50.0% of cases were on time. 1 case is overdue today.",
-		"Received 4",
-		"Late 1",
-		"Overdue, out of all pending cases 1 of 3 now",
-		"Overrun 49 h",
-		"Total 4 50.0% 1 of 2 50.0% 1 of 2 3 1 0 49 h",
+		"1 case is overdue. No case is in a loop.",
+		"3 applications are pending. In the last 4 weeks, 50.0% were on time (1 of 2).",
+		"Received 4 in the last 4 weeks",
+		"Missed their due date 1 in the last 4 weeks",
 		leadersAtMeeting,
-		"Waiting for an applicant, a date or a request 1 0",
+		"Waiting for an applicant, a date or another office 0 1",
 	)
 	p.followFigures("chi", "/city", 8)
 
-	// For an earlier week, the page shows the same current workload but that week's overruns.
+	// For an earlier week, the page shows the same current workload but that week's results.
 	p.expectLines(p.getInEnglish("chi", "/city?period=2026-W47"),
-		"100.0% of cases were on time. 1 case is overdue today.",
-		"Received 3",
-		"Overdue, out of all pending cases 0 of 2 at the end of the period",
-		"Phạm Chi 1 1 0",
+		"1 case is overdue. No case is in a loop.",
+		"Leaders 1 1 0 of 1 0",
+		"Phạm Chi 1 1",
 	)
 	p.followFigures("chi", "/city?period=2026-W47", 6)
 	p.expect(p.get("chi", "/city?period=2026-W54"), http.StatusUnprocessableEntity)
@@ -101,7 +99,8 @@ func TestOverviewOnMondayNamesStepThatCausedLastWeeksDelayAsBottleneck(t *testin
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(-time.Hour)))
 	p.transition(overdue, "chi", "send_back")
 
-	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "56 h of overrun")
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "1 late case",
+		"Most time lost so far: Leaders<")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "56 h of overrun")
 }
 
@@ -116,23 +115,22 @@ func TestOverviewOfficerAndProcedurePagesStateThatDurationsAreInWorkingHours(t *
 
 func TestOverviewListsOnlyOfficersWhoseWorkLogsUserMayRead(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
-	p.expectLines(p.getInEnglish("an", "/city"), "Lê Thị Bình 1 0 0", "Nguyễn Văn An 0 0 0")
+	p.expectLines(p.getInEnglish("an", "/city"), "Lê Thị Bình 0 1", "Nguyễn Văn An 0 0")
 
 	page := p.getInEnglish("binh", "/city") // she heads no unit
-	p.expectLines(page, "Lê Thị Bình 1 0 0")
-	p.expectNone(page, "/officers/chi", "/officers/an", "The unit itself")
-	p.expect(page, http.StatusOK, "<b>100%</b> Phạm Chi")
+	p.expectLines(page, "Lê Thị Bình 0 1")
+	p.expectNone(page, "/officers/chi", "/officers/an", "The unit itself", "/audit")
 	p.followFigures("binh", "/city", 8)
 }
 
 func TestMyUnitPageShowsSameRowsAsMeetingPage(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	page := p.getInEnglish("chi", "/?tab=unit")
-	p.expectLines(page, leadersAtMeeting, "Phạm Chi 1 1 49 h")
+	p.expectLines(page, leadersAtMeeting, "Phạm Chi 1 1")
 	p.expectNone(page, "Lê Thị Bình")
 
 	// The overview has no row for a unit without work.
-	p.expectLines(newFixture(t).getInEnglish("an", "/?tab=unit"), "Desk 0 0 0 0 0", "Lê Thị Bình 0 0 0")
+	p.expectLines(newFixture(t).getInEnglish("an", "/?tab=unit"), "Desk 0 0 0 0", "Lê Thị Bình 0 0")
 }
 
 // newCrowdedWard fills every table of the meeting. It has eight units and seven procedures, all with long titles, and
@@ -206,8 +204,8 @@ func TestMeetingPagePrintsOnOneSheet(t *testing.T) {
 	b.Scripts(false)
 	for _, lang := range []string{"vi", "en"} {
 		b.Open(server.URL + "/city?lang=" + lang)
-		rows := `["overdue-cases", "parties"].map((table) => document.querySelectorAll("." + table + " tbody tr:not(.member)").length)`
-		if got := b.Eval(rows); got != "5,10" { // with the total and the waits
+		rows := `["urgent-cases", "parties"].map((table) => document.querySelectorAll("." + table + " tbody tr:not(.member)").length)`
+		if got := b.Eval(rows); got != "5,9" { // with the waits
 			t.Errorf("%s: the tables have %s rows", lang, got)
 		}
 		b.Inspect("meeting-" + lang)
@@ -231,7 +229,7 @@ func TestOverviewOfPastPeriodLabelsFiguresThatDescribeTodayRatherThanThatPeriod(
 	p, _ := newWardAtMeeting(t)
 	const mark = `<span class="tag">hôm nay, không theo kỳ</span>`
 	p.expect(p.get("chi", "/city?period=2026-W47"), http.StatusOK,
-		"Quá hạn lâu nhất "+mark, "Hôm nay đang giữ")
+		"Cần chú ý "+mark, ">Hôm nay</th>")
 	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "Hôm nay đang giữ:")
 	p.expect(p.get("chi", "/procedures/permit?period=2026-W47"), http.StatusOK, "là của hôm nay, không theo kỳ")
 
@@ -243,5 +241,6 @@ func TestOverviewOfPastPeriodLabelsFiguresThatDescribeTodayRatherThanThatPeriod(
 // The desk and the signer of this ward each completed 30 steps without an overrun.
 func TestOverviewPraisesUnitThatMadeNoCaseLate(t *testing.T) {
 	p := newComparedTown(t)
-	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps done, without making any case late")
+	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK,
+		"each did 20 or more steps, made no case late, and have no findings.")
 }

@@ -67,23 +67,23 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 		row  = "Survey office outside"
 	)
 	page := p.getInEnglish("chi", week)
-	p.expectLines(page, row+" 1 1 32 h", "Overdue, out of all pending cases 1 of 1 at the end of the period")
+	p.expectLines(page, row+" 1 1 1")
 	p.expect(page, http.StatusOK, "call or write to the office that has the case")
 	p.followFigures("chi", week, 5)
 	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
-	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,
+	p.expect(p.getInEnglish("chi", "/cases?missed_in=2026-W47"), http.StatusOK,
 		"Delay charged to: Field (Surveyors) 32 h")
 
 	// The row and its list stay once the case has ended.
 	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
-	p.expectLines(p.getInEnglish("chi", week), row+" 0 0 32 h")
+	p.expectLines(p.getInEnglish("chi", week), row+" 0 0 1")
 	p.followFigures("chi", week, 3)
 }
 
 // Chi's overrun is six days and an hour. She excuses Wednesday and Thursday.
-func TestOverviewMovesExcusedHoursFromUnitsDelayToSeparateRow(t *testing.T) {
+func TestWorkbookMovesExcusedHoursFromUnitsDelayToSeparateRow(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{
 		Event: engine.Rule, Actor: "chi",
@@ -91,13 +91,7 @@ func TestOverviewMovesExcusedHoursFromUnitsDelayToSeparateRow(t *testing.T) {
 	})
 	p.check(err)
 
-	page := p.getInEnglish("chi", "/city")
-	p.expectLines(page,
-		"Overrun 49 h",
-		"Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 33 h",
-		"Excused 16 h",
-	)
-	p.expectNone(page, "follow_up")
+	p.expectSheet("", "Units and officers", "Leaders|1|1|33.00", "Excused|0|0|16.00")
 }
 
 func TestWardOverviewExcludesCaseReturnsMadeByOfficeInAnotherDistrict(t *testing.T) {
@@ -117,7 +111,6 @@ func TestWardOverviewExcludesCaseReturnsMadeByOfficeInAnotherDistrict(t *testing
 	}
 
 	p.expect(p.getInEnglish("chi", "/cases/"+number), http.StatusOK, "Survey office returned the case to")
-	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "/cases?passed_in=") // the total has it, whoever is named
 	page := p.getInEnglish("chi", "/city?district=xa-a")
 	p.expect(page, http.StatusOK, "received_in=")
 	p.expectNone(page, "passed_in=")
@@ -140,7 +133,12 @@ func TestOverviewNamesConsultedOfficesThatOverdueCaseIsStillWaitingFor(t *testin
 
 	page := p.getInEnglish("chi", "/city")
 	p.expect(page, http.StatusOK, "Waiting for Tax office; Field (Surveyors)")
-	p.expectLines(page, "Waiting for an applicant, a date or a request 1 1") // it counts once, and for no officer
+	p.expectLines(page, "Waiting for an applicant, a date or another office 1 1") // it counts once, and for no officer
+
+	// The request to the tax office is a case of this ward, but it is no application.
+	p.expect(page, http.StatusOK, "1 application is pending")
+	p.expectSheet("", "Periodic report", "Total||1|0|1|0|0|0|0|0|1|0|1|0")
+	p.followFigures("chi", "/city", 4)
 
 	_, err := p.in("survey").Do(t.Context(), number+".2", engine.Command{
 		Event: "agree", Actor: "thu", Input: map[string]any{"opinion": engine.OnPaper},

@@ -43,25 +43,23 @@ func newComparedTown(t *testing.T) *fixture {
 func TestWardFiguresInProvinceOverviewMatchWardsOwnOverview(t *testing.T) {
 	p := newComparedTown(t)
 	const province, ward = "/city?period=2026-11", "/city?district=xa-d&period=2026-11"
-	const figures = "30 20.0% 6 of 30 20.0% 6 of 30 0 0"
 
 	page := p.getInEnglish("dung", province)
 	p.expectLines(page,
-		"67.7% of cases were on time. Nothing is overdue today.",
-		"Total 93 67.7% 63 of 93 67.7% 63 of 93 0 0 0",
-		"Ward xa-b 30 100.0% 30 of 30 100.0% 30 of 30 0 0 0 All 30 on time",
-		"Ward xa-c 30 80.0% 24 of 30 80.0% 24 of 30 0 0 0",
-		"Ward xa-d "+figures+" 0",
-		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0 0",
+		"No case is overdue. No case is in a loop.",
+		"In November 2026, 67.7% were on time (63 of 93). Ward xa-d missed the most due dates: 24 of its 30.",
+		"Total 0 0 30 67.7% 63 of 93 0",
+		"Ward xa-b 0 0 0 100.0% 30 of 30 0",
+		"Ward xa-c 0 0 6 80.0% 24 of 30 0",
+		"Ward xa-d 0 0 24 20.0% 6 of 30 0",
+		"Ward xa-e 0 0 0 100.0% 3 of 3 0",
 	)
-	p.expect(page, http.StatusOK, "Bottleneck: <b>Sign</b>", "990 h of overrun", ward) // 30 cases, each 33 hours over
-	p.expectLines(p.getInEnglish("dung", ward), "Total "+figures+" 0 792 h")           // it holds none, and 24 were over
-
-	p.expect(page, http.StatusOK, `The largest part of the overrun is in <a href="`+ward+`"><b>Ward xa-d</b>`, ">792 h</a>")
-	p.expectNone(p.getInEnglish("dung", ward), "The largest part")
+	p.expect(page, http.StatusOK, "<b>Ward xa-b</b> had all 30 applications on time.", ward)
+	p.expectLines(p.getInEnglish("dung", ward),
+		"In November 2026, 20.0% were on time (6 of 30).", "Leaders 0 0 24 of 30 0")
 
 	for _, address := range []string{"/city", province, ward} {
-		p.followFigures("dung", address, 10)
+		p.followFigures("dung", address, 7)
 	}
 }
 
@@ -71,7 +69,7 @@ var wardOfRow = regexp.MustCompile(`>Ward xa-([b-e])</a>`)
 func TestOverviewSortsWardTableByRequestedColumnAndDirection(t *testing.T) {
 	p := newComparedTown(t)
 	for column, want := range map[string]string{
-		"": "dcbe", "-name": "edcb", "on_time": "dcbe", "-on_time": "ebcd", "-received": "edcb", "praised": "bcde",
+		"": "dcbe", "-name": "edcb", "on_time": "dcbe", "-on_time": "ebcd", "-missed": "ebcd",
 	} {
 		page := p.getInEnglish("dung", "/city?sort="+column)
 		got := ""

@@ -56,11 +56,11 @@ func TestWardOverviewShowsFiguresOfPeriodAndRejectsInvalidPeriod(t *testing.T) {
 		t.Errorf("without cases:\n%s", empty.text)
 	}
 	p, overdue := newBusyWard(t)
-	p.expect(p.get("chi", "/city"), 200, "đúng hạn đạt 60,0%", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
-	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Luân chuyển hồ sơ (1)")
-	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
-	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "đúng hạn đạt 60,0%", "3 trên 5")
-	p.expectNone(p.get("an", "/city"), "bước, không làm trễ") // two steps earn no praise
+	p.expect(p.get("chi", "/city"), 200, "<b>60,0%</b> hồ sơ đúng hạn", "1 hồ sơ đang quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
+	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Vũ Nam", "3 hồ sơ có dấu hiệu")
+	p.expect(p.get("an", "/city?period=2026-11"), 200, "2 hồ sơ có dấu hiệu") // the loop began in December
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "<b>60,0%</b> hồ sơ đúng hạn", "3 trên 5")
+	p.expectNone(p.get("an", "/city"), "Biểu dương") // two steps earn no praise
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
 		p.followFigures("an", address, 10)
 	}
@@ -82,7 +82,7 @@ func TestOverviewDownloadsAsExcelWorkbook(t *testing.T) {
 	defer book.Close()
 	// One signature came 41 working hours late, and another has been due for 89.
 	for name, want := range map[string][]string{
-		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0", "0"},
+		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0", "0", "0"},
 		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00"},
 	} {
 		rows, err := book.GetRows(name)
@@ -104,27 +104,58 @@ func TestOverviewDownloadsAsExcelWorkbook(t *testing.T) {
 
 func TestOverviewChatSummaryAndExcelExportReportSameOverdueCase(t *testing.T) {
 	p, overdue := newBusyWard(t)
-	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "đúng hạn đạt 100,0%", "Hôm nay 1 hồ sơ quá hạn",
+	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "<b>100,0%</b>", "1 hồ sơ đang quá hạn",
 		"\n1 hồ sơ quá hạn", overdue+" (")
 
-	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-12").Body)
-	p.check(err)
+	p.expectSheet("2026-12", "Totals", "Total|3|2|0|2|2|1|1|0|0")
+	p.expectSheet("2026-12", "Periodic report", "Total||4|0|3|1|2|2|0|0|2|1|1|0", "|Permit|4|0|3|1|2|2|0|0|2|1|1|0")
+	p.expectSheet("2026-12", "Cases", // five working days from Monday 16 November, and from Friday 4 December
+		overdue+"||Permit|Leaders|Sign|16/11/2026|23/11/2026|||1|||1|||||1||1",
+		"xa-a-261204-0001||Permit||Issued|04/12/2026|11/12/2026|04/12/2026||1||1||1|1",
+	)
+}
+
+// expectSheet fails unless a sheet of the ward's English workbook has each row in want. Cells are separated by "|".
+func (act *fixture) expectSheet(period, sheet string, want ...string) {
+	act.t.Helper()
+	book, err := excelize.OpenReader(act.getInEnglish("an", "/city/excel?period="+period).Body)
+	act.check(err)
 	defer book.Close()
-	for name, want := range map[string][]string{
-		"Tổng hợp":        {"Tổng cộng|3|2|0|2|2|1|1|0"},
-		"Báo cáo định kỳ": {"Tổng cộng||1|3|2|2|0|0|2|1|0", "|Cấp giấy phép|1|3|2|2|0|0|2|1|0"},
-		"Hồ sơ": { // five working days from Monday 16 November, and from Friday 4 December
-			overdue + "||Cấp giấy phép|Lãnh đạo|Ký|16/11/2026|23/11/2026|||1||||||1|1",
-			"xa-a-261204-0001||Cấp giấy phép||Đã cấp|04/12/2026|11/12/2026|04/12/2026|||1|1|1",
-		},
-	} {
-		rows, err := book.GetRows(name)
-		for _, line := range want {
-			if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return strings.TrimRight(strings.Join(row, "|"), "|") == line }) {
-				t.Errorf("%s lacks %q: %q, %v", name, line, rows, err)
-			}
+	rows, err := book.GetRows(sheet)
+	act.check(err)
+
+	var lines []string
+	for _, row := range rows {
+		lines = append(lines, strings.TrimRight(strings.Join(row, "|"), "|"))
+	}
+	for _, line := range want {
+		if !slices.Contains(lines, line) {
+			act.t.Errorf("%s lacks %q:\n%s", sheet, line, strings.Join(lines, "\n"))
 		}
 	}
+}
+
+// Five cases are received at the counter on Monday 16 November, and are due on the 23rd. A sixth is filed online.
+func TestPeriodicSheetJudgesCasesAtTheEndOfThePeriod(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permit, "File, by: desk", "File, by: [desk, applicant]", 1))
+	p.workIn("xa-a", "submit", "sign")
+	p.transition(p.workIn("xa-a", "submit"), "an", "withdraw")
+	onTheDay := p.workIn("xa-a", "submit")
+	late := p.workIn("xa-a", "submit")
+	p.workIn("xa-a", "submit")
+	_, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{
+		Procedure: "permit", Applicant: "thao",
+		Command: engine.Command{Actor: "applicant", Input: map[string]any{"owner": "Đinh Thị Thảo"}},
+	})
+	p.check(err)
+
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.transition(onTheDay, "chi", "sign")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
+	p.transition(late, "chi", "sign")
+
+	p.expectSheet("2026-W47", "Periodic report", "Total||6|1|5|0|1|1|0|0|4|4|0|1")
+	p.expectSheet("2026-W48", "Periodic report", "Total||4|0|0|4|2|0|1|1|2|1|1|0")
 }
 
 // newTown returns a fixture with seven more wards, which Dung audits. The overdue map gives the number of overdue cases
@@ -234,7 +265,7 @@ func TestOverviewPageHasNoAccessibilityViolationsOrOverflowAndWorksByKeyboard(t 
 	b.Open(city + "?lang=en")
 	b.Inspect("overview-city")
 	b.Submit("Ward xa-c")
-	b.Expect("2 step late")
+	b.Expect("2 cases are late in a step")
 
 	compared := serve(newComparedTown(t), "dung")
 	for _, lang := range []string{"vi", "en"} {
@@ -243,7 +274,7 @@ func TestOverviewPageHasNoAccessibilityViolationsOrOverflowAndWorksByKeyboard(t 
 	}
 	b.Submit("On time")
 	b.Submit("Ward xa-d")
-	b.Expect("6 of 30", "Bottleneck: Sign")
+	b.Expect("6 of 30", "Bottleneck in November 2026: Sign")
 	b.Inspect("overview-units")
 }
 
@@ -252,7 +283,7 @@ func TestOverviewDoesNotCountCaseAsOverdueWhenOnlyItsStepIsLate(t *testing.T) {
 	number := p.fileCase("Mai Thị Hoa")
 	p.transition(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
-	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước")
+	p.expect(p.get("chi", "/city"), 200, "Không có hồ sơ quá hạn", "1 hồ sơ chậm bước")
 	p.expect(p.get("chi", "/city?message"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n", number, "23/11")
 	p.expectNone(p.get("chi", "/cases?result_overdue"), number)
 }
@@ -284,7 +315,7 @@ func TestOverviewShowsUnansweredFindingOfVoidedCaseInOtherwiseEmptyPeriod(t *tes
 	p.check(p.RunOnce(t.Context()))
 
 	page := p.getInEnglish("chi", "/city")
-	p.expectLines(page, "Received 0")
+	p.expectLines(page, "Received 0 in the last 4 weeks")
 	p.expect(page, http.StatusOK, "unanswered finding")
-	p.followFigures("chi", "/city", 2)
+	p.followFigures("chi", "/city", 1)
 }

@@ -133,11 +133,11 @@ func TestProcedureDiagramDoesNotCountCaseAwaitingResultPickupAsPending(t *testin
 }
 
 // A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 15 h.
-func TestProcedureAndOfficerPagesShowSameTimeBudgetForStep(t *testing.T) {
+func TestMapShowsDeclaredLimitAndOfficerPageShowsMeasuredBudget(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
-		">time limit 1 working day<", ">budget 15 h<",
-		"Signatory · budget 15 h · time limit 1 working day", "«Budget» is")
+		">time limit 1 working day<", "Signatory · time limit 1 working day")
+	p.expectNone(p.getInEnglish("chi", "/procedures/permit"), "budget 15 h")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">budget 15 h<", "«Budget» is")
 }
 

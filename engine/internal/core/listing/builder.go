@@ -44,7 +44,7 @@ type builder struct {
 	worklist     *view.Worklist // if not nil, an officer's work is collected here instead of in streams
 
 	// These are the parsed period filters of query.Report.
-	onTimeIn, missedIn, overrunIn, passedIn                 period
+	onTimeIn, postponedIn, missedIn, overrunIn, passedIn    period
 	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
 }
 

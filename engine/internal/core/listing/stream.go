@@ -139,7 +139,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 	// These period filters let the store skip both open and ended cases by date. With the other period filters, it can
 	// skip only ended cases; see separateEnded.
-	for _, p := range []period{b.onTimeIn, b.missedIn, b.overrunIn} {
+	for _, p := range []period{b.onTimeIn, b.postponedIn, b.missedIn, b.overrunIn} {
 		p.narrow(&filter)
 	}
 

@@ -326,8 +326,8 @@ func TestDrillDownListsTheCasesCountedInFigure(t *testing.T) {
 			{view.Query{Report: view.ReportFilter{MissedIn: "2026-04"}}, nil},
 			{view.Query{Report: view.ReportFilter{Pending: true}}, []string{forgotten}},
 			{view.Query{ResultOverdue: true}, []string{forgotten}},
-			{view.Query{Report: view.ReportFilter{PendingAfter: "2026-03", WasOverdue: true}}, []string{forgotten}},
-			{view.Query{Report: view.ReportFilter{PendingAfter: "2026-04", WasOverdue: true}}, []string{forgotten}}, // April is not over
+			{view.Query{Report: view.ReportFilter{PendingAfter: "2026-03"}}, []string{forgotten}},
+			{view.Query{Report: view.ReportFilter{PendingAfter: "2026-04"}}, []string{forgotten}}, // April is not over
 		} {
 			got := c.CaseIDs(test.query)
 			if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(test.want))) {
