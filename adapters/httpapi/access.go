@@ -17,12 +17,16 @@ func (c *call) listTokens(
 	return c.Access.As(c.caller, c.lang).Tokens(c.ctx(), in.District)
 }
 
+// serviceRequest is the service for which a token is requested. Unlike a service in a response, it allows no unknown
+// keys.
+type serviceRequest struct{ view.Service }
+
 func (c *call) createToken(
 	in *struct {
 		Body struct {
-			Days     int           `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
-			Service  *view.Service `json:"service,omitempty" doc:"Issue the token to this service, not to the caller; only for administrators"`
-			District string        `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
+			Days     int             `json:"days" minimum:"1" maximum:"366" doc:"How many days the token is valid" example:"90"`
+			Service  *serviceRequest `json:"service,omitempty" doc:"Issue the token to this service, not to the caller; only for administrators"`
+			District string          `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
 		}
 	},
 ) (doc authview.Token, err error) {
@@ -30,7 +34,7 @@ func (c *call) createToken(
 	lifetime := time.Duration(in.Body.Days) * 24 * time.Hour
 
 	if s := in.Body.Service; s != nil {
-		return client.NewServiceToken(c.ctx(), in.Body.District, *s, lifetime)
+		return client.NewServiceToken(c.ctx(), in.Body.District, s.Service, lifetime)
 	}
 
 	// A caller's own token always belongs to the caller's district. Reject the field, because ignoring it would mislead
