@@ -277,6 +277,10 @@ func (d *drawing) labelBars() {
 		case b.isRequest && d.isUpright: // no label: it cannot fit inside, and would be ambiguous between parallel bars
 		case b.isRequest: // a request's title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)
+		case b.Rework != nil && d.isUpright:
+			d.labelBeside(b, along, "t-note", d.tr("Rework"))
+		case b.Rework != nil:
+			d.labelInside(b, along, "t-note", d.tr("Rework"))
 		case d.isUpright: // a vertical bar is too narrow to hold text
 			d.labelBeside(b, along, "t-note", clause)
 		// Fall back on the bar's duration only if the step was not late. On a late step, the label sits on the on-time

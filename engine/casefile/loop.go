@@ -109,3 +109,11 @@ func (c *Case) countDetours(e *journal.Entry) {
 func (c *Case) IsBackWithNoTimeLeft() bool {
 	return (c.Path.Loops > 0 && c.StepTimer.Balance.IsUsedUp()) || c.Balance.IsUsedUp()
 }
+
+// HandsDownTo reports whether giving the case to role would take it from the head of a division to that division's
+// officers, as from head@land to officer@land.
+func (c *Case) HandsDownTo(role string) bool {
+	rank, division := procedure.SplitRole(c.Assignee.Role)
+	nextRank, nextDivision := procedure.SplitRole(role)
+	return division != "" && division == nextDivision && rank == procedure.RankHead && nextRank == procedure.RankOfficer
+}

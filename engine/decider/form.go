@@ -453,7 +453,14 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 
 	named := ""
 	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
-	hasDefault := slices.Contains(bound, d.defaultUnit(to.Owner, bound))
+	usual := d.defaultUnit(to.Owner, bound)
+	hasDefault := slices.Contains(bound, usual)
+	// A head gives work to the head's own units. Moving it to somebody else's unit takes a forward, with its reason.
+	if own := d.c.Assignee.Unit; d.c.HandsDownTo(to.Owner) && slices.Contains(bound, own) {
+		bound = slices.DeleteFunc(slices.Clone(bound), func(unit string) bool {
+			return unit != own && unit != usual && !d.view.Oversees(cmp.Or(option.For, d.cmd.Actor), unit)
+		})
+	}
 	// If the role has at most one unit, there is nothing to choose. nextAssignee refuses below if no unit can get the
 	// case.
 	if mayChoose && len(bound) > 1 {

@@ -1,7 +1,6 @@
 package finding
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -11,38 +10,10 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// actor returns the party that a finding should name for the action recorded in entry e. This is the officer who made
-// the entry, even if the case was assigned to somebody else. For a correction, it is the officer who requested the
-// correction.
-//
-// If no officer of this district acted, the result is the unit to which the case was assigned.
+// actor returns the party that a finding should name for the action in e; see [history.History.ActorOf].
 func (s *search) actor(e *history.Entry) Party {
-	officer := e.Actor
-	onBehalfOf := e.For
-	at := e.At
-	if correction := e.Correction; correction != nil {
-		officer = correction.By
-		onBehalfOf = correction.For
-		at = s.requestOf(e).At // the officer may have changed units before a head confirmed the correction
-	}
-
-	// An officer who acts for a colleague counts as a member of the colleague's unit. A case has no assignee before it
-	// is opened or after it has ended, so fall back on the unit to which e assigns the case.
-	holdingUnit := cmp.Or(e.Before.Assignee.Unit, e.Assignee.Unit)
-	unit := cmp.Or(
-		s.UnitOfOfficer(onBehalfOf, at, holdingUnit),
-		s.UnitOfOfficer(officer, at, holdingUnit),
-	)
-	if unit == "" { // the actor is, for example, the applicant, the engine or another district's officer
-		return Party{Part: Held, Unit: holdingUnit}
-	}
+	unit, officer := s.ActorOf(e)
 	return Party{Part: Held, Unit: unit, Officer: officer}
-}
-
-// requestOf returns the entry in which an officer asked a head to approve the given correction. If the correction
-// needed no approval, requestOf returns the correction itself.
-func (s *search) requestOf(correction *history.Entry) *history.Entry {
-	return &s.Entries[cmp.Or(correction.Correction.Request, correction.Seq)-1]
 }
 
 // mergeEpisode lets a detector report a case only once. It replaces the current detector's findings (detected problems)

@@ -27,7 +27,7 @@ func TestCaseRowFilterAndAuditAgreeOnLoops(t *testing.T) {
 		{"a transfer and back", loopOfWards, 1, true},
 		{"a supplement", "1 lea request lacks=plan reason; 2 dan supplied plan=2", 0, false},
 		{"two opinions", "1 lea consult; 2 county/pat @object reason; 3 lea consult; 4 county/pat @agree", 0, false},
-		{"another office's returns", "1 lea refer; 2 county/sue @back reason; 3 lea refer; 4 county/sue @back reason", 2, true},
+		{"by another office", "1 lea refer; 2 county/sue @back reason; 3 lea refer; 4 county/sue @back reason", 2, true},
 		{"three releases", "1 lea release; 2 lea claim; 3 lea release; 4 lea claim; 5 lea release", 0, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -59,10 +59,11 @@ func TestCaseThatComesBackToSpentBudgetDoesNotSayStepLate(t *testing.T) {
 		"49 lea mark plan=2": false,
 		"47 lea submit; 48 sam back reason; 50 lea mark plan=2": false,
 		"48 lea submit; 49 sam back reason; 50 lea mark plan=2": true,
+		"48 lea submit; 49 sam back reason":                     true,
 	} {
 		c := playMatter(t, story).show(i18n.EN)
 		headline := c.SLAStatus(c.Calendar, c.AsOf.At).Headline.In(i18n.EN)
-		if !c.IsStepLate() || (headline == "Returned with no time left") != want {
+		if (headline == "Returned with no time left") != want {
 			t.Errorf("%s: the headline is %q", story, headline)
 		}
 	}

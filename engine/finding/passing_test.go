@@ -58,6 +58,8 @@ func TestLateOrRepeatedHandoversAreReportedAsBuckPassingButLegitimateOnesAreNot(
 		{"advice side by side", "2 lea ask roads; 3 lea ask county:police", ""},
 
 		{"the same draft", "2 lea submit draft=2; 3 sam back reason; 4 lea submit draft=2; 5 sam back reason; 6 lea submit", "ping-pong board/sam"},
+		{"insisting until it is mended", "2 lea submit draft=2; 3 sam back reason; 4 lea submit; 5 sam back reason; " +
+			"6 lea submit; 7 sam back reason; 8 lea submit draft=3", ""},
 		{"not yet sent again", "2 lea submit draft=2; 3 sam back reason; 4 lea submit; 5 sam back reason", ""},
 		{"new drafts", "2 lea submit draft=2; 3 sam back reason; 4 lea submit draft=3; 5 sam back reason; 6 lea submit draft=4", ""},
 		{"drafts on paper", "2 lea submit; 3 sam back reason; 4 lea submit; 5 sam back reason; 6 lea submit", ""},
@@ -294,7 +296,8 @@ func (m *matter) load(text string) {
 	m.must(err)
 }
 
-// do sends a command that is written "HOUR [DISTRICT/]ACTOR EVENT INPUT…". An event after "@" goes to the latest request.
+// do sends a command that is written "HOUR [DISTRICT/]ACTOR EVENT INPUT…". An event after "@" goes to the latest
+// request.
 func (m *matter) do(words []string) {
 	hour, err := strconv.Atoi(words[0])
 	m.must(err)

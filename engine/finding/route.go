@@ -70,10 +70,10 @@ func (s *search) disputingUnits(route []loop.Evidence) []string {
 	for _, evidence := range route {
 		p := &s.passes()[evidence.Index]
 		switch {
-		case p.seq < stateBegan:
+		case p.Seq < stateBegan:
 		case p.Kind == loop.Forward:
 			units = append(units, p.By.Unit, p.To[0].Unit)
-			lastForward = p.seq
+			lastForward = p.Seq
 		default: // a pass in an earlier case, whose seq is that of this case's opening
 			isBetweenDistricts = true
 		}

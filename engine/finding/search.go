@@ -35,7 +35,7 @@ type search struct {
 	loops []Finding
 	times *attribution.Breakdown // cached by breakdown
 
-	allPasses []journalPass // the actions that sent the case away, such as forwards; cached by passes
+	allPasses attribution.Passes // cached by passes
 	hasPasses bool
 
 	// next is the earliest time after Until at which the findings could change without a new entry. It is complete only

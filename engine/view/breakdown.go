@@ -136,6 +136,7 @@ type Party struct {
 	//   - "outside": an outside body whose work is not recorded in any journal.
 	//   - "excused": nobody, because a unit head has excused the time.
 	//   - "backlog": time spent on paper before the district adopted the procedure.
+	//   - "loop": prompt rework after a return or a forward, for which no unit is shown to be at fault.
 	//   - "procedure": the procedure itself, because the limits of its steps do not fit within its total time.
 	Kind     PartyKind `json:"kind"`
 	District *string   `json:"district"` // the id of the district of an officer or a unit

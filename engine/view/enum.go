@@ -87,5 +87,6 @@ const (
 	PartyOutside   PartyKind = "outside"
 	PartyExcused   PartyKind = "excused"
 	PartyBacklog   PartyKind = "backlog"
+	PartyLoop      PartyKind = "loop"
 	PartyProcedure PartyKind = "procedure"
 )

@@ -29,6 +29,11 @@ type Breakdown struct {
 	Lateness time.Duration
 	// Shares lists how much of the delay each party caused, largest first. It is empty if the case is on time.
 	Shares []Share
+	// OwnShares holds the overruns behind Shares without the rework, which nobody has to explain as a delay.
+	OwnShares Charges
+	// PromptFor is the working time after which the rework in progress becomes its holder's own time. It is the longest
+	// possible duration if there is no such rework.
+	PromptFor time.Duration
 
 	// IsIncomplete reports that some delay may be missing, because a related journal could not be read: that of a child
 	// case that this case waited for, or of a voided case that it replaces.
@@ -36,6 +41,7 @@ type Breakdown struct {
 
 	history *history.History
 	until   time.Time
+	senders map[*history.Entry]Party // cached by namedSenders
 	// lacksReplaced is true if the journal of a replaced case could not be read.
 	lacksReplaced bool
 }
@@ -51,6 +57,7 @@ func until(h *history.History, end time.Time) *Breakdown {
 
 	a.addSpans()
 	a.addRows()
+	a.addLaps()
 	a.addRequests()
 	a.chargeRows()
 	a.addShares()

@@ -9,7 +9,7 @@ import (
 
 // This file is a reference implementation that counts the time of a case minute by minute, as on a tally sheet. It uses
 // neither the time breakdown, package history nor the calendar. It reads no journal: the generator records on the sheet
-// what it has done.
+// what it has done. Only who pays for a minute of rework is copied from the breakdown; rework_test.go checks that.
 
 // minute is one working minute of a case.
 type minute struct {
@@ -24,6 +24,9 @@ type minute struct {
 	run, extension int
 	// endsInPass is set if the assignee forwarded or released the case after this minute.
 	endsInPass bool
+	// payer is set if the minute is rework. Payers are charged in the order of their ranks.
+	payer string
+	rank  int
 }
 
 // visit is one stay in a step.
@@ -130,6 +133,7 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 	type holding struct{ unit, officer string }
 	allowed := 0
 	isBeforePass := false
+	var rework []tally
 	first, second, others := tally{}, tally{}, tally{}
 	held := map[holding]int{}
 	for _, m := range slices.Backward(row) {
@@ -142,6 +146,11 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 		switch {
 		case m.reason == "ruled" || m.reason == "vacant":
 			first[m.party]++
+		case m.payer != "":
+			for len(rework) <= m.rank {
+				rework = append(rework, tally{})
+			}
+			rework[m.rank][m.payer]++
 		case isBeforePass && isNamed:
 			second[m.party+"/"+m.officer]++
 		case isBeforePass:
@@ -157,9 +166,11 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 	allowed = s.minutesCovered(row, allowed)
 	overrun := float64(len(row) - allowed)
 	charges := tally{}
-	charges.spread(min(overrun, first.total()), first)
-	charges.spread(min(max(overrun-first.total(), 0), second.total()), second)
-	charges.spread(max(overrun-first.total()-second.total(), 0), others)
+	for _, weights := range slices.Concat([]tally{first}, rework, []tally{second, others}) {
+		part := min(overrun, weights.total())
+		charges.spread(part, weights)
+		overrun -= part
+	}
 
 	for h, minutes := range held {
 		beyond := float64(max(minutes-allowed, 0))

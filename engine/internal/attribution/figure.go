@@ -273,6 +273,9 @@ func (f *figures) addParties(row *Row) {
 		amounts := Amounts{Overrun: charge.Time}
 		if isStepOf(charge.Party) {
 			amounts.Over = millionths(charge.Time, row.Overrun)
+			if !slices.Contains(units, charge.Party) { // the unit pays for rework in another unit's step
+				amounts.Count = 1
+			}
 		}
 		f.add(row.Step, charge.Party, amounts)
 	}

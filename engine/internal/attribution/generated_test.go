@@ -599,6 +599,7 @@ func TestDelayBreakdownOfRandomCaseEqualsMinuteByMinuteReferenceCount(t *testing
 		a := attribution.Of(g.history())
 
 		checkSums(t, a)
+		g.sheet.copyPayers(a)
 		if found := differences(resultOf(a), g.sheet.count(g.now, totalMinutes)); len(found) > 0 {
 			t.Fatalf("the account differs from the count of minutes:\n%s\n\naccount:\n%s", strings.Join(found, "\n"), strings.Join(describe(a), "\n"))
 		}

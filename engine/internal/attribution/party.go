@@ -35,6 +35,8 @@ const (
 	ExcusedParty Kind = "excused"
 	// BacklogParty is charged with the time that a case spent on paper before the district adopted the procedure.
 	BacklogParty Kind = "backlog"
+	// LoopParty is charged with rework for which the journal shows nobody to be at fault.
+	LoopParty Kind = "loop"
 	// ProcedureParty is charged with delay that no step's overrun explains, as when the steps' time limits add up to
 	// more than the procedure's total.
 	ProcedureParty Kind = "procedure"
@@ -64,6 +66,16 @@ func (c Charges) Total() (sum time.Duration) {
 		sum += charge.Time
 	}
 	return sum
+}
+
+// Of returns the time attributed to p.
+func (c Charges) Of(p Party) time.Duration {
+	for _, charge := range c {
+		if charge.Party == p {
+			return charge.Time
+		}
+	}
+	return 0
 }
 
 // WithoutOfficers returns a copy of c in which each officer's time is added to their unit's.

@@ -108,6 +108,9 @@ func (r *recorder) note(e *history.Entry) {
 		visit.extensions = append(visit.extensions, extension{at: e.EffectiveAt(), allowedBefore: visit.allowed})
 	}
 
+	if e.Route == history.Forwarded {
+		r.visitOf(e.Machine, e.Before).forward = e
+	}
 	if e.Reissues {
 		r.reissues++
 	}
@@ -164,6 +167,7 @@ func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, 
 	span := Span{
 		From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Assignee: c.Assignee, Wait: string(c.Awaited()),
 	}
+	span.forward = span.Visit.forward
 	if c.Suspended() {
 		span.Wait = journal.WaitSuspended
 	}

@@ -40,8 +40,12 @@ type Row struct {
 	Overrun time.Duration
 	// Charges divides Overrun among the parties responsible. The charges add up to Overrun exactly.
 	Charges Charges
+	// Rework is all the time that was spent on prompt rework, by payer. Reworked is the part of it that is in Charges.
+	Rework, Reworked Charges
 	// OverAt is when the overrun began, to the minute. It is zero if there is no overrun.
 	OverAt time.Time
+	// OwnOverAt is when the overrun would have begun without any rework, or zero.
+	OwnOverAt time.Time
 
 	getsRest bool // Allowed is the remainder of the case's total time
 	// The regained field is how much of Allowed was added by an extension after the step was already over budget.
@@ -57,7 +61,7 @@ func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
 //   - {step, first, round}: an ordinary step. The last two fields come from [StateVisit], and change when the step gets
 //     a new time budget.
 //   - {isRest, round}: the steps that share whatever remains of the case's total time.
-//   - {visit, reason}: a wait for another office.
+//   - {visit, reason, waitStart}: a wait for another office.
 //   - {visit}: the part of a step after a parent case extended it, or after a head took it back from another office.
 //   - {gap}: time outside any step.
 type rowKey struct {
@@ -66,8 +70,9 @@ type rowKey struct {
 	isRest bool
 	round  int
 
-	visit  *StateVisit
-	reason Reason
+	visit     *StateVisit
+	reason    Reason
+	waitStart int // the index of the span with which a wait for overdue opinions began
 
 	gap gapKey
 }
@@ -84,7 +89,7 @@ type gapKey struct {
 // Waiting, such as a wait for the applicant, belong to no row.
 func (a *Breakdown) addRows() {
 	rows := map[rowKey]*Row{}
-	gapStart := 0
+	var gapStart, waitStart int
 	for i := range a.Spans {
 		span := &a.Spans[i]
 		if i > 0 && !span.isSameGap(&a.Spans[i-1]) {
@@ -95,6 +100,11 @@ func (a *Breakdown) addRows() {
 		}
 
 		key := keyOf(span, gapStart)
+		if span.AwaitsLateOffice() { // separate waits for overdue opinions add up
+			key.waitStart = waitStart
+		} else {
+			waitStart = i + 1
+		}
 		row := rows[key]
 		if row == nil {
 			row = &Row{}
@@ -184,9 +194,11 @@ func (a *Breakdown) chargeRows() {
 		} else {
 			a.setBudget(row, a.Rows[:i])
 			a.keepOverrun(row, a.Rows[:i])
+			a.markRework(row)
 			row.charge()
 		}
-		row.OverAt = a.startOfOverrun(row)
+		row.OverAt = a.startOfOverrun(row, row.Overrun, func(s *Span) time.Duration { return s.Time })
+		row.OwnOverAt = a.startOfOverrun(row, row.Overrun-row.Rework.Total(), (*Span).ownTime)
 	}
 }
 
@@ -300,28 +312,31 @@ func (r *Row) charge() {
 		r.Overrun = max(r.Used-r.Allowed, 0)
 	}
 
-	// Blame the overrun on three kinds of time, using up each before the next:
+	// Blame the overrun on four kinds of time, using up each before the next:
 	//
 	//   - time when nobody was available to do the work, or for which a unit head has ruled who, if anyone, is to
 	//     blame;
+	//   - prompt rework;
 	//   - time used by those who then forwarded or released the case, because they left less time for the next
 	//     assignee;
 	//   - all other time.
 	unusable, passed, kept := r.Weights()
 	first := min(r.Overrun, unusable.Total())
-	second := min(r.Overrun-first, passed.Total())
+	reworked := min(r.Overrun-first, r.Rework.Total())
+	second := min(r.Overrun-first-reworked, passed.Total())
 	r.Charges.divide(first, unusable)
 	r.Charges.divide(second, passed)
-	r.Charges.divide(r.Overrun-first-second, kept)
+	r.Charges.divide(r.Overrun-first-reworked-second, kept)
 
 	r.addHoldings()
 	if r.HasBudget {
 		r.chargeOfficers()
 	}
+	r.chargeRework(reworked)
 }
 
 // Weights returns how long each party had the case in r's step. If the step took too long, these times are used to
-// share out the blame. Blame goes to the three results in order:
+// share out the blame. Rework is left out. Blame goes to the three results in order:
 //
 //   - The first is time when nobody was available to do the work, or for which a unit head has ruled who, if anybody,
 //     is to blame.
@@ -334,9 +349,9 @@ func (r *Row) Weights() (unusable, passed, kept Charges) {
 		case span.Reason == Ruled || span.Reason == Vacant:
 			unusable.Add(span.Party, span.Time)
 		case span.isPassedOn:
-			passed.Add(span.Party, span.Time)
+			passed.Add(span.Party, span.ownTime())
 		default:
-			kept.Add(span.Party.WithoutOfficer(), span.Time)
+			kept.Add(span.Party.WithoutOfficer(), span.ownTime())
 		}
 	}
 	return unusable, passed, kept
@@ -344,15 +359,15 @@ func (r *Row) Weights() (unusable, passed, kept Charges) {
 
 // TimeOf returns the working time that the given party spent in r's step, in two parts. The first part is the time
 // before the case was last forwarded or released to somebody else within the step. The second is the time after that,
-// or all the time if the case was never passed on.
+// or all the time if the case was never passed on. Rework is left out.
 func (r *Row) TimeOf(party Party) (passed, kept time.Duration) {
 	for _, span := range r.Spans {
 		switch {
 		case span.Party != party:
 		case span.isPassedOn:
-			passed += span.Time
+			passed += span.ownTime()
 		default:
-			kept += span.Time
+			kept += span.ownTime()
 		}
 	}
 	return passed, kept
@@ -375,7 +390,7 @@ func (r *Row) addHoldings() {
 		if span.Unruled.Reason != Held {
 			continue
 		}
-		holding := span.holding()
+		holding := span.Visit.holdingOf(span.Unruled.Party)
 		holding.Until = span.To
 		if span.Reason == Ruled { // a head excused or reassigned this time, so do not count it against the officer
 			continue
@@ -383,8 +398,9 @@ func (r *Row) addHoldings() {
 
 		holding.Held += span.Time
 		if left, isCharged := uncharged[span.Party]; isCharged && span.isPassedOn {
-			holding.Overrun += max(span.Time-left, 0)
-			uncharged[span.Party] = max(left-span.Time, 0)
+			span.Overrun = max(span.ownTime()-left, 0)
+			holding.Overrun += span.Overrun
+			uncharged[span.Party] = max(left-span.ownTime(), 0)
 		}
 	}
 }
@@ -405,43 +421,42 @@ func (r *Row) chargeOfficers() {
 		if isNextVisit && span.Visit.wasShownWholeLimit {
 			clear(held)
 		}
-		if span.Reason != Held || span.isPassedOn {
+		if span.Reason != Held || span.isPassedOn || span.IsRework() {
 			continue
 		}
 
 		held[span.Party] += span.Time
 		overrun := min(max(held[span.Party]-r.Allowed, 0), span.Time)
-		span.holding().Overrun += overrun
+		span.Overrun = overrun
+		span.Visit.holdingOf(span.Party).Overrun += overrun
 		r.Charges.Add(span.Party, overrun)
 		r.Charges.Add(span.Party.WithoutOfficer(), -overrun)
 	}
 }
 
-// holding returns the record of how long the span's officer held the case during s.Visit. A visit is one stay of the
-// case in a state. If there is no such record yet, one is appended to s.Visit.Holdings.
-func (s *Span) holding() *Holding {
-	visit, officer := s.Visit, s.Unruled.Party
-	i := slices.IndexFunc(visit.Holdings, func(h Holding) bool { return h.Officer == officer })
+// holdingOf returns the element of v.Holdings for officer, and appends one if there is none yet.
+func (v *StateVisit) holdingOf(officer Party) *Holding {
+	i := slices.IndexFunc(v.Holdings, func(h Holding) bool { return h.Officer == officer })
 	if i < 0 {
-		i = len(visit.Holdings)
-		visit.Holdings = append(visit.Holdings, Holding{Officer: officer})
+		i = len(v.Holdings)
+		v.Holdings = append(v.Holdings, Holding{Officer: officer})
 	}
-	return &visit.Holdings[i]
+	return &v.Holdings[i]
 }
 
-// startOfOverrun returns the time, to the minute, at which a step began to exceed its time budget. The given row holds
-// the time spent on the step. The result is zero if the step has no overrun.
+// startOfOverrun returns the time, to the minute, at which row began to exceed its time budget, if each span counts for
+// timeOf(span). The result is zero unless overrun, the excess by that count, is positive.
 //
 // If the budget was extended after the overrun had begun, the extra time (row.regained) is ignored.
-func (a *Breakdown) startOfOverrun(row *Row) time.Time {
-	if row.Overrun == 0 {
+func (a *Breakdown) startOfOverrun(row *Row, overrun time.Duration, timeOf func(*Span) time.Duration) time.Time {
+	if overrun <= 0 {
 		return time.Time{}
 	}
 
 	left := row.Used - row.Overrun - row.regained
 	for _, span := range row.Spans {
-		if span.Time <= left {
-			left -= span.Time
+		if timeOf(span) <= left {
+			left -= timeOf(span)
 			continue
 		}
 		if left < time.Minute { // the calendar cannot count less than a minute

@@ -70,7 +70,7 @@ func TestOverrunIsChargedFirstToOfficerWhoHeldCaseBeforePassingItOn(t *testing.T
 	for _, c := range []struct{ name, story, want string }{
 		{"a forward in the last hours", forward + "34 hai claim\n54", "50/32: binh 18"},
 		{"a slow receiver", forward + "36 hai claim\n74", "70/32: binh 30, hai 6, works 2"},
-		{"two forwards", forward + "44 hai forward unit=land reason\n52", "48/32: binh 12, works 4"},
+		{"two forwards", forward + "44 hai forward unit=land reason\n52", "48/32: binh 16"},
 		{"a ruling", forward + "54 chair rule from=44 to=54 reason", "50/32: binh 8, excused 10"},
 		{"a forward that is taken back", forward + "34 binh take_back\n34 an assign officer=cuc\n54", "50/32: land 18"},
 		{"a release", "34 binh release\n34 cuc claim\n54", "50/32: binh 18"},

@@ -37,6 +37,7 @@ func (a *Breakdown) addShares() {
 		}
 		for _, charge := range row.Charges {
 			charges.Add(charges.partyOfShare(charge.Party), charge.Time)
+			a.OwnShares.Add(charges.partyOfShare(charge.Party), charge.Time-row.Reworked.Of(charge.Party))
 		}
 	}
 	// Charge any remaining lateness to the procedure itself. This happens, for example, if the steps' time limits add
@@ -46,7 +47,11 @@ func (a *Breakdown) addShares() {
 	total := charges.Total()
 	// The due date has passed, but no working time has been lost yet, so there is nothing to divide.
 	if total == 0 {
-		a.Shares = []Share{{Charge: Charge{Party: a.nextToBeCharged()}, Fraction: Whole}}
+		party, isRework := a.nextToBeCharged()
+		a.Shares = []Share{{Charge: Charge{Party: party}, Fraction: Whole}}
+		if !isRework {
+			a.OwnShares = Charges{{Party: party}}
+		}
 		return
 	}
 
@@ -137,24 +142,25 @@ func (a *Breakdown) CountsTowardsLateness(row *Row) bool {
 // the party that the next working second of delay would be charged to.
 //
 // a.Missed must not be empty.
-func (a *Breakdown) nextToBeCharged() Party {
+func (a *Breakdown) nextToBeCharged() (party Party, isRework bool) {
 	span := a.SpanBefore(a.Missed[0].Due)
 	// No officer or unit is to blame if the case was in no step at the due date, or if nobody was responsible for it.
 	// Blame the design of the procedure instead, as addShares does for unexplained lateness.
 	if span == nil || span.Visit == nil || span.Party == (Party{}) {
-		return Party{Kind: ProcedureParty}
+		return Party{Kind: ProcedureParty}, false
 	}
 
 	// Also blame the procedure if the step has no time limit or still had time left. The row holds the step's totals.
 	row := a.RowOf(span)
 	if !row.HasBudget || row.Used < row.Allowed {
-		return Party{Kind: ProcedureParty}
+		return Party{Kind: ProcedureParty}, false
 	}
 
 	// The step has used up its time. As in Row.charge, blame the first of these that applies:
 	//
 	//   - the party already recorded for any time in which the post was vacant, or for which a unit head decided the
 	//     blame;
+	//   - whoever pays first for any rework;
 	//   - whoever held the case longest before forwarding or releasing it;
 	//   - the current officer, if that officer alone used all the allowed time;
 	//   - the current unit.
@@ -162,11 +168,13 @@ func (a *Breakdown) nextToBeCharged() Party {
 	_, held := row.TimeOf(span.Party)
 	switch {
 	case len(unusable) > 0:
-		return unusable[0].Party
+		return unusable[0].Party, false
+	case len(row.Rework) > 0:
+		return row.Rework[0].Party, true
 	case len(passed) > 0:
-		return slices.MaxFunc(passed, func(x, y Charge) int { return cmp.Compare(x.Time, y.Time) }).Party
+		return slices.MaxFunc(passed, func(x, y Charge) int { return cmp.Compare(x.Time, y.Time) }).Party, false
 	case held >= row.Allowed:
-		return span.Party
+		return span.Party, false
 	}
-	return span.Party.WithoutOfficer()
+	return span.Party.WithoutOfficer(), false
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/journal"
 )
 
@@ -44,6 +45,14 @@ type Span struct {
 	Unruled Cause
 	Ruling  *journal.Entry
 
+	// Payer is set if the span is prompt rework, and is then charged instead of Party. Party never changes for that
+	// reason, because an audit checks the authority for old rulings against it.
+	Payer Party
+	// Overrun is the part of Time that is charged to Payer or, if there is none, to the officer in Party.
+	Overrun time.Duration
+
+	cause   detour         // what made the rework necessary
+	forward *history.Entry // the latest forward during the visit, or nil
 	// isPassedOn is true if the case was forwarded or released after this span, within the same step.
 	isPassedOn bool
 }

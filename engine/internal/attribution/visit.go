@@ -74,6 +74,10 @@ type StateVisit struct {
 	// round is a counter that increases whenever one of the case's timers restarts, and whenever the result is
 	// withdrawn for reissue. Visits in different rounds do not share a time budget.
 	round int
+	// lap identifies the latest return before the visit.
+	lap lap
+	// forward is the latest entry so far that forwarded the case during the visit, or nil.
+	forward *history.Entry
 	// total is the timer for the applicant's due date, or nil. isRest is true if the step has no fixed time budget, but
 	// gets whatever time remains on that timer.
 	isRest bool
@@ -86,7 +90,8 @@ type Holding struct {
 	// Held is the working time for which the officer held the case. It excludes the officer's leave, and periods for
 	// which a unit head has ruled that the officer is not to blame.
 	//
-	// If the step took longer than its time budget, Overrun is the part of Held that is blamed on the officer.
+	// If the step took longer than its time budget, Overrun is the part of Held that is blamed on the officer. It
+	// also includes any rework that the officer bears for sending the case away, and so can exceed Held.
 	Held, Overrun time.Duration
 	// Until is the last time at which the officer held the case during the visit.
 	Until time.Time

@@ -39,6 +39,8 @@ func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 		doc.Title = d.tr("party::Excused")
 	case attribution.BacklogParty:
 		doc.Title = d.tr("party::Backlog on paper")
+	case attribution.LoopParty:
+		doc.Title = d.tr("party::Going back and forth")
 	case attribution.ProcedureParty:
 		doc.Title = d.tr("party::The procedure's time limits")
 	}
@@ -146,6 +148,9 @@ func (w breakdownWriter) span(span *attribution.Span) view.Span {
 		doc.Party = new(w.party(party, span.To))
 	}
 	doc.Text = w.spanText(span, deref(doc.Party).Title)
+	if span.IsRework() {
+		doc.Text = w.tr("%s: prompt rework", doc.Text)
+	}
 	return doc
 }
 

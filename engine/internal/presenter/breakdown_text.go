@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/attribution"
+	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -174,6 +175,7 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 // The overrun is attributed to these periods in order, each taking at most its own length:
 //
 //   - periods when nobody was available, or for which a unit head has decided who, if anyone, is to blame
+//   - prompt rework
 //   - the time before the case was last forwarded or released within the step
 //   - the remaining time in the step
 func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []string) {
@@ -181,12 +183,18 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	if len(unusable) > 0 && len(passed)+len(kept) > 0 {
 		sentences = append(sentences, w.tr("The overrun is charged first to periods that a head has ruled on, or in which no officer was available."))
 	}
-	if len(passed) > 0 && row.Overrun > unusable.Total() {
+	if len(row.Reworked) > 0 {
+		sentences = append(sentences,
+			w.tr("Prompt rework took %s in this step. No officer is charged for doing rework promptly.", w.hours(row.Rework.Total())))
+	}
+
+	rest := row.Overrun - unusable.Total() - row.Reworked.Total()
+	if len(passed) > 0 && rest > 0 {
 		sentences = append(sentences,
 			w.tr("Those who held the case before it was last passed on (%s in total) are charged with the overrun ahead of those who held it afterwards.", w.hours(passed.Total())))
 	}
 
-	if len(kept) > 1 && row.Overrun > unusable.Total()+passed.Total() {
+	if len(kept) > 1 && rest > passed.Total() {
 		weights := joinMapped(kept, "; ", func(weight attribution.Charge) string {
 			return w.charge(weight).Party.Title + " " + w.hours(weight.Time)
 		})
@@ -201,6 +209,37 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 // The given row describes the step that took too long. Its Step is "" for time outside any step, such as the time
 // before an application was entered.
 func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) string {
+	reworked := row.Reworked
+	if w.hidesOfficers {
+		reworked = reworked.WithoutOfficers()
+	}
+
+	rework := reworked.Of(charge.Party)
+	switch rework {
+	case 0:
+		return w.whyOwn(row, charge)
+	case charge.Time:
+		return w.whyRework(row, charge.Party)
+	}
+	return w.tr("%s; another %s is %s", w.whyOwn(row, charge), w.hours(rework), w.whyRework(row, charge.Party))
+}
+
+// whyRework explains why payer is charged with rework in row.
+func (w breakdownWriter) whyRework(row *attribution.Row, payer attribution.Party) string {
+	isOthersWork := func(span *attribution.Span) bool {
+		return w.visible(span.Payer) == payer && span.Party.WithoutOfficer() != payer
+	}
+	switch {
+	case payer.Kind == attribution.LoopParty:
+		return w.tr("rework after the case was sent away and came back, which is held against no unit")
+	case slices.ContainsFunc(row.Spans, isOthersWork):
+		return w.tr("rework that they caused by sending the case away, with nothing new recorded")
+	}
+	return w.tr("the unit's own repeat of the step")
+}
+
+// whyOwn explains the part of a charge that is not for rework.
+func (w breakdownWriter) whyOwn(row *attribution.Row, charge attribution.Charge) string {
 	party := charge.Party
 	switch {
 	case party.Request != "":
@@ -240,10 +279,11 @@ func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Ch
 
 // whyOfficer explains why an officer is blamed for a step that exceeded its time budget.
 //
-// A case can change hands within a step, so the text has up to two parts:
+// A case can change hands within a step, so the text has up to three parts:
 //
 //   - how long the officer held the case before the step's last handover;
-//   - any other time for which the officer held it, if that alone exceeded the budget.
+//   - any other time for which the officer held it, if that alone exceeded the budget;
+//   - how much of the overrun came after a return.
 func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Party) string {
 	var held []string
 	passed, kept := row.TimeOf(officer)
@@ -253,7 +293,19 @@ func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Pa
 	if kept > row.Allowed {
 		held = append(held, w.tr("held the case for %s, with a time budget of %s", w.hours(kept), w.hours(row.Allowed)))
 	}
+	if overrun, returned := attribution.OverrunAfterReturn(row.Spans, officer.Officer); overrun > 0 {
+		held = append(held, w.tr("%s over the limit, after %s returned the case", w.hours(overrun), w.senderOf(returned)))
+	}
 	return strings.Join(held, "; ")
+}
+
+// senderOf returns the title of the unit or office that had the case before e.
+func (c *Case) senderOf(e *history.Entry) string {
+	sender := e.Before.Assignee
+	if sender.Office.IsZero() {
+		return c.UnitTitleAt(sender.Unit, e.At)
+	}
+	return c.officeLabel(sender.Office, e.Machine, c.History)
 }
 
 // whyUnit explains why the given party, normally a unit, is blamed for part of a step's overrun (time over budget). It
@@ -267,8 +319,8 @@ func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) 
 	timeFor := map[string]time.Duration{}
 	for _, span := range row.Spans {
 		switch {
-		case span.Party.WithoutOfficer() != party || span.Time == 0:
-			// Skip a span that is another party's, or has no working time and so explains no overrun.
+		case span.Party.WithoutOfficer() != party || span.Time == 0 || span.IsRework():
+			// These spans explain none of the party's own overrun.
 		case span.Reason == attribution.Held:
 			// An officer had the case. Collect these spans to check below whether several visits to the step, or
 			// several officers, added up to the overrun.

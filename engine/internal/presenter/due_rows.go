@@ -35,7 +35,7 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 
 		text := c.timerDates(timer)
 		switch {
-		case timer.Expired && timer == step && c.File.IsBackWithNoTimeLeft():
+		case timer == step && c.isReturnedLate(timer.Due):
 			text += " — " + c.tr("Returned with no time left")
 		case timer.Expired:
 			text += " — " + c.tr("STEP LATE")

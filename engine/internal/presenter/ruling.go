@@ -76,7 +76,7 @@ func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview 
 	isListed := map[attribution.Party]bool{}
 	for _, charge := range slices.Concat(before, after) {
 		party := charge.Party
-		old, changed := timeOf(before, party), timeOf(after, party)
+		old, changed := before.Of(party), after.Of(party)
 		if old != changed && !isListed[party] {
 			isListed[party] = true
 			title := c.party(party, c.Now).Title
@@ -99,17 +99,6 @@ func chargesOf(a *attribution.Breakdown) (all attribution.Charges) {
 		}
 	}
 	return all
-}
-
-// timeOf returns the amount of delay that is charged to a party, such as a unit or an officer. It returns 0 if the
-// party is not in the list.
-func timeOf(charges attribution.Charges, party attribution.Party) time.Duration {
-	for _, charge := range charges {
-		if charge.Party == party {
-			return charge.Time
-		}
-	}
-	return 0
 }
 
 // addRulingChoices fills in the selection fields of the form for a ruling. In a ruling, the head of a unit excuses a

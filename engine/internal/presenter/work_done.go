@@ -77,8 +77,8 @@ func isReturn(entry *history.Entry) bool {
 // on the work of officers add up these parts.
 type OfficerPart struct {
 	Officer, Unit string // ids of the officer and their unit
-	// Held is the working time for which the officer had the case. Overrun is the part of that time that is charged to
-	// them as delay.
+	// Held is the working time for which the officer had the case. Overrun is the delay that is charged to them,
+	// including any rework that they bear for sending the case away.
 	Held, Overrun time.Duration
 	// HasFinished reports whether the officer ended the visit. IsReturn reports whether they did so by sending the case
 	// back.

@@ -26,7 +26,11 @@ type story struct {
 	name    string // the file and the ID, such as "set2/K15"
 	verdict verdict
 	passers []string // the officers and units that passed the buck
-	steps   []step
+	culprit string   // who caused most of the delay, or "none"
+	// innocent lists the officers who caused no delay. Only the stories that have this list are scored for their
+	// shares.
+	innocent []string
+	steps    []step
 }
 
 // A step is one command of a story.
@@ -65,6 +69,9 @@ func parseFile(file string) (stories []story, err error) {
 	for i, line := range strings.Split(string(text), "\n") {
 		position := fmt.Sprintf("%s:%d", file, i+1)
 		line = strings.TrimSpace(line)
+		if names, ok := strings.CutPrefix(line, "# innocent:"); ok && len(stories) > 0 {
+			stories[len(stories)-1].innocent = strings.Fields(names)
+		}
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
@@ -103,6 +110,7 @@ func parseHeading(set, heading string) (story, error) {
 		verdict: verdict(strings.TrimSpace(fields[1])),
 		passers: strings.Fields(fields[4]),
 	}
+	s.culprit, _, _ = strings.Cut(strings.TrimSpace(fields[2]), " ")
 	if !slices.Contains([]verdict{buckPassing, honest, fraud}, s.verdict) {
 		return story{}, fmt.Errorf("unknown verdict %q", s.verdict)
 	}

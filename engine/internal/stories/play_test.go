@@ -33,8 +33,8 @@ type player struct {
 
 type caseRef struct{ district, number string }
 
-// play runs a story, and returns its cases as they stand after the last step. Requests to other offices are left out.
-func play(t *testing.T, s story) (cases []view.CaseDetail) {
+// play runs a story, and returns its cases and their requests to other offices, as they stand after the last step.
+func play(t *testing.T, s story) (cases, requests []view.CaseDetail) {
 	ctx := t.Context()
 	store := memory.New(memory.Config{Virtual: true})
 	defer store.Close()
@@ -61,7 +61,7 @@ func play(t *testing.T, s story) (cases []view.CaseDetail) {
 	for _, next := range s.steps {
 		if err := p.run(ctx, next); err != nil {
 			t.Errorf("%s: %v", next.position, err)
-			return nil
+			return nil, nil
 		}
 	}
 
@@ -71,8 +71,19 @@ func play(t *testing.T, s story) (cases []view.CaseDetail) {
 			t.Fatalf("%s: case %s: %v", s.name, name, err)
 		}
 		cases = append(cases, c)
+
+		for _, child := range c.Children {
+			request, err := p.show(ctx, caseRef{child.District, child.Number})
+			if errors.Is(err, errs.ErrNotFound) { // the other office never opened it
+				continue
+			}
+			if err != nil {
+				t.Fatalf("%s: request %s: %v", s.name, child.Number, err)
+			}
+			requests = append(requests, request)
+		}
 	}
-	return cases
+	return cases, requests
 }
 
 func readConfig(name string) ([]byte, error) {

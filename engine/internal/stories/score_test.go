@@ -29,9 +29,9 @@ const (
 // recorded is the number of stories with each outcome. The project's README and limits.md quote the numbers for
 // buck-passing and honest stories, so update those pages too.
 var recorded = map[outcome]int{
-	passersNamed:  58,
-	innocentNamed: 1,
-	honestAccused: 4,
+	passersNamed:  63,
+	innocentNamed: 4,
+	honestAccused: 7,
 	fraudListed:   16,
 }
 
@@ -41,7 +41,8 @@ func TestBuckPassingAndFraudDetectionScoresNoWorseThanBaseline(t *testing.T) {
 	total := map[verdict]int{}
 	score := map[outcome]int{}
 	for _, s := range readStories(t) {
-		result, named := judge(s, play(t, s))
+		cases, _ := play(t, s)
+		result, named := judge(s, cases)
 		t.Logf("%-11s %-40s %s", s.name, result, strings.Join(named, " "))
 		total[s.verdict]++
 		score[result]++

@@ -1,4 +1,4 @@
-package finding
+package attribution
 
 import (
 	"slices"
@@ -25,7 +25,7 @@ var endingKinds = map[procedure.Outcome]loop.Kind{
 //   - a refusal, once two districts have refused the application.
 //
 // Each is returned as a pass (an action that sends a case away) that achieved nothing.
-func (r *passReader) endings() (passes []journalPass) {
+func (r *passReader) endings() (passes []Pass) {
 	if r.Case.Parent.Case != "" { // a child case ends by answering its parent
 		return nil
 	}
@@ -88,30 +88,26 @@ func (r *passReader) isRefusedByTwoDistricts(chain []journal.EarlierCase) bool {
 	return len(districts) >= 2
 }
 
-// earlierEnding describes how a previous case of the same application ended: by transfer, withdrawal or refusal. The
-// result is a pass (an action that sends a case away), so that it can be checked for buck-passing. Its Empty field is
-// always 1, meaning that the pass led to no work.
-//
-// The first argument is the previous case. The second lists the cases between that case and the current one, which show
-// where the application went and whether it came back.
-func (r *passReader) earlierEnding(earlier journal.EarlierCase, later []journal.EarlierCase) journalPass {
-	p := journalPass{seq: openingSeq, since: earlier.HeldFrom, step: earlier.Case}
+// earlierEnding returns the transfer, withdrawal or refusal that ended a previous case of the application, as an empty
+// pass. The cases in later lie between that case and the current one, and show whether the application came back.
+func (r *passReader) earlierEnding(earlier journal.EarlierCase, later []journal.EarlierCase) Pass {
+	p := Pass{Seq: openingSeq, Since: earlier.HeldFrom, Step: earlier.Case}
 	p.Kind = endingKinds[earlier.Outcome]
-	p.Empty = 1
+	p.IsEmpty = true
 	// Set isEarlier if this ending was already checked as part of an earlier case, so that it is not reported twice. A
 	// transfer or refusal is checked with the case in which it happened. A withdrawal counts only once the application
 	// is filed again, so it is checked with the next case.
 	p.isEarlier = p.Kind != loop.Withdrawal || len(later) > 0
 	// Name only the unit, because an EarlierCase does not separate the officer's hours from time in the queue.
-	p.By = Party{Unit: earlier.Unit}
+	p.By = Holder{Unit: earlier.Unit}
 	if !r.isOwnDistrict(earlier.District) {
 		p.By = districtParty(earlier.District, earlier.Unit)
 	}
 	if p.Kind == loop.Refusal { // blame the district: the last assignee may not have made the decision
 		p.By = districtParty(r.lineageOf(earlier.District), "")
 	} else if !p.isEarlier && !earlier.Due.IsZero() {
-		p.Held = runningTime(r.Calendar, earlier.HeldFrom, earlier.HeldUntil, earlier.Absences)
-		p.allowed = r.Entries[0].DayCalendar.Between(earlier.Since, earlier.Due)
+		p.held = running(r.Calendar, earlier.HeldFrom, earlier.HeldUntil, earlier.Absences)
+		p.Allowed = r.Entries[0].DayCalendar.Between(earlier.Since, earlier.Due)
 	}
 
 	var way []string // the districts to which the application went afterwards
@@ -121,36 +117,29 @@ func (r *passReader) earlierEnding(earlier journal.EarlierCase, later []journal.
 	way = append(way, r.Case.District)
 
 	if p.Kind == loop.Transfer && way[0] != earlier.District {
-		p.To = []Party{districtParty(way[0], "")}
+		p.To = []Holder{districtParty(way[0], "")}
 	}
 	isPassers := func(district string) bool { return r.lineageOf(district) == r.lineageOf(earlier.District) }
 	if slices.ContainsFunc(way, isPassers) {
-		p.back = openingSeq
+		p.Back = openingSeq
 	}
 	return p
 }
 
-// ownEnding describes the transfer or refusal that ended this case, so that it can be checked for buck-passing (sending
-// a case away instead of working on it). The result's Empty field is always set, meaning that the action led to no
-// work.
-//
-// A refusal is attributed to the whole district. For a transfer, the result also says how long the unit had held the
-// case.
-//
-// The argument lists the earlier cases of the application. They show whether a transfer goes back to a district that
-// had the application before.
-func (r *passReader) ownEnding(chain []journal.EarlierCase) journalPass {
+// ownEnding returns the transfer or refusal that ended this case, as an empty pass. A refusal is attributed to the
+// whole district. The application's earlier cases in chain show whether a transfer goes back to where it has been.
+func (r *passReader) ownEnding(chain []journal.EarlierCase) Pass {
 	ending := r.FinalEntry()
 	p := r.newPass(endingKinds[r.Case.Outcome], ending)
 	if r.Case.IsTransferred() {
 		receiver := r.Case.TransferredTo.District
-		p.To = []Party{districtParty(receiver, "")}
+		p.To = []Holder{districtParty(receiver, "")}
 		p.goesBack = slices.ContainsFunc(chain, func(earlier journal.EarlierCase) bool {
 			return earlier.District == receiver
 		})
 	}
-	p.shown = ending.Seq
-	p.Empty = 1
+	p.Shown = ending.Seq
+	p.IsEmpty = true
 	if p.Kind == loop.Refusal {
 		p.By = districtParty(r.Case.District, "")
 	} else {
@@ -159,8 +148,8 @@ func (r *passReader) ownEnding(chain []journal.EarlierCase) journalPass {
 	return p
 }
 
-// districtParty returns a Party for a whole district or, if unit is not empty, for one of its units. The Party's Unit
+// districtParty returns a Holder for a whole district or, if unit is not empty, for one of its units. The Holder's Unit
 // has the form "district:unit", so that it cannot be confused with a unit id of the case's own district.
-func districtParty(district, unit string) Party {
-	return Party{Unit: journal.Office{District: district, Name: unit}.ID(), District: district}
+func districtParty(district, unit string) Holder {
+	return Holder{Unit: journal.Office{District: district, Name: unit}.ID(), District: district}
 }

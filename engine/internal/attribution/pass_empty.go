@@ -1,4 +1,4 @@
-package finding
+package attribution
 
 import (
 	"slices"
@@ -6,21 +6,20 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/loop"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// markEmpty finds the passes in r.list that achieved nothing, and sets their Empty field to 1. A pass is an action that
-// sends the case away. markEmpty also fills in the durations of every pass.
+// markEmpty finds the passes in r.list that achieved nothing, and sets their IsEmpty. It also fills in the durations
+// of every pass.
 //
 // For example, unit A receives a case, forwards it to B, and gets it back. The forward achieved nothing if the case
 // gained no new value or document in all that time. If the case has not come back, only the time up to the forward
 // counts.
 //
-// A pass is not marked if it is too early to judge (p.shown is 0), or if it is a return that may have led to work on
+// A pass is not marked if it is too early to judge (p.Shown is 0), or if it is a return that may have led to work on
 // paper; see mayBeReworkedOnPaper.
 func (r *passReader) markEmpty() {
 	if len(r.list) == 0 {
@@ -31,15 +30,49 @@ func (r *passReader) markEmpty() {
 	for i := range r.list {
 		p := &r.list[i]
 		r.setDurations(p)
-		if p.shown == 0 || slices.Contains(isNew[p.got:max(p.shown, p.back)], true) {
+		p.insists = r.insists(i, isNew)
+		if p.Shown == 0 || slices.Contains(isNew[p.Got:r.endOfDispute(p)], true) {
 			continue
 		}
 		if p.Kind == loop.SendBack && r.mayBeReworkedOnPaper(p) {
 			continue
 		}
 
-		p.Empty = 1
+		p.IsEmpty = true
 	}
+}
+
+// insists reports whether r.list[i] returned a resubmission that was unchanged, and the work was mended afterwards.
+func (r *passReader) insists(i int, isNew []bool) bool {
+	p := &r.list[i]
+	for j := range slices.Backward(r.list[:i]) {
+		if previous := &r.list[j]; previous.isSameDispute(p) {
+			wasIgnored := !slices.Contains(isNew[previous.Seq:p.Seq], true)
+			return wasIgnored && slices.Contains(isNew[p.Seq:r.endOfDispute(p)], true)
+		}
+	}
+	return false
+}
+
+// isSameDispute reports whether both passes are returns by one unit from one step.
+func (p *Pass) isSameDispute(other *Pass) bool {
+	return p.Kind == loop.SendBack && other.Kind == p.Kind && other.By.Unit == p.By.Unit && other.Step == p.Step
+}
+
+// endOfDispute returns the last entry in which to look for work that p led to. A reviewer may have to return a case
+// several times before it is mended, so the search includes the sender's later returns from the same step.
+func (r *passReader) endOfDispute(p *Pass) int64 {
+	last := p
+	for i := range slices.Backward(r.list) {
+		if r.list[i].isSameDispute(p) {
+			last = &r.list[i]
+			break
+		}
+	}
+	if last.Shown == 0 {
+		return int64(len(r.Entries))
+	}
+	return max(last.Shown, last.Back)
 }
 
 // setDurations fills in the durations of pass p, an action that sent the case away. They say how long the unit and the
@@ -47,14 +80,14 @@ func (r *passReader) markEmpty() {
 //
 // If the procedure refused the action, the durations stay zero. The case did not change hands, so the time counts
 // towards the next pass instead.
-func (r *passReader) setDurations(p *journalPass) {
+func (r *passReader) setDurations(p *Pass) {
 	if p.Kind == loop.Blocked {
 		return
 	}
 
-	p.Held = r.timeHeld(p, Owner{Unit: p.By.Unit})
-	p.heldInPerson = r.timeHeld(p, Owner{Unit: p.By.Unit, Officer: p.By.Officer})
-	p.allowed = r.timeAllowed(p)
+	p.held = r.timeHeld(p, "")
+	p.heldInPerson = r.timeHeld(p, p.By.Officer)
+	p.Allowed = r.timeAllowed(p)
 }
 
 // news reports, for each element of r.Entries, whether that entry shows real work on the case. Real work means a
@@ -78,7 +111,7 @@ func (r *passReader) news() []bool {
 	}
 
 	for i := range r.list {
-		isNew[r.list[i].seq-1] = false
+		isNew[r.list[i].Seq-1] = false
 	}
 	return isNew
 }
@@ -100,19 +133,19 @@ func addsInputs(e *history.Entry) bool {
 // After a return by another office, work is assumed if the time taken to resubmit the case exceeds both [loop.Grace]
 // and the time that the other office had held it.
 //
-// For other returns, work is assumed if the officers seem to keep their drafts on paper: the procedure uses documents,
-// but nobody has attached a file since the case was opened.
-func (r *passReader) mayBeReworkedOnPaper(p *journalPass) bool {
-	returned, sentAgain := &r.Entries[p.seq-1], &r.Entries[p.shown-1]
+// For other returns, work is assumed if the officers seem to keep their drafts on paper: a transition on the way back
+// takes a document, but nobody has attached a file since the case was opened.
+func (r *passReader) mayBeReworkedOnPaper(p *Pass) bool {
+	returned, sentAgain := &r.Entries[p.Seq-1], &r.Entries[p.Shown-1]
 	if p.isByOtherOffice() {
 		// Use the calendar as it was on the day of the resubmission, so that a holiday declared later cannot make the
 		// return look pointless.
 		cal := sentAgain.DayCalendar
 		rework := cal.Between(returned.EffectiveAt(), sentAgain.EffectiveAt())
-		return rework > loop.Grace && rework > p.Held
+		return rework > loop.Grace && rework > p.held
 	}
 
-	if p.shown != p.back { // the case went on to another unit, so nothing was reworked for whoever returned it
+	if p.Shown != p.Back { // the case went on to another unit, so nothing was reworked for whoever returned it
 		return false
 	}
 	attachesFile := func(e history.Entry) bool {
@@ -120,34 +153,40 @@ func (r *passReader) mayBeReworkedOnPaper(p *journalPass) bool {
 			return d.Files != ""
 		})
 	}
-	return len(returned.Machine.Documents) > 0 && !slices.ContainsFunc(r.Entries[openingSeq:p.shown], attachesFile)
+	hasDraft := slices.ContainsFunc(r.Entries[p.Seq:p.Shown], takesDocument)
+	return hasDraft && !slices.ContainsFunc(r.Entries[openingSeq:p.Shown], attachesFile)
 }
 
-func (p *journalPass) isByOtherOffice() bool {
+// takesDocument reports whether e has a document, or makes a transition to which one could have been attached.
+func takesDocument(e history.Entry) bool {
+	isDocument := func(need procedure.Need) bool { return e.Machine.Document(need.Name) != nil }
+	return len(e.Documents) > 0 || (e.Transition != nil && slices.ContainsFunc(e.Transition.Needs, isDocument))
+}
+
+func (p *Pass) isByOtherOffice() bool {
 	_, isOffice := journal.ParseOffice(p.By.Unit)
 	return isOffice
 }
 
-// timeHeld returns how long a unit or officer had the case before sending it away. p describes that hand-over, and the
-// second argument selects whose time to count: the whole unit's, or one officer's. Only working time in the current
-// step counts, and only while they were able to work on the case.
+// timeHeld returns how long officer had the case before p or, if officer is "", how long the sender's whole unit had
+// it. Only working time in the current step counts, and only while they were able to work on the case.
 //
 // If the sender is another office, all of that office's time counts, apart from pauses. That office's own journal has
 // more detail but is not read, because findings must be verifiable from this district's records alone.
-func (r *passReader) timeHeld(p *journalPass, owner Owner) time.Duration {
-	e := &r.Entries[p.seq-1]
+func (r *passReader) timeHeld(p *Pass, officer string) time.Duration {
+	e := &r.Entries[p.Seq-1]
 	if p.objection != nil {
-		return runningTime(r.Calendar, p.since, p.objection.EndedAt, e.Before.StepTimer.Pauses)
+		return running(r.Calendar, p.Since, p.objection.EndedAt, e.Before.StepTimer.Pauses)
 	}
 	if p.isByOtherOffice() {
-		return runningTime(r.Calendar, p.since, e.EffectiveAt(), e.Before.StepTimer.Pauses)
+		return running(r.Calendar, p.Since, e.EffectiveAt(), e.Before.StepTimer.Pauses)
 	}
 
-	couldWork := func(span *attribution.Span) bool {
-		isWork := span.Reason == attribution.Held || span.Reason == attribution.Unassigned
-		return isWork && owner.matches(span.Party.Unit, span.Party.Officer)
+	couldWork := func(span *Span) bool {
+		isWork := span.Reason == Held || span.Reason == Unassigned
+		return isWork && span.Party.Unit == p.By.Unit && (officer == "" || span.Party.Officer == officer)
 	}
-	from := calendar.Later(p.since, e.Before.StepTimer.Started).Truncate(time.Second)
+	from := calendar.Later(p.Since, e.Before.StepTimer.Started).Truncate(time.Second)
 	to := e.EffectiveAt().Truncate(time.Second)
 
 	var held time.Duration
@@ -162,10 +201,10 @@ func (r *passReader) timeHeld(p *journalPass, owner Owner) time.Duration {
 //
 // If p is an objection by another office whose consent was requested, the result is the working time that the office
 // was given to answer.
-func (r *passReader) timeAllowed(p *journalPass) time.Duration {
-	e := &r.Entries[p.seq-1]
+func (r *passReader) timeAllowed(p *Pass) time.Duration {
+	e := &r.Entries[p.Seq-1]
 	if p.objection != nil && !p.objection.Due.IsZero() {
-		return runningTime(e.DayCalendar, p.since, p.objection.Due, e.Before.StepTimer.Pauses)
+		return running(e.DayCalendar, p.Since, p.objection.Due, e.Before.StepTimer.Pauses)
 	}
 
 	// A case that re-enters a state may get only the time left over from its first stay there, so take the larger of
@@ -185,5 +224,5 @@ func (r *passReader) budgetBefore(e *history.Entry) time.Duration {
 	if visit.Due.IsZero() {
 		return allowed
 	}
-	return max(allowed, runningTime(r.ConfigLog.Calendar(e.Before.Calendar), visit.Started, visit.Due, visit.Pauses))
+	return max(allowed, running(r.ConfigLog.Calendar(e.Before.Calendar), visit.Started, visit.Due, visit.Pauses))
 }

@@ -1,4 +1,4 @@
-package finding
+package attribution
 
 import (
 	"cmp"
@@ -12,68 +12,98 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// journalPass describes one pass, together with the journal entries that show it. A pass is an action that sends a case
-// away, such as forwarding or returning it.
+// Pass is an action that sent a case away, such as a forward or a return, with the journal entries that show it. The
+// detector of buck-passing and the time breakdown both judge the list that [PassesOf] returns.
 //
-// Entries are identified by sequence number. An application may have had earlier cases, for example before a transfer.
-// A pass made in one of those has no entry in this journal, so seq then refers to this case's opening entry.
-//
-// The field "step" normally names the state from which the case was sent, and "allowed" is that step's time budget.
-type journalPass struct {
-	Pass
-	// got is the entry with which the sender received the case, and seq is the entry with which they sent it away.
-	got, seq int64
-	// These are 0 until the entry exists:
-	//
-	//   - shown: the first entry that reveals whether the pass led to any work. If the case was forwarded, that is the
-	//     forwarding entry itself. If it was returned, it is the entry that resubmits it.
-	//   - back: the entry that brought the case back to the sender.
-	shown, back int64
-	// related lists any further entries to cite for the pass.
-	related []int64
+// A pass that was made in an earlier case of the application, as before a transfer, cites this case's opening entry.
+type Pass struct {
+	Kind loop.Kind
+	By   Holder
+	// To is empty if the case went to the applicant, or if the journal does not say where it went.
+	To []Holder
+	// IsEmpty reports that the pass led to no recorded work.
+	IsEmpty bool
 
-	since   time.Time // when the sender received the case
-	step    string
-	allowed time.Duration
-	// heldInPerson is how long the sending officer had the case. Pass.Held is the time for the whole unit.
-	heldInPerson time.Duration
-	// isEarlier is set if an earlier case of the application has already checked this pass for buck-passing. goesBack
-	// is set if the pass transfers the case to a district that had it before.
-	isEarlier, goesBack bool
-	// objection is set if the pass is another office's refusal to give its agreement. It holds the request to that
-	// office.
+	// Got is the entry with which the sender received the case, and Seq the entry with which they sent it away.
+	Got, Seq int64
+	// Shown is the first entry that reveals whether the pass led to any work: a forward itself, or the resubmission
+	// after a return. Back is the entry that brought the case back to the sender. Each is 0 until that entry exists.
+	Shown, Back int64
+	// Related lists any further entries to cite for the pass.
+	Related []int64
+
+	Since   time.Time     // when the sender received the case
+	Step    string        // the state from which the case was sent
+	Allowed time.Duration // the time budget of Step
+
+	// These fields are described in [loop.Pass].
+	held, heldInPerson           time.Duration
+	isEarlier, goesBack, insists bool
+	// objection is the request to another office, if the pass is that office's refusal to agree.
 	objection *casefile.Child
 }
 
-// passReader collects the passes in a case's journal, so that they can be checked for buck-passing. A pass is an action
-// that sends the case away, such as a forward or a return.
-type passReader struct {
-	*search
-	list []journalPass
-}
+// Holder is the sender or a receiver of a [Pass]: a unit, an officer of a unit, or another office. For an office, Unit
+// is a [journal.Office.ID], and District may be set.
+type Holder struct{ District, Unit, Officer string }
 
-// passes returns all the actions that sent the case away, such as forwards, returns and transfers, in journal order. If
-// the application had earlier cases, it includes actions that ended those, such as a transfer to this district. The
-// result is cached.
-func (s *search) passes() []journalPass {
-	if s.hasPasses {
-		return s.allPasses
-	}
+// Passes lists the passes of an application in journal order.
+type Passes []Pass
 
-	r := passReader{search: s}
-	for i := 1; i < len(s.Entries); i++ {
-		r.read(&s.Entries[i])
+// PassesOf reads the passes in h, including those that ended earlier cases of the application. It calls breakdown for
+// the case's spans only if it finds a pass, which most cases do not have.
+func PassesOf(h *history.History, breakdown func() *Breakdown) Passes {
+	r := passReader{History: h, breakdown: breakdown}
+	for i := 1; i < len(h.Entries); i++ {
+		r.read(&h.Entries[i])
 	}
 	r.markEmpty()
 
-	s.allPasses = append(r.list, r.endings()...)
-	slices.SortStableFunc(s.allPasses, func(a, b journalPass) int { return cmp.Compare(a.seq, b.seq) })
-	s.hasPasses = true
-	return s.allPasses
+	all := slices.Concat(r.list, r.endings())
+	slices.SortStableFunc(all, func(a, b Pass) int { return cmp.Compare(a.Seq, b.Seq) })
+	return all
 }
 
-// read appends a pass to r.list if entry e records one. A pass is an action that sends the case away, such as
-// forwarding it, returning it, or asking the applicant for more documents.
+// Judge looks for buck-passing in the case as it stood just after entry seq. The evidence in the result indexes all.
+func (all Passes) Judge(seq int64) []loop.Judgement {
+	var passes []loop.Pass
+	for _, p := range all {
+		if p.Seq > seq {
+			break
+		}
+		var to string
+		if len(p.To) > 0 {
+			to = p.To[0].Unit
+		}
+		passes = append(passes, loop.Pass{
+			Kind:         p.Kind,
+			By:           loop.Party{Unit: p.By.Unit, Officer: p.By.Officer},
+			To:           to,
+			IsEmpty:      p.IsEmpty && p.Shown <= seq,
+			Insists:      p.insists,
+			CameBack:     p.Back > 0 && p.Back <= seq,
+			GoesBack:     p.goesBack,
+			IsEarlier:    p.isEarlier,
+			Step:         p.Step,
+			Held:         p.held,
+			HeldInPerson: p.heldInPerson,
+			Allowed:      p.Allowed,
+		})
+	}
+	return loop.Judge(passes)
+}
+
+// openingSeq is the sequence number of the entry that opens a case.
+const openingSeq = 1
+
+// passReader collects the passes in a case's journal.
+type passReader struct {
+	*history.History
+	breakdown func() *Breakdown
+	list      []Pass
+}
+
+// read appends a pass to r.list if entry e records one.
 func (r *passReader) read(e *history.Entry) {
 	switch {
 	case e.Outcome != "" || e.Before.Ended(): // passReader.endings handles the entries that end a case
@@ -92,7 +122,21 @@ func (r *passReader) read(e *history.Entry) {
 		r.readSupplement(e)
 	case e.Route.IsReturn() && !e.Reissues:
 		r.readReturn(e)
+	case r.handsDownElsewhere(e):
+		r.readForward(e)
 	}
+}
+
+// handsDownElsewhere reports whether in e a head gave the work to somebody else's unit, although the head's own unit
+// could have done it. That amounts to forwarding the case.
+func (r *passReader) handsDownElsewhere(e *history.Entry) bool {
+	from, to := e.Before.Assignee, e.Assignee
+	if e.Kind != journal.Moved || from.Unit == to.Unit || !e.Before.HandsDownTo(to.Role) {
+		return false
+	}
+	staff := r.ConfigLog.Organisation().At(e.At)
+	couldKeep := slices.Contains(r.Case.UnitsFor(e.Machine, staff, to.Role), from.Unit)
+	return couldKeep && !staff.Oversees(cmp.Or(e.For, e.Actor), to.Unit)
 }
 
 // readForward handles entry e, which forwards the case to another unit. It adds the forward to r.list, the actions to
@@ -101,15 +145,15 @@ func (r *passReader) read(e *history.Entry) {
 // If the case later came back to the sending unit in the same step, readForward records when. The forward can be judged
 // without waiting for that, because the sender's work is over.
 func (r *passReader) readForward(e *history.Entry) {
-	sender, receiver := Party{Unit: e.Before.Assignee.Unit}, Party{Unit: e.Assignee.Unit}
+	sender, receiver := Holder{Unit: e.Before.Assignee.Unit}, Holder{Unit: e.Assignee.Unit}
 	if r.isForwardBySuperior(e) { // a superior who decides where the case belongs is not passing the buck
 		return
 	}
 
 	p := r.newPass(loop.Forward, e, receiver)
-	p.shown = e.Seq
-	p.back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
-		return c.State == p.step && c.Assignee.Unit == sender.Unit
+	p.Shown = e.Seq
+	p.Back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
+		return c.State == p.Step && c.Assignee.Unit == sender.Unit
 	})
 	r.list = append(r.list, p)
 }
@@ -122,7 +166,7 @@ func (r *passReader) readForward(e *history.Entry) {
 // the sending unit.
 func (r *passReader) isForwardBySuperior(e *history.Entry) bool {
 	sender := e.Before.Assignee
-	if r.actor(e).Unit != sender.Unit {
+	if unit, _ := r.ActorOf(e); unit != sender.Unit {
 		return true
 	}
 
@@ -143,10 +187,10 @@ func (r *passReader) readRelease(e *history.Entry) {
 		return
 	}
 
-	p := r.newPass(loop.Release, e, Party{Unit: e.Assignee.Unit, Officer: e.Assignee.Officer})
-	p.shown = e.Seq
-	p.back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
-		return c.State == p.step && c.Assignee.Officer == e.Actor
+	p := r.newPass(loop.Release, e, Holder{Unit: e.Assignee.Unit, Officer: e.Assignee.Officer})
+	p.Shown = e.Seq
+	p.Back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
+		return c.State == p.Step && c.Assignee.Officer == e.Actor
 	})
 	r.list = append(r.list, p)
 }
@@ -162,19 +206,19 @@ func (r *passReader) readAdvice(e *history.Entry) {
 	// Requests that a unit has outstanding at the same time count as one pass.
 	for i := range r.list {
 		earlier := &r.list[i]
-		isUnanswered := earlier.back == 0 || earlier.back > e.Seq
+		isUnanswered := earlier.Back == 0 || earlier.Back > e.Seq
 		if earlier.Kind == loop.Advice && earlier.By.Unit == p.By.Unit && isUnanswered {
 			if !slices.Contains(earlier.To, asked) {
 				earlier.To = append(earlier.To, asked)
 			}
-			earlier.related = append(earlier.related, e.Seq)
+			earlier.Related = append(earlier.Related, e.Seq)
 			return
 		}
 	}
 
-	p.shown = e.Seq
-	p.back = r.firstAfter(e, func(later *history.Entry, _ *casefile.Case) bool {
-		request := r.answeredBy(later)
+	p.Shown = e.Seq
+	p.Back = r.firstAfter(e, func(later *history.Entry, _ *casefile.Case) bool {
+		request := answeredBy(r.History, later)
 		return request != nil && request.IsAdvisory()
 	})
 	r.list = append(r.list, p)
@@ -186,26 +230,26 @@ func (r *passReader) readAdvice(e *history.Entry) {
 // Such a request is judged by whether it brought anything new. That is known only when the case stops waiting for the
 // applicant, so readSupplement records that point too.
 func (r *passReader) readSupplement(e *history.Entry) {
-	if r.relaysObjection(e) {
+	if RelaysObjection(r.History, e) {
 		return
 	}
 
 	p := r.newPass(loop.Supplement, e)
-	p.back = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
+	p.Back = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
 		return later.Before.Awaited() == procedure.WaitsForApplicant && c.Awaited() != procedure.WaitsForApplicant
 	})
-	p.shown = p.back
+	p.Shown = p.Back
 	r.list = append(r.list, p)
 }
 
 // readReturn handles entry e, in which an officer returns the case to an earlier step. It adds the return to r.list, to
 // be checked later for buck-passing. It also records two later entries, if they exist:
 //
-//   - p.back is the entry that brings the case back to the returner.
-//   - p.shown is the entry that resubmits the case, to the returner or to another unit. By then it is clear whether the
+//   - p.Back is the entry that brings the case back to the returner.
+//   - p.Shown is the entry that resubmits the case, to the returner or to another unit. By then it is clear whether the
 //     return led to any work.
 func (r *passReader) readReturn(e *history.Entry) {
-	p := r.newPass(loop.SendBack, e, Party{Unit: e.Assignee.Party()})
+	p := r.newPass(loop.SendBack, e, Holder{Unit: e.Assignee.Party()})
 	returner := e.Before.Assignee
 	if p.To[0].Unit == p.By.Unit { // a return within one unit, so name the receiving officer
 		p.To[0].Officer = e.Assignee.Officer
@@ -213,13 +257,14 @@ func (r *passReader) readReturn(e *history.Entry) {
 
 	// The case may come back to the returner in a different step. For example, a signer returns a draft grant, and then
 	// receives a draft refusal.
-	p.back = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
-		reachesRole := c.Assignee.Role == returner.Role && later.Before.Assignee.Role != returner.Role && isWorkOwed(c)
-		return c.Assignee.Party() == returner.Party() && (c.State == p.step || reachesRole)
+	p.Back = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
+		isWorkOwed := !c.Suspended() && c.Awaited() == ""
+		reachesRole := c.Assignee.Role == returner.Role && later.Before.Assignee.Role != returner.Role && isWorkOwed
+		return c.Assignee.Party() == returner.Party() && (c.State == p.Step || reachesRole)
 	})
 	// The case may reach the returner's step again in another unit, without coming back to the returner.
-	p.shown = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
-		return c.State == p.step || later.Seq == p.back
+	p.Shown = r.firstAfter(e, func(later *history.Entry, c *casefile.Case) bool {
+		return c.State == p.Step || later.Seq == p.Back
 	})
 	r.list = append(r.list, p)
 }
@@ -228,9 +273,9 @@ func (r *passReader) readReturn(e *history.Entry) {
 // and was refused. It adds the attempt to r.list, to be checked later for buck-passing. The case never left the
 // officer, so it is treated as having come back at once.
 func (r *passReader) readBlocked(e *history.Entry) {
-	p := r.newPass(loop.Blocked, e, Party{Unit: e.Handover.To})
-	p.back = e.Seq
-	p.related = e.Evidence
+	p := r.newPass(loop.Blocked, e, Holder{Unit: e.Handover.To})
+	p.Back = e.Seq
+	p.Related = e.Evidence
 	r.list = append(r.list, p)
 }
 
@@ -238,28 +283,30 @@ func (r *passReader) readBlocked(e *history.Entry) {
 // that office refused. If so, it adds the objection to r.list, the actions to check for buck-passing.
 //
 // An objection is treated as if the office had returned the case. Asking the office the same question again is treated
-// as resubmitting the case (p.back).
+// as resubmitting the case (p.Back).
 func (r *passReader) readObjection(e *history.Entry) {
-	request := r.objectedBy(e)
+	request := objectedBy(r.History, e)
 	if request == nil || e.Before.Awaited() != procedure.WaitsForChild {
 		return
 	}
 
-	p := journalPass{seq: e.Seq, since: request.RequestedAt, step: request.Name, objection: request}
-	p.Pass = Pass{Kind: loop.SendBack, By: r.askedParty(request), To: []Party{{Unit: e.Before.Assignee.Unit}}}
+	p := Pass{
+		Kind: loop.SendBack, By: r.askedParty(request), To: []Holder{{Unit: e.Before.Assignee.Unit}},
+		Seq: e.Seq, Since: request.RequestedAt, Step: request.Name, objection: request,
+	}
 	for i := range r.Entries {
 		other := &r.Entries[i]
 		for _, made := range other.ChildRequests {
 			if made.ID == request.ID {
-				p.got = other.Seq
+				p.Got = other.Seq
 			}
 			asksAgain := other.Seq > e.Seq && r.isSameQuestion(r.Case.Child(made.ID), request)
-			if asksAgain && p.back == 0 {
-				p.back = other.Seq
+			if asksAgain && p.Back == 0 {
+				p.Back = other.Seq
 			}
 		}
 	}
-	p.shown = p.back
+	p.Shown = p.Back
 	r.list = append(r.list, p)
 }
 
@@ -275,8 +322,8 @@ func (r *passReader) isSameQuestion(a, b *casefile.Child) bool {
 
 // objectedBy checks whether entry e records that another office, when asked for its opinion, refused to agree. If so,
 // it returns the child case that asked for the opinion. Otherwise it returns nil.
-func (s *search) objectedBy(e *history.Entry) *casefile.Child {
-	request := s.answeredBy(e)
+func objectedBy(h *history.History, e *history.Entry) *casefile.Child {
+	request := answeredBy(h, e)
 	if request == nil || request.IsSteps || e.Child.Outcome != procedure.Refused {
 		return nil
 	}
@@ -287,13 +334,13 @@ func (s *search) objectedBy(e *history.Entry) *casefile.Child {
 // is a child case. Otherwise it returns nil.
 //
 // Agreeing and objecting are both answers. A timeout is not an answer, and neither is an ending that was later undone.
-func (s *search) answeredBy(e *history.Entry) *casefile.Child {
+func answeredBy(h *history.History, e *history.Entry) *casefile.Child {
 	isAnswer := e.Child.Outcome == procedure.Done || e.Child.Outcome == procedure.Refused
 	if e.Kind != journal.ChildEnded || e.IsSilence || !isAnswer {
 		return nil
 	}
 
-	request := s.Case.Child(e.Child.ID)
+	request := h.Case.Child(e.Child.ID)
 	if request == nil || request.EndedSeq != e.Seq {
 		return nil
 	}
@@ -302,16 +349,16 @@ func (s *search) answeredBy(e *history.Entry) *casefile.Child {
 
 // askedParty returns the unit or office that was asked to answer a request. A request is a child case that asks for
 // some work, such as reviewing the application.
-func (r *passReader) askedParty(request *casefile.Child) Party {
+func (r *passReader) askedParty(request *casefile.Child) Holder {
 	switch {
 	case request.AtDesk != "": // the office could not be sent the request; request.Unit only records its answer
-		return Party{Unit: journal.Office{Name: r.officeName(request)}.ID()}
+		return Holder{Unit: journal.Office{Name: r.officeName(request)}.ID()}
 	case r.isOwnDistrict(request.District) && request.Unit != "":
-		return Party{Unit: request.Unit}
+		return Holder{Unit: request.Unit}
 	case request.IsAdvisory():
 		return districtParty(request.District, request.Unit)
 	}
-	return Party{Unit: journal.Office{Name: r.officeName(request), District: request.District}.ID()}
+	return Holder{Unit: journal.Office{Name: r.officeName(request), District: request.District}.ID()}
 }
 
 // officeName returns a name for the office that was asked to answer a request (a child case). A procedure normally
@@ -345,17 +392,16 @@ func (r *passReader) firstAfter(e *history.Entry, matches func(*history.Entry, *
 	return 0
 }
 
-// newPass builds the record of a pass (an action that sends the case to somebody else). Entry e records the action, and
-// the variadic argument lists the receivers.
+// newPass returns the pass that e records.
 //
 // To show how long the sender held the case, newPass also searches backwards for the entry with which the sender
 // received it.
-func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Party) journalPass {
-	p := journalPass{Pass: Pass{Kind: kind, By: r.passer(e), To: to}, seq: e.Seq, step: e.Before.State}
+func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Holder) Pass {
+	p := Pass{Kind: kind, By: r.passer(e), To: to, Seq: e.Seq, Step: e.Before.State}
 
-	p.got = e.Seq - 1
-	for p.got > openingSeq && !p.beginsWith(&r.Entries[p.got-1]) {
-		p.got--
+	p.Got = e.Seq - 1
+	for p.Got > openingSeq && !p.beginsWith(&r.Entries[p.Got-1]) {
+		p.Got--
 	}
 
 	// Count the unit's holding time from no earlier than its previous pass, so that no time is counted twice. That
@@ -364,13 +410,13 @@ func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Party) jour
 		if previous.By.Unit != p.By.Unit || previous.Kind == loop.Blocked {
 			continue
 		}
-		p.got = max(p.got, previous.seq)
-		if previous.back < e.Seq {
-			p.got = max(p.got, previous.back)
+		p.Got = max(p.Got, previous.Seq)
+		if previous.Back < e.Seq {
+			p.Got = max(p.Got, previous.Back)
 		}
 		break
 	}
-	p.since = r.Entries[p.got-1].EffectiveAt()
+	p.Since = r.Entries[p.Got-1].EffectiveAt()
 	return p
 }
 
@@ -379,7 +425,7 @@ func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Party) jour
 //
 // The period starts when the case arrives at a unit or office, or when a new step begins. It does not start again when
 // the sending officer merely moves on from one of their own steps to the next.
-func (p *journalPass) beginsWith(e *history.Entry) bool {
+func (p *Pass) beginsWith(e *history.Entry) bool {
 	before := e.Before.Assignee
 	isOwnTransition := e.Actor == p.By.Officer && e.Before.Awaited() == ""
 	return before.Party() != e.Assignee.Party() || before.Unit != e.Assignee.Unit ||
@@ -389,17 +435,17 @@ func (p *journalPass) beginsWith(e *history.Entry) bool {
 // passer returns the party that is responsible for sending the case away with entry e. That is normally the assigned
 // unit and the acting officer. If the actor does not belong to that unit, only the unit is named. If another office had
 // the case and chose the transition, that office is named.
-func (r *passReader) passer(e *history.Entry) Party {
+func (r *passReader) passer(e *history.Entry) Holder {
 	held := e.Before.Assignee
 	if isTransitionOfOffice(e) {
-		return Party{Unit: held.Office.ID()}
+		return Holder{Unit: held.Office.ID()}
 	}
 
-	actor := r.actor(e)
-	if actor.Unit != held.Unit {
-		return Party{Unit: held.Unit}
+	unit, officer := r.ActorOf(e)
+	if unit != held.Unit {
+		return Holder{Unit: held.Unit}
 	}
-	return Party{Unit: held.Unit, Officer: actor.Officer}
+	return Holder{Unit: held.Unit, Officer: officer}
 }
 
 // isTransitionOfOffice reports whether entry e records a decision by another office, such as a tax office sending the
@@ -417,4 +463,27 @@ func isTransitionOfOffice(e *history.Entry) bool {
 		return e.ByOfficer() && e.Route.IsReturn()
 	}
 	return state.IsOfficeTransition(e.Transition)
+}
+
+// RelaysObjection reports whether an officer is asking the applicant for documents only because another office objected
+// or sent the case back. The officer is not blamed for such a request, because they could not have known earlier what
+// that office would want.
+//
+// Only the first request after the objection qualifies. It must follow within [loop.Grace] of working time, not
+// counting time spent waiting for other offices to answer.
+func RelaysObjection(h *history.History, request *history.Entry) bool {
+	var taken time.Duration
+	for seq := request.Seq; seq > openingSeq && taken <= loop.Grace; seq-- {
+		e, previous := &h.Entries[seq-1], &h.Entries[seq-2]
+		if seq < request.Seq && e.RequestsSupplement() {
+			return false
+		}
+		if objectedBy(h, e) != nil || (isTransitionOfOffice(e) && e.Route.IsReturn()) {
+			return true
+		}
+		if e.Before.Awaited() != procedure.WaitsForChild {
+			taken += h.Calendar.Between(previous.EffectiveAt(), e.EffectiveAt())
+		}
+	}
+	return false
 }
