@@ -78,6 +78,8 @@ type FoldState struct {
 	IsBacklog bool
 	// isDuplicate reports that the case was voided as a duplicate of another case.
 	isDuplicate bool
+	// voidRequestedAt is when a void was requested. It is zero until a head has confirmed the void.
+	voidRequestedAt time.Time
 	// HasPostponedReceipt means that the time of receipt was corrected to a later time after the case ended. It is set
 	// only in the snapshot that is kept for reopening the case. The due dates have moved too, so a reopening must
 	// recheck the timers that had expired.

@@ -46,7 +46,7 @@ func (d missingApology) find(s *search) {
 // It adds none if the procedure offered no way to apologise. Nor does it add one if nobody is to blame for the
 // omission; see owedApology.
 func (missingApology) findOmitted(s *search, e *history.Entry) {
-	if !e.IsOverdue() || e.Deadline.Timer == sla.StepTimer {
+	if !e.IsOverdue() || e.Deadline.Timer == sla.StepTimer || s.Case.ExpiredAwaitingVoid() {
 		return
 	}
 

@@ -106,7 +106,7 @@ type AuditFigures struct {
 	// such as "kept" or "late", to the number of applications received in the audit's period. A status that no
 	// application has is omitted.
 	//
-	// A case that was cancelled as a mistake is included, so that cancelling cannot hide lateness. If a new case
+	// A case that was cancelled as a mistake is included if it was already late, as in reports. If a new case
 	// replaced it, the two count as one application.
 	//
 	// An application that was transferred between districts normally counts for the district that is responsible for

@@ -44,17 +44,27 @@ type Breakdown struct {
 	senders map[*history.Entry]Party // cached by namedSenders
 	// lacksReplaced is true if the journal of a replaced case could not be read.
 	lacksReplaced bool
+
+	ignoresVoidWaits bool // see OfIgnoringVoidWaits
 }
 
 // Of computes the time breakdown of a case as of the end of its history h. Call [history.Link] first to load the case's
 // child cases and any voided case that it replaces; otherwise the breakdown may be incomplete.
 func Of(h *history.History) *Breakdown { return until(h, h.Until) }
 
+// OfIgnoringVoidWaits is like [Of], but leaves the wait for the confirmation of a void with the case's assignee, as
+// releases up to 0.7.0 did. An audit needs it to verify the rulings that those releases accepted.
+func OfIgnoringVoidWaits(h *history.History) *Breakdown {
+	return (&Breakdown{history: h, until: h.Until, ignoresVoidWaits: true}).compute()
+}
+
 // until computes the time breakdown of a case up to the given end time, which must not be after h.Until. Later entries
 // still apply if they correct the past, such as a unit head's decision to excuse a delay.
 func until(h *history.History, end time.Time) *Breakdown {
-	a := &Breakdown{history: h, until: end}
+	return (&Breakdown{history: h, until: end}).compute()
+}
 
+func (a *Breakdown) compute() *Breakdown {
 	a.addSpans()
 	a.addRows()
 	a.addLaps()

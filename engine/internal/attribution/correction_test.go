@@ -456,3 +456,20 @@ func TestTimeWhileSuspendedCaseWasMistakenlyWithdrawnIsChargedToNobody(t *testin
 		check 4/8
 		examine 2/32`)
 }
+
+// Release 0.7.0 charged the wait to Binh, and so accepted a ruling on his time, which audits must still verify.
+func TestWaitForConfirmationOfVoidIsTimeOfAskingUnit(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		10 em correction.void reason
+		30 head correction.confirm`)
+	w.wantSpans(`
+		4 check unassigned desk
+		6 examine held binh
+		20 unrecorded desk`)
+
+	former := attribution.OfIgnoringVoidWaits(w.history()).Spans
+	if last := former[len(former)-1]; last.Party.Officer != "binh" || last.Time.Hours() != 26 {
+		t.Errorf("ignoring the wait, the last span is %v of %+v, want 26 h of binh", last.Time, last.Party)
+	}
+}

@@ -28,6 +28,8 @@ type recorder struct {
 	// reissues counts how often the case's result has been taken back so far, in order to be issued again.
 	reissues int
 
+	ignoresVoidWaits bool // see OfIgnoringVoidWaits
+
 	// history is the case being read. ownVisits indexes the visits of that case, as opposed to those of a voided case
 	// that it replaces.
 	history   *history.History
@@ -81,6 +83,7 @@ func (r *recorder) record(h *history.History) {
 			r.splitVisit(e, from)
 		}
 		r.addGap(e, gap)
+		r.addVoidWait(e)
 		r.note(e)
 		previous = e.Seq
 	}
@@ -248,6 +251,21 @@ func (r *recorder) addGap(e *history.Entry, gap Span) {
 		gap.Unruled = r.unrecordedBy(e.Actor, &gap)
 		r.spans = append(r.spans, gap)
 	}
+}
+
+// addVoidWait charges the time since a void was requested to the unit that asked, if e confirms that void. The assignee
+// was right to leave the case alone in the meantime.
+func (r *recorder) addVoidWait(e *history.Entry) {
+	request := e.Before.Pending
+	if e.Kind != journal.Voided || request == nil || r.ignoresVoidWaits {
+		return
+	}
+
+	wait := Span{From: whole(request.At), To: whole(e.At), Entry: e.Seq, Correction: journal.CorrectionRequested}
+	wait.Assignee.Unit = r.history.UnitOfOfficer(request.By, request.At, e.Before.Assignee.Unit)
+	wait.Unruled = r.unrecordedBy(request.By, &wait)
+	r.cut(wait.From)
+	r.spans = append(r.spans, wait)
 }
 
 // addEarlierReceipt records the time between receiving an application on paper and entering it into the system. It

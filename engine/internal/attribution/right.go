@@ -90,7 +90,8 @@ func (a *Breakdown) IsOnOwnTime(author string, ruling *journal.Ruling) bool {
 // ruling is a unit head's decision on who, if anyone, is to blame for a delay. It can also revoke an earlier ruling.
 // The receiver is not modified.
 func (a *Breakdown) After(ruling *journal.Ruling) *Breakdown {
-	return until(a.history.WithRuling(ruling), a.until)
+	after := &Breakdown{history: a.history.WithRuling(ruling), until: a.until, ignoresVoidWaits: a.ignoresVoidWaits}
+	return after.compute()
 }
 
 // Without returns the breakdown of the case's time as it would be if the given entry had never been made. Callers use

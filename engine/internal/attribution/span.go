@@ -26,7 +26,8 @@ type Span struct {
 	// as the time between receiving an application and entering it.
 	//
 	// A span without a Visit is added afterwards, by a journal entry that corrects the record. Correction is the kind
-	// of that entry: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late.
+	// of that entry: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late. It is
+	// CorrectionRequested for the wait between the request for a void and its confirmation.
 	Visit      *StateVisit
 	Correction journal.Kind
 	// Assignee is who had the case according to the journal. Wait is what the case was waiting for, or "" if it was not
@@ -73,7 +74,8 @@ const (
 	// Backlog means that the application was waiting on paper before the district adopted the procedure.
 	Backlog Reason = "backlog"
 	// Unrecorded means that the case was entered late, had been ended by mistake, or was voided and not yet replaced.
-	// The responsible party is the unit that entered the case, ended it or asked to void it.
+	// A confirmed void counts from its request. The responsible party is the unit that entered the case, ended it or
+	// asked to void it.
 	Unrecorded Reason = "unrecorded"
 	// Waiting means that the case was suspended, or was waiting for the applicant, a date or a program. Nobody is
 	// responsible.
@@ -104,6 +106,9 @@ func (s *Span) Step() string {
 	}
 	return s.Visit.Step
 }
+
+// AwaitsVoid reports whether s lies between the request to void the case and a head's confirmation of that request.
+func (s *Span) AwaitsVoid() bool { return s.Correction == journal.CorrectionRequested }
 
 // Periods returns the periods covered by the spans that satisfy the given predicate, clipped to [from, to). The periods
 // are sorted and do not overlap.
@@ -143,7 +148,7 @@ func (a *Breakdown) SpanBefore(at time.Time) *Span {
 //   - a.Visits, the periods that the case spent in each state;
 //   - a.Requests, the child cases, whose details [Breakdown.addRequests] adds later.
 func (a *Breakdown) addSpans() {
-	var r recorder
+	r := recorder{ignoresVoidWaits: a.ignoresVoidWaits}
 	r.record(a.history)
 
 	end := calendar.Earliest(a.until, a.history.Resolved)

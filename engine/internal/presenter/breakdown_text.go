@@ -39,6 +39,8 @@ func (d *District) stepTitle(span *attribution.Span) string {
 		return span.Step()
 	case span.Unruled.Reason == attribution.Backlog:
 		return d.tr("On paper, before the procedure was adopted")
+	case span.AwaitsVoid():
+		return d.tr("Waiting for the void to be confirmed")
 	case span.Correction == journal.Voided:
 		return d.tr("Voided, and not yet entered again")
 	case span.Correction == journal.Reopened:
@@ -368,6 +370,10 @@ func (w breakdownWriter) notes() (notes []string) {
 	}
 	if !w.shown.IsLate() {
 		return append(notes, w.tr("The case is not late, so no delay is charged to anyone."))
+	}
+
+	if w.request == nil && w.File.ExpiredAwaitingVoid() {
+		return append(notes, w.tr("The void was requested before the due date, so the case does not count as late."))
 	}
 
 	zone := w.Calendar().Zone()

@@ -24,8 +24,7 @@ import (
 //   - The statistics on buck-passing (sending a case on instead of working on it).
 //   - The list of cases that are on time only because of postponements that nobody outside the office confirmed.
 //
-// The statistics omit confidential cases. They include voided (cancelled) cases, so that voiding cannot hide lateness.
-// If the audit is limited to a period, a case received outside it is ignored.
+// The statistics omit confidential cases. If the audit is limited to a period, a case received outside it is ignored.
 func (ca *caseAudit) noteOriginalDue() {
 	if !ca.isOfPeriod() {
 		return
@@ -38,7 +37,7 @@ func (ca *caseAudit) noteOriginalDue() {
 	if promise == nil {
 		return
 	}
-	if status := ca.history.CountedOriginalDue(); status != "" && !ca.m.Confidential && !ca.isCountedAcrossVoid() {
+	if status := ca.history.CountedOriginalDue(); status != "" && !ca.m.Confidential && !ca.isExcludedByVoid() {
 		ca.figures.OriginalDues[status]++
 	}
 	// List the case even if it was not counted above, for example because it is confidential or was transferred. The
@@ -55,25 +54,22 @@ func (ca *caseAudit) noteOriginalDue() {
 	}
 }
 
-// isCountedAcrossVoid reports whether this case's application is already counted elsewhere in the statistics on
-// original due dates. The original due date is the first date that the applicant was given.
+// isExcludedByVoid reports whether a void keeps the case out of the statistics on original due dates.
 //
-// When a case is voided (cancelled as a mistake) and replaced, two cases exist for one application, and only one may
-// count. If the voided case was already late, it counts, so that a replacement with a longer time limit cannot hide the
-// lateness. Otherwise the replacement counts.
-func (ca *caseAudit) isCountedAcrossVoid() bool {
-	// Leave out a case that began on paper, was entered when already overdue, and was then voided without a
-	// replacement. Its due date is tracked on paper again. uncountingActs reports the voiding.
-	isReplaced := ca.replacement != finding.NotReplaced
-	if !isReplaced && ca.c.WentBackToPaper(ca.history.Calendar) {
-		return true
-	}
-
+// A voided case without a replacement counts exactly if reports count it. With a replacement, two cases exist for one
+// application, and only one may count. If the voided case was already late, it counts, so that a replacement with a
+// longer time limit cannot hide the lateness. Otherwise the replacement counts.
+func (ca *caseAudit) isExcludedByVoid() bool {
+	wasLate := func(voided *casefile.Case) bool { return voided.HasMissedLimit() && !voided.ExpiredAwaitingVoid() }
 	isReplacement := ca.earlier != nil && !ca.c.Predecessor.ReceivedAt.IsZero()
-	if isReplacement && ca.earlier.HasMissedLimit() {
+
+	switch {
+	case isReplacement && wasLate(ca.earlier):
 		return true
+	case ca.replacement != finding.NotReplaced:
+		return !wasLate(ca.c)
 	}
-	return isReplaced && !ca.c.HasMissedLimit()
+	return ca.c.Voided && !finding.RowOf(ca.history, finding.NotReplaced, time.Time{}, ca.history.Until).IsCounted()
 }
 
 // notePassing appends the case to ca.passed if it shows buck-passing, which means that somebody sent the case on
@@ -245,8 +241,9 @@ func (ca *caseAudit) correctionActs() []act {
 }
 
 // uncountingActs returns the actions that stopped this case from counting as late in the district's on-time rate, for
-// the audit to report. There are three kinds:
+// the audit to report. There are four kinds:
 //
+//   - A case passed its due date while its void was waiting for confirmation.
 //   - A late case was voided (cancelled as a mistake) as a duplicate.
 //   - An old paper case was entered when it was already overdue, and was then voided.
 //   - A case was reopened, and that undid its lateness.
@@ -256,9 +253,12 @@ func (ca *caseAudit) uncountingActs() []act {
 	for i := range ca.entries {
 		switch entry := &ca.entries[i]; entry.Kind {
 		case journal.Voided:
-			// Only these two kinds of void remove a late case from the rate at once. Any other voided case still counts
+			// Only these kinds of void remove a late case from the rate at once. Any other voided case still counts
 			// until a new case replaces it.
 			switch {
+			case ca.c.ExpiredAwaitingVoid():
+				void := entryAct(auditview.CheckCorrection, entry, entry.Correction.By, textVoidedInTime, nil)
+				acts = append(acts, void)
 			case ca.c.IsDuplicate() && isLate:
 				void := entryAct(auditview.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil)
 				acts = append(acts, void)

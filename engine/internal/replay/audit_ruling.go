@@ -35,6 +35,9 @@ func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInpu
 	for _, isElsewhere := range []bool{false, true} {
 		setElsewhere(past, isElsewhere)
 		before = attribution.Of(past)
+		if before.CheckRuling(entry.Actor, &input.Ruling) != nil { // the ruling may date from an earlier release
+			before = attribution.OfIgnoringVoidWaits(past)
+		}
 		input.Refusal = before.CheckRuling(entry.Actor, &input.Ruling)
 		if input.Refusal == nil {
 			break
