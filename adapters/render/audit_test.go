@@ -10,18 +10,48 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestAuditTextListsAndTotalsOverdueWorkOfDistrictWithNoCasesOfItsOwn(t *testing.T) {
-	text := auditText(auditview.Audit{Figures: []auditview.AuditFigures{
-		{District: "ward", Cases: 8, Open: 1, Overdue: 1, Due: 7, OnTime: 3},
-		{District: "department", Overdue: 1},
-		{District: "empty"},
-	}}, i18n.EN)
-	const want = `
-  department: 0 cases, 0 open; 0 of 0 on time; 1 overdue or step late and 0 in a loop
-  in all: 8 cases, 1 open; 3 of 7 on time; 2 overdue or step late and 0 in a loop
-`
+func TestAuditTextShowsOverdueWorkOfDistrictWithNoCasesOfItsOwn(t *testing.T) {
+	text := auditText(auditview.Audit{Figures: []auditview.AuditFigures{{District: "department", Overdue: 1}}}, i18n.EN)
+	const want = "0 cases, 0 open; 0 of 0 on time; 1 overdue or step late and 0 in a loop"
 	if !strings.Contains(text, want) {
-		t.Errorf("got:\n%s\nwant:%s", text, want)
+		t.Errorf("%q is not in\n%s", want, text)
+	}
+}
+
+func TestFailedOrPartialAuditSaysSoFirst(t *testing.T) {
+	for want, audit := range map[string]auditview.Audit{
+		"Audit of ward": {},
+		"MISMATCH":      {FirstDiscrepancy: &auditview.Discrepancy{}, IsUnverified: true},
+		"INCOMPLETE":    {MissingAttachments: 1},
+		"LOST":          {Losses: []auditview.Loss{{Districts: []string{"ward"}}}},
+		"PARTIAL":       {Checkpoints: &auditview.CheckpointCover{Count: 1, Absent: []string{"hill"}}},
+	} {
+		audit.Figures = []auditview.AuditFigures{{District: "ward"}}
+		audit, _ = audit.Accept()
+		for _, text := range []string{Text(audit, i18n.EN), AuditSummary{Audit: audit}.Text(i18n.EN)} {
+			if !strings.HasPrefix(text, want) {
+				t.Errorf("the text does not begin with %q:\n%s", want, text)
+			}
+		}
+	}
+}
+
+func TestAuditDocumentHasOneLinePerCaseAndKeepsFindingsWithoutRows(t *testing.T) {
+	what := i18n.Verbatim("it")
+	audit := auditview.Audit{Findings: []auditview.AuditFinding{
+		{Check: auditview.CheckOriginalDue, Count: 3, Cases: []string{"a", "b"}, Rows: []auditview.AuditRow{
+			{Case: "a", What: what, LimitUsed: new(50)}, {Case: "b", What: what, LimitUsed: new(10)},
+		}},
+		{Check: auditview.CheckRefiling, Rows: []auditview.AuditRow{{Case: "b", What: what, Earlier: "c", LimitUsed: new(90)}}},
+		{Check: auditview.CheckRefiling, Cases: []string{"d"}, Message: i18n.Verbatim("stored earlier (d)")},
+	}}
+
+	tables := NewAuditDocument(&audit, "", i18n.EN).Districts[0].Explain
+	if len(tables) != 3 || tables[0].Caption != "Stored earlier (d)." || !strings.Contains(tables[2].Caption, "not listed: 1") {
+		t.Fatalf("want the stored message, the ranked cases and one confidential case, got %+v", tables)
+	}
+	if lines := tables[1].Lines; len(lines) != 2 || lines[0].Case != "b" || len(lines[0].Actions) != 2 {
+		t.Errorf("want b with two actions, and then a, got %+v", lines)
 	}
 }
 
@@ -44,13 +74,14 @@ func TestAuditSummarySortsDistrictsWithMostProblemsFirst(t *testing.T) {
 
 func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	audit := auditview.Audit{Passed: auditview.Passed{BuckPassing: 30}}
+	rows := []auditview.AuditRow{{Case: "a"}, {Case: "g"}}
 	for i := range int64(30) {
 		name := fmt.Sprint("w", i)
 		promises := map[casefile.OriginalDueStatus]int64{casefile.OriginalDueKept: 2, casefile.OriginalDueUnconfirmed: i + 1}
 		audit.Figures = append(audit.Figures, auditview.AuditFigures{District: name, OriginalDues: promises, BuckPassing: 1})
 		audit.Findings = append(audit.Findings,
 			auditview.AuditFinding{Check: auditview.Check(fmt.Sprint("check", i%20)), District: name, Message: i18n.Verbatim("it")},
-			auditview.AuditFinding{Check: auditview.CheckOriginalDue, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
+			auditview.AuditFinding{Check: auditview.CheckOriginalDue, District: name, Count: i + 1, Rows: rows})
 	}
 
 	text := AuditSummary{Audit: audit, DetailsOption: "--details"}.Text(i18n.EN)
@@ -60,15 +91,15 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	for _, want := range []string{
 		"Kept Confirmed Unconfirmed Late Pending Possible buck-passing w29 2 0 30 0 0 1",
 		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
-		"list): promise: 465 cases are on time according to the office's own record, " +
-			"but nobody else has confirmed that record (a, …) check0: w0: it; and 1 more",
-		"check18, check19",
+		"list): 465 cases are on time according to the office's own record, " +
+			"but nobody else has confirmed that record (a, …) w0: it; and 1 more",
+		"and 10 other kinds of action",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}
 	}
-	if details := Text(audit, i18n.EN); !strings.Contains(details, "\nw0 ") || !strings.Contains(details, " f g\n") {
+	if details := Text(audit, i18n.EN); !strings.Contains(details, "\nw0 ") || !strings.Contains(details, " g ") {
 		t.Errorf("the details lack a district or a case:\n%s", details)
 	}
 
@@ -86,7 +117,7 @@ func TestAuditSummaryExplainsWhyFindingCountsMoreUnconfirmedOnTimeCasesThanTable
 	}
 
 	const want = "23 cases are on time according to the office's own record, but nobody else has confirmed that record; " +
-		"the table counts only 18, because the others are confidential or are counted with"
+		"the table counts only 18, because the others are voided, confidential or counted with"
 	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); !strings.Contains(text, want) {
 		t.Errorf("%q is not in\n%s", want, text)
 	}

@@ -64,8 +64,8 @@ func auditReplayCmd(app *app) *cobra.Command {
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&replay.showsDetails, "--details", "List every district, and every item that needs an explanation")
-	flags.Add((*string)(&replay.period), "--period PERIOD", "Count the findings, and the original due dates met, for cases received in this period, such as 2026-03 or 2026-Q1")
+	flags.Add(&replay.showsDetails, "--details", "Print the whole audit as a document, with a row for each listed case")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "Count and list only the cases received in this period, such as 2026-03 or 2026-Q1")
 	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the checkpoints in this folder")
 	flags.Add(&replay.until, "--until TIME", "Ignore checkpoints that the witness received after this time; use this to audit an older backup")
 	flags.Add(&replay.accepted, "--accept CODE", "Accept a database restore that lost checkpointed entries; the audit prints the restore's CODE")
@@ -154,6 +154,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 // and the auditor can excuse the loss by passing that code to --accept.
 func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
+	result.Release = thisRelease()
 	isConsistent := result.FirstDiscrepancy == nil
 
 	// Report unknown codes only if the list of losses is complete. Any other kind of discrepancy may have stopped the
@@ -228,6 +229,7 @@ func replayCase(ctx context.Context, s *session, ref string, period view.Period)
 		return err
 	}
 
+	result.Release = thisRelease()
 	if err := s.app.Print(result); err != nil {
 		return err
 	}

@@ -31,12 +31,17 @@ func (a *app) printVersion(*cobra.Command, []string) error {
 var release string
 
 // thisBuild returns the version and the git commit of the running program.
-func thisBuild() buildInfo {
+func thisBuild() buildInfo { return describeBuild(readBuildInfo(), sourceFolder()) }
+
+// thisRelease returns the version of the running program. Unlike thisBuild, it never runs git.
+func thisRelease() string { return describeBuild(readBuildInfo(), "").Version }
+
+func readBuildInfo() *debug.BuildInfo {
 	info, ok := debug.ReadBuildInfo()
 	if ok && release != "" {
 		info.Main.Version = release
 	}
-	return describeBuild(info, sourceFolder())
+	return info
 }
 
 // buildInfo identifies the binary. `motcua version` prints it for use in bug reports.

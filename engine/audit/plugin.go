@@ -29,15 +29,18 @@ const progressInterval = 5 * time.Second
 //
 // If an engine dies during an audit, another engine restarts the audit once the dead engine's lease (its time-limited
 // lock) has expired.
-type Plugin struct{}
+type Plugin struct {
+	// Release is the version of the program, which each result records. It is optional.
+	Release string
+}
 
 // New returns a Plugin. Several engines may share one Plugin.
 func New() *Plugin { return &Plugin{} }
 
 // Attach implements [engine.Plugin] by registering the background job that runs audits. It writes nothing to the store,
 // and never fails.
-func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
-	w := &worker{Engine: core.Unwrap(e)}
+func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
+	w := &worker{Engine: core.Unwrap(e), release: p.Release}
 	w.AddHooks(plugin.Hooks{RunsAudits: true})
 	w.Node.Scheduler.AddJob(scheduler.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
 	return nil
@@ -46,7 +49,8 @@ func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
 // worker runs queued audits in the background for one engine.
 type worker struct {
 	*core.Engine
-	busy sync.Mutex
+	release string
+	busy    sync.Mutex
 }
 
 // runNext runs the oldest queued audit, skipping districts that another engine is already auditing. The scheduler calls
@@ -114,7 +118,8 @@ func (w *worker) run(ctx context.Context, audited scope) error {
 		job.State = AuditFailed
 	default:
 		job.State = AuditDone
-		job.Audit = &verdict
+		verdict.Release = w.release
+		job.setResult(&verdict)
 		job.Done = verdict.Entries
 		job.Total = verdict.Entries
 	}

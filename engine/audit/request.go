@@ -151,6 +151,27 @@ type storedJob struct {
 	// Epochs identifies the generation of each audited district's data at the time of the request; see readEpochs. If
 	// the current values differ, the district has been restored or merged, and the job is obsolete.
 	Epochs map[string]string
+	// Daily holds each district's [auditview.AuditFigures.Daily], which the JSON of the result omits.
+	Daily map[string]auditview.DailyCounts
+}
+
+func (j *storedJob) setResult(result *auditview.Audit) {
+	j.Audit = result
+	j.Daily = map[string]auditview.DailyCounts{}
+	for _, figures := range result.Figures {
+		j.Daily[figures.District] = figures.Daily
+	}
+}
+
+// restoreResult puts j.Daily back into the result after j has been decoded.
+func (j *storedJob) restoreResult() {
+	if j.Audit == nil {
+		return
+	}
+	for i := range j.Audit.Figures {
+		figures := &j.Audit.Figures[i]
+		figures.Daily = j.Daily[figures.District]
+	}
 }
 
 // readJob reads the background audit for s from table, which is kv.AuditQueue or kv.AuditResult, and reports whether it
@@ -172,6 +193,7 @@ func readJob(ctx context.Context, svc *districts.Service, table kv.Table, s scop
 	if !maps.Equal(epochs, job.Epochs) {
 		return storedJob{}, false, nil
 	}
+	job.restoreResult()
 	return job, true, nil
 }
 

@@ -34,13 +34,16 @@ document.querySelector(":is(form.do, .kind[open]) :is(input:not([type=hidden]), 
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
-  button.focus();
+  if (!button.closest(".audit")) button.focus(); // an audit is read before it is printed
   // Print a slip at the counter at once, unless the user reloaded the page or went back to it. Enter then starts the next case.
   if (button.dataset.print === "now" && performance.getEntriesByType("navigation")[0]?.type === "navigate") {
     document.querySelector("[data-next]")?.focus();
     addEventListener("load", () => print());
   }
 }
+
+// Unfold an audit's lists for printing. Recent browsers print them without the script.
+addEventListener("beforeprint", () => document.querySelectorAll(".audit-list").forEach((list) => (list.open = true)));
 
 // The bar under the work list shows the actions that all selected cases allow. Without the script, the confirmation
 // page shows them.

@@ -22,6 +22,8 @@ type Audit struct {
 	OK bool `json:"ok"`
 	// Verdict summarises the result in a sentence or two: what was and was not proved, or the first discrepancy.
 	Verdict i18n.Text `json:"verdict"`
+	// Release is the version of the program that ran the audit. It is omitted if the program did not state it.
+	Release string `json:"release,omitempty"`
 	// Checkpoints says how much of the history the checkpoints prove. It is null unless the audit was given checkpoints
 	// and they match the history.
 	Checkpoints *CheckpointCover `json:"checkpoints"`
@@ -88,6 +90,12 @@ type Audit struct {
 type AuditFigures struct {
 	// District is the ID of the district.
 	District string `json:"district"`
+	// Title is the name of the district. It is empty in a result that was stored by release 0.7.0 or earlier, which has
+	// no rows either.
+	Title i18n.Text `json:"title"`
+	// IsUnaudited reports that the district was not audited, and appears only because it is blamed for buck-passing in
+	// another district's case. It is omitted if false.
+	IsUnaudited bool `json:"unaudited,omitempty"`
 	// Cases counts the district's applications, each once, as the district's overview does. It excludes child cases,
 	// and most cases that were cancelled as mistakes.
 	Cases int64 `json:"cases"`
@@ -114,11 +122,16 @@ type AuditFigures struct {
 	OriginalDues map[casefile.OriginalDueStatus]int64 `json:"promises"`
 	// BuckPassing counts the cases that a unit or officer of this district sent away without working on them. It covers
 	// the cases received in the audit's period, including those of other districts. If this district was not audited,
-	// but is blamed in an audited district's case, only BuckPassing and Explained are set.
+	// but is blamed in an audited district's case, its other counts are zero.
 	BuckPassing int64 `json:"buck_passing"`
 	// Explained counts the cases that are left out of BuckPassing because everybody who was blamed in this district has
 	// given an accepted explanation.
 	Explained int64 `json:"explained"`
+	// Rows lists the cases that OriginalDues counts as late, and those that BuckPassing counts, by case number.
+	Rows []AuditRow `json:"rows,omitempty"`
+
+	// Daily divides OriginalDues by the day of receipt, so that one stored audit can be shown for any period.
+	Daily DailyCounts `json:"-"`
 }
 
 // Passed counts the cases in which an audit found buck-passing (sending a case away without working on it), across all
@@ -225,6 +238,9 @@ type CheckpointCover struct {
 	// Undated reports that a district runs on a virtual (simulated) clock, so checkpoints cannot confirm its dates.
 	Undated bool `json:"virtual_clock"`
 
+	// First and Last are when the auditor received the oldest and the newest of the matching checkpoints.
+	First time.Time `json:"-"`
+	Last  time.Time `json:"-"`
 	// Zone is the time zone in which the text report shows times.
 	Zone calendar.Zone `json:"-"`
 }
@@ -335,6 +351,9 @@ type AuditFinding struct {
 	// Cases lists the numbers of the affected cases, except confidential cases. The list is complete for a finding
 	// about an action or about original due dates, and otherwise has at most five cases.
 	Cases []string `json:"cases"`
+	// Rows describes the cases in Cases that were received in the audit's period. The cases that had used most of their
+	// time limit come first.
+	Rows []AuditRow `json:"rows,omitempty"`
 	// Message describes the finding in a sentence.
 	Message i18n.Text `json:"message"`
 }

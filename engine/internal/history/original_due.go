@@ -351,6 +351,20 @@ func (h *History) isAbandoned() bool {
 	return !wasUncollected && !wasIssued
 }
 
+// CauseOf returns the entry in which the office did what led to postponement p of the named timer. For a wait, that is
+// the entry that began the wait, whereas p.Entry may be its end. For a void, it is the request.
+func (h *History) CauseOf(p Postponement, timer string) *Entry {
+	cause := &h.Entries[p.Entry-1]
+	if cause.Kind == journal.Voided && cause.Correction.Request > 0 {
+		cause = &h.Entries[cause.Correction.Request-1]
+	}
+
+	if before := cause.Before.DeclaredTimer(timer); before != nil && (before.Paused() || !before.Active) {
+		return h.lastEntry(func(e *Entry) bool { return e.Seq < cause.Seq && e.halts(timer) })
+	}
+	return cause
+}
+
 // halts reports whether e pauses or stops the named timer.
 func (e *Entry) halts(timer string) bool {
 	return slices.ContainsFunc(e.TimerChanges, func(change sla.Change) bool {

@@ -359,7 +359,7 @@ var attacks = []attack{
 		s.hasNoFindings()
 
 		s.play(command(thursday.Add(2*time.Hour), "idle", "chi", auth.CommandLine, engine.Command{Event: "sign"}))
-		s.passes("entries made from the command line, where anybody can act under any officer's name: 1 (ward-260302-0003)")
+		s.passes("Entries made from the command line, where anybody can act under any officer's name: 1.", "ward-260302-0003")
 		shown, err := s.engine.Operator().Case(s.Context(), id("idle"))
 		if text := render.Text(shown, i18n.EN); err != nil || strings.Count(text, "from the command line") != 1 {
 			s.Errorf("Case: error %v, text:\n%s\nwant «from the command line» once", err, text)

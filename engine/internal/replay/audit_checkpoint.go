@@ -331,6 +331,8 @@ func (a *audit) addCover() {
 			a.cover.LongestGapSeconds = max(a.cover.LongestGapSeconds, int64(gap/time.Second))
 		}
 		a.cover.Count++
+		a.cover.First = calendar.Earliest(a.cover.First, held.Received)
+		a.cover.Last = calendar.Later(a.cover.Last, held.Received)
 		checkpointedEntries = max(checkpointedEntries, held.Log.N)
 		previous = held
 	}

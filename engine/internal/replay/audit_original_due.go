@@ -2,7 +2,6 @@ package replay
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -38,7 +37,7 @@ func (ca *caseAudit) noteOriginalDue() {
 		return
 	}
 	if status := ca.history.CountedOriginalDue(); status != "" && !ca.m.Confidential && !ca.isExcludedByVoid() {
-		ca.figures.OriginalDues[status]++
+		ca.countOriginalDue(status)
 	}
 	// List the case even if it was not counted above, for example because it is confidential or was transferred. The
 	// district that receives a transferred case can also postpone the due date without confirmation.
@@ -46,12 +45,27 @@ func (ca *caseAudit) noteOriginalDue() {
 		return
 	}
 
-	ca.unconfirmed.add(ca, 1, math.MaxInt)
+	ca.unconfirmed.count++
+	ca.unconfirmed.list(ca, ca.postponedRow(promise))
 	for _, postponement := range promise.Postponements {
 		if postponement.AttestedBy == journal.AttestedByOffice && !postponement.IsAll {
 			ca.postponed += postponement.Time
 		}
 	}
+}
+
+func (ca *caseAudit) countOriginalDue(status casefile.OriginalDueStatus) {
+	figures := &ca.figures
+	figures.OriginalDues[status]++
+	if status == casefile.OriginalDueLate {
+		figures.Rows = append(figures.Rows, ca.lateRow())
+	}
+
+	received := ca.history.Calendar.DateOf(ca.c.CountsFrom())
+	if figures.Daily[received] == nil {
+		figures.Daily[received] = map[casefile.OriginalDueStatus]int64{}
+	}
+	figures.Daily[received][status]++
 }
 
 // isExcludedByVoid reports whether a void keeps the case out of the statistics on original due dates.
@@ -82,7 +96,13 @@ func (ca *caseAudit) notePassing() {
 	}
 
 	passers := finding.PassersOf(ca.history, ca.found)
-	ca.passed = append(ca.passed, record.NewPassing(ca.history.Calendar.DateOf(ca.c.CountsFrom()), passers))
+	passing := record.NewPassing(ca.history.Calendar.DateOf(ca.c.CountsFrom()), passers)
+	ca.passed = append(ca.passed, passing)
+	for _, district := range passing.Districts() {
+		if passing.For(district) == record.Unexplained {
+			ca.passedRows[district] = append(ca.passedRows[district], ca.passingRow(district))
+		}
+	}
 }
 
 // countPassing totals the cases in which the audit found buck-passing (sending a case on instead of working on it). It
@@ -105,6 +125,12 @@ func (a *audit) countPassing() {
 			count(passing.For(district), &row.BuckPassing, &row.Explained)
 		}
 	}
+
+	for i := range a.verdict.Figures {
+		figures := &a.verdict.Figures[i]
+		figures.Rows = append(figures.Rows, a.passedRows[figures.District]...)
+		slices.SortStableFunc(figures.Rows, auditview.CompareRows)
+	}
 }
 
 // figuresOf returns a pointer to a district's statistics in the audit's result. It appends an empty row if the district
@@ -113,10 +139,24 @@ func (a *audit) figuresOf(district string) *auditview.AuditFigures {
 	i := slices.IndexFunc(a.verdict.Figures, func(f auditview.AuditFigures) bool { return f.District == district })
 	if i < 0 {
 		i = len(a.verdict.Figures)
-		row := auditview.AuditFigures{District: district, OriginalDues: map[casefile.OriginalDueStatus]int64{}}
+		row := newFigures(district)
+		row.IsUnaudited = true
+		if state := a.OtherConfigLog(district); state != nil {
+			row.Title = cmp.Or(state.Title, row.Title)
+		}
 		a.verdict.Figures = append(a.verdict.Figures, row)
 	}
 	return &a.verdict.Figures[i]
+}
+
+// newFigures returns empty statistics for district, whose ID serves as its title until that is known.
+func newFigures(district string) auditview.AuditFigures {
+	return auditview.AuditFigures{
+		District:     district,
+		Title:        i18n.Verbatim(district),
+		OriginalDues: map[casefile.OriginalDueStatus]int64{},
+		Daily:        auditview.DailyCounts{},
+	}
 }
 
 // isOfPeriod reports whether the case was received in the period that the audit's statistics cover. It returns true if
@@ -139,10 +179,8 @@ func (a *audit) reportOriginalDues() {
 		return
 	}
 	slices.Sort(all.cases)
-	shown := tally{cases: all.cases[:min(len(all.cases), maxActCases)]}
 
-	count := i18n.T("%d {case is|cases are} on time according to the office's own record, but nobody else has confirmed that record", all.count)
-	message := i18n.Join([]i18n.Text{count, i18n.Verbatim(shown.list(maxActCases))}, "")
+	message := i18n.T("%d {case is|cases are} on time according to the office's own record, but nobody else has confirmed that record", all.count)
 	if a.postponed > 0 {
 		message = i18n.T("%v; working time added, or charged to another party: %v", message, calendar.DurationText(a.postponed))
 	}

@@ -365,7 +365,7 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Erased += ca.absent[valueErased]
 	ca.verdict.Withheld += ca.absent[valueWithheld]
-	ca.untraced.add(ca, ca.absent[valueUntraced], maxActCases)
+	ca.untraced.add(ca, ca.absent[valueUntraced], maxUntracedCases)
 
 	lost := int64(len(ca.lostFiles))
 	if lost > 0 && ca.verdict.FirstMissingAttachment == nil {
@@ -380,25 +380,28 @@ func (ca *caseAudit) noteMissing() {
 	}
 }
 
+// maxUntracedCases is how many cases are listed for lacking personal values that came from another office.
+const maxUntracedCases = 20
+
 // reportMissing adds findings to the audit's result about missing personal values, uploaded files and display texts of
 // procedures. These gaps do not count as discrepancies, because relocating or restoring a database can also cause them.
 // A missing file still keeps the result from being OK.
 func (a *audit) reportMissing() {
 	if values := &a.untraced; values.count > 0 {
-		message := i18n.T("missing items of personal data that came from another office's cases, which this audit cannot read (ask that office whether it erased the data before sending): %d%s",
-			values.count, values.list(maxActCases))
+		message := i18n.T("missing items of personal data that came from another office's cases, which this audit cannot read (ask that office whether it erased the data before sending): %d",
+			values.count)
 		a.reportTally(auditview.CheckErasure, values, message)
 	}
 
 	if documents := &a.withoutFiles; documents.count > 0 {
-		message := i18n.T("documents whose file is gone, although no entry records an erasure: %d%s",
-			documents.count, documents.list(maxCases))
+		message := i18n.T("documents whose file is gone, although no entry records an erasure: %d",
+			documents.count)
 		a.reportTally(auditview.CheckAttachments, documents, message)
 	}
 
 	if cases := &a.reworded; cases.count > 0 {
-		message := i18n.T("cases that are not shown in their original wording, because that wording is missing from this database: %d%s",
-			cases.count, cases.list(maxCases))
+		message := i18n.T("cases that are not shown in their original wording, because that wording is missing from this database: %d",
+			cases.count)
 		a.reportTally(auditview.CheckTexts, cases, message)
 	}
 }

@@ -197,7 +197,7 @@ var frauds = []attack{
 		s.forge(late)
 		s.db.exec(s, "delete from @summary where late")
 		s.recount()
-		s.passes("late cases that have been missing from the stored totals for more than a day: 1 (ward-260302-0002)")
+		s.passes("Late cases that have been missing from the stored totals for more than a day: 1.", "ward-260302-0002")
 	}},
 	{"a summary is passed off as newer than the audit", func(s *scene) {
 		s.db.exec(s, "update @summary set seq = seq + 1, late = false")
@@ -352,7 +352,7 @@ var frauds = []attack{
 		text := render.Text(gone, i18n.EN)
 		isIncomplete := strings.HasPrefix(text, "INCOMPLETE: 1 document whose file is not stored here.")
 		isListed := strings.Contains(text, "Needs an explanation") &&
-			strings.Contains(text, "although no entry records an erasure: 1 (ward-260305-0001)")
+			strings.Contains(text, "although no entry records an erasure: 1.") && strings.Contains(text, "ward-260305-0001")
 		if gone.OK || !isIncomplete || !isListed {
 			s.Errorf("without the file, OK is %v:\n%s", gone.OK, text)
 		}

@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"fmt"
 	"math"
 	"net/http"
 	"strings"
@@ -8,6 +9,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 )
 
@@ -30,9 +34,9 @@ func TestAuditPageLetsAuditorOrUnitHeadVerifyJournalAndReportsTampering(t *testi
 	p.post("an", "/audit", nil)
 	p.expect(p.get("an", "/audit?progress"), 200, "đang chờ bắt đầu", "<progress", "Ngừng cập nhật trang này")
 	p.expect(p.get("an", "/audit"), 200, "Theo dõi tiến độ")
-	p.expect(p.audit("an", "/audit"), 200, "<b>Nhất quán: mọi mục nhật ký đều đúng quy tắc</b>", "<b>3 mục của 2 hồ sơ</b>",
+	p.expect(p.audit("an", "/audit"), 200, "Nhất quán: mọi mục nhật ký đều đúng quy tắc.</h2>", "3 mục của 2 hồ sơ",
 		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.")
-	p.expectNone(p.audit("an", "/audit"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
+	p.expectNone(p.audit("an", "/audit"), "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
 	audited, _ := newAdministered(t)
 	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness",
 		`name="from" type="date" value="2026-11-01"`)
@@ -47,8 +51,57 @@ func TestAuditPageLetsAuditorOrUnitHeadVerifyJournalAndReportsTampering(t *testi
 	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), math.MaxInt64, "owner"); n != 1 || err != nil {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
-	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
-	p.expect(p.get("an", "/audit"), 200, "CHƯA XÁC MINH", "Số hồ sơ đã tính: 2; không tính được: 0.")
+	aboveHeading := p.audit("an", "/audit")
+	aboveHeading.text, _, _ = strings.Cut(aboveHeading.text, "<h1>")
+	p.expect(aboveHeading, 200, `<a href="/cases/`+number+`">KHÔNG KHỚP: hồ sơ `+number+`, mục 1: `)
+	p.expect(aboveHeading, 200, "CHƯA XÁC MINH", "Số hồ sơ đã tính: 2; không tính được: 0.")
+}
+
+func TestAuditPageSelectsPeriodAndSaysHowToGetRestOfLongList(t *testing.T) {
+	p := newFixture(t)
+	numbers := p.fileForSignature(201)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
+	link := func(i int) string { return `<a href="/cases/` + numbers[i] + `">` }
+
+	page := p.audit("an", "/audit")
+	p.expect(page, 200, link(199), "200 hồ sơ đầu trong số 201", `href="/audit?district=xa-a&amp;all"`)
+	p.expectNone(page, link(200))
+	p.expect(p.get("an", "/audit?period=2026-11&all"), 200, link(200), `class="due-late">201<`)
+	p.expectNone(p.get("an", "/audit?period=2026-12"), link(0), "due-late")
+	p.expect(p.get("an", "/audit?period=soon"), http.StatusUnprocessableEntity)
+}
+
+func TestAuditPageShowsRefilingToHeadUnlessItIsConfidential(t *testing.T) {
+	for _, isConfidential := range []bool{false, true} {
+		p := newFixtureWith(t, permit+fmt.Sprintln("confidential:", isConfidential))
+		clerk := p.as("xa-a", "binh")
+		file := func(events ...string) string {
+			opened, err := clerk.OpenCase(t.Context(), engine.Opening{
+				Procedure: "permit", Applicant: "001", Input: map[string]any{"owner": "Lê Văn Tám"},
+			})
+			p.check(err)
+			for _, event := range events {
+				_, err := clerk.Do(t.Context(), opened.Case, engine.Command{Event: event})
+				p.check(err)
+			}
+			return opened.Number
+		}
+		first, second := file("submit", "withdraw"), file("submit")
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
+
+		page := p.audit("an", "/audit")
+		if !isConfidential {
+			p.expect(page, 200, second, `nộp lại của <a href="/cases/`+first+`">`)
+			continue
+		}
+		p.expectNone(page, first, second, "nộp lại", "Cấp giấy phép")
+
+		result, err := audit.Replay(t.Context(), p.store, audit.Options{})
+		p.check(err)
+		if text := render.Text(result, "en"); strings.Contains(text, first) || !strings.Contains(text, "of a confidential case") {
+			t.Errorf("an auditor's document must count the refiling without naming it:\n%s", text)
+		}
+	}
 }
 
 // Every page shows the lost period for a week after the restore. The audit page shows it permanently.

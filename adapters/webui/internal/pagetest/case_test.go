@@ -171,7 +171,7 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 			t.Error("an auditor is offered a move")
 		}
 	}
-	p.expect(p.audit(cityAuditor, "/audit"), http.StatusOK, "<b>2 mục</b>")
+	p.expect(p.audit(cityAuditor, "/audit"), http.StatusOK, "2 mục của 1 hồ sơ")
 	for _, form := range []url.Values{{"do": {"claim"}, "etag": {p.etag(number)}}, {"do": {"note"}, "draft": {"1"}}} {
 		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
 	}

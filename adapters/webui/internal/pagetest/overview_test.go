@@ -203,7 +203,7 @@ func TestCityOverviewFiguresMatchCaseListsOfManyWards(t *testing.T) {
 	p.expect(page, 200, "8 địa phương", ">Xã xa-h</a>") // two have had no case
 	p.expect(page, 200, "Biểu dương: có từ 20 hồ sơ", "mới tính đến hết ngày hôm trước")
 	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước")
-	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `aria-current="true">Xã xa-c</a>`)
 	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
 	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
 	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?on_time_in=2026&", "/cases?open&"} {

@@ -1,0 +1,76 @@
+package auditui
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// maxLines is how many cases a list shows unless the URL has the parameter "all".
+const maxLines = 200
+
+// addDocument shows the result of page.Job for the cases that were received in the URL's period, or for all cases.
+func addDocument(req *ui.Request, page *auditPage) (err error) {
+	query := req.R.URL.Query()
+	period := view.Period(query.Get("period"))
+	if _, _, isValid := period.Dates(); period != "" && !isValid {
+		return ui.BadRequest(nil, "cannot read the period «%s»; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", period)
+	}
+
+	result := page.Job.Audit
+	result.Zone, err = req.Engine.Zone(req.Ctx(), page.Audited) // a stored result has no time zone
+	if err != nil {
+		return err
+	}
+	// The page lists restores and failovers separately, even if there is no audit.
+	result.Findings = slices.DeleteFunc(result.Findings, func(found auditview.AuditFinding) bool {
+		return found.Check == auditview.CheckRestore && found.District == page.Audited
+	})
+
+	page.LacksRows = len(result.Figures) > 0 && result.Figures[0].Title.IsZero()
+	if page.LacksRows {
+		period = ""
+	} else {
+		page.Periods = periodMenu(req, period)
+	}
+
+	page.Document = new(render.NewAuditDocument(result, period, req.Lang))
+	page.MismatchURL = mismatchURL(result)
+	if !query.Has("all") {
+		for _, section := range page.Document.Districts {
+			page.shorten(req, section.Explain)
+			page.shorten(req, section.Lists)
+		}
+	}
+	return nil
+}
+
+func periodMenu(req *ui.Request, period view.Period) ui.PeriodMenu {
+	menu := req.NewPeriodMenu(period)
+	all := ui.NavTab{URL: req.UrlWith("period", ""), Title: req.Tr("All cases"), Current: period == ""}
+	menu.Links = slices.Insert(menu.Links, 0, all)
+	if all.Current {
+		menu.Title = all.Title
+	}
+	return menu
+}
+
+// shorten cuts each of tables to maxLines, and tells the reader how to get the rest.
+func (p *auditPage) shorten(req *ui.Request, tables []render.AuditTable) {
+	for i := range tables {
+		table := &tables[i]
+		if len(table.Lines) <= maxLines {
+			continue
+		}
+
+		note := req.Tr("These are the first %d of %d cases. For the rest, choose “Show every case” at the top of the Audit page.",
+			maxLines, len(table.Lines))
+		table.Note = strings.TrimSpace(note + " " + table.Note)
+		table.Lines = table.Lines[:maxLines]
+		p.AllURL = p.URL + "&all"
+	}
+}

@@ -1,0 +1,152 @@
+package replay
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
+)
+
+// plainRow describes the case with the fields that all of an audit's lists have.
+func (ca *caseAudit) plainRow() auditview.AuditRow {
+	h := ca.history
+	row := auditview.AuditRow{
+		Case: ca.row.Number.String(), Procedure: ca.m.Title, Received: h.Calendar.DateOf(ca.c.CountsFrom()),
+	}
+	if !h.Resolved.IsZero() {
+		row.Resolved = h.Calendar.DateOf(h.Resolved)
+	}
+	return row
+}
+
+func (ca *caseAudit) lateRow() auditview.AuditRow {
+	row := ca.plainRow()
+	row.List = auditview.ListLate
+	if ca.breakdown.IsLate() {
+		row.Due = ca.history.Calendar.DueDate(ca.breakdown.Missed[0].Due)
+	}
+	return row
+}
+
+// passingRow describes the case for the list of district, with the titles of the findings that name that district.
+func (ca *caseAudit) passingRow(district string) auditview.AuditRow {
+	var titles []i18n.Text
+	for i := range ca.found {
+		passers := finding.PassersOf(ca.history, ca.found[i:i+1])
+		if len(passers) == 0 || passers[0].District != district {
+			continue
+		}
+
+		found := &ca.found[i]
+		title := found.Title(ca.state.IndicatorSetVersion(found.IndicatorSet).Indicator(found.Indicator))
+		if !slices.Contains(titles, title) {
+			titles = append(titles, title)
+		}
+	}
+
+	row := ca.plainRow()
+	row.List = auditview.ListBuckPassing
+	row.What = i18n.Join(titles, "; ")
+	return row
+}
+
+// postponedRow describes a case that missed its original due date on the office's word alone. Of the postponements that
+// only the office attests, the row names the one that began last.
+func (ca *caseAudit) postponedRow(promise *history.OriginalDue) auditview.AuditRow {
+	cal := ca.history.Calendar
+	row := ca.plainRow()
+	row.Due = cal.DueDate(promise.Due)
+
+	var latest time.Time
+	for _, postponement := range promise.Postponements {
+		cause := ca.history.CauseOf(postponement, promise.Timer)
+		at := cause.EffectiveAt()
+		if cause.Kind == journal.Opened && ca.earlier != nil { // the time was gained by ending the earlier case
+			at = cmp.Or(haltedAt(ca.earlier.DeclaredTimer(promise.Timer)), at)
+		}
+		if postponement.AttestedBy != journal.AttestedByOffice || at.Before(latest) {
+			continue
+		}
+
+		latest = at
+		row.What = actionTitle(cause)
+		row.On = cal.DateOf(cause.EffectiveAt())
+		row.Entry = cause.Seq
+		row.LimitUsed = limitUsed(cal, ca.c.Received(), at, promise.Due)
+	}
+	return row
+}
+
+// refilingRow describes the case as a possible refiling of similar, and measures how much of its limit similar had used.
+func (ca *caseAudit) refilingRow(similar *casefile.PredecessorBuilder) auditview.AuditRow {
+	cal := ca.history.Calendar
+	earlier := similar.Case()
+	ending := similar.Predecessor(earlier.Procedure)
+
+	row := ca.plainRow()
+	row.Earlier = similar.Number
+	row.On = cal.DateOf(cmp.Or(ending.Ended, earlier.At))
+	row.What = procedure.Keyword(string(ending.Outcome))
+	if earlier.Voided {
+		row.What = casefile.VoidedTitle
+	}
+
+	var due time.Time
+	for i := range earlier.Timers {
+		if timer := &earlier.Timers[i]; timer.FirstDue.After(due) {
+			due = timer.FirstDue
+			row.Due = cal.DueDate(due)
+			row.LimitUsed = limitUsed(cal, earlier.CountsFrom(), cmp.Or(haltedAt(timer), earlier.At), due)
+		}
+	}
+	return row
+}
+
+// haltedAt returns when timer last counted time. For a timer that was stopped during a wait, that is the start of the
+// wait. The result is zero if timer is nil or running.
+func haltedAt(timer *sla.Timer) time.Time {
+	if timer == nil {
+		return time.Time{}
+	}
+	if pauses := timer.CountedPauses(); len(pauses) > 0 && pauses[len(pauses)-1].Open() {
+		return pauses[len(pauses)-1].From
+	}
+	return timer.Stopped
+}
+
+// limitUsed returns the rounded percentage of the working time from received to due that had passed by at, or nil if
+// there is no such time. For example, from Monday 08:00 to Friday 17:00, the close of Thursday gives 32 of 40 hours: 80.
+func limitUsed(cal *calendar.Calendar, received, at, due time.Time) *int {
+	limit := cal.Between(received, due) / time.Second
+	if limit <= 0 {
+		return nil
+	}
+	used := cal.Between(received, at) / time.Second
+	return new(int((100*used + limit/2) / limit))
+}
+
+// actionTitle names what an entry that postponed a due date records.
+func actionTitle(e *history.Entry) i18n.Text {
+	switch {
+	case e.Kind == journal.Opened:
+		return i18n.T("Opened to continue an earlier case")
+	case e.Kind == journal.Recomputed:
+		return i18n.T("Due date moved by a change of calendar")
+	case e.Kind == journal.Migrated:
+		return i18n.T("Moved to another version of the procedure")
+	case e.Correction != nil:
+		return journal.BuiltinTitle(e.Correction.Event)
+	case e.Transition != nil:
+		return e.Transition.Title
+	}
+	return cmp.Or(journal.BuiltinTitle(e.Event), i18n.T("Due date postponed"))
+}
