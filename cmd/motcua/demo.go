@@ -76,6 +76,7 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 
 	bar := d.Progress(int64(d.sample.Days()), d.Tr("Simulating"))
 	defer bar.Done()
+	d.sample.Lang = d.Lang
 	town, err := d.sample.New(ctx, st, attachments)
 	if err != nil {
 		return err

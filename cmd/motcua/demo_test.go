@@ -98,7 +98,7 @@ func TestDemoCommandPrintsSameDistrictRowsAsOverviewOfDemoServer(t *testing.T) {
 	testenv.NeedFull(t)
 	st := memory.New(memory.Config{Virtual: true})
 	log := slog.New(slog.DiscardHandler)
-	eng, stop, err := server.StartDemo(t.Context(), st, &memory.Attachments{}, &server.DemoClock{}, log, func(int) {})
+	eng, stop, err := server.StartDemo(t.Context(), st, &memory.Attachments{}, "en", "", &server.DemoClock{}, log, func(int) {})
 	must(t, err)
 	defer stop()
 	served, err := report.For(eng.Operator().InLanguage("en")).Overview(t.Context(), report.OverviewQuery{})

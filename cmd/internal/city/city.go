@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
@@ -45,6 +46,10 @@ type Config struct {
 	Attachments store.Attachments
 	// Procedures returns the YAML file of the named procedure. The default is [World].
 	Procedures func(name string) ([]byte, error)
+	// Lang is the language in which simulated officers write. The default is Vietnamese.
+	Lang i18n.Lang
+	// Release is the version of the program, which the audits of the city record.
+	Release string
 	// Seed determines all random choices, so that a run can be repeated.
 	Seed uint64
 	// Weeks is the length of the simulation, counted from Start.
@@ -195,7 +200,7 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 		Random:      &lockedReader{from: rand.NewChaCha8(key)},
 		Procedures:  c.Procedures,
 		Calendars:   procedures.Calendar,
-		Plugins:     []engine.Plugin{audit.New()},
+		Plugins:     []engine.Plugin{&audit.Plugin{Release: c.Release}},
 		Builtins:    engine.AllBuiltins(),
 
 		DiscardUploads: c.Attachments == nil,

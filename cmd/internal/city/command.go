@@ -174,7 +174,7 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 			cmd.Input[name] = lacking
 		}
 	case name == procedure.NeedReason:
-		cmd.Input[name] = pick(c, reasons)
+		cmd.Input[name] = pick(c, reasons).In(c.Lang)
 	case f != nil:
 		cmd.Input[name] = c.randomValue(f, at.district)
 	case at.Document(name) != nil:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -25,6 +26,9 @@ type Demo struct {
 	Districts int
 	// Weeks is the number of weeks that are simulated before the city is shown. It must not exceed MaxDemoWeeks.
 	Weeks int
+	// Lang and Release are as in [Config].
+	Lang    i18n.Lang
+	Release string
 }
 
 // DefaultDemo returns the settings that a demo uses unless the user chooses others.
@@ -57,6 +61,8 @@ func (d Demo) New(ctx context.Context, st store.Store, attachments store.Attachm
 	return New(ctx, Config{
 		Store:        st,
 		Attachments:  attachments,
+		Lang:         d.Lang,
+		Release:      d.Release,
 		Seed:         d.Seed,
 		Weeks:        MaxDemoWeeks - d.historyWeeks(),
 		HistoryWeeks: d.historyWeeks(),

@@ -32,17 +32,21 @@ var (
 	landOpening     = storyTransition{9, 8, 30, "", map[string]any{"owner_name": "Lê Văn Bình"}}
 	landTransitions = []landTransition{
 		{storyTransition{9, 14, 0, "send", nil}, ""},
-		{storyTransition{8, 10, 0, "return_case", because("Bản vẽ thiếu tọa độ các mốc ranh giới")}, "tuyet"},
+		{storyTransition{8, 10, 0, "return_case", because(
+			"Bản vẽ thiếu tọa độ các mốc ranh giới", "The drawing lacks the coordinates of the boundary markers",
+		)}, "tuyet"},
 		{storyTransition{8, 15, 0, "send", nil}, ""},
 		{storyTransition{5, 8, 30, "appraise", nil}, "tuyet"},
-		{storyTransition{5, 11, 0, "return_case", because("Phường xác nhận lại lối đi chung")}, "khoi"},
+		{storyTransition{5, 11, 0, "return_case", because(
+			"Phường xác nhận lại lối đi chung", "The ward should confirm the shared access again",
+		)}, "khoi"},
 		{storyTransition{5, 15, 0, "send", nil}, ""},
-		{storyTransition{2, 9, 30, "return_case", because("Bổ sung ý kiến của hộ giáp ranh")}, "tuyet"},
+		{storyTransition{2, 9, 30, "return_case", because(
+			"Bổ sung ý kiến của hộ giáp ranh", "Add the opinion of the adjoining household",
+		)}, "tuyet"},
 		{storyTransition{2, 15, 30, "send", nil}, ""},
 	}
 )
-
-func because(reason string) map[string]any { return map[string]any{engine.KeyReason: reason} }
 
 // scheduleLandCase schedules a scripted demo case that goes back and forth between a ward and the provincial land
 // office. It does nothing if the city lacks the land procedure, or if the case would have to begin before Start.
@@ -101,7 +105,8 @@ func (c *City) playLandTransition(ward site, id string, transition landTransitio
 	}
 
 	client := ward.client
-	cmd := engine.Command{Event: transition.event, Actor: transition.officer, At: c.now, Input: transition.values}
+	cmd := engine.Command{Event: transition.event, Actor: transition.officer, At: c.now}
+	cmd.Input = c.inLanguage(transition.values)
 	officers := ward.availableOfficers(assignee.Unit, assignee.Role)
 	hasRequest := assignee.Office != nil && assignee.Office.Request != nil
 

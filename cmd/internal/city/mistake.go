@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
@@ -43,10 +44,10 @@ func hasChosenLimit(at site) bool {
 func (p *process) replaceName() {
 	for _, d := range p.file.Data {
 		if f := p.Field(d.Name); f.Personal && f.Type == procedure.String {
-			value, reason := p.city.randomName(""), "Gõ nhầm tên"
+			value, reason := p.city.randomName(""), i18n.Text{VI: "Gõ nhầm tên", EN: "The name was mistyped"}
 			if d.Name == procedure.Address || d.Name == procedure.Phone {
 				value = contact(d.Name, p.city.applicants+1)
-				reason = "Gõ nhầm"
+				reason = i18n.Text{VI: "Gõ nhầm", EN: "Mistyped"}
 			}
 			p.mustCorrect(engine.Correct, map[string]any{d.Name: value, engine.KeyReason: reason})
 			return
@@ -94,7 +95,8 @@ func (p *process) postponingValues() map[string]any {
 		}
 
 		for _, choice := range choices {
-			values := map[string]any{fieldValue.Name: choice, engine.KeyReason: "Chọn nhầm khi tiếp nhận"}
+			reason := i18n.Text{VI: "Chọn nhầm khi tiếp nhận", EN: "The wrong option was chosen at the counter"}
+			values := map[string]any{fieldValue.Name: choice, engine.KeyReason: reason}
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, cmd)
 			p.must(err)
@@ -115,7 +117,7 @@ func voidOverdue(p *process) {
 	p.takeOnSomewhere(p.hasDaysLeft)
 	p.idlePast(p.firstTimerDue(), 1, 8)
 	p.require(p.isWorkDue())
-	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
+	p.mustCorrect(engine.Void, because("Nhập nhầm", "Entered by mistake"))
 }
 
 // voidDuplicate simulates an honest mistake that the engine must not report as "overdue". The same application is
@@ -127,7 +129,8 @@ func voidDuplicate(p *process) {
 		if p.city.chance(70) {
 			p.workUntilLeft(40)
 		}
-		p.mustCorrect(engine.Void, map[string]any{engine.KeyDuplicateOf: first, engine.KeyReason: "Nhập hai lần"})
+		reason := i18n.Text{VI: "Nhập hai lần", EN: "Entered twice"}
+		p.mustCorrect(engine.Void, map[string]any{engine.KeyDuplicateOf: first, engine.KeyReason: reason})
 	})
 }
 
@@ -158,7 +161,7 @@ func voidHonestly(p *process) {
 	}
 
 	p.require(p.minutesUntil(c.End()) > workingDay) // otherwise the simulation may end before the case is replaced
-	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
+	p.mustCorrect(engine.Void, because("Nhập nhầm", "Entered by mistake"))
 	if isReplaced {
 		p.scheduleApplication(rightSite, withoutReading, replacement, script)
 	}
@@ -238,7 +241,7 @@ func withdrawByMistake(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(isDesksWithdrawal) })
 	p.spend(2, 15)
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
-	p.mustCorrect(engine.Reopen, map[string]any{engine.KeyReason: "Rút nhầm hồ sơ"})
+	p.mustCorrect(engine.Reopen, because("Rút nhầm hồ sơ", "The wrong case was withdrawn"))
 }
 
 // withdrawUntilOverdue simulates misconduct: the front desk withdraws a case that is on time, and reopens it only after
@@ -259,7 +262,7 @@ func withdrawUntilOverdue(p *process) {
 	if p.city.closing { // woken by the end of the simulation
 		p.exit()
 	}
-	p.mustCorrect(engine.Reopen, map[string]any{engine.KeyReason: "Rút nhầm hồ sơ"})
+	p.mustCorrect(engine.Reopen, because("Rút nhầm hồ sơ", "The wrong case was withdrawn"))
 
 	p.labelSince("overdue", since, p.desks()...)
 	if p.owesApology(p.current()) { // the applicant got no apology, although the state has a transition for that
@@ -281,7 +284,7 @@ func (p *process) correctionBy(event string, values map[string]any) engine.Comma
 	desk := p.receptionists()
 	p.require(len(desk) > 0)
 	cmd := p.command(event, pick(p.city, desk))
-	cmd.Input = values
+	cmd.Input = p.city.inLanguage(values)
 	return cmd
 }
 

@@ -180,7 +180,7 @@ func (p *process) forward(to string) {
 		officer = pick(p.city, p.actorsIn(procedure.ByAssignee))
 	}
 	cmd := p.command(engine.Forward, officer)
-	cmd.Input = map[string]any{engine.KeyUnit: to, engine.KeyReason: pick(p.city, reasons)}
+	cmd.Input = map[string]any{engine.KeyUnit: to, engine.KeyReason: pick(p.city, reasons).In(p.city.Lang)}
 	p.require(p.do(cmd))
 }
 

@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,9 +16,15 @@ import (
 var (
 	errandOpening     = storyTransition{1, 8, 30, "", map[string]any{"requester": errandApplicant, "event": "birth"}}
 	errandTransitions = []storyTransition{
-		{1, 10, 15, engine.Transfer, transferTo("xa-ben-do", "Nơi đăng ký khai sinh trước đây thuộc xã Bến Đò")},
-		{1, 14, 5, engine.Transfer, transferTo("xa-dong-lua", "Sổ hộ tịch cũ đã bàn giao cho xã Đồng Lúa")},
-		{1, 16, 20, engine.Transfer, transferTo(errandHome, "Đề nghị nơi công dân cư trú giải quyết")},
+		{1, 10, 15, engine.Transfer, transferTo("xa-ben-do",
+			"Nơi đăng ký khai sinh trước đây thuộc xã Bến Đò", "The birth was registered in what is now Ben Do commune",
+		)},
+		{1, 14, 5, engine.Transfer, transferTo("xa-dong-lua",
+			"Sổ hộ tịch cũ đã bàn giao cho xã Đồng Lúa", "The old civil register was handed to Dong Lua commune",
+		)},
+		{1, 16, 20, engine.Transfer, transferTo(errandHome,
+			"Đề nghị nơi công dân cư trú giải quyết", "The applicant's place of residence should deal with this",
+		)},
 	}
 )
 
@@ -27,8 +34,8 @@ const (
 	errandHome      = "xa-song-xanh"
 )
 
-func transferTo(district, reason string) map[string]any {
-	return map[string]any{engine.KeyDistrict: district, engine.KeyReason: reason}
+func transferTo(district, reasonVI, reasonEN string) map[string]any {
+	return map[string]any{engine.KeyDistrict: district, engine.KeyReason: i18n.Text{VI: reasonVI, EN: reasonEN}}
 }
 
 // scheduleErrand schedules the demo's scripted case that three communes transfer to each other in a circle. It does
@@ -61,7 +68,8 @@ func (c *City) scheduleErrand() {
 // work, which opens the new case in that district, and returns a reference to the new case.
 func (c *City) transfer(from journal.CaseRef, transition storyTransition) (journal.CaseRef, error) {
 	at := site{c.findDistrict(from.District), c.models[errandProcedure]}
-	cmd := engine.Command{Event: transition.event, Actor: at.receptionists()[0], At: c.now, Input: transition.values}
+	cmd := engine.Command{Event: transition.event, Actor: at.receptionists()[0], At: c.now}
+	cmd.Input = c.inLanguage(transition.values)
 	result, err := at.client.Do(c.ctx, from.Case, cmd)
 	if err != nil {
 		return from, err

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -28,10 +29,13 @@ var demoMorning = city.DefaultDemo().ShownAt()
 // stop is called or ctx is cancelled. The clock starts paused, so that the first page does not go out of date while the
 // visitor reads it.
 func StartDemo(
-	ctx context.Context, st store.Store, attachments store.Attachments,
+	ctx context.Context, st store.Store, attachments store.Attachments, lang i18n.Lang, release string,
 	clock *DemoClock, log *slog.Logger, progress func(day int),
 ) (eng *engine.Engine, stop func(), err error) {
-	town, err := city.DefaultDemo().New(ctx, st, attachments)
+	demo := city.DefaultDemo()
+	demo.Lang = lang
+	demo.Release = release
+	town, err := demo.New(ctx, st, attachments)
 	if err != nil {
 		return nil, nil, err
 	}
