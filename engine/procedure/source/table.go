@@ -99,6 +99,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 		return nil
 	}
 
+	translateLimits(root, lang)
 	legal := root.get("legal")
 	table := &Table{
 		text:       b,

@@ -228,3 +228,34 @@ func TestAmendKeepsPublishedLegalBasisIfDraftHasNone(t *testing.T) {
 		t.Errorf("the basis is lost in\n%s", amended)
 	}
 }
+
+func TestTableShowsLimitsInReadersLanguageAndKeepsTheirWording(t *testing.T) {
+	const file = `follows: one-stop-3
+within: 05 ngày làm việc
+steps:
+  check: {owner: officer, within: "1,5 ngày", duty: Check}
+  post: {owner: officer, within: 15 ngày, waits_for: date, duty: Post}
+  survey: {owner: officer, within: 2 days, duty: Survey}
+  sign: {owner: signer, within: 1 working hour, duty: Sign}
+`
+	for lang, want := range map[i18n.Lang]string{
+		i18n.EN: "5 working days; 1.5 working days; 15 days; 2 days; 1 working hour",
+		i18n.VI: "05 ngày làm việc; 1,5 ngày; 15 ngày; 2 days; 1 giờ làm việc", // "2 ngày" would be working days
+	} {
+		table := source.ReadTable([]byte(file), lang)
+		got := table.Total
+		for _, step := range table.Steps {
+			got += "; " + step.Within
+		}
+		if got != want {
+			t.Errorf("the limits in %s are %q, want %q", lang, got, want)
+		}
+
+		table.Title = "Edited"
+		for _, kept := range []string{"05 ngày làm việc", "1,5 ngày", "15 ngày", "1 working hour"} {
+			if edited := string(table.File(nil)); !strings.Contains(edited, kept) {
+				t.Errorf("an edit in %s lost %q:\n%s", lang, kept, edited)
+			}
+		}
+	}
+}

@@ -32,6 +32,7 @@ func (t *Table) File(classify func(who string) (role string)) []byte {
 	r, root := parseYAML("", t.text) // ReadTable has already parsed this text without errors
 	notes := commentsOf(root, r.lines)
 	before := notes.file(root)
+	restoreLimits := translateLimits(root, t.lang)
 
 	putText(root, "procedure", t.Name)
 	putAmount(root, "version", t.Version)
@@ -48,6 +49,7 @@ func (t *Table) File(classify func(who string) (role string)) []byte {
 
 	t.putSteps(root, classify)
 	t.putItems(root)
+	restoreLimits()
 
 	if after := notes.file(root); after != before {
 		return []byte(after)

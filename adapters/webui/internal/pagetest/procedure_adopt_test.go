@@ -147,7 +147,7 @@ func TestPublishingAndRollingOutProceduresOfLegalDecisionTakesSixUserActions(t *
 	b.Expect("draft of version 3", "Nothing has changed yet")
 	b.Type("Time, step 3", "4 days")
 	b.Eval(`new Promise((done) => { const look = () => document.querySelector("h1 .danger") ? done() : setTimeout(look, 20); look() })`)
-	b.Expect("6 steps adding up to 7 ngày làm việc, more than", "Compared with version 1")
+	b.Expect("6 steps adding up to 7 working days, more than", "Compared with version 1")
 	b.Inspect("next-version")
 }
 
