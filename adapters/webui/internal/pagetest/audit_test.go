@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // audit presses the button on an audit page, lets the audit run, and returns the page with the result.
@@ -64,7 +65,7 @@ func TestAuditPageSelectsPeriodAndSaysHowToGetRestOfLongList(t *testing.T) {
 	link := func(i int) string { return `<a href="/cases/` + numbers[i] + `">` }
 
 	page := p.audit("an", "/audit")
-	p.expect(page, 200, link(199), "200 hồ sơ đầu trong số 201", `href="/audit?district=xa-a&amp;all"`)
+	p.expect(page, 200, link(199), "200 hồ sơ đầu trong số 201", `href="/audit?district=xa-a&all"`)
 	p.expectNone(page, link(200))
 	p.expect(p.get("an", "/audit?period=2026-11&all"), 200, link(200), `class="due-late">201<`)
 	p.expectNone(p.get("an", "/audit?period=2026-12"), link(0), "due-late")
@@ -74,11 +75,11 @@ func TestAuditPageSelectsPeriodAndSaysHowToGetRestOfLongList(t *testing.T) {
 func TestAuditPageShowsRefilingToHeadUnlessItIsConfidential(t *testing.T) {
 	for _, isConfidential := range []bool{false, true} {
 		p := newFixtureWith(t, permit+fmt.Sprintln("confidential:", isConfidential))
-		clerk := p.as("xa-a", "binh")
+		clerk := p.As(view.Identity{District: "xa-a", Officer: "binh"})
 		file := func(events ...string) string {
-			opened, err := clerk.OpenCase(t.Context(), engine.Opening{
-				Procedure: "permit", Applicant: "001", Input: map[string]any{"owner": "Lê Văn Tám"},
-			})
+			opening := engine.Opening{Procedure: "permit", Applicant: "001"}
+			opening.Input = map[string]any{"owner": "Lê Văn Tám"}
+			opened, err := clerk.OpenCase(t.Context(), opening)
 			p.check(err)
 			for _, event := range events {
 				_, err := clerk.Do(t.Context(), opened.Case, engine.Command{Event: event})
@@ -143,5 +144,6 @@ func TestPreviousAndNextJournalEntryLinksKeepCaseHistoryOpen(t *testing.T) {
 	act.transition(number, "chi", "send_back")
 	address := "/cases/" + number
 	act.expect(act.get("an", address+"?history&entry=2"), 200,
-		`rel="prev" href="`+address+`?entry=1&history"`, `rel="next" href="`+address+`?entry=3&history"`)
+		`rel="prev" href="`+address+`?entry=1&history&back"`, `rel="next" href="`+address+`?entry=3&history" autofocus`)
+	act.expect(act.get("an", address+"?entry=2&back"), 200, `?entry=1&back" autofocus`, `?entry=3">`)
 }

@@ -18,9 +18,9 @@ func TestNavigationBarAndMenuDependOnRole(t *testing.T) {
 	}
 	const common = "/history /notifications /password /guide"
 	for _, want := range []struct{ role, user, bar, menu string }{
-		{"clerk", "binh", "/reception / /city /procedures", "/register " + common},
-		{"head", "chi", "/ /city /procedures", "/register /audit " + common},
-		{"auditor", "oanh", "/ /city /procedures /audit", "/register " + common},
+		{"clerk", "binh", "/reception / /cases /city /procedures", "/register " + common},
+		{"head", "chi", "/ /cases /city /procedures", "/register /audit " + common},
+		{"auditor", "oanh", "/ /cases /city /procedures /audit", "/register " + common},
 		{"administrator", "khoa", "/ /city /procedures /admin", common},
 	} {
 		header, _, _ := strings.Cut(act.get(want.user, "/procedures").text, "</header>")
