@@ -52,7 +52,7 @@ func (w auditWriter) districtLists(district *auditview.AuditFigures) (lists []Au
 }
 
 // addFindings lists what district has to explain. Postponements and refilings share the last table, and every other
-// finding gets its own. The section's Counts attribute counted cases to the office's word.
+// finding gets its own. The section's Counts show counted as the number of cases on the office's word.
 func (w auditWriter) addFindings(section *AuditSection, district *auditview.AuditFigures, counted int64) {
 	var postponed, refiled []auditview.AuditRow
 	var confidential int64
@@ -156,7 +156,7 @@ func (w auditWriter) table(caption string, rows []auditview.AuditRow, dueHeading
 				Case:      row.Case,
 				Procedure: row.Procedure.In(w.Lang),
 				LimitUsed: row.LimitUsed,
-				Dates:     []string{w.dateOr(dateOf(row), "-"), w.dateOr(row.Resolved, w.Tr("filter::Pending"))},
+				Dates:     []string{w.dateOr(dateOf(row), "-"), w.result(row)},
 			})
 		}
 
@@ -181,6 +181,11 @@ func (w auditWriter) action(row *auditview.AuditRow) AuditAction {
 		return AuditAction{Text: what, Detail: w.Tr("%s, entry %d", day, row.Entry)}
 	}
 	return AuditAction{Text: what}
+}
+
+func (w auditWriter) result(row *auditview.AuditRow) string {
+	day := w.dateOr(row.Resolved, w.Tr("filter::Pending"))
+	return day + textIf(!row.Ending.IsZero(), " ("+row.Ending.In(w.Lang)+")")
 }
 
 func (w auditWriter) dateOr(day calendar.Date, fallback string) string {

@@ -26,7 +26,7 @@ type AuditRow struct {
 	On calendar.Date `json:"on,omitempty"`
 	// Entry is the sequence number of the journal entry that records the action.
 	Entry int64 `json:"entry,omitempty"`
-	// Earlier is the number of the case of which this case may be a refiling. LimitUsed and Due then describe that case.
+	// Earlier is the number of the case of which this case may be a refiling. LimitUsed and Due then describe it.
 	Earlier string `json:"earlier,omitempty"`
 	// LimitUsed is the percentage of the original time limit that had passed, in working time, when the office paused,
 	// extended or ended the case. It exceeds 100 if the office did so after the original due date.
@@ -35,6 +35,8 @@ type AuditRow struct {
 	Due calendar.Date `json:"due,omitempty"`
 	// Resolved is the day on which the case got its result or ended. It is omitted while the case is pending.
 	Resolved calendar.Date `json:"resolved,omitempty"`
+	// Ending says how the case ended, if it is listed because it ended without a decision.
+	Ending i18n.Text `json:"ending,omitzero"`
 }
 
 // AuditList identifies a list of cases in the audit of a district.

@@ -321,7 +321,7 @@ func checkRefilingLine(c *City, isListed bool, earlier, later string) {
 	}
 
 	for _, line := range lines {
-		hasBoth := strings.Contains(line.Message.EN, earlier) && strings.Contains(line.Message.EN, later)
+		hasBoth := strings.Contains(line.Message.EN, earlier) && slices.Contains(line.Cases, later)
 		if !hasBoth || line.By != "" {
 			c.T.Errorf("the line is %q by %q, want %s and %s by nobody", line.Message.EN, line.By, earlier, later)
 		}

@@ -45,27 +45,13 @@ func (ca *caseAudit) refilingActs() ([]act, error) {
 			return nil, err
 		}
 
-		// The earlier case may have run a confidential version of the procedure, even if this case does not.
-		machine := ca.machines[similar.Case().RulesHash]
-		isConfidential := ca.m.Confidential || (machine != nil && machine.Confidential)
-		isHidden := isConfidential && ca.HidesConfidential()
-		if !isHidden && ca.gainsByRepeating(&similar) {
-			acts = append(acts, ca.refilingAct(&similar, isConfidential))
+		if ca.gainsByRepeating(&similar) {
+			what := i18n.T("a new case may be a refiling of the case %s, which was refused or ended without a result, but the two cases are not linked", similar.Number)
+			key := actKey{check: auditview.CheckRefiling, what: what, isEvidence: true}
+			acts = append(acts, act{actKey: key, at: ca.c.Opened, row: ca.refilingRow(&similar)})
 		}
 	}
 	return acts, nil
-}
-
-func (ca *caseAudit) refilingAct(similar *casefile.PredecessorBuilder, isConfidential bool) act {
-	refiling := act{actKey: actKey{check: auditview.CheckRefiling, isEvidence: true}, at: ca.c.Opened}
-	if isConfidential {
-		refiling.what = i18n.T("a new case may be a refiling of a confidential case, but the two cases are not linked")
-		return refiling
-	}
-
-	refiling.what = i18n.T("a new case may be a refiling of the case %s, which was refused or ended without a result, but the two cases are not linked", similar.Number)
-	refiling.row = ca.refilingRow(similar)
-	return refiling
 }
 
 // rowsOfSimilar returns the rows of the cases that resembled this case when it was opened. The opening entry lists

@@ -68,6 +68,10 @@ func (ca *caseAudit) postponedRow(promise *history.OriginalDue) auditview.AuditR
 
 	var latest time.Time
 	for _, postponement := range promise.Postponements {
+		if postponement.IsAll {
+			row.Ending = procedure.Keyword(string(ca.history.Case.Outcome))
+		}
+
 		cause := ca.history.CauseOf(postponement, promise.Timer)
 		at := cause.EffectiveAt()
 		if cause.Kind == journal.Opened && ca.earlier != nil { // the time was gained by ending the earlier case
@@ -86,7 +90,7 @@ func (ca *caseAudit) postponedRow(promise *history.OriginalDue) auditview.AuditR
 	return row
 }
 
-// refilingRow describes the case as a possible refiling of similar, and measures how much of its limit similar had used.
+// refilingRow describes the case as a possible refiling of similar, whose use of its time limit it measures.
 func (ca *caseAudit) refilingRow(similar *casefile.PredecessorBuilder) auditview.AuditRow {
 	cal := ca.history.Calendar
 	earlier := similar.Case()
@@ -124,7 +128,7 @@ func haltedAt(timer *sla.Timer) time.Time {
 }
 
 // limitUsed returns the rounded percentage of the working time from received to due that had passed by at, or nil if
-// there is no such time. For example, from Monday 08:00 to Friday 17:00, the close of Thursday gives 32 of 40 hours: 80.
+// there is no such time. For example, from Monday 08:00 to Friday 17:00, Thursday 17:00 gives 32 of 40 hours: 80.
 func limitUsed(cal *calendar.Calendar, received, at, due time.Time) *int {
 	limit := cal.Between(received, due) / time.Second
 	if limit <= 0 {
@@ -136,7 +140,7 @@ func limitUsed(cal *calendar.Calendar, received, at, due time.Time) *int {
 
 // actionTitle names what an entry that postponed a due date records.
 func actionTitle(e *history.Entry) i18n.Text {
-	switch {
+	switch next := e.Machine.State(e.To); {
 	case e.Kind == journal.Opened:
 		return i18n.T("Opened to continue an earlier case")
 	case e.Kind == journal.Recomputed:
@@ -145,6 +149,9 @@ func actionTitle(e *history.Entry) i18n.Text {
 		return i18n.T("Moved to another version of the procedure")
 	case e.Correction != nil:
 		return journal.BuiltinTitle(e.Correction.Event)
+	case e.Transition != nil && e.Wait != "" && !e.RequestsSupplement() && next != nil:
+		// A title such as "Submit for signature" does not say what the case then waited for.
+		return i18n.Join([]i18n.Text{e.Transition.Title, cmp.Or(next.Title, next.Duty)}, " → ")
 	case e.Transition != nil:
 		return e.Transition.Title
 	}

@@ -99,8 +99,8 @@ func TestAuditPageShowsRefilingToHeadUnlessItIsConfidential(t *testing.T) {
 
 		result, err := audit.Replay(t.Context(), p.store, audit.Options{})
 		p.check(err)
-		if text := render.Text(result, "en"); strings.Contains(text, first) || !strings.Contains(text, "of a confidential case") {
-			t.Errorf("an auditor's document must count the refiling without naming it:\n%s", text)
+		if text := render.Text(result, "en"); strings.Contains(text, first) || !strings.Contains(text, "1 case is on time") {
+			t.Errorf("an auditor's document must count the withdrawn case without naming it:\n%s", text)
 		}
 	}
 }

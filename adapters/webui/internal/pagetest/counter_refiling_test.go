@@ -66,8 +66,8 @@ func TestAuditListsWithdrawnCaseReenteredWithoutLinkOnceOriginalDueDatePasses(t 
 	if len(lines) != 1 {
 		t.Fatalf("the audit lists %+v, want one pair", lines)
 	}
-	if got := lines[0].Message.EN; !strings.Contains(got, withdrawnNumber) || !strings.Contains(got, refiledNumber) {
-		t.Errorf("the line is %q, want it to name %s and %s", got, withdrawnNumber, refiledNumber)
+	if got := lines[0].Rows[0]; got.Earlier != withdrawnNumber || got.Case != refiledNumber {
+		t.Errorf("the row is %+v, want it to name %s and %s", got, withdrawnNumber, refiledNumber)
 	}
 }
 
