@@ -46,7 +46,7 @@ func TestAuditWithDamagedCasesStillReportsOnIntactCases(t *testing.T) {
 
 		v := c.checkOmitted(3, 2)
 		for _, text := range []string{render.Text(v, i18n.EN), render.AuditSummary{Audit: v}.Text(i18n.EN)} {
-			for _, want := range []string{"MISMATCH: ", "\nUNVERIFIED: ", "in the figures: 3; left out: 2.", "\nward "} {
+			for _, want := range []string{"MISMATCH: ", "\nUNVERIFIED: ", "in the figures: 3; left out: 2.", "\nAudit of "} {
 				if !strings.Contains(text, want) {
 					t.Errorf("after %s, %q is not in\n%s", statement, want, text)
 				}

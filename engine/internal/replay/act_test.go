@@ -526,7 +526,7 @@ var acts = []attack{
 		o.do(march(20, 9), "corrected", "an", "grant")
 		o.do(march(20, 9), "voided again", "an", "grant")
 		o.lists("promise: corrected, mistyped, voided again", "correction by binh: double again")
-		o.countsLate(2) // both that were voided on the 18th
+		o.countsLate(1) // as in reports, the duplicate does not count
 	}},
 	{"a correction gives time, and the case is then migrated", func(s *scene) {
 		o := newOffice(s)

@@ -142,7 +142,7 @@ func (s *scene) isCaught(checkpoints checkpoint.Archive, by auditview.Check, wan
 // onlyCheckpointsCatch checks that the audit passes without checkpoints, but fails at the given check with them.
 func (s *scene) onlyCheckpointsCatch(by auditview.Check, want ...string) {
 	s.Helper()
-	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without checkpoints, a rewritten history cannot be ruled out.")
+	s.isCaught(nil, "", "Consistent: every entry follows from the rules.\nCheckpoints: None. Without checkpoints, a rewritten history cannot be ruled out.")
 	s.isCaught(s.checkpoints, by, want...)
 }
 
@@ -245,7 +245,8 @@ type attack struct {
 // attacks lists the attacks that alter the history or its meaning.
 var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
-		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 checkpoints. Longest gap between checkpoints: 48 h; 0 entries are newer than the last checkpoint.")
+		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 checkpoints.",
+			"Longest gap between checkpoints: 48 h; 0 entries are newer than the last checkpoint.")
 		s.play(open(thursday.Add(time.Hour), "new"), transition(thursday.Add(2*time.Hour), "new", "pass", "an"))
 		s.passes("2 entries are newer than the last checkpoint") // new entries are no discrepancy
 		s.hasNoFindings()
