@@ -59,6 +59,7 @@ func (s *sourceCode) closedSets() []closedSet {
 	return []closedSet{
 		ofType("ApplicantStatus", "How a case stands for its applicant.", "applicant.Status"),
 		ofType("AuditCheck", "One of the checks of an audit, and what it verifies.", "auditview.Check"),
+		ofType("AuditList", "A list of cases in the audit of a district.", "auditview.AuditList"),
 		ofType("AuditState", "How far the audit of a district has come.", "audit.AuditState"),
 		ofType("EpochCause", "Why an epoch began.", "configlog.Cause", "view.Epoch.Cause", "view.NewEpoch.Cause"),
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "journal.Channel"),

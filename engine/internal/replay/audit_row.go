@@ -69,7 +69,7 @@ func (ca *caseAudit) postponedRow(promise *history.OriginalDue) auditview.AuditR
 	var latest time.Time
 	for _, postponement := range promise.Postponements {
 		if postponement.IsAll {
-			row.Ending = procedure.Keyword(string(ca.history.Case.Outcome))
+			row.Ending = endingText(ca.history.Case, ca.history.Case.Outcome)
 		}
 
 		cause := ca.history.CauseOf(postponement, promise.Timer)
@@ -99,10 +99,7 @@ func (ca *caseAudit) refilingRow(similar *casefile.PredecessorBuilder) auditview
 	row := ca.plainRow()
 	row.Earlier = similar.Number
 	row.On = cal.DateOf(cmp.Or(ending.Ended, earlier.At))
-	row.What = procedure.Keyword(string(ending.Outcome))
-	if earlier.Voided {
-		row.What = casefile.VoidedTitle
-	}
+	row.What = endingText(earlier, ending.Outcome)
 
 	var due time.Time
 	for i := range earlier.Timers {
@@ -113,6 +110,13 @@ func (ca *caseAudit) refilingRow(similar *casefile.PredecessorBuilder) auditview
 		}
 	}
 	return row
+}
+
+func endingText(c *casefile.Case, outcome procedure.Outcome) i18n.Text {
+	if c.Voided {
+		return i18n.T("audit::voided")
+	}
+	return procedure.Keyword(string(outcome))
 }
 
 // haltedAt returns when timer last counted time. For a timer that was stopped during a wait, that is the start of the
