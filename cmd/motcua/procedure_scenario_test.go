@@ -100,6 +100,20 @@ func TestProcedureTestReadsScenariosAndNeverUpdatesMistakes(t *testing.T) {
 	}
 }
 
+func TestScenarioSetsFieldsThatAreNamedLikeItsOptions(t *testing.T) {
+	permit := strings.NewReplacer(
+		"data: {site:", "data: {district: {type: string, title: Area}, applicant:",
+		"needs: [site]", "needs: [applicant]",
+		"title: Validate,", "title: Validate, needs: [district],",
+	).Replace(readGuide(t, readmePermit))
+	const scenario = "02/03/2026 09:00 clerk open permit applicant=Ann\n02/03/2026 10:00 clerk validate district=Soho\n"
+
+	t.Chdir(t.TempDir())
+	must(t, os.WriteFile("permit.yaml", []byte(permit), 0o600))
+	must(t, os.WriteFile("scenario.txt", []byte(scenario), 0o600))
+	wantScenarios(t, 0, "ok scenario.txt")
+}
+
 func TestStarterProcedurePassesItsScenarioAndRunsAsDemo(t *testing.T) {
 	t.Setenv(envClockShift, shiftToFixedTime())
 	for _, commands := range [][]string{
