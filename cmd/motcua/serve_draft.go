@@ -117,7 +117,7 @@ func (s *serve) openDraft(
 		Calendars:   func(string) (*calendar.Calendar, error) { return s.draft.calendar, nil },
 		Language:    s.Lang,
 		Log:         log,
-		Plugins:     append(plugins(notification.Config{}, nil), audit.New()),
+		Plugins:     append(plugins(notification.Config{}, nil), &audit.Plugin{Release: thisRelease()}),
 	})
 	if err != nil {
 		return nil, err
