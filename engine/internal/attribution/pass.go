@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/journal"
@@ -32,9 +33,10 @@ type Pass struct {
 	// Related lists any further entries to cite for the pass.
 	Related []int64
 
-	Since   time.Time     // when the sender received the case
-	Step    string        // the state from which the case was sent
-	Allowed time.Duration // the time budget of Step
+	Since   time.Time      // when the sender received the case
+	Step    string         // the state from which the case was sent
+	Allowed time.Duration  // the time budget of Step
+	Limit   calendar.Limit // the limit in days or months that gave Allowed, or zero
 
 	// These fields are described in [loop.Pass].
 	held, heldInPerson           time.Duration

@@ -87,7 +87,7 @@ func (r *passReader) setDurations(p *Pass) {
 
 	p.held = r.timeHeld(p, "")
 	p.heldInPerson = r.timeHeld(p, p.By.Officer)
-	p.Allowed = r.timeAllowed(p)
+	p.Allowed, p.Limit = r.timeAllowed(p)
 }
 
 // news reports, for each element of r.Entries, whether that entry shows real work on the case. Real work means a
@@ -197,20 +197,29 @@ func (r *passReader) timeHeld(p *Pass, officer string) time.Duration {
 }
 
 // timeAllowed returns the time budget of the step that the case was in when it was sent away, as recorded in p.
-// Comparing this budget with the time actually taken shows whether the sender sat on the case.
+// It also returns the value for p.Limit.
 //
 // If p is an objection by another office whose consent was requested, the result is the working time that the office
 // was given to answer.
-func (r *passReader) timeAllowed(p *Pass) time.Duration {
+func (r *passReader) timeAllowed(p *Pass) (time.Duration, calendar.Limit) {
 	e := &r.Entries[p.Seq-1]
 	if p.objection != nil && !p.objection.Due.IsZero() {
-		return running(e.DayCalendar, p.Since, p.objection.Due, e.Before.StepTimer.Pauses)
+		return running(e.DayCalendar, p.Since, p.objection.Due, e.Before.StepTimer.Pauses), calendar.Limit{}
 	}
 
 	// A case that re-enters a state may get only the time left over from its first stay there, so take the larger of
 	// the two budgets.
 	first := slices.IndexFunc(r.Entries, func(other history.Entry) bool { return other.Before.State == e.Before.State })
-	return max(r.budgetBefore(&r.Entries[first]), r.budgetBefore(e))
+	if r.budgetBefore(&r.Entries[first]) >= r.budgetBefore(e) {
+		e = &r.Entries[first]
+	}
+
+	timer := &e.Before.StepTimer
+	isInDays := slices.Contains([]calendar.Unit{calendar.WorkingDay, calendar.Day, calendar.Month}, timer.Limit.Unit)
+	if !isInDays || timer.Limit.Until != "" || !timer.Balance.IsZero() {
+		return r.budgetBefore(e), calendar.Limit{}
+	}
+	return r.budgetBefore(e), timer.Limit.Limit
 }
 
 // budgetBefore returns the working time allowed for the step that the case was in just before entry e. The time that
