@@ -5,6 +5,18 @@ import "slices"
 // startsActivity reports whether the event is the start of an activity that a later event may complete.
 func (m *timedEvent) startsActivity() bool { return m.isStart || m.is("start") }
 
+func (m *timedEvent) endsActivity() bool {
+	return m.isEnd || m.is("complete") || m.is("ate_abort") || m.is("pi_abort")
+}
+
+// prepares reports whether m and next, two events of one activity, follow the order schedule, assign, start.
+func (m *timedEvent) prepares(next *timedEvent) bool {
+	if next.startsActivity() {
+		return m.is("schedule") || m.is("assign")
+	}
+	return m.is("schedule") && next.is("assign")
+}
+
 func hasStarts(events []timedEvent) bool {
 	return slices.ContainsFunc(events, func(event timedEvent) bool { return event.startsActivity() })
 }
@@ -12,28 +24,35 @@ func hasStarts(events []timedEvent) bool {
 // An occurrence is one performance of an activity, given as the positions of its first and last event in the case.
 type occurrence struct{ first, last int }
 
-// occurrences groups the events of a case into occurrences, in the order in which they begin. A completion ends the
-// earliest open start that has the same key, and a suspension or resumption belongs to that start too. Any other
-// event is an occurrence by itself.
+// occurrences groups the events of a case into occurrences, in the order in which they begin. A completion or an abort
+// ends the earliest open start that has the same key. The events that prepare, suspend or resume an activity belong to
+// its start too. Any other event is an occurrence by itself.
 func occurrences[K comparable](events []timedEvent, key func(position int) K) []occurrence {
 	list := make([]occurrence, 0, len(events))
 	open := map[K][]int{} // indexes into list
+	latest := map[K]int{} // likewise
 	for i := range events {
 		event := &events[i]
 		k := key(i)
 		started := open[k]
+		isUnderWay := len(started) > 0 && !event.startsActivity()
 
+		index, hasEarlier := latest[k]
 		switch {
-		case event.startsActivity():
-			open[k] = append(started, len(list))
-			list = append(list, occurrence{i, i})
-		case len(started) > 0 && (event.is("complete") || event.isEnd):
-			list[started[0]].last = i
+		case isUnderWay && event.endsActivity():
+			index = started[0]
 			open[k] = started[1:]
-		case len(started) > 0 && (event.is("suspend") || event.is("resume")):
-			list[started[0]].last = i
-		default:
-			list = append(list, occurrence{i, i})
+		case isUnderWay && (event.is("suspend") || event.is("resume")):
+			index = started[0]
+		case !hasEarlier || !events[list[index].last].prepares(event):
+			index = len(list)
+			latest[k] = index
+			list = append(list, occurrence{first: i})
+		}
+
+		list[index].last = i
+		if event.startsActivity() {
+			open[k] = append(started, index)
 		}
 	}
 	return list

@@ -40,7 +40,8 @@ func TestStartAndCompletionAreOneActivity(t *testing.T) {
 		}
 
 		for startColumn, text := range map[string]string{"began": rows, "": events} {
-			figures, hasFinding := analyseWithFindings(t, text, startColumn)
+			figures, named := analyseWithFindings(t, text, startColumn)
+			_, hasFinding := named["ping-pong"]
 			got := fmt.Sprint(figures.Units[0].Handovers, figures.Units[0].Windows, figures.RepeatedCases, hasFinding)
 			if want := fmt.Sprint(c.handovers, c.pingPongs, c.repeats, c.pingPongs > 0); got != want {
 				t.Errorf("%s: handovers, ping-pongs, repeats and finding = %s, want %s\n%s", c.name, got, want, text)
@@ -49,7 +50,26 @@ func TestStartAndCompletionAreOneActivity(t *testing.T) {
 	}
 }
 
-func analyseWithFindings(t *testing.T, text, startColumn string) (figures *eventlog.Figures, hasPingPong bool) {
+func TestSchedulingAndAbortBelongToTheirActivity(t *testing.T) {
+	for events, want := range map[string]string{
+		"Fire schedule, Land schedule, Fire assign, Land start, Fire start, Land complete, Fire complete": "1 0 0",
+
+		"Fire start, Fire ate_abort, Land start, Land complete, Fire start, Fire complete": "2 1 1",
+	} {
+		text := "case:concept:name,org:group,concept:name,time:timestamp,lifecycle:transition\n"
+		for i, event := range strings.Split(events, ", ") {
+			unit, transition, _ := strings.Cut(event, " ")
+			text += fmt.Sprintf("1,%s,%s opinion,2026-03-%02d,%s\n", unit, unit, i+2, transition)
+		}
+		figures, _ := analyseWithFindings(t, text, "")
+		if got := fmt.Sprint(figures.Units[0].Handovers, figures.Units[0].Windows, figures.RepeatedCases); got != want {
+			t.Errorf("%s: handovers, ping-pongs and repeats = %s, want %s", events, got, want)
+		}
+	}
+}
+
+// analyseWithFindings returns the figures of a CSV log, and the units that each indicator names.
+func analyseWithFindings(t *testing.T, text, startColumn string) (*eventlog.Figures, map[string][]string) {
 	t.Helper()
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
@@ -64,18 +84,19 @@ func analyseWithFindings(t *testing.T, text, startColumn string) (figures *event
 		t.Fatal(err)
 	}
 
+	named := map[string][]string{}
 	analysis := eventlog.NewAnalysis(eventlog.AnalysisOptions{
 		Units:      []eventlog.UnitRule{eventlog.AttributeRule("org:group")},
 		Start:      startColumn,
 		Calendar:   cal,
 		Indicators: indicators,
 		Finding: func(f eventlog.Finding) error {
-			hasPingPong = hasPingPong || f.Indicator == "ping-pong"
+			named[f.Indicator] = append(named[f.Indicator], f.Units...)
 			return nil
 		},
 	})
 	if err := analysis.AddAll(log.Traces()); err != nil {
 		t.Fatal(err)
 	}
-	return analysis.Figures("log.csv"), hasPingPong
+	return analysis.Figures("log.csv"), named
 }
