@@ -68,6 +68,19 @@ func TestSchedulingAndAbortBelongToTheirActivity(t *testing.T) {
 	}
 }
 
+func TestStallAfterParallelWorkDoesNotNameUnitThatHadFinished(t *testing.T) {
+	const opening = `case:concept:name,org:group,concept:name,began,time:timestamp
+1,Land,survey,2026-03-03,2026-03-04
+1,Chair,sign,2026-06-02,2026-06-02
+`
+	for fireEnds, want := range map[string]string{"2026-03-06": "Fire", "2026-06-01": ""} {
+		_, named := analyseWithFindings(t, opening+"1,Fire,visit,2026-03-02,"+fireEnds+"\n", "began")
+		if got := strings.Join(named["idle"], " "); got != want {
+			t.Errorf("Fire works until %s: the stall names %q, want %q", fireEnds, got, want)
+		}
+	}
+}
+
 // analyseWithFindings returns the figures of a CSV log, and the units that each indicator names.
 func analyseWithFindings(t *testing.T, text, startColumn string) (*eventlog.Figures, map[string][]string) {
 	t.Helper()

@@ -67,14 +67,33 @@ func (f *finder) start() {
 }
 
 // restart runs the detectors of loops and stalls on the events seen so far, and then treats the rest of the case as a
-// fresh history. No detected loop or stall can therefore span this point. It is called for an event that names no unit,
-// if the user chose [BreakAtMissing].
+// fresh history. No detected loop or stall can therefore span this point.
 func (f *finder) restart() {
 	if f != nil {
 		f.find()
 		f.start()
 		f.assignee = ""
 	}
+}
+
+// followParallel prepares f to observe an event of unit that is not an arrival there. If another unit acted last, the
+// two have worked in parallel. f then restarts at unit, so that a later stall names it, but no handover is seen.
+// arrival is the event of the case's latest arrival, or nil.
+func (f *finder) followParallel(position int, event, arrival *timedEvent, unit string) {
+	if f == nil || !event.timed || unit == "" || unit == f.assignee {
+		return
+	}
+	if arrival != nil && arrival.at == event.at { // the log lists a start before the simultaneous end that it follows
+		return
+	}
+
+	// A gap before any other event was spent on unit's own activity, and is no stall of the other unit.
+	if event.startsActivity() {
+		f.observe(position, event, "")
+	}
+	f.restart()
+	f.assignee = unit
+	f.named = position
 }
 
 // maxHistoryEvents is the most events that the detectors examine together. A longer case is split into parts of this

@@ -91,6 +91,7 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 			row.WithUnit++
 		}
 		if arrives != nil && !arrives[i] {
+			r.finder.followParallel(i, event, began, r.assignee(unit))
 			unit = noUnit
 		}
 
