@@ -159,6 +159,7 @@ var notInJSON = map[string]string{
 	"Case.EarliestDueText":     "earliest_due, earliest_due_of and earliest_due_is_provisional",
 	"Case.DueRows":             "result, step, wait and timers",
 	"Case.ResultDueText":       "result",
+	"Case.ReturnedLate":        "step and history",
 	"CaseDetail.Dues":          "the response of Client.Deadlines",
 	"CaseDetail.Timeline":      "it is a drawing of history, timers, children and findings",
 	"TimeBreakdown.Notes":      "it is a wording of late_seconds, shares and timers",
