@@ -80,7 +80,7 @@ var withoutCounts = []string{
 	markup.String(),
 	`\b\d+([/:-]\d+)+|\d+ (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\w*|\b20\d\d\b`,
 	`[\d.]+ ?(%|h\b|min|(working )?(hour|day)s?|districts?)|present on \d+ of`,
-	`(?i)(steps?|usually|median is|sent back) [A-Z]?[\d.]+|×[\d.]+`,
+	`(?i)(steps?|usually|median is|team) [A-Z]?[\d.]+|×[\d.]+`,
 	`\b0( of \d+)?\b|[Ll]ast 4 weeks|weeks? \d+(( to |–)\d+)?|\d+ loops?`,
 }
 
