@@ -63,14 +63,14 @@ func (a *Breakdown) markRework(row *Row) {
 
 	// A request that repeats a step of its parent got only what the earlier requests left.
 	balance := a.history.Case.Balance
-	budget := max(row.Allowed, time.Duration(balance.Allowed)*time.Minute)
+	parentsBudget := time.Duration(balance.Allowed) * time.Minute
 
 	for i, spans := range runs(row.Spans, func(s *Span) lap { return s.Visit.lap }) {
 		switch {
 		case i > 0:
-			a.markRepeat(spans, budget)
+			a.markRepeat(spans, max(row.Allowed, parentsBudget))
 		case !balance.IsZero():
-			a.markIfPrompt(spans, budget, detour{}, spans[0].Assignee.Unit)
+			a.markIfPrompt(spans, parentsBudget, detour{}, spans[0].Assignee.Unit)
 		}
 		a.markForwardedStays(spans)
 	}
