@@ -81,9 +81,7 @@ func (s *Store) ConfigLog(ctx context.Context, name string, after int64) iter.Se
 	}
 }
 
-// PutDefinitions implements [store.Definitions]. It atomically stores the source files of published procedures, and
-// skips files that are already stored. It returns store.ErrConflict if a version of a procedure is already stored with
-// different rules.
+// PutDefinitions implements [store.Definitions].
 func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
 	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
@@ -96,12 +94,13 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
 
-			// Skip a definition that is already stored. The same rules with different wording count as a new
-			// definition.
-			isStored := slices.ContainsFunc(all, func(other store.Definition) bool {
-				return other.RulesHash == def.RulesHash && other.TextsHash == def.TextsHash
-			})
-			if !isStored {
+			var latestTexts string
+			for _, other := range all {
+				if other.RulesHash == def.RulesHash {
+					latestTexts = other.TextsHash
+				}
+			}
+			if def.TextsHash != latestTexts {
 				def.Source = bytes.Clone(def.Source)
 				all = append(all, def)
 			}

@@ -47,11 +47,9 @@ func copyPrivate(p store.PrivateValue) store.PrivateValue {
 	return p
 }
 
-// Erase implements [store.PrivateValues]. It deletes the personal values stored with a case's journal entries, up to
-// and including the given entry number, and returns how many it deleted. If any value names are given, it deletes only
-// those values.
+// Erase implements [store.PrivateValues].
 func (s *Store) Erase(
-	ctx context.Context, name string, id uuid.UUID, through int64, names ...string,
+	ctx context.Context, name string, id uuid.UUID, first, last int64, names ...string,
 ) (erased int, err error) {
 	isNamed := func(name string) bool { return len(names) == 0 || slices.Contains(names, name) }
 	err = s.write(ctx, func() error {
@@ -62,7 +60,7 @@ func (s *Store) Erase(
 		}
 
 		stored.private = slices.DeleteFunc(stored.private, func(value store.PrivateValue) bool {
-			if value.Seq > through {
+			if value.Seq < first || value.Seq > last {
 				return false
 			}
 			// A search value is a searchable copy of a personal value. Delete it together with its source, but do not

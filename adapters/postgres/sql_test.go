@@ -274,7 +274,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	if _, err := call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID("d1"), one(last[0].Row.Case), oneInt(4)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Erase(ctx, "d1", last[0].Row.Case, math.MaxInt64); err != nil {
+	if _, err := s.Erase(ctx, "d1", last[0].Row.Case, 1, math.MaxInt64); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.SetCursor(ctx, "d1", "r", 0, 5); err != nil {

@@ -28,8 +28,9 @@ type olderRelease struct {
 }
 
 var olderReleases = []olderRelease{
-	{"0.5.0", 2, strings.NewReplacer("summarise_v4(", "summarise_v2(", "erase_v4(", "erase_v2(", "_v4(", "_v1(")},
-	{"0.6.0", 3, strings.NewReplacer("_v4(", "_v3(")},
+	{"0.5.0", 2, strings.NewReplacer("summarise_v5(", "summarise_v2(", "erase_v5(", "erase_v2(", "_v5(", "_v1(")},
+	{"0.6.0", 3, strings.NewReplacer("_v5(", "_v3(")},
+	{"0.7.0", 4, strings.NewReplacer("_v5(", "_v4(")},
 }
 
 // forEachOlderRelease runs test as a subtest for each of olderReleases.

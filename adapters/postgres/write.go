@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Result codes of the SQL functions that modify the database, such as cursor_v4. resultConflict means that the stored
+// Result codes of the SQL functions that modify the database, such as cursor_v5. resultConflict means that the stored
 // state is not what the caller expected. resultPast means that a new configuration record is dated too early. Changes
 // to cases have their own codes; see kindWon.
 const (
@@ -61,7 +61,7 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 	return appendError(answer, district, expect)
 }
 
-// appendError converts the JSON result of the SQL function append_v4, which appends to a district's configuration log,
+// appendError converts the JSON result of the SQL function append_v5, which appends to a district's configuration log,
 // into a Go error. It returns nil if the records were appended. The district's name and the expected log position only
 // add detail to the error.
 func appendError(answer []byte, district string, expect int64) error {
@@ -142,8 +142,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	return err
 }
 
-// PutDefinitions implements [store.Definitions]. It atomically stores published procedure files, and skips any that are
-// already stored.
+// PutDefinitions implements [store.Definitions].
 func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
 	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
@@ -246,7 +245,7 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function summarise_v4 writes many
+// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function summarise_v5 writes many
 // summaries at once, and takes one array for each column. The order must match putSummary, which fills those arrays.
 var summaryTypes = [...]oid.Oid{
 	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,
@@ -289,18 +288,18 @@ func putSummary(columns []array, summary *store.Summary) {
 	columns[22].text(summary.WorklistRow)
 }
 
-// Erase implements [store.PrivateValues]. It deletes the personal values stored with a case's journal entries, up to
-// and including the given entry number, and returns how many it deleted. If any value names are given, it deletes only
-// those values.
+// Erase implements [store.PrivateValues].
 //
 // The values become unreadable at once. Their bytes remain in the table's files until its next vacuum, and in the
 // write-ahead log, the log's archive and backups until those expire.
-func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error) {
+func (s *Store) Erase(
+	ctx context.Context, district string, id uuid.UUID, first, last int64, names ...string,
+) (int, error) {
 	list := array{elem: oid.T_text}
 	for _, name := range names {
 		list.text(name)
 	}
-	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(district), id, through, list.bytes())
+	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(district), id, first, last, list.bytes())
 }
 
 // SetSecret implements [store.PrivateValues]. It replaces a district's secret key, so that a district copied from

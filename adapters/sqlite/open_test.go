@@ -400,7 +400,7 @@ func TestErasedValuesRemainInNoDatabaseFile(t *testing.T) {
 	if !holds() {
 		t.Fatal("the marker is not in the files to begin with")
 	}
-	if n, err := s.Erase(ctx, "d1", c.Row.Case, math.MaxInt64); n != 1 || err != nil {
+	if n, err := s.Erase(ctx, "d1", c.Row.Case, 1, math.MaxInt64); n != 1 || err != nil {
 		t.Fatalf("erased %d, error %v", n, err)
 	}
 	if holds() {
@@ -424,7 +424,7 @@ func TestAnErasedRowLeavesNoCopyOnItsFormerPage(t *testing.T) {
 	}
 	err := s.Atomically(ctx, func(view store.Store) (err error) {
 		for i := 0; i < len(ids) && err == nil; i += 2 {
-			_, err = view.Erase(ctx, "d1", ids[i], math.MaxInt64, "name")
+			_, err = view.Erase(ctx, "d1", ids[i], 1, math.MaxInt64, "name")
 		}
 		return err
 	})

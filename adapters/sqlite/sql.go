@@ -63,11 +63,11 @@ const (
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7)`
 
 	sqlNewPrivate        = `insert into private (district_id, case_id, seq, name, salt, value) values (?1, ?2, ?3, ?4, ?5, ?6)`
-	sqlErase             = `delete from private where district_id = ?1 and case_id = ?2 and seq <= ?3`
+	sqlErase             = `delete from private where district_id = ?1 and case_id = ?2 and seq between ?3 and ?4`
 	sqlSetSecret         = `update district set secret = ?2 where district_id = ?1 and log_size = 0`
-	sqlEraseSearchValues = `delete from private where district_id = ?1 and case_id = ?2 and seq <= ?3
-		and name >= '@find' and name < '@finf' and (?4 = '' or substr(name, 7) = ?4)`
-	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and seq <= ?3 and name = ?4`
+	sqlEraseSearchValues = `delete from private where district_id = ?1 and case_id = ?2 and seq between ?3 and ?4
+		and name >= '@find' and name < '@finf' and (?5 = '' or substr(name, 7) = ?5)`
+	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and seq between ?3 and ?4 and name = ?5`
 
 	sqlPutItem   = `insert into item (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlEraseItem = `delete from item where district_id = ?1 and kind = ?2 and name = ?3`
@@ -148,7 +148,8 @@ const (
 		group by district_id, procedure, month, unit, outcome, found`
 
 	sqlNewDefinition = `insert into definition (procedure, version, rules_hash, texts_hash, source)
-		values (?1, ?2, ?3, ?4, ?5) on conflict do nothing`
+		values (?1, ?2, ?3, ?4, ?5)`
+	sqlLatestTexts     = `select texts_hash from definition where rules_hash = ?1 order by number desc limit 1`
 	sqlOtherDefinition = `select count(rules_hash) from definition where procedure = ?1 and version = ?2 and rules_hash <> ?3`
 
 	// The sqlStray statements find inconsistent rows for [Store.Check]. They scan whole tables.

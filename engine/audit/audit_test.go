@@ -60,7 +60,7 @@ func TestDistrictAuditToleratesConcurrentWrites(t *testing.T) {
 	if sound(3, 4) == before {
 		t.Error("another entry, and the same fingerprint")
 	}
-	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), 1, math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	for _, ref := range []string{"", id} {
@@ -91,7 +91,7 @@ func TestStoreAuditToleratesConcurrentWrites(t *testing.T) {
 	if v := audit(false); !v.OK || v.InUse {
 		t.Errorf("at rest: %+v", v)
 	}
-	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), 1, math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	if v := audit(true); v.OK || Deref(v.FirstDiscrepancy).Case != id {
@@ -106,7 +106,7 @@ func TestAuditReportsCaseEntryAndFieldOfUnrecordedErasure(t *testing.T) {
 	if err != nil || !first.OK {
 		t.Fatalf("audit.Replay before the erasure = %+v, %v; want OK", first, err)
 	}
-	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), 1, math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	v, err := audit.Replay(t.Context(), c.Store, audit.Options{})

@@ -128,9 +128,10 @@ type ConfigLogs interface {
 // Definitions is the part of a [Store] that keeps the published procedure files. The files are shared by all districts,
 // and are identified by the hashes of their rules and texts.
 type Definitions interface {
-	// PutDefinitions atomically stores definitions in the given order. It skips a definition if one with the same
-	// RulesHash and TextsHash is already stored. It returns ErrConflict if the same version of a procedure is already
-	// stored with a different RulesHash.
+	// PutDefinitions atomically stores definitions in the given order. It skips a definition if the latest one with the
+	// same RulesHash also has the same TextsHash. So of the texts A, A, B, A of one version, it stores A, B, A.
+	//
+	// It returns ErrConflict if the same version of a procedure is already stored with a different RulesHash.
 	PutDefinitions(ctx context.Context, ds []Definition) error
 	// ListDefinitions returns the definitions in the order in which they were stored, skipping the given number from
 	// the start. Definitions are never removed, so a caller can fetch just the new ones by passing the number that it
@@ -144,12 +145,12 @@ type PrivateValues interface {
 	// Private returns each case's personal values that have not been erased, using a single read. The results are in
 	// the same order as the ids, which must be distinct. Each case's values are sorted by Seq and Name.
 	Private(ctx context.Context, district string, ids []uuid.UUID) ([][]PrivateValue, error)
-	// Erase deletes the personal values of a case's journal entries, up to and including the given sequence number. If
+	// Erase deletes the personal values of a case's journal entries from sequence number first to last, inclusive. If
 	// names are given, only values with those names are deleted. It returns how many it deleted. Erase also deletes the
 	// searchable copies of the values (see [SearchPrefix]), but does not count them.
 	//
 	// As far as the store can ensure it, the deleted bytes are gone from its files when Erase returns.
-	Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error)
+	Erase(ctx context.Context, district string, id uuid.UUID, first, last int64, names ...string) (int, error)
 	// Search finds cases by the beginning of a personal value, such as a name. It looks only at the searchable copies
 	// of values; see [SearchPrefix]. It returns at most limit distinct case ids, sorted by the matching value. An empty
 	// text matches nothing.

@@ -152,7 +152,7 @@ func (f readOnlyStore) PutDefinitions(context.Context, []store.Definition) error
 	return f.write("definitions")
 }
 
-func (f readOnlyStore) Erase(context.Context, string, uuid.UUID, int64, ...string) (int, error) {
+func (f readOnlyStore) Erase(context.Context, string, uuid.UUID, int64, int64, ...string) (int, error) {
 	return 0, f.write("an erasure")
 }
 

@@ -97,7 +97,7 @@ func TestRepeatedCommandReturnsFirstResult(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), other); !errors.Is(err, errs.ErrConflict) {
 		t.Fatalf("other name: %v", err)
 	}
-	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil {
+	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), 1, math.MaxInt64, "name"); n != 1 || err != nil {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	if again, err := c.OpenCase(t.Context(), other); err != nil || !again.Replayed {

@@ -301,7 +301,7 @@ func TestAuditReportsValueLostInParentOrSiblingEvenIfChildCaseErasedSameField(t 
 		checkBackupWarnings(c.City, "")
 
 		victim := map[string]string{"ward": c.id, "police": c.requests["view"]}[loss.district]
-		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), math.MaxInt64, loss.name)))
+		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), 1, math.MaxInt64, loss.name)))
 		verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 		Must(t, err)
 		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {
@@ -331,7 +331,7 @@ func TestAuditPassesIfChildCasesAnswerFileIsErasedBeforeDeliveryToParent(t *test
 	checkListedAsUntraced(t, alone, c.CaseOf("ward", c.id).Number)
 
 	// The absent request does not excuse the loss of a value that the ward itself has entered.
-	Must(t, ErrOf(alone.Erase(t.Context(), "ward", uuid.MustParse(c.id), math.MaxInt64, "form")))
+	Must(t, ErrOf(alone.Erase(t.Context(), "ward", uuid.MustParse(c.id), 1, math.MaxInt64, "form")))
 	verdict, err := audit.Replay(t.Context(), alone, audit.Options{})
 	Must(t, err)
 	if found := Deref(verdict.FirstDiscrepancy); found.Case != c.id {

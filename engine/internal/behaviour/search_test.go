@@ -120,7 +120,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	c.CheckAudit()
 	c.MustBackUp(backup.Options{}).CheckAudit()
 
-	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign), math.MaxInt64)))
+	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign), 1, math.MaxInt64)))
 	if verdict, err := audit.Replay(ctx, c.Store, audit.Options{}); err == nil && verdict.OK {
 		t.Error("the audit passes although a case can no longer be found")
 	}

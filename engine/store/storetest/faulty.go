@@ -308,9 +308,11 @@ func (s proxy) Private(ctx context.Context, district string, ids []uuid.UUID) ([
 	return get(ctx, s.of(district), "Private", call)
 }
 
-func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error) {
+func (s proxy) Erase(
+	ctx context.Context, district string, id uuid.UUID, first, last int64, names ...string,
+) (int, error) {
 	return get(ctx, s.of(district), "Erase", func() (int, error) {
-		return s.inner.Erase(ctx, district, id, through, names...)
+		return s.inner.Erase(ctx, district, id, first, last, names...)
 	})
 }
 

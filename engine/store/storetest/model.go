@@ -263,7 +263,7 @@ func (m *model) erase(r *rapid.T) {
 	name, district := m.district(r)
 	caseID := id(rapid.IntRange(1, 5).Draw(r, "case"))
 
-	erased, err := m.s.Erase(ctx, name, caseID, math.MaxInt64)
+	erased, err := m.s.Erase(ctx, name, caseID, 1, math.MaxInt64)
 	ok(t, err)
 
 	want := 0

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,9 +40,9 @@ var privateChecks = []Check{
 			ok(t, err)
 			same(t, "private values", got, want)
 		}
-		erase := func(want int, through int64, names ...string) {
+		erase := func(want int, last int64, names ...string) {
 			t.Helper()
-			n, err := s.Erase(ctx, "d1", id(1), through, names...)
+			n, err := s.Erase(ctx, "d1", id(1), 1, last, names...)
 			ok(t, err)
 			same(t, "erased", n, want)
 		}
@@ -61,6 +62,35 @@ var privateChecks = []Check{
 		wantKind(t, commit(t, s, a)[0], store.Replayed) // repeating the command must not restore erased values
 		left("d1")
 	}},
+	{Name: "an erasure spares the values of earlier and later entries", Run: func(t testing.TB, s store.Store) {
+		enrol(t, s, "d1")
+		c := change("d1", id(1), 0, 4, cmd(1))
+		texts := []string{"one", "two", "three", "four"}
+		for i, text := range texts {
+			c.Private = append(c.Private,
+				store.PrivateValue{Seq: int64(i + 1), Name: "note", Salt: []byte{1}, Value: []byte(text)},
+				store.PrivateValue{Seq: int64(i + 1), Name: "@find>note", Value: []byte(text)})
+		}
+		win(t, s, c)
+
+		byName, err := s.Erase(ctx, "d1", id(1), 2, 2, "note")
+		ok(t, err)
+		unnamed, err := s.Erase(ctx, "d1", id(1), 3, 3)
+		ok(t, err)
+		same(t, "erased", []int{byName, unnamed}, []int{1, 1})
+
+		left, err := store.PrivateOf(ctx, s, "d1", id(1))
+		ok(t, err)
+		for _, text := range texts {
+			isKept := text == "one" || text == "four"
+			isNote := func(v store.PrivateValue) bool { return v.Name == "note" && string(v.Value) == text }
+			same(t, text+" is stored", slices.ContainsFunc(left, isNote), isKept)
+
+			found, err := s.Search(ctx, "d1", text, 1)
+			ok(t, err)
+			same(t, text+" is found", len(found) == 1, isKept)
+		}
+	}},
 	{Name: "a change that did not win leaves no private value", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
@@ -71,7 +101,7 @@ var privateChecks = []Check{
 			got, err := store.PrivateOf(ctx, s, district, id(1))
 			ok(t, err)
 			same(t, "private values", got, nil)
-			n, err := s.Erase(ctx, district, uuid.New(), 1)
+			n, err := s.Erase(ctx, district, uuid.New(), 1, 1)
 			ok(t, err)
 			same(t, "erased", n, 0)
 		}
@@ -105,7 +135,7 @@ var privateChecks = []Check{
 		found("d2", h, 10, id(5))
 		found("d1", []byte("nobody"), 10)
 		found("nowhere", h, 10)
-		n, err := s.Erase(ctx, "d1", id(3), 1, store.HandleName)
+		n, err := s.Erase(ctx, "d1", id(3), 1, 1, store.HandleName)
 		ok(t, err)
 		same(t, "erased", n, 1)
 		found("d1", h, 10, id(6), id(1))
@@ -155,18 +185,18 @@ var privateChecks = []Check{
 		found("d1", "nguyen", 2, id(6), id(2))
 
 		// Erasing up to entry 0 must keep the values of entry 1, so the case is still found.
-		_, err := s.Erase(ctx, "d1", id(6), 0)
+		_, err := s.Erase(ctx, "d1", id(6), 1, 0)
 		ok(t, err)
 		found("d1", "nguyen", 1, id(6))
 
-		_, err = s.Erase(ctx, "d1", id(6), 1)
+		_, err = s.Erase(ctx, "d1", id(6), 1, 1)
 		ok(t, err)
-		n, err := s.Erase(ctx, "d1", id(2), 1, "name")
+		n, err := s.Erase(ctx, "d1", id(2), 1, 1, "name")
 		ok(t, err)
 		same(t, "erased", n, 1)
 		found("d1", "nguyen", 9, id(1))
 
-		n, err = s.Erase(ctx, "d1", id(1), 1)
+		n, err = s.Erase(ctx, "d1", id(1), 1, 1)
 		ok(t, err)
 		same(t, "erased", n, 0)
 		found("d1", "nguyen", 9)
@@ -216,7 +246,7 @@ func sampleDefinition(name, version, rules, texts, source string) store.Definiti
 }
 
 var definitionChecks = []Check{
-	{Name: "a definition is put once by rules hash and texts hash", Run: func(t testing.TB, s store.Store) {
+	{Name: "a definition that repeats the latest text of its version is skipped", Run: func(t testing.TB, s store.Store) {
 		a := sampleDefinition("copy", "2026.1", "a", "w", "first")
 		b := sampleDefinition("birth", "2026.1", "b", "w", "second")
 		corrected := sampleDefinition("copy", "2026.1", "a", "w2", "first, typo corrected")
@@ -235,6 +265,17 @@ var definitionChecks = []Check{
 			ok(t, err)
 			same(t, fmt.Sprintf("definitions after %d", after), rest, got[min(after, 3):])
 		}
+	}},
+	{Name: "a version can return to an earlier text", Run: func(t testing.TB, s store.Store) {
+		cheap := sampleDefinition("copy", "1", "a", "w", "cheap")
+		dear := sampleDefinition("copy", "1", "a", "w2", "dear")
+		ok(t, s.PutDefinitions(ctx, []store.Definition{cheap, cheap, dear, cheap}))
+		ok(t, s.PutDefinitions(ctx, []store.Definition{cheap}))
+		ok(t, s.PutDefinitions(ctx, []store.Definition{dear}))
+
+		got, err := s.ListDefinitions(ctx, 0)
+		ok(t, err)
+		same(t, "definitions", got, []store.Definition{cheap, dear, cheap, dear})
 	}},
 	{Name: "a procedure and version keeps its identity, and of several definitions all are kept or none", Run: func(t testing.TB, s store.Store) {
 		a := sampleDefinition("copy", "1", "a", "w", "x")

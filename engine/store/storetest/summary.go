@@ -306,7 +306,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	wantSearches(t, db, rows)
 
 	// Erasing "name" also erases its searchable copy. That leaves five of the six cases named "nguyen van an".
-	erased, err := db.Erase(ctx, "d1", id(4), math.MaxInt64, "name")
+	erased, err := db.Erase(ctx, "d1", id(4), 1, math.MaxInt64, "name")
 	ok(t, err)
 	same(t, "erased", erased, 1)
 	query := store.SummaryQuery{District: "d1", Limit: 40, Search: store.SearchTerms{Prefixes: [2]string{"nguyen v"}}}

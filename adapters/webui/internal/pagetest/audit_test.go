@@ -49,7 +49,7 @@ func TestAuditPageLetsAuditorOrUnitHeadVerifyJournalAndReportsTampering(t *testi
 	}
 
 	// erase without a journal entry, which the audit must detect
-	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), math.MaxInt64, "owner"); n != 1 || err != nil {
+	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), 1, math.MaxInt64, "owner"); n != 1 || err != nil {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	aboveHeading := p.audit("an", "/audit")

@@ -455,11 +455,8 @@ type valueKey struct {
 
 // Erase implements [store.PrivateValues] without deleting anything from the underlying store. It hides a case's
 // personal values from later reads through the overlay, and returns how many values it hid.
-//
-// It hides the values that belong to journal entries up to and including the given sequence number. If names are given,
-// only the values with those names are hidden.
 func (s *Overlay) Erase(
-	ctx context.Context, district string, id uuid.UUID, through int64, names ...string,
+	ctx context.Context, district string, id uuid.UUID, first, last int64, names ...string,
 ) (int, error) {
 	before, err := store.PrivateOf(ctx, s, district, id)
 	if err != nil {
@@ -470,7 +467,7 @@ func (s *Overlay) Erase(
 	s.mu.Lock()
 	for _, value := range before {
 		isNamed := len(names) == 0 || slices.Contains(names, value.Name)
-		if isNamed && value.Seq <= through {
+		if isNamed && first <= value.Seq && value.Seq <= last {
 			s.erased[key] = append(s.erased[key], valueKey{value.Seq, value.Name})
 		}
 	}

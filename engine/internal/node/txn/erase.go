@@ -222,7 +222,7 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Ent
 		names = append(names, store.HandleName)
 	}
 
-	_, err = cs.store.Erase(ctx, key.District, key.Case, lastSeq, names...)
+	_, err = cs.store.Erase(ctx, key.District, key.Case, 1, lastSeq, names...)
 	return err
 }
 
