@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
-	"strconv"
 	"time"
 
 	"golang.org/x/crypto/argon2"
@@ -288,13 +287,7 @@ func (a *Access) checkCode(
 		return "right password, wrong code", nil
 	}
 
-	// Reject a code that was already used. Used codes are stored as grants, which are records with an expiry time. A
-	// code is valid for three 30-second steps, so it is enough to remember it for four.
-	usedCode := grant{
-		Officer:  who.Officer,
-		district: who.District,
-		name:     hash(who.Officer + " " + strconv.FormatInt(step, 10)),
-	}
+	usedCode := usedCodeOf(who, step)
 
 	// Let only one sign-in at a time use a code, because the store cannot read and write an item atomically. This lock
 	// is in memory, so it does not stop a simultaneous sign-in on another node.
@@ -315,7 +308,7 @@ func (a *Access) checkCode(
 	// Reset the backoff only now that the code is known to be unused. Otherwise somebody who saw a code being typed
 	// could send it again to clear their own count of wrong guesses.
 	a.limiter.resetCodes(source)
-	_, err = a.saveGrant(ctx, kv.Seen, usedCode, 4*factorStep)
+	_, err = a.saveGrant(ctx, kv.Seen, usedCode, usedCodeLifetime)
 	return "", err
 }
 
@@ -461,7 +454,8 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	// The code proves that the officer's app has the secret of the second factor.
 	stored := credentials{PasswordInfo: PasswordInfo{Since: now, By: invitation.by}}
 	if code != "" || invitation.NeedsFactor {
-		if a.matchCode(invitation.factor, code, now) == 0 {
+		step := a.matchCode(invitation.factor, code, now)
+		if step == 0 {
 			return view.Identity{}, &errs.Error{
 				Kind:    errs.ErrInvalid,
 				Message: i18n.T("the authenticator code is wrong"),
@@ -469,6 +463,11 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 			}
 		}
 		stored.Factor = invitation.factor
+
+		// Use the code up before the password exists, so that somebody who watched cannot sign in with both.
+		if _, err := a.saveGrant(ctx, kv.Seen, usedCodeOf(invitation.Identity, step), usedCodeLifetime); err != nil {
+			return view.Identity{}, err
+		}
 	}
 
 	who := invitation.Identity

@@ -36,7 +36,8 @@ func (o *office) accept(officer, code string) []byte {
 	factor, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(u.Query().Get("secret"))
 	must(o, err)
 	if code != "" {
-		code = signin.Code(factor, o.now())
+		// Use the previous code, which is still valid, so that the caller can sign in with the current one.
+		code = signin.Code(factor, o.now().Add(-30*time.Second))
 	}
 	_, err = o.SetPassword(o.Context(), secret, in.Seed, password, code)
 	must(o, err)
@@ -141,6 +142,18 @@ func TestUnitHeadNeedsValidTOTPCodeToSetPasswordAndSignIn(t *testing.T) {
 		t.Error(err)
 	}
 	o.refused(errs.ErrUnauthenticated, in) // a code is valid only once
+}
+
+func TestCodeThatSetsPasswordCannotAlsoSignIn(t *testing.T) {
+	o := newOffice(t)
+	factor := o.accept("an", "its code")
+	in := signin.Credentials{Login: "an", Password: password, Code: signin.Code(factor, o.now().Add(-30*time.Second))}
+	o.refused(errs.ErrUnauthenticated, in)
+
+	in.Code = signin.Code(factor, o.now())
+	if _, _, err := o.SignIn(t.Context(), in); err != nil {
+		t.Error("the next code was refused:", err)
+	}
 }
 
 // An officer who becomes a head can no longer sign in with a password alone.

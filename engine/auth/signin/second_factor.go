@@ -9,6 +9,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/pquerna/otp/hotp"
@@ -25,6 +26,18 @@ const (
 	factorStep   = 30 * time.Second
 	factorLength = 20 // the length of the shared secret in bytes, as RFC 4226 section 4 recommends
 )
+
+// usedCodeLifetime is how long a used code is remembered. A code is valid for three steps.
+const usedCodeLifetime = 4 * factorStep
+
+// usedCodeOf returns the record which says that an officer has used the code of a time step.
+func usedCodeOf(who view.Identity, step int64) grant {
+	return grant{
+		Officer:  who.Officer,
+		district: who.District,
+		name:     hash(who.Officer + " " + strconv.FormatInt(step, 10)),
+	}
+}
 
 // encodeSecret returns secret in unpadded base32, the form that authenticator apps and package hotp take.
 func encodeSecret(secret []byte) string {
