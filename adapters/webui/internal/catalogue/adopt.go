@@ -424,13 +424,14 @@ func versionLinks(effect admin.Effect) (links []versionLink) {
 }
 
 // previewDigest returns a hash of what a preview shows when procedures are put in force. The hash covers the chosen
-// date, districts and procedures, and each district's old and new versions.
+// date, districts, procedures and role bindings, and each district's old and new versions.
 //
 // The confirm button posts the hash back, and [RollOut] proceeds only if it still matches. A confirmation therefore
 // cannot undo a change that somebody else made after the preview.
 func previewDigest(a *admin.Adoption, preview *admin.Effect) string {
 	h := sha256.New()
 	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant, a.Versions)
+	fmt.Fprintf(h, "%q\n", a.Bindings) // fmt sorts the keys of a map
 	for _, f := range a.Files {
 		fmt.Fprintf(h, "%q\n", f.Text)
 	}

@@ -135,5 +135,10 @@ func TestProcedureRolloutCannotBeConfirmedUntilEveryRoleIsMappedToUnit(t *testin
 
 	form := url.Values{"bind.desk": {"mot-cua"}, "without": {"draft"}}
 	form.Set("sure", confirmation.FindStringSubmatch(p.post(jurist, "/decision", form).text)[1])
+
+	// A preview confirms only the binding that it showed.
+	form.Set("bind.desk", "kt")
+	p.expect(p.post(jurist, "/decision", form), http.StatusOK, `name="sure"`)
+	form.Set("bind.desk", "mot-cua")
 	p.expect(p.post(jurist, "/decision", form), http.StatusOK, "Đã ghi cho <b>2 địa phương", "Chưa có ai là “Một cửa”, cần cho 1 thủ tục")
 }
