@@ -64,3 +64,13 @@ func TestServeCommandRejectsUnknownCommandNameInBuiltinsFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestBuiltinsHelpNamesCommandsThatAreAlwaysOn(t *testing.T) {
+	_, help, _ := runEnglish("", "serve", "--help")
+	_, help, _ = strings.Cut(help, "Allow only these built-in")
+	for _, event := range []string{engine.Resume, engine.Erase, engine.Confirm, engine.Decline} {
+		if !strings.Contains(help, event) {
+			t.Errorf("the help of --builtins does not name %s", event)
+		}
+	}
+}
