@@ -86,6 +86,23 @@ func (d *env) reopenFields(now time.Time) []Field {
 	return []Field{field}
 }
 
+// isSupplementAfterLapse reports whether the command hands in what the case was waiting for when it lapsed, and
+// reopening the case could still record that. It returns false if the command itself says that the papers came late.
+func (d *env) isSupplementAfterLapse(now time.Time) bool {
+	hasLapsed := d.c.Ended() && d.c.Fold.Ending.Actor == journal.Engine
+	if !hasLapsed || slices.Contains(d.cmd.Disabled, journal.EventReopen) {
+		return false
+	}
+	before := d.c.BeforeEnding()
+	if before == nil || !awaitsApplicant(d.m, before) {
+		return false
+	}
+
+	isSupplement := d.m.SupplementTransition(d.m.State(before.State)).Event == d.cmd.Event
+	_, deadline := d.supplyBounds(before, now)
+	return isSupplement && !d.cmd.Stated.After(deadline) && !now.After(d.lastTimeToReopen(now))
+}
+
 // mayReopen reports whether officer may ask to reopen the ended case. The officer who ended the case may, if still on
 // the staff, and so may anybody who can ask to correct its values.
 func (d *env) mayReopen(officer string) bool {

@@ -82,6 +82,11 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 		return nil, d.refuse(casefile.CodeClosed, textReopenToReissue)
 	}
 
+	// Likewise, papers that came in time belong to the lapsed case, and a new case would restart its time limits.
+	if d.isSupplementAfterLapse(now) {
+		return nil, d.refuse(casefile.CodeClosed, textReopenToSupply(d.m, d.c))
+	}
+
 	trans := d.m.State(d.c.State).Transition(event)
 	if err := d.checkMovable(trans, now); err != nil {
 		return nil, err

@@ -98,6 +98,11 @@ var textEndingIsFinal = i18n.T("an action that ends a case cannot be undone; if 
 
 var textReopenToReissue = i18n.T("the case has ended; to reissue its result, first ask to reopen the case")
 
+func textReopenToSupply(m *procedure.Machine, c *casefile.Case) i18n.Text {
+	return i18n.T("the case has ended: %s; if the applicant came in time, reopen the case and state when they came",
+		casefile.StatusOf(m, c).Title)
+}
+
 func textEnded(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	return i18n.T("the case has ended: %s; open a follow-up case if needed", casefile.StatusOf(m, c).Title)
 }
