@@ -21,13 +21,14 @@ type Searchable struct{ Title, Code, Sector string }
 //
 // An item matches if its title contains the query as a phrase, or if its fields contain all the query's words in any
 // order. If no item matches, Search returns the items that contain more than half of the words, and sets isPartial if
-// it finds any.
+// it finds any. A procedure also matches its everyday name, such as "sao y" for a certified copy.
 func Search[T any](items []T, query string, textsOf func(T) Searchable) (found []T, isPartial bool) {
 	words := foldedWords(query)
 	if len(words) == 0 {
 		return items, false
 	}
 	phrase := strings.Join(words, "")
+	official := officialName(words)
 	words = withoutFillers(words)
 
 	type match struct {
@@ -38,6 +39,10 @@ func Search[T any](items []T, query string, textsOf func(T) Searchable) (found [
 	for _, item := range items {
 		texts := textsOf(item)
 		scored := match{item: item, score: texts.score(phrase, words), length: len(texts.Title)}
+		if official != "" && hasPhrase(foldedWords(texts.Title), official) {
+			scored.score = max(scored.score, len(words))
+		}
+
 		switch {
 		case scored.score >= len(words):
 			complete = append(complete, scored)
