@@ -427,3 +427,19 @@ func FuzzSheets(f *testing.F) {
 		}
 	})
 }
+
+func TestOldWorkbookNamesFormerOfficerAndDateOfLeaving(t *testing.T) {
+	f := newFixture(t)
+	f.mustLoad(districtSheet, staffSheet)
+	f.must(f.Engine.Advance(t.Context(), time.Date(2026, 3, 9, 18, 0, 0, 0, time.UTC))) // 10 March in Viet Nam
+	ward := f.file(firstWard)
+	ward.RemoveOfficer("anh")
+	f.loadFile(string(source.FormatDistrict(ward)))
+
+	for _, f.Options.DryRun = range []bool{true, false} {
+		records, notes := f.mustLoad(districtSheet, staffSheet)
+		if want := "Vũ Anh left «Xã Tân An» on 10/03/2026"; records != 0 || !strings.Contains(notes, want) {
+			t.Errorf("%d records and the notes %q, want no records and %q", records, notes, want)
+		}
+	}
+}

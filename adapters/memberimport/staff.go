@@ -152,7 +152,7 @@ func (p *plan) keepStaff(m *member) {
 	listed := map[string]organisation.Person{}
 	for _, r := range m.staff {
 		if !m.hasPost(r) {
-			p.notes.add(r.place, "the row was not loaded, because «%v» already has staff; ask that district's administrator to make the change", m.file.Title)
+			p.noteSkipped(m, r)
 			continue
 		}
 		login := r.cell(loginColumn)
@@ -166,6 +166,29 @@ func (p *plan) keepStaff(m *member) {
 			m.file.SetPerson(login, person)
 		}
 	}
+}
+
+// noteSkipped tells the user that a staff row was not loaded. If the row lists a former officer, the note says so,
+// because the usual advice would lead an administrator to bring that officer back.
+func (p *plan) noteSkipped(m *member, r row) {
+	roster := p.existing[m.id]
+	login := r.cell(loginColumn)
+
+	// An import uses the login as the officer's ID, but a district file may have chosen another ID.
+	officer := login
+	for _, id := range slices.Sorted(maps.Keys(roster.People)) {
+		if strings.EqualFold(roster.People[id].Login, login) && !roster.Timeline.Latest().IsServing(officer) {
+			officer = id
+		}
+	}
+
+	left := roster.Timeline.LeftAt(officer)
+	if left.IsZero() {
+		p.notes.add(r.place, "the row was not loaded, because «%v» already has staff; ask that district's administrator to make the change", m.file.Title)
+		return
+	}
+	p.notes.add(r.place, "the row was not loaded, because %s left «%v» on %s; delete the row, or ask that district's administrator to add the officer if they have really returned",
+		cmp.Or(roster.People[officer].Name, login), m.file.Title, roster.Zone.FormatDate(roster.Zone.DateOf(left)))
 }
 
 // hasPost reports whether the officer from a staff row already works in the district, with exactly the roles that the

@@ -78,6 +78,20 @@ func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
 	return !slices.ContainsFunc(later, func(m moment) bool { return !m.view.IsServing(officer) })
 }
 
+// LeftAt returns when officer last left the staff. It returns the zero time if officer is serving, or never has.
+func (t *Timeline) LeftAt(officer string) (left time.Time) {
+	if t == nil {
+		return time.Time{}
+	}
+	for _, m := range slices.Backward(t.moments) {
+		if m.view.IsServing(officer) {
+			return left
+		}
+		left = m.at
+	}
+	return time.Time{}
+}
+
 // Latest returns the organisation after all recorded changes, regardless of their times. It never returns nil.
 func (t *Timeline) Latest() *View {
 	if t == nil || len(t.moments) == 0 {

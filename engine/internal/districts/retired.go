@@ -5,8 +5,11 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -63,6 +66,54 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 		}
 	}
 	return nil
+}
+
+// warnOfFormerOfficers adds a warning for each officer who has left, and whom file puts back on the staff. The file may
+// just be old, and with single sign-on the officer could then read personal data again. It is not an error, because
+// people do return.
+func (o *organisations) warnOfFormerOfficers(file *checkedFile) error {
+	var lineage []*configlog.State
+	for _, district := range append(o.allContinued(file.File), file.District) {
+		if state := o.configLog(district); state != nil {
+			lineage = append(lineage, state)
+		}
+	}
+
+	paths := map[string]string{} // where the file gives each officer a post
+	for _, unit := range file.Units {
+		if unit.Head != "" {
+			paths[unit.Head] = "units." + unit.ID + ".head"
+		}
+		for _, officer := range unit.Officers {
+			if len(officer.Roles) > 0 {
+				paths[officer.ID] = "units." + unit.ID + ".officers." + officer.ID
+			}
+		}
+	}
+
+	for _, id := range slices.Sorted(maps.Keys(paths)) {
+		left := leftAt(lineage, id)
+		if left.IsZero() {
+			continue
+		}
+		zone := lineage[0].Zone()
+		message := i18n.T("%v left on %s, and this change gives the former officer access to cases again; remove the officer unless they have really returned",
+			file.Mention(id), zone.FormatDate(zone.DateOf(left)))
+		file.warnings = append(file.warnings, file.Warning(paths[id], message))
+	}
+	return errmap.Wrap(o.err)
+}
+
+// leftAt returns when officer last left a district of lineage, or the zero time if officer still serves in one of them
+// or never has.
+func leftAt(lineage []*configlog.State, officer string) (left time.Time) {
+	for _, state := range lineage {
+		if state.Timeline.Latest().IsServing(officer) {
+			return time.Time{}
+		}
+		left = calendar.Later(left, state.Timeline.LeftAt(officer))
+	}
+	return left
 }
 
 // lastNames returns the most recent name and login that each of the given districts has stored for an officer ID. It
