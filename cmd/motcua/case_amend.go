@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,19 +14,33 @@ import (
 // The commands in this file change the information in a case, but never the case's state.
 
 func caseEraseCmd(app *app) *cobra.Command {
+	var entry int
 	flags := newCommandFlags(engine.Erase)
 	cmd := &cobra.Command{
-		Use:     "erase CASE FIELD --reason TEXT",
-		Short:   app.Tr(`Erase a personal value from a case: a field, "applicant", or "reason" for all reasons and notes`),
-		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Tr("\"At the applicant's request\""),
-		Args:    cobra.ExactArgs(2),
+		Use:   "erase CASE [FIELD] --reason TEXT",
+		Short: app.Tr("Erase a personal value or a misplaced note from a case"),
+		Long: app.Tr("Erase a personal value from a case. FIELD is a field, a document, \"applicant\", or \"reason\" for all\n" +
+			"reasons and notes.\n\nTo erase one note or reason, give its entry with --entry instead. motcua case show " +
+			"numbers the entries.\nThe entry stays in the case's history, and so do all other texts."),
+		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Tr("\"At the applicant's request\"") + `
+  motcua case erase 0001 --entry 3 --as minh --reason ` + app.Tr("\"A note on the wrong case\""),
+		Args: cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
-			flags.Input[engine.KeyField] = args[1]
+			hasField := len(args) > 1
+			switch {
+			case entry == 0 && hasField:
+				flags.Input[engine.KeyField] = args[1]
+			case entry != 0 && (!hasField || args[1] == engine.KeyReason):
+				flags.Input[engine.KeyField] = strconv.Itoa(entry)
+			default:
+				return cli.BadInput("say what to erase: give either FIELD, or --entry for one note or reason")
+			}
 			return flags.do(ctx, s, args)
 		}),
 	}
 
 	flags.addForCase(app, cmd)
+	app.Flags(cmd).Range(&entry, 1, cli.Unlimited, "--entry N", "Erase only the note or reason of entry N")
 	app.Flags(cmd).Add(flags.setter(engine.KeyReason), "--reason TEXT", "Give the reason; it is stored permanently, so do not name anyone")
 	return cmd
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -27,9 +28,9 @@ func (c *Case) Notice(e *journal.Entry) *string {
 // ErasureNotice returns the warning to show after a case's personal data has been erased. It says which other copies of
 // the data are erased too, and which remain, such as those in backups.
 //
-// A transferred or replaced case leaves copies in other cases. The argument lists the titles of the districts that hold
-// such copies.
-func (c *Case) ErasureNotice(districts []string) string {
+// A transferred or replaced case leaves copies in other cases. The titles of the districts that hold such copies are in
+// districts.
+func (c *Case) ErasureNotice(erasure *journal.Entry, districts []string) string {
 	var text string
 	if c.File.Parent.Case != "" {
 		text += c.tr("The parent case is not changed. ")
@@ -37,7 +38,7 @@ func (c *Case) ErasureNotice(districts []string) string {
 	if len(c.File.Children) > 0 {
 		text += c.tr("The data is also erased in this case's requests and child cases, unless they are in another database. ")
 	}
-	if c.File.Follows != "" {
+	if c.File.Follows != "" && !record.ErasesOneText(erasure) {
 		text += c.tr("The earlier case that is linked to this one has its own copy of the data; erase that copy too. ")
 	}
 	if len(districts) > 0 {

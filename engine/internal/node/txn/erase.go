@@ -160,6 +160,15 @@ func (cs *Cases) valuesToErase(
 	if err != nil {
 		return nil, err
 	}
+	if record.ErasesOneText(erasure) {
+		text := erasure.Documents[0].Commitment
+		copies := copiesOf(text, private)
+		if len(copies) == 0 {
+			return nil, nil
+		}
+		return []journal.Document{record.EntryText(copies[0].Seq, text)}, nil
+	}
+
 	caseJournal, err := cs.ReadJournal(ctx, key)
 	if err != nil {
 		return nil, err
@@ -203,11 +212,21 @@ func (cs *Cases) valuesToErase(
 // does not touch attachments or child cases.
 //
 // A field or document can have had several values over time, and its earlier values are deleted too. Later values are
-// kept, because officers may enter new values before an interrupted erasure is completed.
+// kept, because officers may enter new values before an interrupted erasure is completed. The erasure of a
+// [record.EntryText] deletes only that text.
 func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return err
+	}
+
+	if record.ErasesOneText(entry) {
+		for _, value := range copiesOf(entry.Documents[0].Commitment, private) {
+			if _, err := cs.store.Erase(ctx, key.District, key.Case, value.Seq, value.Seq, value.Name); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 
 	// On a repeated erasure no values are left. Return early, because the store treats an empty list of names as all
@@ -224,6 +243,13 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Ent
 
 	_, err = cs.store.Erase(ctx, key.District, key.Case, 1, lastSeq, names...)
 	return err
+}
+
+// copiesOf returns the values in private that have the given commitment.
+func copiesOf(commitment journal.Commitment, private []store.PrivateValue) []store.PrivateValue {
+	return slices.DeleteFunc(slices.Clone(private), func(value store.PrivateValue) bool {
+		return record.Commitment(value.Salt, value.Value) != commitment
+	})
 }
 
 // namesErasedBy finds which of a case's stored personal values an erasure covers. The given entry records the erasure,
