@@ -56,8 +56,10 @@ func TestSchedulerVisitsIdleDistrictAtMostOncePerNight(t *testing.T) {
 			}
 			runOnceAt(c, march(2, 17))
 
-			// A round that visits no district calls only Now, Districts, and Items for the scheduled district files.
-			isOfAVisit := func(call string) bool { return !slices.Contains([]string{"Now", "Districts", "Items"}, call) }
+			// A round that visits no district calls only Now, Districts, Items for the scheduled district files, and
+			// ListDefinitions for changed fees.
+			ofEveryRound := []string{"Now", "Districts", "Items", "ListDefinitions"}
+			isOfAVisit := func(call string) bool { return !slices.Contains(ofEveryRound, call) }
 			var visits []time.Time
 			var calls []string
 			for now := march(2, 17); now.Before(march(3, 7)); now = now.Add(quarterOfAnHour) {

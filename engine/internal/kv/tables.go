@@ -132,6 +132,9 @@ var (
 	Probe = declare("probe", Never, Nobody)
 	// Withdrawal is the index of withdrawn procedure versions that release 0.4.0 kept. Nothing reads it.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
+	// Publication holds the author and the time of each stored text of a procedure version. It refers to officers only
+	// by ID. As an exception, a backup of selected districts does copy the items of the versions that it includes.
+	Publication = declare("publication", ToAudit, Nobody)
 	// ReservedService has an item named NAME@PROVINCE for each external service that the operator has authorised for a
 	// province.
 	ReservedService = declare("reserved-service", ToBackup, Nobody)

@@ -142,3 +142,13 @@ func TestProcedureRolloutCannotBeConfirmedUntilEveryRoleIsMappedToUnit(t *testin
 	form.Set("bind.desk", "mot-cua")
 	p.expect(p.post(jurist, "/decision", form), http.StatusOK, "Đã ghi cho <b>2 địa phương", "Chưa có ai là “Một cửa”, cần cho 1 thủ tục")
 }
+
+func TestProcedurePageShowsWhoChangedTheFee(t *testing.T) {
+	p := newStandardProvince(t, 1)
+	for _, fee := range []string{"20.000 đồng", "900.000 đồng"} {
+		text := strings.Replace(permit, "\nroles:", "\nfee: "+fee+"\nroles:", 1)
+		_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})
+		p.check(err)
+	}
+	p.expect(p.get(jurist, "/procedures/permit"), http.StatusOK, "dòng lệnh", "từ «20.000 đồng» thành «900.000 đồng»")
+}

@@ -52,6 +52,8 @@ type cache struct {
 	byFileHash  map[[32]byte]Published      // the files that this process has published
 	listed      []Listed                    // the result of List for defs[:listedDefs]
 	listedDefs  int
+	stamps      map[string]Stamp // the result of Stamps for defs[:stampDefs]
+	stampDefs   int
 	fits        sync.Map // the results of CanOpen, by the two rules hashes
 }
 
@@ -428,6 +430,7 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, err error)
 type Listed struct {
 	source.Heading
 	RulesHash, TextsHash string
+	Changes              []Change // oldest first
 }
 
 // List summarises every stored procedure version, sorted by name and version number, without compiling any. Each
@@ -453,12 +456,19 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	for _, version := range list {
 		latest[version.RulesHash] = version
 	}
-	for _, def := range defs[listedDefs:] {
+	ids := ChangeIDs(defs)[listedDefs:]
+	for i, def := range defs[listedDefs:] {
 		heading := source.ReadHeading(def.Source)
 		// Use the stored name and number, because Find looks versions up by those.
 		heading.Name = def.Procedure
 		heading.Version = versionOf(def)
-		latest[def.RulesHash] = Listed{Heading: heading, RulesHash: def.RulesHash, TextsHash: def.TextsHash}
+		change := Change{ID: ids[i], TextsHash: def.TextsHash, Fee: heading.Fee}
+		latest[def.RulesHash] = Listed{
+			Heading:   heading,
+			RulesHash: def.RulesHash,
+			TextsHash: def.TextsHash,
+			Changes:   append(slices.Clip(latest[def.RulesHash].Changes), change),
+		}
 	}
 	list = slices.SortedFunc(maps.Values(latest), func(a, b Listed) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Version, b.Version))

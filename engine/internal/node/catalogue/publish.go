@@ -50,12 +50,10 @@ func (e *LockedError) Text() i18n.Text {
 // knownDiagnostics argument holds problems that the caller has already found. A *source.Error lists those first.
 func (m *Machines) Prepare(
 	ctx context.Context, files []source.File, local, shipped source.Lookup, knownDiagnostics ...source.Diagnostic,
-) (compiled []Published, put func(context.Context) error, err error) {
-	// Files that this process has already published need not be compiled or stored again. This shortcut returns no
-	// error, so skip it if the caller has diagnostics to report.
-	if known := m.alreadyPublished(files); known != nil && len(knownDiagnostics) == 0 {
-		putNothing := func(context.Context) error { return nil }
-		return known, putNothing, nil
+) (compiled []Published, put Put, err error) {
+	putNothing := func(context.Context, Publisher) error { return nil }
+	if len(files) == 0 {
+		return nil, putNothing, source.Diagnostics(knownDiagnostics).Err()
 	}
 
 	cache := m.cache.Load()
@@ -63,6 +61,15 @@ func (m *Machines) Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// Files that this process has already published need not be compiled again, unless their texts have been replaced
+	// since. This shortcut returns no error, so skip it if the caller has diagnostics to report.
+	known := m.alreadyPublished(files)
+	isReplaced := func(p Published) bool { return !p.isLatestIn(stored) }
+	if known != nil && len(knownDiagnostics) == 0 && !slices.ContainsFunc(known, isReplaced) {
+		return known, putNothing, nil
+	}
+
 	pub := &publication{
 		existing:    stored,
 		diagnostics: knownDiagnostics,
@@ -89,7 +96,7 @@ func (m *Machines) Prepare(
 	if err := pub.diagnostics.Err(); err != nil {
 		return nil, nil, err
 	}
-	put = func(ctx context.Context) error { return m.put(ctx, pub, cache) }
+	put = func(ctx context.Context, by Publisher) error { return m.put(ctx, pub, by, cache) }
 	return compiled, put, nil
 }
 
@@ -183,8 +190,8 @@ const maxKeptCompiled = 100
 //
 // Pass the cache that was current when Prepare began. Restoring the database replaces the cache, and results from
 // before a restore must not enter the new one.
-func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) error {
-	err := m.store.PutDefinitions(ctx, pub.pending)
+func (m *Machines) put(ctx context.Context, pub *publication, by Publisher, cache *cache) error {
+	all, err := m.storeChanges(ctx, pub, by)
 	if errors.Is(err, store.ErrConflict) {
 		// The store does not say which version conflicts, so find out.
 		all, listErr := m.definitions(ctx)
@@ -197,6 +204,9 @@ func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) erro
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	for fileHash, published := range pub.done {
+		if !published.isLatestIn(all) {
+			continue
+		}
 		cache.summaries[Version{Name: published.Name, Number: published.Version}] = source.Summarise(published.Machine)
 		if len(pub.done) > maxKeptCompiled {
 			delete(cache.byRulesHash, published.RulesHash) // the cached copy may have older wording
@@ -206,6 +216,29 @@ func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) erro
 		cache.byRulesHash[published.RulesHash] = published
 	}
 	return nil
+}
+
+// storeChanges stores and stamps those of pub's definitions that change the catalogue. It returns the definitions that
+// were stored before, followed by the new ones.
+func (m *Machines) storeChanges(ctx context.Context, pub *publication, by Publisher) ([]store.Definition, error) {
+	// Read the store again, so that a text which somebody else has published since Prepare keeps its author.
+	stored, err := m.definitions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	changes, err := m.changesOf(ctx, pub, stored, by)
+	if err != nil {
+		return nil, err
+	}
+	if len(changes) == 0 {
+		return stored, nil
+	}
+
+	all := slices.Concat(stored, changes)
+	if err := by.record(ctx, ChangeIDs(all)[len(stored):]); err != nil {
+		return nil, err
+	}
+	return all, m.store.PutDefinitions(ctx, changes)
 }
 
 // checkLocked enforces that the rules of a published procedure version never change. It takes the stored definitions
@@ -285,6 +318,9 @@ func (p *publication) startCompiling(files []source.File) {
 		p.workers.Go(func() { compiled() })
 	}
 }
+
+// isGiven reports whether text is one of the caller's files, and not just a child procedure that was looked up.
+func (p *publication) isGiven(text []byte) bool { return p.compiling[sha256.Sum256(text)] != nil }
 
 // parse parses the content of a procedure file. It caches the result, so a child procedure that several parents share
 // is parsed only once. It is safe for concurrent use.
