@@ -168,6 +168,11 @@ func (req *request) newOfferPage() (*offerPage, error) {
 	if err != nil {
 		return nil, err
 	}
+	for i := range offer.Documents {
+		if document := &offer.Documents[i]; !document.Required {
+			document.Title = web.TrimIfAny(document.Title)
+		}
+	}
 
 	page := &offerPage{layout: req.newLayout(offer.Title, district.Title), District: district, Offer: offer}
 	// Link to the application form if both the district and the procedure allow online applications. If a Vietnamese
