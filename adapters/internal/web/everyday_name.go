@@ -1,6 +1,9 @@
 package web
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // everydayNames pairs what people in Viet Nam call a procedure with a phrase of its official title. The pairs are here
 // and not in the procedures' files, so that they also serve imported procedures and versions that are already
@@ -39,14 +42,17 @@ var everydayNames = []struct{ everyday, official string }{
 	{"tàn tật", "khuyết tật"},
 }
 
-// officialName returns the official phrase for the everyday name among words, or "" if there is none.
-func officialName(words []string) string {
+// officialName returns the official phrase for the first everyday name among words, or "" if there is none. synonyms
+// holds the words that a procedure with that phrase also matches.
+func officialName(words []string) (official, synonyms string) {
+	synonyms = "lam" // the verb "to get", as in "làm sổ đỏ"
 	for _, name := range everydayNames {
 		if hasPhrase(words, name.everyday) {
-			return name.official
+			official = cmp.Or(official, name.official)
+			synonyms += " " + name.everyday
 		}
 	}
-	return ""
+	return official, synonyms
 }
 
 // hasPhrase reports whether words, which come from [foldedWords], include the words of phrase in a row.

@@ -35,6 +35,19 @@ func TestSearchFindsShippedProceduresByEverydayNames(t *testing.T) {
 			t.Errorf("%q finds %v, partial: %v; want %v", query, got, isPartial, want)
 		}
 	}
+
+	// The counter chooses a sole complete match by itself, so these must remain suggestions.
+	for query, want := range map[string]string{
+		"cấp lại sổ đỏ":         "first-land-certificate",
+		"sang tên xe máy":       "land-transfer",
+		"đổi tên hộ kinh doanh": "household-business",
+		"sao y bằng đại học":    "certified-copy",
+	} {
+		if got, isPartial := search(query); !slices.Contains(got, want) || !isPartial {
+			t.Errorf("%q finds %v, partial: %v; want %s as a partial match", query, got, isPartial, want)
+		}
+	}
+
 	for _, name := range everydayNames {
 		if got, isPartial := search(name.everyday); len(got) == 0 || isPartial {
 			t.Errorf("%q finds no shipped procedure", name.everyday)

@@ -21,14 +21,17 @@ type Searchable struct{ Title, Code, Sector string }
 //
 // An item matches if its title contains the query as a phrase, or if its fields contain all the query's words in any
 // order. If no item matches, Search returns the items that contain more than half of the words, and sets isPartial if
-// it finds any. A procedure also matches its everyday name, such as "sao y" for a certified copy.
+// it finds any.
+//
+// A procedure also matches its everyday name, such as "sao y" for a certified copy. The match is only partial if the
+// procedure lacks the query's other words, which may ask for something else.
 func Search[T any](items []T, query string, textsOf func(T) Searchable) (found []T, isPartial bool) {
 	words := foldedWords(query)
 	if len(words) == 0 {
 		return items, false
 	}
 	phrase := strings.Join(words, "")
-	official := officialName(words)
+	official, synonyms := officialName(words)
 	words = withoutFillers(words)
 
 	type match struct {
@@ -38,15 +41,16 @@ func Search[T any](items []T, query string, textsOf func(T) Searchable) (found [
 	var complete, partial []match
 	for _, item := range items {
 		texts := textsOf(item)
-		scored := match{item: item, score: texts.score(phrase, words), length: len(texts.Title)}
-		if official != "" && hasPhrase(foldedWords(texts.Title), official) {
-			scored.score = max(scored.score, len(words))
+		isNamed := official != "" && hasPhrase(foldedWords(texts.Title), official)
+		if isNamed {
+			texts.Sector += " " + synonyms
 		}
 
+		scored := match{item: item, score: texts.score(phrase, words), length: len(texts.Title)}
 		switch {
 		case scored.score >= len(words):
 			complete = append(complete, scored)
-		case 2*scored.score > len(words):
+		case isNamed, 2*scored.score > len(words):
 			partial = append(partial, scored)
 		}
 	}
