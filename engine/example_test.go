@@ -89,7 +89,7 @@ func Example() {
 	// Public administration service centre
 	// Compare copies with the original, count the fee, submit for signature
 	// for Nguyễn Văn A by 2026-11-16T02:45:00Z
-	// «Time limit for certification» ran out on 16/11/2026 17:00; an overrun of 71 h 15 min of working time is charged to Public administration service centre
+	// “Time limit for certification” ran out on 16/11/2026 17:00; an overrun of 71 h 15 min of working time is charged to Public administration service centre
 }
 
 // DoEach sends one command to several cases. If one case refuses it, the others are not affected. The ID makes the

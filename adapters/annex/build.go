@@ -77,7 +77,7 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 	// Without a header row the columns have no meanings, so even rows that are marked as steps cannot be read.
 	firstHeading := slices.IndexFunc(s.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
-		b.leaveOut(1, i18n.T("no table of steps was found; copy the steps into a table or, if they are in one already, open the import worksheet and mark the table's first row as «heading»"))
+		b.leaveOut(1, i18n.T("no table of steps was found; copy the steps into a table or, if they are in one already, open the import worksheet and mark the table's first row as “heading”"))
 		return
 	}
 	b.leaveOutStrayRows(s, firstHeading)
@@ -88,7 +88,7 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 			return
 		}
 		if err := b.add(t); err != nil {
-			b.leaveOut(t.line(), i18n.T("«%s»: %v", t.title.excerpt(), err))
+			b.leaveOut(t.line(), i18n.T("“%s”: %v", t.title.excerpt(), err))
 		}
 	}
 }
@@ -99,10 +99,10 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
 	if i := slices.IndexFunc(s.entries[:firstHeading], isHeadlessStep); i >= 0 {
-		b.leaveOut(s.entries[i].Line, i18n.T("these steps have no heading row above them; in the worksheet's column «kind», write «heading» for the row of headings, and empty the cells of the steps"))
+		b.leaveOut(s.entries[i].Line, i18n.T("these steps have no heading row above them; in the worksheet's column “kind”, write “heading” for the row of headings, and empty the cells of the steps"))
 	}
 	for _, title := range s.emptyTitles {
-		b.leaveOut(title.Line, i18n.T("«%s»: no steps or variants were found under this title", title.excerpt()))
+		b.leaveOut(title.Line, i18n.T("“%s”: no steps or variants were found under this title", title.excerpt()))
 	}
 	if len(s.tables) == 0 && len(s.emptyTitles) == 0 {
 		b.leaveOut(s.entries[firstHeading].Line, i18n.T("no step was found under this row of headings"))

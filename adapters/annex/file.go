@@ -101,7 +101,7 @@ func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) 
 		var visible []row
 		for _, r := range rowsOf(sheet) {
 			if sheet.Hidden[r.line] {
-				skipped = append(skipped, omission{r.line, i18n.T("the row is hidden: «%s»", shorten(r.text(), 80))})
+				skipped = append(skipped, omission{r.line, i18n.T("the row is hidden: “%s”", shorten(r.text(), 80))})
 				continue
 			}
 			visible = append(visible, r)

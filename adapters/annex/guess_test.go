@@ -167,7 +167,7 @@ func TestReadLimitParsesDurationsAndFlagsUnclearOnes(t *testing.T) {
 		{"Giờ hành chính", "", limit{}},
 	} {
 		if got := readLimit(c.cell, c.unit); got != c.want {
-			t.Errorf("«%s» is %+v, want %+v", c.cell, got, c.want)
+			t.Errorf("“%s” is %+v, want %+v", c.cell, got, c.want)
 		}
 	}
 }

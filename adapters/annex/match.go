@@ -97,7 +97,7 @@ func (t *table) shareWithVariants(tables []*table) {
 			other.splits = t.amends
 		case isSibling && codes.Code == "":
 			other.splits = t.amends
-			other.amendsQuestion = i18n.T("This seems to be a variant of «%s». Does it have the same documents and fee? If not, give it a code of its own.",
+			other.amendsQuestion = i18n.T("This seems to be a variant of “%s”. Does it have the same documents and fee? If not, give it a code of its own.",
 				shorten(t.amends.Title.VI, 120))
 		}
 	}
@@ -234,17 +234,17 @@ func (p pairing) propose(hasRival bool) {
 
 	switch {
 	case !p.hasSameLevel:
-		t.amendsQuestion = i18n.T("«%s» is already published for another level of government. Is the imported procedure a new one? If it amends the published procedure, import it again and choose that procedure's level.", title)
+		t.amendsQuestion = i18n.T("“%s” is already published for another level of government. Is the imported procedure a new one? If it amends the published procedure, import it again and choose that procedure's level.", title)
 	case hasRival:
-		t.amendsQuestion = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is the imported procedure a new one? If it amends a published procedure, give it exactly the same title.", title)
+		t.amendsQuestion = i18n.T("Several published procedures have this code or a similar title, such as “%s”. Is the imported procedure a new one? If it amends a published procedure, give it exactly the same title.", title)
 	case p.hasOtherCode:
-		t.amendsQuestion = i18n.T("«%s» is already published, with the code %s. Is the imported procedure a new one? If it amends the published procedure, give it the same code.", title, p.procedure.Code)
+		t.amendsQuestion = i18n.T("“%s” is already published, with the code %s. Is the imported procedure a new one? If it amends the published procedure, give it the same code.", title, p.procedure.Code)
 	case p.hasSameCode:
 		t.amends = p.procedure
-		t.amendsQuestion = i18n.T("This code belongs to the published procedure «%s», but the imported procedure has a different title. Does it replace the published procedure? If not, correct the code.", title)
+		t.amendsQuestion = i18n.T("This code belongs to the published procedure “%s”, but the imported procedure has a different title. Does it replace the published procedure? If not, correct the code.", title)
 	default:
 		t.amends = p.procedure
-		t.amendsQuestion = i18n.T("The imported procedure's title resembles «%s», but no code confirms the match. Does the imported procedure replace the published one? If not, give it a code or a title of its own.", title)
+		t.amendsQuestion = i18n.T("The imported procedure's title resembles “%s”, but no code confirms the match. Does the imported procedure replace the published one? If not, give it a code or a title of its own.", title)
 	}
 }
 

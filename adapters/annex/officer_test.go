@@ -259,11 +259,11 @@ func TestHeadingOverTwoTimeColumnsRaisesQuestionWhichApplies(t *testing.T) {
 	for name, c := range map[string]struct{ heading, question string }{
 		"the unit above": {
 			"Thời gian (giờ);\n;;;Theo quy định;Sau cắt giảm\n",
-			"Should the column «Thời gian (giờ) – Sau cắt giảm» be used instead of «Thời gian (giờ) – Theo quy định»?",
+			"Should the column “Thời gian (giờ) – Sau cắt giảm” be used instead of “Thời gian (giờ) – Theo quy định”?",
 		},
 		"the unit below": {
 			"Thời gian;\nBước;Công việc;Người làm;Cũ (giờ);Mới (giờ)\n",
-			"Should the column «Thời gian – Mới (giờ)» be used instead of «Thời gian – Cũ (giờ)»?",
+			"Should the column “Thời gian – Mới (giờ)” be used instead of “Thời gian – Cũ (giờ)”?",
 		},
 		"no subheadings": {"Thời gian (giờ);\n", "Should the second column be used instead of the first?"},
 	} {

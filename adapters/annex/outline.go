@@ -343,13 +343,13 @@ func (p *outline) checkFits() error {
 
 	for _, s := range p.states {
 		if s.waitsFor() == forDate && s.within == "" {
-			return i18n.NewError("the row «%s» describes a waiting period, but does not say how long it lasts; write the duration in the time column", s.row().excerpt())
+			return i18n.NewError("the row “%s” describes a waiting period, but does not say how long it lasts; write the duration in the time column", s.row().excerpt())
 		}
 		for _, alternative := range s.rows[1:] {
 			// A step and its alternatives form one state, which can have only one role. An alternative that names
 			// nobody shares the role of its step.
 			if !alternative.namesNobody() && p.roles[alternative] != s.role {
-				return i18n.NewError("the rows «%s» and «%s» are alternatives for one step but name different roles, and a table allows only one role per step; write this procedure as a YAML file with states and transitions", s.row().excerpt(), alternative.excerpt())
+				return i18n.NewError("the rows “%s” and “%s” are alternatives for one step but name different roles, and a table allows only one role per step; write this procedure as a YAML file with states and transitions", s.row().excerpt(), alternative.excerpt())
 			}
 		}
 	}

@@ -171,6 +171,6 @@ func (t *table) remarks() (texts []string) {
 }
 
 func (c *checker) askAboutQualifier(e *entry, text string) {
-	question := i18n.T("The time limit «%s» has extra wording that the imported procedure cannot keep. Does the limit apply without that wording?", shorten(text, 300))
+	question := i18n.T("The time limit “%s” has extra wording that the imported procedure cannot keep. Does the limit apply without that wording?", shorten(text, 300))
 	c.ask(QuestionTime, e, text, question)
 }

@@ -130,7 +130,7 @@ func columnQuestion(heading *entry) i18n.Text {
 		if title == "" { // the heading of the previous column may span both columns
 			return i18n.T("The table has a second column of time limits, without a heading. Do these limits apply to a particular class of communes?")
 		}
-		return i18n.T("The table has a second column of time limits, «%s». Do these limits apply to a particular class of communes?", title)
+		return i18n.T("The table has a second column of time limits, “%s”. Do these limits apply to a particular class of communes?", title)
 	}
 
 	// The default limits normally come from the first column whose heading mentions time. Ask if a later column was
@@ -142,17 +142,17 @@ func columnQuestion(heading *entry) i18n.Text {
 		if taken == "" {
 			return i18n.T("The table has two columns of time limits. Should the second column be used instead of the first?")
 		}
-		return i18n.T("The table has two columns of time limits. Should the column «%s» be used instead of «%s»?", taken, shorten(heading.cell(first), 120))
+		return i18n.T("The table has two columns of time limits. Should the column “%s” be used instead of “%s”?", taken, shorten(heading.cell(first), 120))
 	}
 	return i18n.Text{}
 }
 
 func (c *checker) checkTitle() {
 	if !c.hasTitle() {
-		c.askAlone(QuestionRow, c.title, i18n.T("No procedure title was found above the step «%s». Which row is the title?", c.title.excerpt()))
+		c.askAlone(QuestionRow, c.title, i18n.T("No procedure title was found above the step “%s”. Which row is the title?", c.title.excerpt()))
 	}
 	if rival := c.rivalTitle(); rival != nil {
-		text := i18n.T("Is the procedure's title «%s» or «%s»?", c.title.excerpt(), rival.excerpt())
+		text := i18n.T("Is the procedure's title “%s” or “%s”?", c.title.excerpt(), rival.excerpt())
 		c.askAlone(QuestionRow, c.title, text)
 	}
 	if !c.amendsQuestion.IsZero() {
@@ -208,7 +208,7 @@ func (c *checker) checkCutRows() {
 		// Skip the notes between steps, because checkNote asks about them.
 		mayBeRest := e.Kind == KindStep || (e.Kind == KindNote && i > last)
 		if mayBeRest && above != nil && above.isWork() && continuesStep(e, above) {
-			text := i18n.T("«%s» seems to continue the row above. Is it really a separate row?", e.excerpt())
+			text := i18n.T("“%s” seems to continue the row above. Is it really a separate row?", e.excerpt())
 			c.ask(QuestionRow, e, e.duty, text)
 		}
 		above = e
@@ -230,7 +230,7 @@ func (c *checker) checkRows() {
 	for i, e := range c.rows {
 		switch {
 		case e.Kind == KindAlternative && i < first:
-			c.ask(QuestionRow, e, e.duty, i18n.T("«%s» looks like an alternative way to do a step, but there is no step above it. Is it a step itself?", e.excerpt()))
+			c.ask(QuestionRow, e, e.duty, i18n.T("“%s” looks like an alternative way to do a step, but there is no step above it. Is it a step itself?", e.excerpt()))
 		case e.isWork():
 			c.checkActor(e)
 			c.checkStep(e)
@@ -249,9 +249,9 @@ func (c *checker) checkActor(step *entry) {
 	actor := c.actorOf(step)
 	switch {
 	case step.namesNobody() && step.Kind == KindStep: // an alternative inherits the actor of its step
-		c.ask(QuestionActor, step, step.duty, i18n.T("The step «%s» does not say who is responsible. Who does it?", step.excerpt()))
+		c.ask(QuestionActor, step, step.duty, i18n.T("The step “%s” does not say who is responsible. Who does it?", step.excerpt()))
 	case step.Owner == "" && actor != nil && (!actor.proposal.isKnown || c.isUnnamedOutsider(step)):
-		c.ask(QuestionActor, actor, actor.actor, i18n.T("Which office and which role does «%s» mean?", shorten(actor.actor, 120)))
+		c.ask(QuestionActor, actor, actor.actor, i18n.T("Which office and which role does “%s” mean?", shorten(actor.actor, 120)))
 
 		// If the user has replaced the proposed office or role, count that as an answer.
 		if marked := (role{at: actor.At, owner: actor.Owner}); marked != actor.proposal.role && marked.owner != "" {
@@ -272,7 +272,7 @@ func (c *checker) isUnnamedOutsider(step *entry) bool {
 // limits of the step.
 func (c *checker) checkStep(step *entry) {
 	if step.duty == "" && step.time() == "" {
-		c.ask(QuestionRow, step, step.actor, i18n.T("The row «%s» has neither a duty nor a time limit. Is it a step?", step.excerpt()))
+		c.ask(QuestionRow, step, step.actor, i18n.T("The row “%s” has neither a duty nor a time limit. Is it a step?", step.excerpt()))
 	}
 	c.checkTimes(step)
 }
@@ -284,7 +284,7 @@ func (c *checker) checkStep(step *entry) {
 func (c *checker) checkTimes(e *entry) {
 	for _, used := range c.balances {
 		if cell := e.times[used.class]; e.limits[used.class].isUnclear {
-			c.ask(QuestionTime, e, cell, i18n.T("«%s» cannot be read as a single time limit. Which limit applies?", shorten(cell, 120)))
+			c.ask(QuestionTime, e, cell, i18n.T("“%s” cannot be read as a single time limit. Which limit applies?", shorten(cell, 120)))
 		} else if e != c.totalRow {
 			c.checkQualifier(e, used.class)
 		}
@@ -298,7 +298,7 @@ func (c *checker) checkTimes(e *entry) {
 func (c *checker) checkNote(note, above *entry) {
 	continues := (above.Kind == KindWait || above.Kind == KindNote) && len(note.filled()) == 1 && !above.isPageFurniture()
 	if !continues && !note.isPageFurniture() {
-		c.ask(QuestionRow, note, note.duty, i18n.T("«%s» stands between two steps. Is it a step, a wait, or only a note?", note.excerpt()))
+		c.ask(QuestionRow, note, note.duty, i18n.T("“%s” stands between two steps. Is it a step, a wait, or only a note?", note.excerpt()))
 	}
 }
 
@@ -319,9 +319,9 @@ func (c *checker) checkWait(wait *entry, below []*entry) {
 
 	switch {
 	case wait.Owner == forDate && !wait.isPosting():
-		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("The row «%s» was read as a waiting period, which is usual only while a public notice is on display. Must the case really wait for this whole period, on top of the total time limit?", wait.excerpt()))
+		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("The row “%s” was read as a waiting period, which is usual only while a public notice is on display. Must the case really wait for this whole period, on top of the total time limit?", wait.excerpt()))
 	case wait.Owner == forApplicant && !endsAtDesk:
-		c.ask(QuestionWait, wait, forApplicant+wait.duty, i18n.T("«%s» was read as a wait for the applicant, but the next step is not at the one-stop desk. Does the case really wait for the applicant at this point?", wait.excerpt()))
+		c.ask(QuestionWait, wait, forApplicant+wait.duty, i18n.T("“%s” was read as a wait for the applicant, but the next step is not at the one-stop desk. Does the case really wait for the applicant at this point?", wait.excerpt()))
 	}
 }
 
@@ -351,7 +351,7 @@ func (c *checker) checkTotal() {
 		text = i18n.T("The steps add up to %s, but the total is %s. Which is right?", found.steps, found.stated)
 	}
 	if found.class != ordinary {
-		text = i18n.T("In the column «%s»: %v", shorten(c.classTitle(found.class), 120), text)
+		text = i18n.T("In the column “%s”: %v", shorten(c.classTitle(found.class), 120), text)
 	}
 	c.askAlone(QuestionSum, c.totalRow, text)
 }
@@ -366,7 +366,7 @@ func (c *checker) checkKindOfDay() {
 		isInColumn := c.totalRow.times[b.class] != ""
 		if isInColumn && b.stated.under(c.totalRow.heading.units[b.class]) != b.stated {
 			//i18n:keep vocabulary
-			text := i18n.T("The heading says working time, but the total says only «ngày». Does the total count days off too? If not, add «làm việc» to it.")
+			text := i18n.T("The heading says working time, but the total says only “ngày”. Does the total count days off too? If not, add “làm việc” to it.")
 			c.ask(QuestionSum, c.totalRow, text.EN, text)
 			return
 		}
@@ -386,10 +386,10 @@ func (c *checker) checkDecision() {
 
 	switch {
 	case marked != proposed || !isSure:
-		text := i18n.T("Is the final result signed in the step «%s»? No result can be issued before that step.", marked.excerpt())
+		text := i18n.T("Is the final result signed in the step “%s”? No result can be issued before that step.", marked.excerpt())
 		c.ask(QuestionDecides, marked, words, text)
 	case early != nil:
-		text := i18n.T("The step «%s» seems to hand over the result, but comes before the step «%s», which decides the case. Is this order right? If not, move the first step's row below the second's.", early.excerpt(), marked.excerpt())
+		text := i18n.T("The step “%s” seems to hand over the result, but comes before the step “%s”, which decides the case. Is this order right? If not, move the first step's row below the second's.", early.excerpt(), marked.excerpt())
 		c.ask(QuestionDecides, marked, words+" after "+i18n.Fold(early.duty), text)
 	}
 }
@@ -403,7 +403,7 @@ func (c *checker) checkEarlyResults() {
 		}
 		if s.owner == desk && s.issues() != "" {
 			step := s.row()
-			text := i18n.T("The desk issues «%s» in the step «%s», before anybody has signed. May that document be issued unsigned?", shorten(s.issues(), 80), step.excerpt())
+			text := i18n.T("The desk issues “%s” in the step “%s”, before anybody has signed. May that document be issued unsigned?", shorten(s.issues(), 80), step.excerpt())
 			c.ask(QuestionRow, step, step.duty+" issues "+s.issues(), text)
 		}
 	}

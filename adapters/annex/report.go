@@ -297,13 +297,13 @@ func (r *Report) Text(lang i18n.Lang) string {
 	}
 	for _, left := range r.LeftOut[:min(len(r.LeftOut), maxListed)] {
 		if left.Title != "" {
-			left.Why = "«" + left.Title + "»: " + left.Why
+			left.Why = "“" + left.Title + "”: " + left.Why
 		}
 		out.tr("line %d: left out: %s", left.Line, left.Why)
 	}
 	out.unlisted(len(r.LeftOut))
 	if len(r.IgnoredColumns) > 0 {
-		out.tr("%s «%s».", i18n.T("Columns that were not read:"), strings.Join(r.IgnoredColumns, "», «"))
+		out.tr("%s “%s”.", i18n.T("Columns that were not read:"), strings.Join(r.IgnoredColumns, "”, “"))
 	}
 
 	if len(r.Actors) > 0 {
@@ -359,7 +359,7 @@ func (out *reportPrinter) procedure(p *Procedure) {
 
 	switch {
 	case p.IsWithheld:
-		name := cmp.Or(p.Name, "«"+shorten(p.Title, 120)+"»")
+		name := cmp.Or(p.Name, "“"+shorten(p.Title, 120)+"”")
 		out.tr("line %d: the procedure %s is held back until you answer the questions about it", p.Line, name)
 		return // omit the details, because the user's answers may still change them
 	case p.IsUnchanged:
@@ -433,9 +433,9 @@ func (out *reportPrinter) summary(r *Report) {
 		out.tr("Line numbers refer to rows of the sheet. To correct a row, change it in the sheet and import the sheet again.")
 		return
 	case r.IsList:
-		out.tr("Answer the questions in %s: fill in any missing code, correct the column «Proposed limit», and put x in the column «checked» of each row that you have answered. Then import that file.", r.WorksheetFile)
+		out.tr("Answer the questions in %s: fill in any missing code, correct the column “Proposed limit”, and put x in the column “checked” of each row that you have answered. Then import that file.", r.WorksheetFile)
 	case r.Withheld() > 0:
-		out.tr("Answer the questions in %s: correct each row that has a question, or put x in its column «checked». Then import that file.", r.WorksheetFile)
+		out.tr("Answer the questions in %s: correct each row that has a question, or put x in its column “checked”. Then import that file.", r.WorksheetFile)
 	default:
 		out.tr("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
 	}

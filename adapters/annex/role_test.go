@@ -40,7 +40,7 @@ func TestActorTextIsParsedIntoOfficeAndRole(t *testing.T) {
 			got += "?"
 		}
 		if got != want {
-			t.Errorf("«%s» is %s, want %s", written, got, want)
+			t.Errorf("“%s” is %s, want %s", written, got, want)
 		}
 	}
 }

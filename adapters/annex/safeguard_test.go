@@ -120,7 +120,7 @@ func TestImportReportWarnsWhenWaitingStepIsDropped(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsSign, ";Niêm yết công khai 15 ngày;;\n"+goatsSign)))
 
-	const want = "! this import drops: the waiting step «Niêm yết công khai 15 ngày»"
+	const want = "! this import drops: the waiting step “Niêm yết công khai 15 ngày”"
 	if text := r.read(goats).Text(i18n.EN); !strings.Contains(text, want) {
 		t.Errorf("no %q in\n%s", want, text)
 	}
@@ -153,7 +153,7 @@ func TestOfficeNamedOnlyInAnotherTableGetsItsTitleFromThatTable(t *testing.T) {
 func TestWorksheetErrorForTwoDecisionStepsSuggestsMissingTitleOrWrongRowOrder(t *testing.T) {
 	deciding := []string{"", "", "step", "", "", "x"}
 	_, err := ParseWorksheet([][]string{markColumns, deciding, deciding})
-	for _, want := range []string{"add the procedure title if one is missing", "sorting on the column «line»"} {
+	for _, want := range []string{"add the procedure title if one is missing", "sorting on the column “line”"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in %v", want, err)
 		}

@@ -177,7 +177,7 @@ func (t *listTable) checkDistinctColumns() error {
 		column := columnOf(heading)
 		isEssential := slices.Contains([]int{codeColumn, titleColumn, limitColumn, feeColumn}, column)
 		if isEssential && t.columns[column] != position {
-			return i18n.NewError("the columns «%s» and «%s» are of the same kind; merge them, or delete the one that does not apply",
+			return i18n.NewError("the columns “%s” and “%s” are of the same kind; merge them, or delete the one that does not apply",
 				t.headings[t.columns[column]], heading)
 		}
 	}

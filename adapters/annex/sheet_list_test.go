@@ -61,7 +61,7 @@ func TestPublishedProcedureListIsNotParsedAsSteps(t *testing.T) {
 	report := checkSheet(t, []byte(list))
 	wantRows(t, report, "Cấp phép đào giếng, Gia hạn phép đào giếng, Cấp lại phép đào giếng")
 	wantParts(t, allTexts(report), "within: 10 ngày làm việc", "within: 05 ngày làm việc", "within: 03 ngày làm việc")
-	wantParts(t, []byte(report.Text(i18n.EN)), "Columns that were not read: «Địa điểm thực hiện», «Căn cứ pháp lý».")
+	wantParts(t, []byte(report.Text(i18n.EN)), "Columns that were not read: “Địa điểm thực hiện”, “Căn cứ pháp lý”.")
 }
 
 func TestProcedureListColumnsAreRecognisedByHeadingPrefix(t *testing.T) {
@@ -126,14 +126,14 @@ func TestProcedureListImportFiltersRowsByAdministrativeLevelColumn(t *testing.T)
 	withLevel := func(row, level string) string { return strings.Replace(row, "\n", ";"+level+"\n", 1) }
 	list := withLevel(printedHeading, "Cấp thực hiện") +
 		withLevel(digRow, "Cấp tỉnh") + withLevel(fillRow, "Xã") + withLevel(dredgeRow, "Cấp tỉnh, cấp xã")
-	wantRows(t, readList(t, list, Options{}), "Lấp giếng, Nạo vét giếng", "2: the row's level is «Cấp tỉnh»")
-	wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng, Nạo vét giếng", "3: the row's level is «Xã»")
+	wantRows(t, readList(t, list, Options{}), "Lấp giếng, Nạo vét giếng", "2: the row's level is “Cấp tỉnh”")
+	wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng, Nạo vét giếng", "3: the row's level is “Xã”")
 }
 
 func TestDittoCellInProcedureListTakesValueOfCellAbove(t *testing.T) {
 	ditto := strings.NewReplacer("Không", "Như trên", "Phòng Kinh tế", "-nt-")
 	report := readList(t, printedHeading+ditto.Replace(digRow)+fillRow+ditto.Replace(dredgeRow), Options{})
-	wantRows(t, report, "Lấp giếng, Nạo vét giếng", "2: a cell says «as above»")
+	wantRows(t, report, "Lấp giếng, Nạo vét giếng", "2: a cell says “as above”")
 	wantParts(t, report.Procedures[1].Text, "fee: 20.000 đồng", "officer@kinh_te")
 }
 
@@ -216,7 +216,7 @@ func TestProcedureListImportSkipsRepealedRowsAndKeepsOthers(t *testing.T) {
 func TestProcedureListWithTwoTitleColumnsIsRejectedWithExplanation(t *testing.T) {
 	const list = "Mã TTHC;Tên TTHC được thay thế;Tên TTHC thay thế;Thời hạn;Phí\n1.900004;Đào ao;Đào giếng;3 ngày;Không\n"
 	wantRows(t, readList(t, list, Options{Division: "Phòng Kinh tế"}), "",
-		"2: the columns «Tên TTHC được thay thế» and «Tên TTHC thay thế» are of the same kind")
+		"2: the columns “Tên TTHC được thay thế” and “Tên TTHC thay thế” are of the same kind")
 }
 
 func TestProcedureListWithColumnHeadingsSpanningTwoRowsIsImported(t *testing.T) {
@@ -231,7 +231,7 @@ func TestProcedureListWithColumnHeadingsSpanningTwoRowsIsImported(t *testing.T) 
 
 	const twoLimits = "Mã TTHC;Tên TTHC;Thời hạn;;Phí\n;;theo quy định;sau cắt giảm\n1.900004;Đào giếng;10 ngày;7 ngày;Không\n"
 	wantRows(t, readList(t, twoLimits, Options{Division: "Phòng Kinh tế"}), "",
-		"3: the columns «Thời hạn theo quy định» and «Thời hạn sau cắt giảm» are of the same kind")
+		"3: the columns “Thời hạn theo quy định” and “Thời hạn sau cắt giảm” are of the same kind")
 }
 
 func TestFileWithProcedureListFollowedByStepTableIsImportedFromStepTable(t *testing.T) {
@@ -269,7 +269,7 @@ func TestCaptionThatNamesBothLevelsCountsForBoth(t *testing.T) {
 func TestGeneralNameOfDivisionIsRefusedOnceAsDefaultAndIgnoredInCell(t *testing.T) {
 	list := printedHeading + strings.ReplaceAll(digRow+fillRow, "Phòng Kinh tế", "Phòng chuyên môn")
 	_, err := Read(t.Context(), []byte(list), Options{Division: "Phòng chuyên môn"})
-	if !strings.HasPrefix(fmt.Sprint(err), "«Phòng chuyên môn» is too general") {
+	if !strings.HasPrefix(fmt.Sprint(err), "“Phòng chuyên môn” is too general") {
 		t.Errorf("got %v, want an error about the general name", err)
 	}
 	wantRows(t, readList(t, list, Options{Division: "Văn phòng"}), "Đào giếng, Lấp giếng")

@@ -53,7 +53,7 @@ func (r *listedRow) limit() listedLimit {
 	found := listedLimit{printed: printed, question: question, answer: answer}
 	switch within := parseAnswer(answer); {
 	case within == "":
-		found.question = i18n.T("%v The answer «%s» is not one time limit with its unit; write it like «5 ngày làm việc» or «5 ngày làm việc, giờ chốt 15:00».", question, shorten(answer, 120))
+		found.question = i18n.T("%v The answer “%s” is not one time limit with its unit; write it like “5 ngày làm việc” or “5 ngày làm việc, giờ chốt 15:00”.", question, shorten(answer, 120))
 	case r.isChecked:
 		found.within = within
 	}
@@ -85,7 +85,7 @@ func proposeLimit(cell, unit string) (proposal string, question i18n.Text) {
 	excerpt := shorten(cell, 600)
 	found := earliestLimit(cell, unit)
 	if found.isZero() {
-		return "", i18n.T("«%s» states no time limit with its unit. Which limit applies? Write it like «5 ngày làm việc».", excerpt)
+		return "", i18n.T("“%s” states no time limit with its unit. Which limit applies? Write it like “5 ngày làm việc”.", excerpt)
 	}
 
 	likely, isUnitSure := likelyUnit(found, cell, unit)
@@ -93,9 +93,9 @@ func proposeLimit(cell, unit string) (proposal string, question i18n.Text) {
 	isAlone := found == cmp.Or(sameDayLimit(cell), oneAmount(cell, unit)) && unreadWords(rest, found) == ""
 	switch {
 	case !isAlone:
-		question = i18n.T("«%s» is not just one plain time limit. Which limit applies? Further limits and extensions are not imported.", excerpt)
+		question = i18n.T("“%s” is not just one plain time limit. Which limit applies? Further limits and extensions are not imported.", excerpt)
 	case !isUnitSure || bareNumber().MatchString(cell):
-		question = i18n.T("Does «%s» count only working time? If so, the limit must end in «làm việc»; otherwise it also counts nights and days off.", excerpt)
+		question = i18n.T("Does “%s” count only working time? If so, the limit must end in “làm việc”; otherwise it also counts nights and days off.", excerpt)
 	}
 	return proposal, question
 }
@@ -153,7 +153,7 @@ func (b *sheetBuilder) withhold(r *sheetRow) {
 	})
 
 	if !r.hasCode() {
-		text := i18n.T("What is the national code of «%s»? Write all its digits, like 1.000080.", shorten(r.title, 120))
+		text := i18n.T("What is the national code of “%s”? Write all its digits, like 1.000080.", shorten(r.title, 120))
 		b.ask(b.open, r, question{code: QuestionCode, words: strconv.Itoa(r.index), text: text, answer: r.Code})
 	}
 	b.askAboutLimit(r)

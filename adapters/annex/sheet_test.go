@@ -96,7 +96,7 @@ func TestInvalidCatalogueSheetRowIsSkippedAndReportedWithRowNumberAndReason(t *t
 		"1.900077;A;;;Phòng Kinh tế;1 ngày":            "row 2 describes",
 		"1.000001;;;;Phòng Kinh tế;1 ngày":             "title is missing",
 		"1.000001;A;;;;1 ngày":                         "does not name the division",
-		"1.000001;A;;;Phòng Tư pháp;1 ngày":            "no unit «Phòng Tư pháp»",
+		"1.000001;A;;;Phòng Tư pháp;1 ngày":            "no unit “Phòng Tư pháp”",
 		"1.000001;A;;;Phòng Kinh tế;":                  "limit is missing",
 		"1.000001;A;;;Phòng Kinh tế;1 ngày;70;000;Đơn": "more cells",
 	} {
@@ -125,7 +125,7 @@ func TestAnnexAndCatalogueSheetImportsPreserveEachOthersData(t *testing.T) {
 
 	third := r.publishRow(r.changed(goatsRow, "20.000 đồng", "", "Ảnh đàn dê", "Sổ tiêm"))
 	wantParts(t, third.Text, append(steps, "version: 3", "fee: 20.000 đồng", "don_xin_the?, so_tiem?]")...)
-	if strings.Join(third.Lost, "") != "the document «Ảnh đàn dê»" || !strings.Contains(third.Note, "9 Ngày làm việc") {
+	if strings.Join(third.Lost, "") != "the document “Ảnh đàn dê”" || !strings.Contains(third.Note, "9 Ngày làm việc") {
 		t.Errorf("the sheet loses %q and notes %q", third.Lost, third.Note)
 	}
 	r.wantNoChange(goats)
@@ -195,7 +195,7 @@ func TestOnlyDocumentsMarkedMandatoryInCatalogueRowAreRequiredByImportedProcedur
 	r.publish(r.read(goats))
 	moved := r.publishRow(r.changed(goatsRow, "Ảnh đàn dê", "Ảnh đàn dê (Bắt buộc)."))
 	wantParts(t, moved.Text, "don_xin_the?, anh_dan_de]")
-	if strings.Join(moved.Lost, "") != "the requirement to bring «Đơn xin thẻ»" {
+	if strings.Join(moved.Lost, "") != "the requirement to bring “Đơn xin thẻ”" {
 		t.Errorf("the row loses %q", moved.Lost)
 	}
 }

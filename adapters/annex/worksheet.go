@@ -179,7 +179,7 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = 0
 			decidingRow = 0
 		case decides && decidingRow != 0 && decidingRow != stepRow:
-			parser.refuse("decides", i18n.T("both this row and row %d are marked as the step that decides the case, but a procedure has only one such step; add the procedure title if one is missing between them, or restore the order by sorting on the column «line»", decidingRow))
+			parser.refuse("decides", i18n.T("both this row and row %d are marked as the step that decides the case, but a procedure has only one such step; add the procedure title if one is missing between them, or restore the order by sorting on the column “line”", decidingRow))
 		case decides:
 			decidingRow = stepRow
 		}
@@ -255,10 +255,10 @@ func (p *rowParser) row() Row {
 	isAdded := parsed.Kind == KindColumns || parsed.Kind == KindActor
 	isListed := p.isOfList && parsed.Kind == KindProcedure
 	if parsed.Kind != "" && !isAdded && !isListed && !slices.Contains(Kinds, parsed.Kind) {
-		p.refuse("kind", i18n.T("«%s» is not a kind of row; choose another, or leave the cell empty", p.excerpt("kind")))
+		p.refuse("kind", i18n.T("“%s” is not a kind of row; choose another, or leave the cell empty", p.excerpt("kind")))
 	}
 	if parsed.At != "" && !isName(parsed.At) {
-		p.refuse("at", i18n.T("«%s» is not a valid office name; write «commune», or a lower-case name without spaces or accents, such as van_phong_dang_ky", p.excerpt("at")))
+		p.refuse("at", i18n.T("“%s” is not a valid office name; write “commune”, or a lower-case name without spaces or accents, such as van_phong_dang_ky", p.excerpt("at")))
 	}
 	p.checkOwner(parsed.Kind, parsed.Owner)
 	if parsed.Kind == KindColumns {
@@ -279,7 +279,7 @@ func (p *rowParser) line() int {
 	}
 	line, err := strconv.ParseUint(p.mark("line"), 10, 31)
 	if err != nil {
-		p.refuse("line", i18n.T("«%s» is not the number of a line; leave the cell empty in a row that you add", p.excerpt("line")))
+		p.refuse("line", i18n.T("“%s” is not the number of a line; leave the cell empty in a row that you add", p.excerpt("line")))
 	}
 	return int(line)
 }
@@ -287,7 +287,7 @@ func (p *rowParser) line() int {
 func (p *rowParser) isTicked(column string) bool {
 	isTicked := strings.EqualFold(p.mark(column), tick)
 	if !isTicked && p.mark(column) != "" {
-		p.refuse(column, i18n.T("«%s» is not valid in this column; write x, or leave the cell empty", p.excerpt(column)))
+		p.refuse(column, i18n.T("“%s” is not valid in this column; write x, or leave the cell empty", p.excerpt(column)))
 	}
 	return isTicked
 }
@@ -304,9 +304,9 @@ func (p *rowParser) checkOwner(kind Kind, owner string) {
 	switch {
 	case owner == "":
 	case kind == KindWait && !isOfWait:
-		p.refuse("owner", i18n.T("a case can wait only for the applicant or for a date, not for «%s»", p.excerpt("owner")))
+		p.refuse("owner", i18n.T("a case can wait only for the applicant or for a date, not for “%s”", p.excerpt("owner")))
 	case !isRole(owner) && (needsRole || !isOfWait):
-		p.refuse("owner", i18n.T("«%s» is not a role; write one_stop, officer, head, signer or clerk, optionally followed by a division, as in officer@kinh_te", p.excerpt("owner")))
+		p.refuse("owner", i18n.T("“%s” is not a role; write one_stop, officer, head, signer or clerk, optionally followed by a division, as in officer@kinh_te", p.excerpt("owner")))
 	}
 }
 
@@ -320,12 +320,12 @@ func (p *rowParser) checkMeanings() {
 
 		switch {
 		case isTime && slices.Contains(p.cells[:i], meaning):
-			p.refuseAt(column, i18n.T("two columns of time limits are marked «%s»; mark this one with the class of districts that it applies to, such as time:mien_nui, or write «-» to ignore it", meaning))
+			p.refuseAt(column, i18n.T("two columns of time limits are marked “%s”; mark this one with the class of districts that it applies to, such as time:mien_nui, or write “-” to ignore it", meaning))
 		case slices.Contains(plain, meaning):
 		case !isTime:
-			p.refuseAt(column, i18n.T("«%s» is not a column type; write number, duty, actor, time, time:CLASS or -", shorten(meaning, 60)))
+			p.refuseAt(column, i18n.T("“%s” is not a column type; write number, duty, actor, time, time:CLASS or -", shorten(meaning, 60)))
 		case !isName(class):
-			p.refuseAt(column, i18n.T("«%s» is not a valid name for a class of districts; write a name such as mien_nui", shorten(class, 60)))
+			p.refuseAt(column, i18n.T("“%s” is not a valid name for a class of districts; write a name such as mien_nui", shorten(class, 60)))
 		}
 	}
 }

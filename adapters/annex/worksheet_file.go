@@ -239,7 +239,7 @@ func checkHeading(cells []string) error {
 		if i >= len(cells) || headingWords.english(cells[i]) != name {
 			cell := string(rune('A'+i)) + "1"
 			wanted := i18n.Text{VI: headingWords.vietnamese(name), EN: name}
-			return i18n.NewError("the heading in cell %s must be «%v»; restore the worksheet's original headings and the order of its first nine columns", cell, wanted)
+			return i18n.NewError("the heading in cell %s must be “%v”; restore the worksheet's original headings and the order of its first nine columns", cell, wanted)
 		}
 	}
 	return nil

@@ -226,7 +226,7 @@ func TestCorruptWorksheetIsRefused(t *testing.T) {
 	for name, c := range map[string]struct{ content, want string }{
 		"a deleted column": {
 			edited(func(book *excelize.File, sheet string) error { return book.RemoveCol(sheet, "D") }),
-			"cell D1 must be «at»",
+			"cell D1 must be “at”",
 		},
 		"an unknown kind after empty rows": {
 			edited(func(book *excelize.File, sheet string) error { return book.SetCellStr(sheet, "C15", "bướm") }),

@@ -40,7 +40,7 @@ func (c *call) createToken(
 	// A caller's own token always belongs to the caller's district. Reject the field, because ignoring it would mislead
 	// the caller.
 	if in.Body.District != "" {
-		return doc, c.invalid("body.district", "a district can be given only for a service token; add «service», or leave out «district»")
+		return doc, c.invalid("body.district", "a district can be given only for a service token; add “service”, or leave out “district”")
 	}
 	return client.NewToken(c.ctx(), "", "", lifetime) // the district and the officer default to the caller's
 }

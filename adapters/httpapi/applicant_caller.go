@@ -42,7 +42,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	// The id is empty if the request has no Acting-For header. The service can then only list districts and the
 	// procedures that they offer.
 	if id != "" && !isApplicant {
-		return actingForProblem(r, web.CodeDenied, "at this endpoint a service can act only for an applicant; write «applicant:» before the applicant's id")
+		return actingForProblem(r, web.CodeDenied, "at this endpoint a service can act only for an applicant; write “applicant:” before the applicant's id")
 	}
 	state.login = id
 	return nil

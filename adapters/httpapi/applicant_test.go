@@ -256,7 +256,7 @@ func TestFormRefusalListsEveryInvalidField(t *testing.T) {
 	if want := "fee_paid:not_accepted metres:invalid plan:invalid trader:missing"; bad != want {
 		t.Errorf("the bad fields are %q, want %q", bad, want)
 	}
-	if old := apply(`"values": {"metres": "3"}`).expect(http.StatusUnprocessableEntity); !strings.Contains(old.Body.String(), "«input»") {
+	if old := apply(`"values": {"metres": "3"}`).expect(http.StatusUnprocessableEntity); !strings.Contains(old.Body.String(), "“input”") {
 		t.Errorf("an old member gets %s", old.Body)
 	}
 	hoa.post(t, "/uploads", "<html><script>", "File-Name: scan.pdf", "Content-Type: application/pdf").expect(http.StatusUnprocessableEntity)

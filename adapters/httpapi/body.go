@@ -250,7 +250,7 @@ var validationMessages = []struct {
 	code    string
 	message i18n.Text
 }{
-	{regexp.MustCompile(`^expected required property (\S+) to be present$`), "missing", i18n.T("«$1» is missing")},
+	{regexp.MustCompile(`^expected required property (\S+) to be present$`), "missing", i18n.T("“$1” is missing")},
 	{regexp.MustCompile(`^required \w+ parameter is missing$`), "missing", i18n.T("a value is required")},
 	{regexp.MustCompile(`^request body is required$`), "missing", i18n.T("the request body is missing")},
 	{regexp.MustCompile(`^(?:unexpected property|unknown query parameter)$`), "unknown", i18n.T("unknown field or parameter")},
@@ -296,7 +296,7 @@ func (c *call) translateValidation(diag *huma.ErrorDetail) wire.InvalidInput {
 	member, isInBody := strings.CutPrefix(diag.Location, "body.")
 	example, isFormerMember := inputExamples[member]
 	if isInBody && isFormerMember && c.takesInput() {
-		detail := i18n.T("«%s» has been replaced by «input»; write it like %s", member, example)
+		detail := i18n.T("“%s” has been replaced by “input”; write it like %s", member, example)
 		return wire.InvalidInput{Place: diag.Location, Code: "unknown", Detail: detail.In(c.lang)}
 	}
 

@@ -38,7 +38,7 @@ var junk = []string{
 	mark, mark + " OR 1=1 --", "<script>" + mark + "</script>", "../../" + mark, mark + "\u202e",
 	"Đỗ Thị " + mark, norm.NFD.String("Đỗ Thị Ế " + mark),
 	mark + strings.Repeat("a", 70), "-1" + mark, mark + "\x00", "%s%n" + mark,
-	"{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "«" + mark + "»", "a»" + mark,
+	"{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "“" + mark + "”", "a”" + mark,
 }
 
 func pick[T any](r *rand.Rand, from []T) T { return from[r.IntN(len(from))] }

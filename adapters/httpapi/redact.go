@@ -70,8 +70,8 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 	return inputs[i], true
 }
 
-// quotedPattern matches text in «guillemets» or double quotes. Error messages always quote any input that they repeat.
-var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
+// quotedPattern matches text in curly or straight double quotes. Error messages always quote any input that they repeat.
+var quotedPattern = regexp.MustCompile(`“[^”]*”|"(?:[^"\\]|\\.)+"`)
 
 // redact removes the caller's input from an error message, by replacing each quoted value from the request with "…".
 // The input may be personal data, and the API guarantees that error responses are safe to log.
@@ -81,12 +81,12 @@ var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 // The second result is the location in the request of a value that the message quoted, such as "body.input.copies". It
 // is "" if no such value was found.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
-	// Replace values that contain "»" first, because quotedPattern would end their quotation too early.
+	// Replace values that contain "”" first, because quotedPattern would end their quotation too early.
 	for _, input := range c.inputs() {
-		if !strings.Contains(input.text, "»") {
+		if !strings.Contains(input.text, "”") {
 			continue
 		}
-		quoted := "«" + strings.TrimSpace(input.text) + "»"
+		quoted := "“" + strings.TrimSpace(input.text) + "”"
 		if strings.Contains(message, quoted) {
 			message = strings.ReplaceAll(message, quoted, "…")
 			place = cmp.Or(place, c.safePlace(input.place))
@@ -94,7 +94,7 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 	}
 
 	redacted = quotedPattern.ReplaceAllStringFunc(message, func(quoted string) string {
-		name := strings.Trim(quoted, "«»")
+		name := strings.Trim(quoted, "“”")
 		if unquoted, err := strconv.Unquote(quoted); err == nil { // the text is in double quotes, and may have escapes
 			name = unquoted
 		}
@@ -113,10 +113,10 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 	})
 
 	// Also search for each value directly, because quotedPattern misses nested quotations. In a translated message such
-	// as «no «SECRET»», it extracts "no «SECRET", which matches no input.
+	// as “no “SECRET””, it extracts "no “SECRET", which matches no input.
 	for _, input := range c.inputs() {
 		if text := strings.TrimSpace(input.text); text != "" && !isDeclared(machine, text) {
-			redacted = strings.ReplaceAll(redacted, "«"+text+"»", "…")
+			redacted = strings.ReplaceAll(redacted, "“"+text+"”", "…")
 			redacted = strings.ReplaceAll(redacted, strconv.Quote(text), "…")
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 func TestQueryValueInsideNestedQuotesIsRedactedFromErrorMessage(t *testing.T) {
 	c := &call{r: httptest.NewRequest("GET", "/?after=SECRET", nil), operation: &huma.Operation{}}
-	for _, message := range []string{`«kein «SECRET»»`, `"kein «SECRET»"`, `«kein "SECRET"»`} {
+	for _, message := range []string{`“kein “SECRET””`, `"kein “SECRET”"`, `“kein "SECRET"”`} {
 		if got, _ := c.redact(message, nil); strings.Contains(got, "SECRET") {
 			t.Errorf("%s became %s", message, got)
 		}
@@ -19,9 +19,9 @@ func TestQueryValueInsideNestedQuotesIsRedactedFromErrorMessage(t *testing.T) {
 }
 
 func TestFilterFieldNameContainingQuoteMarksIsFullyRedactedFromErrorMessage(t *testing.T) {
-	const field = "a» SECRET «b"
+	const field = "a” SECRET “b"
 	c := &call{r: httptest.NewRequest("GET", "/?value="+url.QueryEscape(field+"=1"), nil), operation: &huma.Operation{}}
-	if got, _ := c.redact("no field «"+field+"»", nil); got != "no field …" {
+	if got, _ := c.redact("no field “"+field+"”", nil); got != "no field …" {
 		t.Errorf("got %s", got)
 	}
 }

@@ -84,7 +84,7 @@ func readActingFor(r *http.Request) (id string, isApplicant bool, err error) {
 	id, isApplicant, ok := parseActingFor(values[0])
 	if !ok || len(values) > 1 {
 		return "", false, actingForProblem(r, web.CodeInvalid,
-			"must be an officer's id, or «applicant:» followed by an applicant's id")
+			"must be an officer's id, or “applicant:” followed by an applicant's id")
 	}
 	return id, isApplicant, nil
 }

@@ -65,7 +65,7 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 		return next, &errs.Error{
 			Kind:    errs.ErrDenied,
 			Message: i18n.T("this login is not linked to any current officer"),
-			Hint:    i18n.T("ask an administrator to add the account that you signed in with to the district file, as your «login»"),
+			Hint:    i18n.T("ask an administrator to add the account that you signed in with to the district file, as your “login”"),
 		}
 	}
 	if err != nil {

@@ -95,5 +95,5 @@ func TestAtMost100DiagnosticsAreReported(t *testing.T) {
 
 func TestDiagnosticQuotesOnlyStartOfLongCell(t *testing.T) {
 	sheet := "Code,Title\n9,A" + strings.Repeat(","+strings.Repeat("ễ", 600), 200) + "\n"
-	newFixture(t).expectRefusal([]string{sheet}, "a, row 2: «"+strings.Repeat("ễ", 200)+"…» is in a column without a heading")
+	newFixture(t).expectRefusal([]string{sheet}, "a, row 2: “"+strings.Repeat("ễ", 200)+"…” is in a column without a heading")
 }

@@ -164,7 +164,7 @@ func (l Loader) findProvince(ctx context.Context, existing signin.Officers) (*or
 	case len(found) > 1:
 		return nil, errs.New(errs.ErrInvalid, "there are several provinces; name one of these: %s", strings.Join(found, ", "))
 	case found == nil:
-		return nil, errs.New(errs.ErrInvalid, "the province was not found; check its id, or first load its file, which has the key «wards»")
+		return nil, errs.New(errs.ErrInvalid, "the province was not found; check its id, or first load its file, which has the key “wards”")
 	}
 	return l.export(ctx, found[0])
 }

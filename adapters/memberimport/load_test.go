@@ -233,7 +233,7 @@ func TestStaffSheetAcceptsRoleDisplayTitlesAndUnknownRoleErrorListsValidTitles(t
 	f.loadFile(strings.Replace(provinceFile, "signer: ubnd", "signer: ubnd, van_thu: ubnd", 1))
 	const districts, headings = "Code,Title\n4,Xã Tân An\n", "Code,Login,Name,Unit,Roles\n"
 	f.expectRefusal([]string{districts, headings + "4,yen,Yến,Ủy ban,Citizen reception"},
-		"b, row 2: the list of roles «Citizen reception» includes an unknown role; "+
+		"b, row 2: the list of roles “Citizen reception” includes an unknown role; "+
 			"use only roles that the district has bound to a unit, or these: One-stop desk, Responsible officer")
 
 	staff := headings + `4,yen,Yến,Ủy ban,"bộ phận một cửa; Lãnh đạo phòng, Signatory, signer, van_thu"`
@@ -290,26 +290,26 @@ func TestInvalidSheetsReportAllDiagnosticsAndLoadNothing(t *testing.T) {
 8,i,I,Ủy ban,head,,clerk
 8,k,K,Ủy ban,
 `},
-		"a, row 5: the code «4» is also in a, row 2",
-		"a, row 6: the cell «Title» is empty",
-		"a, row 7: no district has the code «99»",
-		"a, row 8: the district named in this cell has no unit «Nam»; write one of its units: Tân An; Tân Ân",
-		"a, row 9: «Tân An» names no unit",
+		"a, row 5: the code “4” is also in a, row 2",
+		"a, row 6: the cell “Title” is empty",
+		"a, row 7: no district has the code “99”",
+		"a, row 8: the district named in this cell has no unit “Nam”; write one of its units: Tân An; Tân Ân",
+		"a, row 9: “Tân An” names no unit",
 		"a, row 10: this department has no rows in the staff sheet",
-		"a, row 11: code «1-6»",
-		"a, row 12: the district's class «xa-xôi»",
-		"b, row 8: no district has the code «77»",
-		"b, row 9: the login «Yen» also appears in b, row 2",
-		"b, row 10: the login «lan» is in use",
-		"b, row 11: the login «cuc» is already listed for this unit, in b, row 5",
-		"b, row 12: the district named in this cell has no unit «Phòng Lạ»",
-		"b, row 13: the list of roles «singer» includes an unknown role",
+		"a, row 11: code “1-6”",
+		"a, row 12: the district's class “xa-xôi”",
+		"b, row 8: no district has the code “77”",
+		"b, row 9: the login “Yen” also appears in b, row 2",
+		"b, row 10: the login “lan” is in use",
+		"b, row 11: the login “cuc” is already listed for this unit, in b, row 5",
+		"b, row 12: the district named in this cell has no unit “Phòng Lạ”",
+		"b, row 13: the list of roles “singer” includes an unknown role",
 		`b, row 14: "g g" cannot be`,
 		"b, row 15: ",
-		"b, row 16: «clerk» is in a column without a heading",
-		"b, row 17: the cell «Roles» is empty",
+		"b, row 16: “clerk” is in a column without a heading",
+		"b, row 17: the cell “Roles” is empty",
 	)
-	f.expectRefusal([]string{districtSheet, "Code,Login,Name,Unit\n"}, "b, row 1: the column «Roles» is missing")
+	f.expectRefusal([]string{districtSheet, "Code,Login,Name,Unit\n"}, "b, row 1: the column “Roles” is missing")
 	f.expectDistricts("tinh")
 }
 
@@ -330,7 +330,7 @@ func TestReloadingOldWorkbookKeepsLaterStaffChanges(t *testing.T) {
 		t.Error("the ward without staff took none")
 	}
 
-	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: the district «Xã Mới» already exists")
+	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: the district “Xã Mới” already exists")
 }
 
 func TestReloadingOldWorkbookDoesNotRevertDistrictDetailsChangedSince(t *testing.T) {
@@ -438,7 +438,7 @@ func TestOldWorkbookNamesFormerOfficerAndDateOfLeaving(t *testing.T) {
 
 	for _, f.Options.DryRun = range []bool{true, false} {
 		records, notes := f.mustLoad(districtSheet, staffSheet)
-		if want := "Vũ Anh left «Xã Tân An» on 10/03/2026"; records != 0 || !strings.Contains(notes, want) {
+		if want := "Vũ Anh left “Xã Tân An” on 10/03/2026"; records != 0 || !strings.Contains(notes, want) {
 			t.Errorf("%d records and the notes %q, want no records and %q", records, notes, want)
 		}
 	}

@@ -72,6 +72,6 @@ func (p *plan) accepts(m *member, cell string, hasValue func(*organisation.View)
 // noteOutdated tells the user that a workbook cell was ignored because it is out of date. The district once had the
 // cell's value but has since changed it, and the import must not undo that change.
 func (p *plan) noteOutdated(m *member, cell string) {
-	p.notes.add(m.row.place, "the workbook's value «%s» was ignored, because the district «%v» has since replaced it with a newer one; to go back to the old value, edit that district directly",
+	p.notes.add(m.row.place, "the workbook's value “%s” was ignored, because the district “%v” has since replaced it with a newer one; to go back to the old value, edit that district directly",
 		cell, m.file.Title)
 }

@@ -129,7 +129,7 @@ func ownCode(timeline *organisation.Timeline) (code string) {
 func (p *plan) find(at place, code string) *member {
 	m := p.byCode[codeKey(code)]
 	if m == nil {
-		p.diagnostics.add(at, "no district has the code «%s»; correct it, or add the district to the sheet of districts", code)
+		p.diagnostics.add(at, "no district has the code “%s”; correct it, or add the district to the sheet of districts", code)
 	}
 	return m
 }
@@ -152,7 +152,7 @@ func (m *member) isListed() bool { return m.row.line != 0 }
 func (p *plan) addDistrict(r row) {
 	level, isLevel := levels[i18n.Fold(r.cell(levelColumn))]
 	if !isLevel {
-		p.diagnostics.add(r.place, "«%s» is not a level; write «province» for a department, or nothing for a ward", r.cell(levelColumn))
+		p.diagnostics.add(r.place, "“%s” is not a level; write “province” for a department, or nothing for a ward", r.cell(levelColumn))
 	}
 	isDepartment := level != wardLevel
 
@@ -163,11 +163,11 @@ func (p *plan) addDistrict(r row) {
 		m = p.newMember(r, isDepartment)
 		p.byCode[codeKey(code)] = m
 	case m.isListed():
-		p.diagnostics.add(r.place, "the code «%s» is also in %v; correct it, or delete one of the rows", code, m.row.text())
+		p.diagnostics.add(r.place, "the code “%s” is also in %v; correct it, or delete one of the rows", code, m.row.text())
 	case p.existing[m.id].Organisation.Membership() == nil:
-		p.notes.add(r.place, "the district «%v» already exists, but is not a member of the province; it will follow the province's standard only after it joins", p.existing[m.id].Title)
+		p.notes.add(r.place, "the district “%v” already exists, but is not a member of the province; it will follow the province's standard only after it joins", p.existing[m.id].Title)
 	case r.cell(levelColumn) != "" && m.isDepartment != isDepartment:
-		p.diagnostics.add(r.place, "this code belongs to the district «%v», which is at a different level of government than the row says; correct the row's code or level", p.existing[m.id].Title)
+		p.diagnostics.add(r.place, "this code belongs to the district “%v”, which is at a different level of government than the row says; correct the row's code or level", p.existing[m.id].Title)
 	}
 	p.list(m, r)
 }
@@ -203,7 +203,7 @@ func (p *plan) newMember(r row, isDepartment bool) *member {
 	m.file = &organisation.File{District: m.id, Code: code, Province: p.province.District}
 
 	if codeKey(code) == "" || suffix == "-" {
-		p.diagnostics.add(r.place, "«%s» is not a valid code; write the office's official code, such as 00004", r.cell(codeColumn))
+		p.diagnostics.add(r.place, "“%s” is not a valid code; write the office's official code, such as 00004", r.cell(codeColumn))
 	}
 	return m
 }
@@ -226,7 +226,7 @@ func (p *plan) leaveOutIfMerged(m *member) bool {
 	}
 	successor := p.existing[m.id].Organisation.ContinuedBy()
 	if successor != "" {
-		p.notes.add(m.row.place, "this district is now part of «%v», so its rows were left out", p.existing[successor].Title)
+		p.notes.add(m.row.place, "this district is now part of “%v”, so its rows were left out", p.existing[successor].Title)
 	}
 	return successor != ""
 }
@@ -248,9 +248,9 @@ func (p *plan) checkIsNew(m *member) {
 
 		switch {
 		case key != "" && key == codeKey(m.file.Code):
-			p.diagnostics.add(m.row.place, "the code «%s» belongs to a district outside this province; correct it", m.file.Code)
+			p.diagnostics.add(m.row.place, "the code “%s” belongs to a district outside this province; correct it", m.file.Code)
 		case id == m.id || isNamesake:
-			p.diagnostics.add(m.row.place, "the district «%v» already exists, but does not have this code; correct the code in the workbook or in that district", other.Title)
+			p.diagnostics.add(m.row.place, "the district “%v” already exists, but does not have this code; correct the code in the workbook or in that district", other.Title)
 		}
 	}
 
@@ -317,7 +317,7 @@ func (p *plan) addContact(m *member) {
 		return
 	}
 	if phoneWithoutZero.MatchString(phone) {
-		p.notes.add(m.row.place, "the telephone number «%s» may have lost its first 0; write it with spaces, and load the workbook again", phone)
+		p.notes.add(m.row.place, "the telephone number “%s” may have lost its first 0; write it with spaces, and load the workbook again", phone)
 	}
 
 	for _, id := range p.deskUnits(m) {
@@ -396,12 +396,12 @@ func (p *plan) roleColumns() map[i18n.Text]bool {
 func (p *plan) bind(m *member, role, cell string) {
 	at := m.row.place
 	if !roleName.MatchString(role) {
-		p.diagnostics.add(at, "the heading «%s» is not the name of a role; write it like land_office", role)
+		p.diagnostics.add(at, "the heading “%s” is not the name of a role; write it like land_office", role)
 		return
 	}
 	code, title, hasColon := strings.Cut(cell, ":")
 	if !hasColon {
-		p.diagnostics.add(at, "«%s» names no unit for «%s»; write the office's code, a colon and the unit's title", cell, role)
+		p.diagnostics.add(at, "“%s” names no unit for “%s”; write the office's code, a colon and the unit's title", cell, role)
 		return
 	}
 
@@ -450,7 +450,7 @@ func (p *plan) findUnit(at place, m *member, title string) string {
 	}
 
 	if titles != nil || !m.isNew { // if a new department has no units at all, that has already been reported
-		p.diagnostics.add(at, "the district named in this cell has no unit «%s»; write one of its units: %v", title, i18n.Join(titles, "; "))
+		p.diagnostics.add(at, "the district named in this cell has no unit “%s”; write one of its units: %v", title, i18n.Join(titles, "; "))
 	}
 	return ""
 }

@@ -118,7 +118,7 @@ func (b *book) readFile(name string, text []byte) error {
 		return err
 	}
 	if !hasHeadings(content) {
-		b.reject(place{sheet: name}, "no headings were found; a sheet of districts needs «%v», and a sheet of staff needs «%v»",
+		b.reject(place{sheet: name}, "no headings were found; a sheet of districts needs “%v”, and a sheet of staff needs “%v”",
 			i18n.Join(districtColumns, ", "), i18n.Join(staffColumns, ", "))
 	}
 
@@ -242,12 +242,12 @@ func requiredColumns(headings []i18n.Text) []i18n.Text {
 func (b *book) checkHeadings(at place, headings []i18n.Text) {
 	for _, column := range requiredColumns(headings) {
 		if !slices.Contains(headings, column) {
-			b.reject(at, "the column «%v» is missing; add it, or correct its heading", column)
+			b.reject(at, "the column “%v” is missing; add it, or correct its heading", column)
 		}
 	}
 	for i, column := range headings {
 		if !column.IsZero() && slices.Contains(headings[:i], column) {
-			b.reject(at, "two columns have the heading «%v»; keep one", column)
+			b.reject(at, "two columns have the heading “%v”; keep one", column)
 		}
 	}
 }
@@ -277,11 +277,11 @@ func (b *book) addRow(r row, isHidden bool) {
 		b.diagnostics.add(r.place, "the row is hidden or filtered out; unhide it, or delete it")
 	}
 	if extra := clean(strings.Join(cells[len(r.headings):], " ")); extra != "" {
-		b.diagnostics.add(r.place, "«%s» is in a column without a heading; move it to the right column, or delete it", extra)
+		b.diagnostics.add(r.place, "“%s” is in a column without a heading; move it to the right column, or delete it", extra)
 	}
 	for _, column := range requiredColumns(r.headings) {
 		if slices.Contains(r.headings, column) && r.cell(column) == "" {
-			b.diagnostics.add(r.place, "the cell «%v» is empty; fill it in, or delete the row", column)
+			b.diagnostics.add(r.place, "the cell “%v” is empty; fill it in, or delete the row", column)
 		}
 	}
 

@@ -42,11 +42,11 @@ func (p *plan) addAllStaff() {
 			switch first, isRepeated := firstRows[key]; {
 			case login == "": // addRow has already reported the empty cell
 			case isTaken[key]:
-				p.diagnostics.add(r.place, "the login «%s» is in use in another district; choose another", login)
+				p.diagnostics.add(r.place, "the login “%s” is in use in another district; choose another", login)
 			case !isRepeated:
 				firstRows[key] = r
 			case !isSamePerson(first, r):
-				p.diagnostics.add(r.place, "the login «%s» also appears in %v with a different district, name or e-mail address; give each person their own login", login, first.text())
+				p.diagnostics.add(r.place, "the login “%s” also appears in %v with a different district, name or e-mail address; give each person their own login", login, first.text())
 			}
 			p.addPost(m, r)
 		}
@@ -86,7 +86,7 @@ func (p *plan) addPost(m *member, r row) {
 
 	path := "units." + id + ".officers." + login
 	if earlier, isRepeated := m.posts[path]; isRepeated {
-		p.diagnostics.add(r.place, "the login «%s» is already listed for this unit, in %v; keep one row, and put all of the officer's roles in it", login, earlier.text())
+		p.diagnostics.add(r.place, "the login “%s” is already listed for this unit, in %v; keep one row, and put all of the officer's roles in it", login, earlier.text())
 		return
 	}
 	m.posts[path] = r
@@ -117,7 +117,7 @@ func (p *plan) checkRoles(m *member) {
 	byPlace := func(a, b row) int { return a.compare(b.place) }
 	for _, r := range slices.SortedFunc(maps.Values(m.posts), byPlace) {
 		if slices.ContainsFunc(r.roles(), isUnknown) {
-			p.diagnostics.add(r.place, "the list of roles «%s» includes an unknown role; use only roles that the district has bound to a unit, or these: %s",
+			p.diagnostics.add(r.place, "the list of roles “%s” includes an unknown role; use only roles that the district has bound to a unit, or these: %s",
 				r.cell(rolesColumn), i18n.Join(offeredRoles(p.province.Wards), ", "))
 		}
 	}
@@ -184,10 +184,10 @@ func (p *plan) noteSkipped(m *member, r row) {
 
 	left := roster.Timeline.LeftAt(officer)
 	if left.IsZero() {
-		p.notes.add(r.place, "the row was not loaded, because «%v» already has staff; ask that district's administrator to make the change", m.file.Title)
+		p.notes.add(r.place, "the row was not loaded, because “%v” already has staff; ask that district's administrator to make the change", m.file.Title)
 		return
 	}
-	p.notes.add(r.place, "the row was not loaded, because %s left «%v» on %s; delete the row, or ask that district's administrator to add the officer if they have really returned",
+	p.notes.add(r.place, "the row was not loaded, because %s left “%v” on %s; delete the row, or ask that district's administrator to add the officer if they have really returned",
 		cmp.Or(roster.People[officer].Name, login), m.file.Title, roster.Zone.FormatDate(roster.Zone.DateOf(left)))
 }
 

@@ -246,7 +246,7 @@ func (s *Store) addPasswordAlerts(ctx context.Context, alerts *alertList) error 
 			What:   "password",
 			Left:   expiry.Sub(alerts.now) - passwordNotice,
 			Cause:  i18n.T("The server's password for PostgreSQL is valid only until %s.", date),
-			Remedy: i18n.T("The operator should extend the password with «alter role … valid until»."),
+			Remedy: i18n.T("The operator should extend the password with “alter role … valid until”."),
 		})
 	}
 	return nil

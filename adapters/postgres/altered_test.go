@@ -281,7 +281,7 @@ func TestAuditDetectsOrphanRows(t *testing.T) {
 			order by ordinal_position`, table), ", ")
 		const insert = "insert into motcua.%[1]s (district_id, %[2]s) select %[3]s, %[2]s from motcua.%[1]s limit 1"
 		for _, district := range []string{"99", "-9223372036854775808"} {
-			a.finds(table, fmt.Sprintf(insert, table, columns, district), "«"+table+".district_id»")
+			a.finds(table, fmt.Sprintf(insert, table, columns, district), "“"+table+".district_id”")
 		}
 	}
 	zero := "'00000000-0000-0000-0000-000000000000'"

@@ -213,14 +213,14 @@ func (req *request) store(task *submission, field *view.FormField, part *multipa
 	switch {
 	case errors.As(content.err, new(*http.MaxBytesError)):
 		limit := procedure.Size(field.MaxBytes).String()
-		given.addProblem(field.Name, req.tr("The file «%s» is larger than %s.", part.FileName(), limit)+" "+
+		given.addProblem(field.Name, req.tr("The file “%s” is larger than %s.", part.FileName(), limit)+" "+
 			req.tr("Scan or photograph it at a lower quality, or send each page as a file of its own."))
 	case content.err != nil: // reading from the client failed, which is not a server error
-		given.addProblem(field.Name, req.tr("The file «%s» did not finish uploading.", part.FileName()))
+		given.addProblem(field.Name, req.tr("The file “%s” did not finish uploading.", part.FileName()))
 	case errors.Is(err, errs.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
-		given.addProblem(field.Name, req.tr("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
+		given.addProblem(field.Name, req.tr("The file “%s” is of a type that we cannot take. %s", part.FileName(), field.Limits))
 	case err != nil:
-		given.addProblem(field.Name, req.tr("The file «%s» was not added. %s", part.FileName(), req.explain(err)))
+		given.addProblem(field.Name, req.tr("The file “%s” was not added. %s", part.FileName(), req.explain(err)))
 	default:
 		return upload.ID + " " + upload.Name
 	}

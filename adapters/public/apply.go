@@ -46,7 +46,7 @@ func (req *request) apply() error {
 	if errors.Is(err, errs.ErrConflict) {
 		page := errorPage{
 			layout: req.newLayout(req.tr("You have already sent this application"), offered.District.Title),
-			Advice: req.tr("The application is listed in «My cases», with the answers that you sent the first time. To change your answers, ask the desk."),
+			Advice: req.tr("The application is listed in “My cases”, with the answers that you sent the first time. To change your answers, ask the desk."),
 		}
 		return req.render(web.Status(web.CodeConflict), "error.html", page)
 	}

@@ -122,7 +122,7 @@ func TestApplicantCanAddAndRemoveFilesOnFormAndOnlyRemainingOnesAreSubmitted(t *
 	minh := f.visit("")
 
 	form := minh.scan(receipt)
-	minh.press(form, "Xem lại").expect(http.StatusUnprocessableEntity, "Hãy thêm tệp cho «Bản vẽ»")
+	minh.press(form, "Xem lại").expect(http.StatusUnprocessableEntity, "Hãy thêm tệp cho “Bản vẽ”")
 	for _, name := range []string{"one", "two", "three"} {
 		form = minh.press(form, "Thêm ảnh trang khác", file{"file.drawing", name + ".pdf", pdf + name}).expect(http.StatusOK)
 	}
@@ -152,8 +152,8 @@ func TestRejectedFileKeepsRestOfFormInput(t *testing.T) {
 	hoa := newFixture(t).visit("hoa")
 	drawing := file{"file.drawing", "bản vẽ.pdf", pdf}
 	for content, why := range map[string]string{
-		"MZ a program":                   "Chưa thêm được tệp «đơn.pdf»",
-		pdf + strings.Repeat(" ", 1<<20): "Tệp «đơn.pdf» lớn hơn 1 MB",
+		"MZ a program":                   "Chưa thêm được tệp “đơn.pdf”",
+		pdf + strings.Repeat(" ", 1<<20): "Tệp “đơn.pdf” lớn hơn 1 MB",
 	} {
 		got := hoa.press(hoa.filledApplication(), "Xem lại", file{"file.request", "đơn.pdf", content}, drawing)
 		got.expect(http.StatusUnprocessableEntity, why, "Bỏ bản vẽ.pdf")

@@ -34,7 +34,7 @@ func TestSearchFindsWardsAndProceduresByNameTypedWithoutAccents(t *testing.T) {
 
 	home := anybody.open("/public").expect(http.StatusOK, "Phường An Hòa", "Xã Số 6").expectNone("Cấp giấy phép")
 	found := anybody.open("/public?q=hoa+AN").expect(http.StatusOK, "Phường An Hòa").expectNone("Xã Số")
-	anybody.open("/public?q=khong+co").expect(http.StatusOK, "Không tìm thấy «khong co»")
+	anybody.open("/public?q=khong+co").expect(http.StatusOK, "Không tìm thấy “khong co”")
 
 	anybody.click(home, "Xã Số 3").expect(http.StatusOK, "Cấp giấy phép")
 	district := anybody.click(found, "Phường An Hòa").url.Path

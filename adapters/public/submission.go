@@ -155,11 +155,11 @@ func (req *request) addProblems(given *answers, fields view.Form, err error) {
 func (req *request) askFor(field *view.FormField) string {
 	switch {
 	case field.IsDocument():
-		return req.tr("Add a file for «%s».", field.Title)
+		return req.tr("Add a file for “%s”.", field.Title)
 	case len(field.Choices) > 0:
-		return req.tr("Choose an answer for «%s».", field.Title)
+		return req.tr("Choose an answer for “%s”.", field.Title)
 	}
-	return req.tr("Fill in «%s».", field.Title)
+	return req.tr("Fill in “%s”.", field.Title)
 }
 
 func (req *request) renderSubmission(status int, name string, task *submission, given *answers) error {

@@ -32,7 +32,7 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 		p.Line("  %s", p.Tr("A role also counts as vacant if its only officer is on leave without a substitute, or would have to approve their own work."))
 	}
 	for _, class := range slices.Sorted(maps.Keys(coverage.Classes)) {
-		p.Line("%s: %s", p.Tr("Class «%s»", class), places(coverage.Classes[class]))
+		p.Line("%s: %s", p.Tr("Class “%s”", class), places(coverage.Classes[class]))
 	}
 	return p.String()
 }
@@ -66,7 +66,7 @@ func (p *Printer) vacancyLine(v admin.VacantRole) string {
 	// A role such as "head@kinh_te" means the head of the department kinh_te. Show both parts, because an administrator
 	// needs them to fill the vacancy, and the role's title does not give them.
 	if rank, body := procedure.SplitRole(v.Role); body != "" {
-		return p.Tr("No officer fills the role “%s” (the role «%s» in the unit that acts as «%s»). It is needed for %s, in: %s",
+		return p.Tr("No officer fills the role “%s” (the role “%s” in the unit that acts as “%s”). It is needed for %s, in: %s",
 			v.Title, rank, body, procedures, places)
 	}
 	return p.Tr("No officer fills the role “%s”, which is needed for %s: %s", v.Title, procedures, places)

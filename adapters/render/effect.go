@@ -141,7 +141,7 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	for _, role := range effect.Unbound {
 		if role.IsOffice {
 			lines = append(lines,
-				p.Tr("The outside office «%s» (role %s) is not bound to a unit, so it cannot answer requests in motcua. The desk will enter its answers by hand.", role.Title, role.Role))
+				p.Tr("The outside office “%s” (role %s) is not bound to a unit, so it cannot answer requests in motcua. The desk will enter its answers by hand.", role.Title, role.Role))
 		}
 	}
 	return append(lines, p.openCaseLines(effect)...)

@@ -397,7 +397,7 @@ func (d *pathDrawing) connectors(card mapCard) (all []connector) {
 			text = letter
 		}
 		all = append(all, connector{
-			text:      textIf(link.SendsBack, "« ") + text,
+			text:      textIf(link.SendsBack, "“ ") + text,
 			tooltip:   d.describeLink(link, d.linkCount(card.Step, link)) + " → " + number,
 			anchor:    pathAnchor(letter),
 			sendsBack: link.SendsBack,

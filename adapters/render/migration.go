@@ -17,7 +17,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 		p.Line("%s", p.Tr("The new version gives more time to %s. The original due dates do not change.", p.Cases(migration.Later)))
 	}
 	for _, waived := range migration.Waived {
-		p.Line("%s", p.Tr("The step «%s» is waived for %s. Each such case gets a finding that names the person who migrated it.", waived.Title, p.Cases(waived.Cases)))
+		p.Line("%s", p.Tr("The step “%s” is waived for %s. Each such case gets a finding that names the person who migrated it.", waived.Title, p.Cases(waived.Cases)))
 	}
 
 	for _, staying := range migration.Reasons {

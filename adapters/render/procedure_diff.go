@@ -166,7 +166,7 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	// A renamed part gets special wording. The usual sentence starts with the part's title, so it would show the new
 	// title twice.
 	if strings.HasSuffix(change.Path, ".title") && change.Was != "" && change.Is != "" {
-		return p.Tr("«%s» is now called «%s»", change.Was, change.Is)
+		return p.Tr("“%s” is now called “%s”", change.Was, change.Is)
 	}
 
 	was, is := change.removed, change.added

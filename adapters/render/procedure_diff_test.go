@@ -152,7 +152,7 @@ func TestProcedureTextAndDiffDescribeConsultationInWordsWithoutGeneratedIdentifi
 	before, _ := compile("permit", text)
 	after, _ := compile("permit", []byte(strings.Replace(string(text), "fire_police, within: 12 days, silence: agrees", "fire_police, within: 9 days", 1)))
 	told := render.Text(before, i18n.EN) + render.Text(render.NewProcedureDiff(before, after, i18n.EN), i18n.EN)
-	for _, want := range []string{"Asks for the opinion of «Fire police» within 12 days", "time to answer", "9 days", "if nobody answers"} {
+	for _, want := range []string{"Asks for the opinion of “Fire police” within 12 days", "time to answer", "9 days", "if nobody answers"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("%q is missing:\n%s", want, told)
 		}

@@ -72,7 +72,7 @@ func (w *procedurePhrases) stepOwner(role string) string {
 
 // event returns the title of the transition with the given event name, in quotation marks.
 func (w *procedurePhrases) event(name string) string {
-	return "«" + w.title(w.transitions, name) + "»"
+	return "“" + w.title(w.transitions, name) + "”"
 }
 
 // need returns the title of an input that a transition asks for; see [view.Transition.Needs]. A name that ends in "?"
@@ -137,7 +137,7 @@ func (w *procedurePhrases) target(b view.Branch) string {
 	case b.To == "":
 		return w.tr(" (stays in this step)") + back
 	case w.useTitles:
-		return " → «" + w.stateTitle(b.To) + "»" + back
+		return " → “" + w.stateTitle(b.To) + "”" + back
 	}
 	return " → " + b.To + back
 }

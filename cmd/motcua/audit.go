@@ -76,7 +76,7 @@ func auditReplayCmd(app *app) *cobra.Command {
 
 func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 	if _, _, isValid := r.period.Dates(); r.period != "" && !isValid {
-		return cli.BadInput("cannot read the period «%s»; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", r.period)
+		return cli.BadInput("cannot read the period “%s”; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", r.period)
 	}
 
 	if r.ref == "" {

@@ -100,7 +100,7 @@ func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile
 	refusal.Reason = i18n.T("%s; the case is with %s", refusal.Reason, who)
 	if assignee.Vacant && assignee.Role != organisation.AnyRole {
 		rank, _ := procedure.SplitRole(assignee.Role)
-		refusal.Reason = i18n.T("%s, where nobody with the required role «%s» is available", refusal.Reason, rank)
+		refusal.Reason = i18n.T("%s, where nobody with the required role “%s” is available", refusal.Reason, rank)
 	}
 }
 

@@ -78,7 +78,7 @@ func TestDistrictLoadCommandGivesSameResultForAnyOrderOfFiles(t *testing.T) {
 				"b.yaml": hallFile("b", "answers: [a]\n"+`roles: {auditor: ["c:hll"]}`),
 				"c.yaml": hallFile("c", "answers: [b]"),
 			},
-			want: []string{"exit 0", "«b» has no unit «hal»", "«c» has no unit «hll»"},
+			want: []string{"exit 0", "“b” has no unit “hal”", "“c” has no unit “hll”"},
 		},
 		"districts of a province that audit each other": {
 			files: map[string]string{
@@ -105,7 +105,7 @@ func TestDistrictLoadCommandGivesSameResultForAnyOrderOfFiles(t *testing.T) {
 		},
 		"a role of no procedure": {
 			files: map[string]string{"a.yaml": hallFile("a", "roles: {cook: hall}"), "c.yaml": letterDistrict},
-			want:  []string{"exit 2", "C03 there is no «cook»"},
+			want:  []string{"exit 2", "C03 there is no “cook”"},
 		},
 		"a faulty file": {
 			files: map[string]string{"a.yaml": hallFile("a", ""), "b.yaml": hallFile("b", "colour: red")},
@@ -113,7 +113,7 @@ func TestDistrictLoadCommandGivesSameResultForAnyOrderOfFiles(t *testing.T) {
 		},
 		"two files for one district": {
 			files: map[string]string{"a.yaml": hallFile("a", ""), "old.yaml": hallFile("a", "province: p")},
-			want:  []string{"exit 2", "a.yaml and old.yaml both describe the district «a»"},
+			want:  []string{"exit 2", "a.yaml and old.yaml both describe the district “a”"},
 		},
 	}
 

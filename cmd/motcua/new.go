@@ -227,7 +227,7 @@ func starterName(arg string) (string, error) {
 	name := strings.TrimSuffix(arg, ".yaml")
 	// The name is also used inside the file, where a procedure's name is limited to 64 characters.
 	if !validName.MatchString(name) || len(name) > 64 {
-		return "", cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
+		return "", cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as “certified-copy”", name)
 	}
 	return name, nil
 }

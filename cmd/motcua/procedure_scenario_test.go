@@ -79,10 +79,10 @@ func TestProcedureTestReadsScenariosAndNeverUpdatesMistakes(t *testing.T) {
 
 		"empty":             {"# later\ncalendar england\n", 2, "tests nothing"},
 		"back in time":      {opened + "01/03/2026 09:00 show", 2, "scenario.txt:3: time cannot go back"},
-		"month first":       {opened + "03/31/2026 09:00 show", 2, "scenario.txt:3: «03/31/2026 09:00» is not a date"},
+		"month first":       {opened + "03/31/2026 09:00 show", 2, "scenario.txt:3: “03/31/2026 09:00” is not a date"},
 		"no date":           {opened + "clerk validate", 2, "scenario.txt:3: cannot read"},
 		"no actor":          {later + "validate", 2, "scenario.txt:3: after the time, write who acts"},
-		"no quotes":         {later + "clerk open permit site=1 High St", 2, "scenario.txt:3: unexpected word «High»"},
+		"no quotes":         {later + "clerk open permit site=1 High St", 2, "scenario.txt:3: unexpected word “High”"},
 		"unknown procedure": {later + "clerk open permits", 2, "scenario.txt:3: no file"},
 		"unknown case":      {opened + "show @other", 2, "scenario.txt:3: no case is called @other"},
 		"unknown calendar":  {strings.Replace(opened, "england", "mars", 1), 2, "scenario.txt:1: no calendar"},

@@ -114,7 +114,7 @@ func TestProcedureShowPrintsStatesTimersAndTransitions(t *testing.T) {
 	for _, want := range []string{
 		"Certification of copies from the original\n", "certified-copy, version 2, code 2.000815", "UNVERIFIED: ",
 		"legal  Time limit for certification: same day, cut-off 15:00\n", "Assignee: Certifying signatory", "Waits for: the applicant",
-		"- sign  Sign → stamp (by: the assignee; not by the person who did: «Submit for signature»)",
+		"- sign  Sign → stamp (by: the assignee; not by the person who did: “Submit for signature”)",
 		"- uncollected  Never collected → lapsed (automatically on expiry)",
 		"done  Done [final: done]",
 	} {

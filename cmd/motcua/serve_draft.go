@@ -72,7 +72,7 @@ func readDraft(file, calendarName string) (*draft, error) {
 	}
 	machine := parsed.machine
 	if slices.Equal(machine.Open.By, []string{procedure.ByParent}) {
-		return nil, cli.BadInput("«%s» cannot run alone, because only a parent case can open it; run the procedure that lists it under opens", machine.Name)
+		return nil, cli.BadInput("“%s” cannot run alone, because only a parent case can open it; run the procedure that lists it under opens", machine.Name)
 	}
 
 	folder := filepath.Dir(file)
@@ -135,7 +135,7 @@ func (s *serve) openDraft(
 
 // describeDraft says which calendar the demo uses, and which steps of the procedure or its children need a program.
 func (s *serve) describeDraft(ctx context.Context, operator *engine.Client) error {
-	fmt.Fprintln(s.Err, s.Tr("Trying «%s» with the calendar %s. Nothing is saved; press Ctrl-C to stop.",
+	fmt.Fprintln(s.Err, s.Tr("Trying “%s” with the calendar %s. Nothing is saved; press Ctrl-C to stop.",
 		s.draft.machine.Title, s.draft.calendar.Name()))
 
 	catalogue, err := operator.Procedures(ctx)

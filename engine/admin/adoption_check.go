@@ -189,7 +189,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 
 		differs := len(records) > 0 && records[0].Kind == configlog.CalendarKind
 		if differs && !x.bringsCalendarTo(district) && !district.IsBehind(std.StandardOwner, std.Now) {
-			x.refuse("a different calendar is already in force as edition «%s»; set a new value for the key «edition» in the changed calendar", after.Edition)
+			x.refuse("a different calendar is already in force as edition “%s”; set a new value for the key “edition” in the changed calendar", after.Edition)
 		}
 	}
 	return nil

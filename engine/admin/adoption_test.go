@@ -151,7 +151,7 @@ func TestDistrictFileCannotAdoptVersionWithoutItsChildProcedure(t *testing.T) {
 	p.publish(decided("whole", 1, "2/QĐ",
 		"duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part}},",
 		"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:"))
-	p.refuseList(commune("a"), "[letter, whole]", "«part», which would not be in force")
+	p.refuseList(commune("a"), "[letter, whole]", "“part”, which would not be in force")
 
 	p.Load(edited(commune("a"), "[letter]", "[letter, part]"))
 	planned := edited(commune("a"), "[letter]", "[letter, part, whole]", "chi:", "cam:")
@@ -179,7 +179,7 @@ func TestAdoptedProcedureVersionAppliesOnlyToNewCasesAndStaysAfterDistrictFileRe
 			t.Errorf("%d records, %v", l.Records, l.Warnings)
 		}
 	}
-	p.refuseList(commune("a"), "{letter: {version: 1}}", "version 2 of «letter» was adopted by hand")
+	p.refuseList(commune("a"), "{letter: {version: 1}}", "version 2 of “letter” was adopted by hand")
 	p.expect("a2 b2 c2")
 	p.CheckAudit()
 }
@@ -237,7 +237,7 @@ func TestProceduresIssuedByOneLegalDecisionAreAdoptedAndWithdrawnTogether(t *tes
 	const first = "1/QĐ ngày 02/03/2026"
 	files := []source.File{decided("x", 1, first), decided("yy", 1, first), decided("z", 1, first, "legal:", "level: province\nlegal:")}
 	_, err := adopt(admin.Adoption{Files: append(files, decided("w", 1, "9/QĐ", "boss", "chair"))}, ",")
-	wantText(t, fmt.Sprint(err), "nothing was recorded", "«chair»")
+	wantText(t, fmt.Sprint(err), "nothing was recorded", "“chair”")
 
 	p.publish(files...)
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "1/qd", On: dayAfter(2)}, ",")))
@@ -320,9 +320,9 @@ func TestAdoptRejectsTwoProceduresWithSameCodeAndGovernmentLevelUnlessMarkedAsVa
 	adopt := func(isVariant bool, files ...source.File) error {
 		return ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: files, IsVariant: isVariant, Districts: []string{"a"}}))
 	}
-	wantText(t, fmt.Sprint(adopt(false, coded("x", "commune"), coded("yy", "commune"))), "«yy» has the same code (1.000001) as «x»")
+	wantText(t, fmt.Sprint(adopt(false, coded("x", "commune"), coded("yy", "commune"))), "“yy” has the same code (1.000001) as “x”")
 	Must(t, adopt(false, coded("x", "commune")))
-	wantText(t, fmt.Sprint(adopt(false, coded("yy", "commune"))), "«yy» has the same code (1.000001) as «x»")
+	wantText(t, fmt.Sprint(adopt(false, coded("yy", "commune"))), "“yy” has the same code (1.000001) as “x”")
 	Must(t, adopt(false, coded("z", "province")))
 	Must(t, adopt(true, coded("yy", "commune")))
 }
@@ -343,12 +343,12 @@ func TestAdoptRejectsChangeLeavingParentProcedureWithoutCompatibleChildProcedure
 	}
 	Must(t, adopt(decided("whole", 1, "2/QĐ")))
 	p.publish(part(1, "old"))
-	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens child cases of «part», which would not be in force")
+	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of “whole” opens child cases of “part”, which would not be in force")
 	Must(t, adopt(part(1, "old")))
 	Must(t, adopt(whole(2, "old")))
-	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open a child case under version 2 of «part»")
+	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of “whole” cannot open a child case under version 2 of “part”")
 	p.publish(part(2, "new"))
-	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of «whole» cannot open a child case under version 1 of «part»")
+	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of “whole” cannot open a child case under version 1 of “part”")
 	Must(t, adopt(whole(3, "new"), part(2, "new")))
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "part", Withdraw: true, On: dayAfter(3)})
 	wantText(t, fmt.Sprint(err), "would not be in force")
@@ -393,7 +393,7 @@ func TestAdoptNeverActivatesProcedureVersionBeforeItsEffectiveDate(t *testing.T)
 	refuse := func(file string, o admin.LoadOptions) {
 		t.Helper()
 		_, err := p.TryLoad(file, o)
-		wantText(t, fmt.Sprint(err), "needs the role «chair», but this file binds that role to no unit")
+		wantText(t, fmt.Sprint(err), "needs the role “chair”, but this file binds that role to no unit")
 	}
 	for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
 		refuse(commune("a"), o)
@@ -419,7 +419,7 @@ func TestWithdrawingProcedureVersionRestoresPreviousVersionForNewCases(t *testin
 	p.expect("a1 b1 c1")
 
 	p.adopt(admin.Adoption{Withdraw: true, Districts: []string{"b"}})
-	wantText(t, strings.Join(p.Load(commune("b")).Warnings, ""), "«letter» was withdrawn")
+	wantText(t, strings.Join(p.Load(commune("b")).Warnings, ""), "“letter” was withdrawn")
 	p.expect("a1 c1")
 	p.CheckAudit()
 }
@@ -495,7 +495,7 @@ func TestAdoptRejectsCalendarThatAltersExistingEditionOrCoversFewerDates(t *test
 		return admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Calendar: cal})
 	}
 	_, err := adopt("1")
-	wantText(t, fmt.Sprint(err), "a different calendar is already in force as edition «1»")
+	wantText(t, fmt.Sprint(err), "a different calendar is already in force as edition “1”")
 
 	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
 	_, err = adopt("0") // it sorts before the edition that ships
@@ -739,7 +739,7 @@ func TestWardCannotRemoveProvinceAsAdministrator(t *testing.T) {
 func TestAdoptPreviewValidatesDraftProcedureWithoutPublishingIt(t *testing.T) {
 	p := virtualProvince(t)
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "chair")}, DryRun: true})
-	wantText(t, fmt.Sprint(err), "«chair»")
+	wantText(t, fmt.Sprint(err), "“chair”")
 	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, errs.ErrNotFound) {
 		t.Error(err)
 	}

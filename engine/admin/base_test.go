@@ -200,7 +200,7 @@ func TestLoadWarnsWhenDistrictFileConflictsWithAlreadyScheduledFile(t *testing.T
 		planned, later edit
 		want           string
 	}{
-		{withPhone("113"), withPhone("115"), "both alter the unit «desk»"},
+		{withPhone("113"), withPhone("115"), "both alter the unit “desk”"},
 		{under("desk", "office"), under("office", "desk"), "can no longer be applied"},
 		{withPhone("113"), closing(4), ""},
 	} {
@@ -256,7 +256,7 @@ func TestEditConflictingWithScheduledDistrictFileGetsWarningAndIsNotedInDistrict
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
 	history, err := admin.For(c.Operator().InDistrict("ward").InLanguage(i18n.EN)).DistrictHistory(t.Context())
 	Must(t, err)
-	if got := history.Changes[len(history.Changes)-2].Message; got != "the district file that this person scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
+	if got := history.Changes[len(history.Changes)-2].Message; got != "the district file that this person scheduled for 10/03/2026 did not overwrite other changes to the unit “desk”" {
 		t.Errorf("the record before the end of the plan: %s", got)
 	}
 }

@@ -210,7 +210,7 @@ func TestFutureDatedJournalEntriesFailAuditAndMakeConfirmClockAdviseRestore(t *t
 		}
 		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || audit.OK ||
 			!strings.Contains(audit.FirstDiscrepancy.English, "in the future") {
-			t.Errorf("audit.Replay = %+v, %v; want a discrepancy that says «in the future»", audit, err)
+			t.Errorf("audit.Replay = %+v, %v; want a discrepancy that says “in the future”", audit, err)
 		}
 	})
 }

@@ -152,7 +152,7 @@ func TestScheduledDistrictFileIsDiscardedWhenItsAuthorLosesAdministratorRole(t *
 	Must(t, err)
 	l, err := c.TryLoad(Replaced(host, "ich: [administrator], ", ""), admin.LoadOptions{By: "linh"})
 	Must(t, err)
-	if len(l.Planned) > 0 || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "«ich»") {
+	if len(l.Planned) > 0 || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "“ich”") {
 		t.Errorf("planned %v, warnings %v", l.Planned, l.Warnings)
 	}
 

@@ -156,7 +156,7 @@ func TestUnknownUnitWarningListsUnitsOfOtherDistrictOnlyIfThatDistrictAcceptsOur
 	c := newNeighbours(t)
 	asking := Replaced(Ward, "police:hq", "hill:typo")
 	auditedByTypo := Replaced(shore, "roles: {}", `roles: {auditor: ["hill:typo"]}`)
-	for file, want := range map[string]string{asking: "does not accept cases from this district", auditedByTypo: "has no unit «typo»"} {
+	for file, want := range map[string]string{asking: "does not accept cases from this district", auditedByTypo: "has no unit “typo”"} {
 		if got := strings.Join(c.Load(file).Warnings, "\n"); !strings.Contains(got, want) || strings.Contains(got, "watch") {
 			t.Errorf("without consent: %s", got)
 		}

@@ -282,7 +282,7 @@ func TestDistrictHistoryNamesProceduresByTitle(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 2})
 	p.adopt(admin.Adoption{Version: 2, Withdraw: true})
 
-	wants := map[string]string{"province": "Letter, version 2", "a": "version 2 of «Letter» is withdrawn"}
+	wants := map[string]string{"province": "Letter, version 2", "a": "version 2 of “Letter” is withdrawn"}
 	for district, want := range wants {
 		history, err := admin.For(p.InDistrict(district)).DistrictHistory(t.Context())
 		Must(t, err)

@@ -94,7 +94,7 @@ func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjus
 	after := effect.After.Timeline.Latest()
 	if after.Membership() == nil {
 		return errs.New(errs.ErrInvalid, "%v does not belong to a province that has a standard configuration", before.Title).
-			WithHint("add the key «province» to the district's file, and the key «wards» to the province's file")
+			WithHint("add the key “province” to the district's file, and the key “wards” to the province's file")
 	}
 
 	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Retracted) > 0 }
@@ -131,7 +131,7 @@ func (c *call) checkNoNewVacancy(ctx context.Context, district *configlog.State,
 	if titles == nil {
 		return nil
 	}
-	return errs.New(errs.ErrInvalid, "%v cannot join its province, because nobody would have the role «%s»", district.Title, strings.Join(titles, "», «")).
+	return errs.New(errs.ErrInvalid, "%v cannot join its province, because nobody would have the role “%s”", district.Title, strings.Join(titles, "”, “")).
 		WithHint("first give the district's units the ids that the province's standard uses, and add officers with those roles")
 }
 

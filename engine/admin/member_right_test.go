@@ -219,7 +219,7 @@ func TestDistrictCannotJoinProvinceIfDueDateWouldMoveOrRoleWouldBeUnstaffed(t *t
 
 	for want, province := range map[string]string{
 		"due date": delta + stormDay,
-		"«Clerk»":  Replaced(delta, "clerk: desk", "clerk: back"),
+		"“Clerk”":  Replaced(delta, "clerk: desk", "clerk: back"),
 	} {
 		c.LoadReopening(province)
 		err := join()

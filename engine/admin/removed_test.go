@@ -12,7 +12,7 @@ func TestDistrictFileWithObsoleteRoleIsRejectedWithAdviceToDeleteRole(t *testing
 	c := VirtualCity(t)
 	_, err := c.TryLoad(strings.Replace(WardWithMail, "roles: [", "roles: [list_keeper, ", 1), admin.LoadOptions{})
 
-	const want = "the role «list_keeper» is obsolete, because motcua no longer stores cases from other systems; delete the role from this file"
+	const want = "the role “list_keeper” is obsolete, because motcua no longer stores cases from other systems; delete the role from this file"
 	if err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("LoadDistricts: got %v, want %q", err, want)
 	}

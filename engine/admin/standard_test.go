@@ -175,7 +175,7 @@ func TestProvinceConfigMustMapEveryProcedureRoleToUnitEvenIfUnstaffed(t *testing
 	p.expect("a4 b4")
 
 	withoutWards, _, _ := strings.Cut(standardOwner, "wards:")
-	for file, why := range map[string]string{standardOwner: "needs the role «chair»", withoutWards: "must keep the key «wards»"} {
+	for file, why := range map[string]string{standardOwner: "needs the role “chair”", withoutWards: "must keep the key “wards”"} {
 		wantText(t, fmt.Sprint(ErrOf(p.TryLoad(file, admin.LoadOptions{}))), why)
 	}
 }

@@ -105,7 +105,7 @@ func TestMisspelledInputSuggestsOnlyFieldsThatApplicantMayFill(t *testing.T) {
 	_, err := w.login("ann").Apply(t.Context(), applicant.Application{
 		District: "ward", Procedure: "birth-bundle", Input: typos,
 	})
-	w.want("its own key", strings.Contains(err.Error(), "nearest: «child_name»"), true)
+	w.want("its own key", strings.Contains(err.Error(), "nearest: “child_name”"), true)
 	w.want("the suggestions", strings.Count(err.Error(), "nearest"), 1)
 }
 
@@ -147,7 +147,7 @@ func acceptedBirth(t *testing.T, resultBy string) *visitor {
 func TestBirthRegistrationApplicantSeesCorrectedDraftAndIsWarnedWhenResultIsReissued(t *testing.T) {
 	v := acceptedBirth(t, "online")
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
-	v.wantSaid("we will record «Silence is consent»")
+	v.wantSaid("we will record “Silence is consent”")
 
 	v.do(v.action("correct"), input{"reason": "The name is Bao"})
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("corrected")})

@@ -278,7 +278,7 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 // known. It returns nil if err is nil.
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
-		refusal := errs.New(errs.ErrInvalid, "nothing was written, because the database already contains data of the district «%s»", occupied.District)
+		refusal := errs.New(errs.ErrInvalid, "nothing was written, because the database already contains data of the district “%s”", occupied.District)
 		// The destination holds a district that is not in the backup. That blocks a full restore, but the operator can
 		// still restore a single district alongside it.
 		if occupied.IsOther {

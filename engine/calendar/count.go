@@ -57,7 +57,7 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 // [Calendar.AtCount].
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
-		return time.Time{}, inputError("the delay between a due date and a reminder cannot be «same day» or have a cut-off time")
+		return time.Time{}, inputError("the delay between a due date and a reminder cannot be “same day” or have a cut-off time")
 	}
 
 	start := due
@@ -416,7 +416,7 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	}
 	// These two units do not stand for a fixed number of days or minutes.
 	if l.Unit == Month || l.Unit == SameDay {
-		return time.Time{}, inputError("a percentage cannot be used with months, years or «same day»")
+		return time.Time{}, inputError("a percentage cannot be used with months, years or “same day”")
 	}
 	if percent < 1 || percent > 100 {
 		return time.Time{}, inputError("the percentage must be from 1 to 100")
@@ -518,7 +518,7 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 		}
 		return c.latestWithOpenTime(openTime), nil
 	default:
-		return 0, inputError("the time between a warning and the due date cannot be «same day»; give a length of time, such as «1 working day»")
+		return 0, inputError("the time between a warning and the due date cannot be “same day”; give a length of time, such as “1 working day”")
 	}
 }
 

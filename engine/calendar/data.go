@@ -351,7 +351,7 @@ func (w Weekdays) MarshalText() ([]byte, error) { return []byte(w.String()), nil
 
 // UnmarshalText parses the set like ParseWeekdays.
 func (w *Weekdays) UnmarshalText(b []byte) error {
-	return unmarshal(w, b, ParseWeekdays, "invalid weekdays %q; write them like mon-fri or «tue, thu»")
+	return unmarshal(w, b, ParseWeekdays, "invalid weekdays %q; write them like mon-fri or “tue, thu”")
 }
 
 // checkData validates a calendar's data, and returns an *InputError for the first problem that it finds. Checks that

@@ -72,7 +72,7 @@ func ParseLimit(s string) (Limit, error) {
 	lengthText, cutOffText, hasCutOff := strings.Cut(cutOffWords.Replace(s), " cut-off ")
 	limit, ok := parseLength(lengthText)
 	if !ok {
-		return Limit{}, inputError("invalid limit %q; write it like «3 working days», «8 working hours» or «same day cut-off 15:00»", s)
+		return Limit{}, inputError("invalid limit %q; write it like “3 working days”, “8 working hours” or “same day cut-off 15:00”", s)
 	}
 
 	if hasCutOff {
@@ -197,7 +197,7 @@ func (l Limit) Check() error {
 	case l.Unit.Kind() == 0:
 		return inputError("the time limit has no unit, such as working days")
 	case l.Unit == SameDay && (l.N < 0 || l.N > 1):
-		return inputError("«same day» cannot have a number other than 1")
+		return inputError("“same day” cannot have a number other than 1")
 	case l.Unit != SameDay && l.N < 1:
 		return inputError("the number in a time limit must be a whole number of at least 1")
 	case l.CutOff != 0 && l.Unit.isDuration():

@@ -96,7 +96,7 @@ func (d *env) checkRulingInput(request *RulingInput, e *journal.Entry) error {
 func (d *env) checkReadable(request *RulingInput) error {
 	var refusals []error
 	for _, name := range request.Unreadable {
-		reason := i18n.T("the time «%s» cannot be read; write it like 2026-03-02T09:00", name)
+		reason := i18n.T("the time “%s” cannot be read; write it like 2026-03-02T09:00", name)
 		if name == casefile.RulingRevoke {
 			reason = textNameTheRuling
 		}
@@ -129,11 +129,11 @@ func (d *env) checkTerms(ruling *journal.Ruling, now time.Time) error {
 
 	// Accept a former officer too, because they may have left since the period ended.
 	if ruling.HeldBy != "" && !d.hasEverServed(ruling.HeldBy, now) {
-		reason := i18n.T("the district has never had the officer «%s»", ruling.HeldBy)
+		reason := i18n.T("the district has never had the officer “%s”", ruling.HeldBy)
 		badOfficer = d.refuse(casefile.CodeNeeds, reason, casefile.RulingHeldBy)
 	}
 	if ruling.Charge != "" && d.view.Unit(ruling.Charge) == nil {
-		badUnit = d.refuse(casefile.CodeNeeds, i18n.T("the district has no unit «%s» to charge", ruling.Charge), casefile.RulingCharge)
+		badUnit = d.refuse(casefile.CodeNeeds, i18n.T("the district has no unit “%s” to charge", ruling.Charge), casefile.RulingCharge)
 	}
 	return joinRefusals(badStart, badEnd, badOfficer, badUnit)
 }

@@ -233,7 +233,7 @@ func (d *env) checkNotLeftToOffice(transition *procedure.Transition, whom string
 }
 
 func textOfficeHasStep(office i18n.Text) i18n.Text {
-	return i18n.T("«%s» is handling this step, so only that office can take this action; wait for it to act, or ask a head to recall the request", office)
+	return i18n.T("“%s” is handling this step, so only that office can take this action; wait for it to act, or ask a head to recall the request", office)
 }
 
 // recordAnswer fills in a journal entry with the answer of another office, which was asked to do a step of this case.

@@ -441,11 +441,11 @@ func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 		switch {
 		case child.IsAdvisory():
 			if declaresRequest(to, child.Name) {
-				return i18n.T("the new version has a request «%s», but the case already uses that name for an advisory opinion", child.Name)
+				return i18n.T("the new version has a request “%s”, but the case already uses that name for an advisory opinion", child.Name)
 			}
 		case d.c.IsOpenRequest(child):
 			if !takesAnswers(declaration(to, child), declaration(d.m, child)) {
-				return i18n.T("the request «%s» is still open, and the new version lacks that request or one of its possible answers", child.Name)
+				return i18n.T("the request “%s” is still open, and the new version lacks that request or one of its possible answers", child.Name)
 			}
 		}
 	}
@@ -496,23 +496,23 @@ var (
 )
 
 func textNoSuchRequest(name string) i18n.Text {
-	return i18n.T("«%s» is neither a request of the procedure nor a unit", name)
+	return i18n.T("“%s” is neither a request of the procedure nor a unit", name)
 }
 
 func textNoOpenRequest(name string) i18n.Text {
-	return i18n.T("the case has no open request «%s»", name)
+	return i18n.T("the case has no open request “%s”", name)
 }
 
 func textAskedInOtherStep(name string) i18n.Text {
-	return i18n.T("the request «%s» can be sent only in the step that the procedure specifies for it", name)
+	return i18n.T("the request “%s” can be sent only in the step that the procedure specifies for it", name)
 }
 
 func textProcedureGivesLimit(office i18n.Text) i18n.Text {
-	return i18n.T("the procedure sets the time limit for «%s», so send the request without a date; you can extend the request while it is open", office)
+	return i18n.T("the procedure sets the time limit for “%s”, so send the request without a date; you can extend the request while it is open", office)
 }
 
 func textDeskActsFor(office i18n.Text) i18n.Text {
-	return i18n.T("this case cannot be sent to «%s» through motcua, so the desk must record that office's answer", office)
+	return i18n.T("this case cannot be sent to “%s” through motcua, so the desk must record that office's answer", office)
 }
 
 func textDateNotLater(than string) i18n.Text {
@@ -520,5 +520,5 @@ func textDateNotLater(than string) i18n.Text {
 }
 
 func textCannotRecall(office i18n.Text) i18n.Text {
-	return i18n.T("the request cannot be recalled, because the case requires an answer from «%s»; if that is because of a wrong value in the case, correct the value first", office)
+	return i18n.T("the request cannot be recalled, because the case requires an answer from “%s”; if that is because of a wrong value in the case, correct the value first", office)
 }

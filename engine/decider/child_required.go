@@ -69,7 +69,7 @@ func (d *decider) checkNothingRequired(way route) error {
 		return nil
 	}
 	office := d.m.OfficeTitle(missing[0].At)
-	reason := i18n.T("the result needs an opinion from «%s», but that office has not been asked; ask it first, or correct the case's details if they are wrong", office)
+	reason := i18n.T("the result needs an opinion from “%s”, but that office has not been asked; ask it first, or correct the case's details if they are wrong", office)
 	return d.refuse(casefile.CodeRequired, reason, missing[0].Name)
 }
 

@@ -175,7 +175,7 @@ func (d *env) objectionObstacle(to *procedure.Machine) i18n.Text {
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
 		if d.c.Objects(ch) && !ch.IsAdvisory() && !slices.ContainsFunc(to.States, ch.IsOpenedBy) {
-			return i18n.T("the request «%s» was answered with an objection that still applies, and the new version has no such request", ch.Name)
+			return i18n.T("the request “%s” was answered with an objection that still applies, and the new version has no such request", ch.Name)
 		}
 	}
 	return i18n.Text{}

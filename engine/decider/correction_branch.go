@@ -87,7 +87,7 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 	if turn.From == "" {
 		return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the case would have started on a different route; void the case and enter it again"))
 	}
-	return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the action «%s» would have sent the case along a different route; first send the case back to «%s» or, if that is no longer possible, void the case and enter it again",
+	return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the action “%s” would have sent the case along a different route; first send the case back to “%s” or, if that is no longer possible, void the case and enter it again",
 		d.declaredTransition(turn).Title, d.m.State(turn.From).Title))
 }
 

@@ -68,7 +68,7 @@ func ExampleDecide() {
 	// Output:
 	// 1 Mon 15:00:00 opened
 	// due Tue 10:00
-	// no_such_transition: there is no action «sign» in the state «Check and hand over»
+	// no_such_transition: there is no action “sign” in the state “Check and hand over”
 	// 2 Tue 10:00:00.000001 expired
 	// 3 Tue 10:30:00 moved
 }

@@ -507,7 +507,7 @@ func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choic
 		}
 
 		choice.children = d.cmd.Units
-		title := i18n.T("Unit for «%s»", child.Name)
+		title := i18n.T("Unit for “%s”", child.Name)
 		field := d.unitField(child.Name, title, childUnitField, units, choice.unitOf(child.Name))
 		option.Fields = append(option.Fields, field)
 	}

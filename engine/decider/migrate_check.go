@@ -69,15 +69,15 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	was := d.m.State(d.c.State)
 	is := to.State(d.c.State)
 	if is == nil || is.Final() {
-		return i18n.T("the new version has no step «%s»; if the step was renamed, map it to its new name; otherwise the case must complete the step first", was.Title)
+		return i18n.T("the new version has no step “%s”; if the step was renamed, map it to its new name; otherwise the case must complete the step first", was.Title)
 	}
 
 	if is.Owner != was.Owner {
-		return i18n.T("in the new version, «%s» belongs to the role «%s» instead of «%s»", was.Title, is.Owner, was.Owner)
+		return i18n.T("in the new version, “%s” belongs to the role “%s” instead of “%s”", was.Title, is.Owner, was.Owner)
 	}
 	isSameStep := is.WaitsFor == was.WaitsFor && is.Task == was.Task && is.At == was.At
 	if !isSameStep || opensMore(is, was) {
-		return i18n.T("in the new version, the step «%s» has a different assignee or waits for something else", was.Title)
+		return i18n.T("in the new version, the step “%s” has a different assignee or waits for something else", was.Title)
 	}
 	return i18n.Text{}
 }
@@ -118,7 +118,7 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	if to.LeadsTo(d.c.State, wasMade) {
 		return i18n.Text{}
 	}
-	return i18n.T("the case is at the step «%s», but has not been through an earlier step that the new version requires", d.m.State(d.c.State).Title)
+	return i18n.T("the case is at the step “%s”, but has not been through an earlier step that the new version requires", d.m.State(d.c.State).Title)
 }
 
 // futureObstacle returns why the case's remaining steps prevent migration to a new procedure version, or the zero Text.
@@ -127,7 +127,7 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 func (d *env) futureObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.lostSteps(to) {
 		if was.Name == d.c.State || d.stateMap().Waived(was.Name) == "" {
-			return i18n.T("the case must still go through the step «%s», which the new version removes, bypasses or assigns to somebody else", was.Title)
+			return i18n.T("the case must still go through the step “%s”, which the new version removes, bypasses or assigns to somebody else", was.Title)
 		}
 	}
 	return i18n.Text{}
@@ -189,7 +189,7 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 				return d.keepsConditions(old, trans) && d.keepsSeparationOfDuties(to, old, trans)
 			}
 			if !slices.ContainsFunc(former, isKept) {
-				return i18n.T("the case can still reach the action «%s», and the new version changes its condition or no longer requires a different person to take it", former[0].Title)
+				return i18n.T("the case can still reach the action “%s”, and the new version changes its condition or no longer requires a different person to take it", former[0].Title)
 			}
 		}
 	}
@@ -370,10 +370,10 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 		is := to.Timer(was.Name)
 		losesLimit := is != nil && len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0
 		if is == nil || losesLimit || !d.runsAlike(was, is, to) {
-			return i18n.T("in the new version, the time limit «%s» is removed, or starts, pauses or stops at different steps", was.Title)
+			return i18n.T("in the new version, the time limit “%s” is removed, or starts, pauses or stops at different steps", was.Title)
 		}
 		if is.IsPeriod != was.IsPeriod { // this would hide or create lateness
-			return i18n.T("missing the time limit «%s» makes a case late in only one of the two versions, so migrating could hide or create lateness", was.Title)
+			return i18n.T("missing the time limit “%s” makes a case late in only one of the two versions, so migrating could hide or create lateness", was.Title)
 		}
 	}
 
@@ -382,7 +382,7 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 	// wait for the period to end.
 	for _, timer := range to.Timers {
 		if timer.IsPeriod && d.m.Timer(timer.Name) == nil && d.hasPassedStartOf(timer) {
-			return i18n.T("the new version adds the time limit «%s», but the case has already passed the point where that limit starts", timer.Title)
+			return i18n.T("the new version adds the time limit “%s”, but the case has already passed the point where that limit starts", timer.Title)
 		}
 	}
 	return i18n.Text{}
@@ -434,7 +434,7 @@ func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 //     those inputs.
 func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
-		return i18n.T("in the new version, the field or document «%s» is removed or has a different type", d.titleOf(name))
+		return i18n.T("in the new version, the field or document “%s” is removed or has a different type", d.titleOf(name))
 	}
 
 	for i := range d.c.Data {
@@ -458,7 +458,7 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	for _, name := range to.Assumes(d.c.State) {
 		if journal.FindFieldValue(d.c.Data, name) == nil && journal.FindDocument(d.c.Documents, name) == nil {
 			newVersion := env{m: to}
-			return i18n.T("the new version needs the field or document «%s», which the case does not have", newVersion.titleOf(name))
+			return i18n.T("the new version needs the field or document “%s”, which the case does not have", newVersion.titleOf(name))
 		}
 	}
 	return i18n.Text{}
@@ -499,13 +499,13 @@ func textNotInForce(version int) i18n.Text {
 }
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {
-	return i18n.T("the new version expresses the time limit «%s» differently (for example, in another unit of time), so its due date cannot be recalculated", title)
+	return i18n.T("the new version expresses the time limit “%s” differently (for example, in another unit of time), so its due date cannot be recalculated", title)
 }
 
 func textNewDuePassed(title i18n.Text) i18n.Text {
-	return i18n.T("under the new version, the time limit «%s» would already have expired", title)
+	return i18n.T("under the new version, the time limit “%s” would already have expired", title)
 }
 
 func textMovesAtOnce(title i18n.Text) i18n.Text {
-	return i18n.T("under the new version, the action «%s» would happen automatically as soon as the case migrates", title)
+	return i18n.T("under the new version, the action “%s” would happen automatically as soon as the case migrates", title)
 }

@@ -29,13 +29,13 @@ func CheckStateMap(from, to *procedure.Machine, m journal.StateMap) i18n.Text {
 		waivesEnding := is == nil && was.Final()
 		changesOutcome := is != nil && is.Outcome != was.Outcome
 		if waivesEnding || changesOutcome {
-			return i18n.T("«%s» can be mapped only to a state of the same kind: a step to a step, or a final state to a final state with the same outcome", mapping.From)
+			return i18n.T("“%s” can be mapped only to a state of the same kind: a step to a step, or a final state to a final state with the same outcome", mapping.From)
 		}
 
 		// Check all the old states, because a state that m does not mention keeps its name and could collide too.
 		for _, other := range from.States {
 			if !isWaived && other.Name != mapping.From && m.Rename(other.Name) == mapping.To {
-				return i18n.T("both «%s» and «%s» would become «%s»; a new state can stand for only one old state", mapping.From, other.Name, mapping.To)
+				return i18n.T("both “%s” and “%s” would become “%s”; a new state can stand for only one old state", mapping.From, other.Name, mapping.To)
 			}
 		}
 	}
@@ -47,7 +47,7 @@ func textNoSuchState(m *procedure.Machine, name string) i18n.Text {
 	for i, s := range m.States {
 		names[i] = s.Name
 	}
-	return i18n.T("version %d has no state «%s», only: %s", m.Version, name, strings.Join(names, ", "))
+	return i18n.T("version %d has no state “%s”, only: %s", m.Version, name, strings.Join(names, ", "))
 }
 
 // stateMap returns the mapping from old to new state names in the command's migration, or nil if the command is not a

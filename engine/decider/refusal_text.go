@@ -72,15 +72,15 @@ func textNotConfirmer(heads []string) casefile.ReasonFunc {
 }
 
 func textNotCorrectable(what i18n.Text) i18n.Text {
-	return i18n.T("«%s» cannot be corrected here: the case has no such value, this kind of correction does not cover it, or it came from a child case and must be corrected there", what)
+	return i18n.T("“%s” cannot be corrected here: the case has no such value, this kind of correction does not cover it, or it came from a child case and must be corrected there", what)
 }
 
 func textUnchanged(what i18n.Text) i18n.Text {
-	return i18n.T("«%s» already has this value", what)
+	return i18n.T("“%s” already has this value", what)
 }
 
 func textWouldTrigger(transition i18n.Text) i18n.Text {
-	return i18n.T("this correction would immediately trigger the automatic action «%s»; use the procedure's normal actions instead of a correction", transition)
+	return i18n.T("this correction would immediately trigger the automatic action “%s”; use the procedure's normal actions instead of a correction", transition)
 }
 
 func textNotMaker(officer string) casefile.ReasonFunc {
@@ -111,7 +111,7 @@ func textEnded(m *procedure.Machine, c *casefile.Case) i18n.Text {
 // been merged into another. The parameters name the old district and its successor. [Decide] knows only their IDs, so a
 // caller can use this function to rebuild the message with their display names.
 func ContinuedReason(district, by i18n.Text) i18n.Text {
-	return i18n.T("«%s» is now part of «%s»; open new cases there", district, by)
+	return i18n.T("“%s” is now part of “%s”; open new cases there", district, by)
 }
 
 func textStale(c *casefile.Case) i18n.Text {
@@ -119,15 +119,15 @@ func textStale(c *casefile.Case) i18n.Text {
 }
 
 func textDisabled(event string) i18n.Text {
-	return i18n.T("the action «%s» is disabled in this program", journal.BuiltinTitle(event))
+	return i18n.T("the action “%s” is disabled in this program", journal.BuiltinTitle(event))
 }
 
 func textAutomatic(trans *procedure.Transition) i18n.Text {
-	return i18n.T("«%s» is automatic and cannot be done by hand", trans.Title)
+	return i18n.T("“%s” is automatic and cannot be done by hand", trans.Title)
 }
 
 func textNoSuchTransition(m *procedure.Machine, c *casefile.Case, event string) i18n.Text {
-	return i18n.T("there is no action «%s» in the state «%s»", event, m.State(c.State).Title)
+	return i18n.T("there is no action “%s” in the state “%s”", event, m.State(c.State).Title)
 }
 
 // textFinal returns the message that explains why the last transition cannot be undone. The case does not record the
@@ -175,12 +175,12 @@ func textSeparation(m *procedure.Machine, earlier casefile.Action) casefile.Reas
 	}
 
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.T("%s took the action «%s» earlier in this case, so someone else must take this action", nameOf(earlier.Person), title)
+		return i18n.T("%s took the action “%s” earlier in this case, so someone else must take this action", nameOf(earlier.Person), title)
 	}
 }
 
 func textAtMost(trans *procedure.Transition) i18n.Text {
-	return i18n.T("«%s» has already been done the maximum number of times (%d)", trans.Title, trans.AtMost)
+	return i18n.T("“%s” has already been done the maximum number of times (%d)", trans.Title, trans.AtMost)
 }
 
 func textMissing(titles ...i18n.Text) i18n.Text {
@@ -188,11 +188,11 @@ func textMissing(titles ...i18n.Text) i18n.Text {
 }
 
 func textNotNeeded(what i18n.Text) i18n.Text {
-	return i18n.T("this action does not accept «%s»", what)
+	return i18n.T("this action does not accept “%s”", what)
 }
 
 func textGivenTwice(what i18n.Text) i18n.Text {
-	return i18n.T("«%s» was given twice", what)
+	return i18n.T("“%s” was given twice", what)
 }
 
 // textNoField returns the message for a command that names a field which m does not have. The message suggests a
@@ -203,7 +203,7 @@ func textNoField(m *procedure.Machine, name string) i18n.Text {
 		fields = append(fields, field.Name)
 	}
 
-	reason := i18n.T("the procedure has no field «%s»", name)
+	reason := i18n.T("the procedure has no field “%s”", name)
 	hinted := withNearest(reason, name, append([]string{procedure.NeedReason}, fields...))
 	if hinted != reason || len(fields) == 0 {
 		return hinted
@@ -220,7 +220,7 @@ func withNearest(reason i18n.Text, name string, known []string) i18n.Text {
 	}
 
 	nearest := slices.MinFunc(near, func(a, b string) int { return i18n.Distance(name, a) - i18n.Distance(name, b) })
-	return i18n.T("%s; nearest: «%s»", reason, nearest)
+	return i18n.T("%s; nearest: “%s”", reason, nearest)
 }
 
 func textIllTyped(f *procedure.Field) i18n.Text {
@@ -232,22 +232,22 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 		_, most := f.Length()
 		want = i18n.T("text of at most %d characters", most)
 	}
-	return i18n.T("«%s» must be %s", f.Title, want)
+	return i18n.T("“%s” must be %s", f.Title, want)
 }
 
 func textOutOfLimits(f *procedure.Field, fieldErr i18n.Text) i18n.Text {
 	// fieldErr may end with the field's help text, which is a sentence. Remove its full stop, because refusal messages
 	// have none.
 	phrase := i18n.Compose(func(in func(i18n.Text) string) string { return strings.TrimSuffix(in(fieldErr), ".") })
-	return i18n.T("«%s» %s", f.Title, phrase)
+	return i18n.T("“%s” %s", f.Title, phrase)
 }
 
 func textUnreadable(f *procedure.Field) i18n.Text {
-	return i18n.T("«%s» must be %s", f.Title, f.Type.TypedText())
+	return i18n.T("“%s” must be %s", f.Title, f.Type.TypedText())
 }
 
 func textFieldError(title, fieldErr i18n.Text) i18n.Text {
-	return i18n.T("«%s»: %v", title, fieldErr)
+	return i18n.T("“%s”: %v", title, fieldErr)
 }
 
 func textNoDocument(m *procedure.Machine, name string) i18n.Text {
@@ -255,52 +255,52 @@ func textNoDocument(m *procedure.Machine, name string) i18n.Text {
 	for _, doc := range m.Documents {
 		known = append(known, doc.Name)
 	}
-	return withNearest(i18n.T("the procedure has no document «%s»", name), name, known)
+	return withNearest(i18n.T("the procedure has no document “%s”", name), name, known)
 }
 
 func textBeyondCalendar(what i18n.Text) i18n.Text {
-	return i18n.T("«%s» is beyond the last year of the working calendar; check the year", what)
+	return i18n.T("“%s” is beyond the last year of the working calendar; check the year", what)
 }
 
 func textPastDate(what i18n.Text) i18n.Text {
-	return i18n.T("«%s» must be in the future", what)
+	return i18n.T("“%s” must be in the future", what)
 }
 
 func textPromiseNotAfterDue(what i18n.Text, due string) i18n.Text {
-	return i18n.T("«%s» must be after the due date, %s; a result that is ready by then needs no apology", what, due)
+	return i18n.T("“%s” must be after the due date, %s; a result that is ready by then needs no apology", what, due)
 }
 
 // textBadAmount returns the message for an invalid extension of a timer. allowed is the largest extension that the
 // transition permits, or nil if the transition does not extend the timer.
 func textBadAmount(timer i18n.Text, allowed *procedure.Extension) i18n.Text {
 	if allowed == nil {
-		return i18n.T("this action does not extend the time limit «%s»", timer)
+		return i18n.T("this action does not extend the time limit “%s”", timer)
 	}
-	return i18n.T("the time limit «%s» may be extended by at most %s", timer, allowed.Limit.Text())
+	return i18n.T("the time limit “%s” may be extended by at most %s", timer, allowed.Limit.Text())
 }
 
 func textBadDate(timer i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
-	return i18n.T("the time limit «%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", timer, asked, nearest, x.Limit.Text())
+	return i18n.T("the time limit “%s” cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", timer, asked, nearest, x.Limit.Text())
 }
 
 func textNoExtension(timer i18n.Text) i18n.Text {
-	return i18n.T("the time limit «%s» is not running, or has no extension to correct", timer)
+	return i18n.T("the time limit “%s” is not running, or has no extension to correct", timer)
 }
 
 func textExtensionOutdated(timer i18n.Text) i18n.Text {
-	return i18n.T("the time limit «%s» has stopped or was extended again since this correction was requested", timer)
+	return i18n.T("the time limit “%s” has stopped or was extended again since this correction was requested", timer)
 }
 
 func textExtensionTooLate(timer i18n.Text) i18n.Text {
-	return i18n.T("the time limit «%s» has already run out, so a correction cannot lengthen its extension", timer)
+	return i18n.T("the time limit “%s” has already run out, so a correction cannot lengthen its extension", timer)
 }
 
 func textNoDueToExtend(timer i18n.Text) i18n.Text {
-	return i18n.T("the time limit «%s» has no due date, because it is paused or ends after the calendar's last day; give a length of time instead of a date", timer)
+	return i18n.T("the time limit “%s” has no due date, because it is paused or ends after the calendar's last day; give a length of time instead of a date", timer)
 }
 
 func textTimerInactive(timer i18n.Text) i18n.Text {
-	return i18n.T("the time limit «%s» is not active", timer)
+	return i18n.T("the time limit “%s” is not active", timer)
 }
 
 func textGuardFalse(trans *procedure.Transition) i18n.Text {
@@ -308,7 +308,7 @@ func textGuardFalse(trans *procedure.Transition) i18n.Text {
 	if trans.When != nil {
 		when = trans.When.Text()
 	}
-	return i18n.T("«%s» is possible only if %s", trans.Title, when)
+	return i18n.T("“%s” is possible only if %s", trans.Title, when)
 }
 
 func textGuardError(cause string) i18n.Text {
@@ -316,22 +316,22 @@ func textGuardError(cause string) i18n.Text {
 }
 
 func textUnbound(role i18n.Text) i18n.Text {
-	return i18n.T("no unit is bound to role «%s»", role)
+	return i18n.T("no unit is bound to role “%s”", role)
 }
 
 func textNotBound(unit, role i18n.Text) i18n.Text {
-	return i18n.T("unit «%s» is not bound to role «%s»", unit, role)
+	return i18n.T("unit “%s” is not bound to role “%s”", unit, role)
 }
 
 func textNameOne(role i18n.Text) i18n.Text {
-	return i18n.T("several units are bound to role «%s»; name one", role)
+	return i18n.T("several units are bound to role “%s”; name one", role)
 }
 
 func textBadForward(unit i18n.Text) i18n.Text {
 	if unit.IsZero() {
 		return i18n.T("name the unit to forward the case to")
 	}
-	return i18n.T("cannot forward to «%s»; choose another of the allowed units", unit)
+	return i18n.T("cannot forward to “%s”; choose another of the allowed units", unit)
 }
 
 func textClaimed(officer string) casefile.ReasonFunc {
@@ -343,7 +343,7 @@ func textClaimed(officer string) casefile.ReasonFunc {
 func textBadAssignee(unit, role i18n.Text, present []string) casefile.ReasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
 		available := textPresent(present, nameOf)
-		return i18n.T("name an officer with role «%s» in unit «%s»; %s", role, unit, available)
+		return i18n.T("name an officer with role “%s” in unit “%s”; %s", role, unit, available)
 	}
 }
 

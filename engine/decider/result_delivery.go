@@ -116,7 +116,7 @@ func (d *env) checkOnlineFile(name string) error {
 		return nil
 	}
 
-	reason := i18n.T("the applicant gets the result online; attach the file of «%s», or correct the delivery method", d.titleOf(name))
+	reason := i18n.T("the applicant gets the result online; attach the file of “%s”, or correct the delivery method", d.titleOf(name))
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, name), casefile.Missing)
 }
 

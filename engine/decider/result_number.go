@@ -26,7 +26,7 @@ func (d *env) checkResultNumber(draft *journal.Entry) error {
 	}
 
 	reason := i18n.T(
-		"case %s has already used the result number «%s» this year; correct the number, or give a reason if one decision covers both cases",
+		"case %s has already used the result number “%s” this year; correct the number, or give a reason if one decision covers both cases",
 		d.cmd.NumberTakenBy, number.Input().Text)
 	return withArg(d.refuse(casefile.CodeNumberTaken, reason, procedure.ResultNumber), "case", d.cmd.NumberTakenBy)
 }

@@ -212,7 +212,7 @@ func (d *env) checkLackedAtOpening() error {
 			)
 		}
 		if d.hasInput(name) {
-			reason := i18n.T("«%s» cannot be both handed in and missing", d.titleOf(name))
+			reason := i18n.T("“%s” cannot be both handed in and missing", d.titleOf(name))
 			return d.refuse(casefile.CodeNeeds, reason, procedure.NeedLacks)
 		}
 	}

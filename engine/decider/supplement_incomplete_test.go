@@ -116,7 +116,7 @@ func TestRefusalMergesCallerSuppliedFieldErrorsWithThoseDeciderFinds(t *testing.
 	if got := listBadInputs(refusal); got != "draft:not_accepted lease:missing plan:invalid" {
 		t.Fatalf("got %q", got)
 	}
-	if got := refusal.Fields[2].Reason.EN; got != "«Plan»: expired" {
+	if got := refusal.Fields[2].Reason.EN; got != "“Plan”: expired" {
 		t.Errorf("got %q", got)
 	}
 }

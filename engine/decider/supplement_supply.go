@@ -120,5 +120,5 @@ func (d *env) checkCompletesSupply() error {
 var textWaitGoesOn = i18n.T("documents are still missing; enter the time at which the applicant came only when you record the last missing document")
 
 func textTakesNoReceipt(trans *procedure.Transition) i18n.Text {
-	return i18n.T("the action «%s» does not accept a time of receipt; an officer can enter one only with an action that ends a wait for the applicant. If the application itself arrived earlier than recorded, ask for a correction of its time of receipt", trans.Title)
+	return i18n.T("the action “%s” does not accept a time of receipt; an officer can enter one only with an action that ends a wait for the applicant. If the application itself arrived earlier than recorded, ask for a correction of its time of receipt", trans.Title)
 }

@@ -210,6 +210,6 @@ func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 // returns the same refusal.
 func NoFileToIssue(m *procedure.Machine, c *casefile.Case, event, document string) error {
 	d := env{m: m, c: c, cmd: &Command{Event: event}}
-	reason := i18n.T("«%s» cannot be issued, because the case has no file for that document", d.titleOf(document))
+	reason := i18n.T("“%s” cannot be issued, because the case has no file for that document", d.titleOf(document))
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, document), casefile.Missing)
 }

@@ -31,7 +31,7 @@ func appendProcedure(defs []*procedure.Definition, name string, load source.Look
 
 	text, err := load(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, i18n.NewError("no file in this folder defines the procedure «%s»", name)
+		return nil, i18n.NewError("no file in this folder defines the procedure “%s”", name)
 	}
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func appendProcedure(defs []*procedure.Definition, name string, load source.Look
 		return nil, err
 	}
 	if def.Name != name {
-		return nil, i18n.NewError("%s defines the procedure «%s»; use that name", name+".yaml", def.Name)
+		return nil, i18n.NewError("%s defines the procedure “%s”; use that name", name+".yaml", def.Name)
 	}
 	defs = append(defs, def)
 

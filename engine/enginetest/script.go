@@ -79,7 +79,7 @@ func parseScript(file string, text []byte) (*script, error) {
 		}
 	}
 	if !slices.ContainsFunc(s.steps, (*line).isCommand) {
-		return nil, i18n.NewError("%s: the scenario has no command, so it tests nothing; add a line such as «31/03/2026 09:00 clerk open permit»", file)
+		return nil, i18n.NewError("%s: the scenario has no command, so it tests nothing; add a line such as “31/03/2026 09:00 clerk open permit”", file)
 	}
 	return s, nil
 }
@@ -117,7 +117,7 @@ func (l *line) parse(text string) error {
 	if match := leadingTime.FindStringSubmatch(text); match != nil {
 		l.localTime = parseLocalTime(match[1], match[2])
 		if !l.isDated() {
-			return i18n.NewError("«%s» is not a date and time; write 31/03/2026 09:00 or 2026-03-31 09:00", match[0])
+			return i18n.NewError("“%s” is not a date and time; write 31/03/2026 09:00 or 2026-03-31 09:00", match[0])
 		}
 		text = text[len(match[0]):]
 	}
@@ -138,9 +138,9 @@ func (l *line) parse(text string) error {
 	switch {
 	case isKeywordLine(words):
 	case !l.isDated():
-		return i18n.NewError("cannot read «%s»; begin a command with its date and time, indent a result, or write show, loops, findings or charge", text)
+		return i18n.NewError("cannot read “%s”; begin a command with its date and time, indent a result, or write show, loops, findings or charge", text)
 	case len(words) < 2 || words[0] == "open" || strings.Contains(words[1], "="):
-		return i18n.NewError("after the time, write who acts and then the event, as in «clerk validate»")
+		return i18n.NewError("after the time, write who acts and then the event, as in “clerk validate”")
 	default:
 		l.actor = words[0]
 		words = words[1:]
@@ -149,7 +149,7 @@ func (l *line) parse(text string) error {
 	l.args = words[1:]
 
 	if l.verb == "open" && (len(l.args) == 0 || strings.ContainsAny(l.args[0], "=:.")) {
-		return i18n.NewError("write the name of the procedure after open, as in «clerk open permit»")
+		return i18n.NewError("write the name of the procedure after open, as in “clerk open permit”")
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 func Example() {
 	var err error = &errs.Error{ // as the engine returns it
 		Kind:    errs.ErrNotFound,
-		Message: i18n.Text{VI: "không có hồ sơ «PP-1234567»", EN: "no case «PP-1234567»"},
+		Message: i18n.Text{VI: "không có hồ sơ “PP-1234567”", EN: "no case “PP-1234567”"},
 		Hint:    i18n.Text{VI: "kiểm tra lại số hồ sơ", EN: "check the case number"},
 	}
 
@@ -22,6 +22,6 @@ func Example() {
 	}
 	// Output:
 	// true
-	// no case «PP-1234567»; check the case number
-	// không có hồ sơ «PP-1234567»; kiểm tra lại số hồ sơ
+	// no case “PP-1234567”; check the case number
+	// không có hồ sơ “PP-1234567”; kiểm tra lại số hồ sơ
 }

@@ -25,7 +25,7 @@ type missingApology struct{}
 // Message templates for the problems that the missingApology detector finds, such as a late case whose applicant got no
 // apology. See Finding.Condition.
 var (
-	apologyOmitted     = i18n.T("The time limit «{timer}» ran out on {to}, and the applicant had no apology or new date; {holder} had to send them by {from}")
+	apologyOmitted     = i18n.T("The time limit “{timer}” ran out on {to}, and the applicant had no apology or new date; {holder} had to send them by {from}")
 	apologyRepeated    = i18n.T("On {from}, the applicant was promised a new date for the result; on {to}, {holder} promised yet another date, but the law allows only one new date")
 	apologyLate        = i18n.T("{holder} had to send an apology with a new date by {from}, but it was sent on {to}")
 	apologiesBySeveral = i18n.T("Between {from} and {to}, the applicant should have had one timely apology, with a new date that was then met; this did not happen, and {holder} each had a part in that")

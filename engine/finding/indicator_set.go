@@ -171,7 +171,7 @@ func (c *checker) buildIndicator(ind *indicator.Indicator) any {
 		return c.buildReading(ind, path)
 	}
 	if ind.Detector == "" {
-		c.addError(path, "the indicator needs either the key «detector» (the pattern to look for) or the key «reading» (the statistic to compute)")
+		c.addError(path, "the indicator needs either the key “detector” (the pattern to look for) or the key “reading” (the statistic to compute)")
 		return nil
 	}
 
@@ -193,9 +193,9 @@ func (c *checker) checkMeasures(path string, ids []string) {
 		i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id })
 		switch {
 		case i < 0:
-			c.addError(path, "«%s» is not a declared kind of misconduct; declare it under the key «manifestations»", id)
+			c.addError(path, "“%s” is not a declared kind of misconduct; declare it under the key “manifestations”", id)
 		case c.data.Manifestations[i].Measured == indicator.Never:
-			c.addError(path, "the kind of misconduct «%s» is declared as never measurable, so an indicator cannot refer to it; change its «measured» key, or remove it from this indicator", id)
+			c.addError(path, "the kind of misconduct “%s” is declared as never measurable, so an indicator cannot refer to it; change its “measured” key, or remove it from this indicator", id)
 		}
 	}
 }
@@ -205,14 +205,14 @@ func (c *checker) checkMeasures(path string, ids []string) {
 // ind.Reading is unknown.
 func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 	if ind.Detector != "" {
-		c.addError(path+".reading", "an indicator cannot have both the keys «detector» and «reading»; remove one")
+		c.addError(path+".reading", "an indicator cannot have both the keys “detector” and “reading”; remove one")
 	}
 	if ind.Severity != "" {
-		c.addError(path+".severity", "an indicator with the key «reading» only computes a statistic, so it cannot have a severity; remove the severity")
+		c.addError(path+".severity", "an indicator with the key “reading” only computes a statistic, so it cannot have a severity; remove the severity")
 	}
 
 	if placeholderPattern.MatchString(ind.Message.String()) {
-		c.addError(path+".says", "an indicator with the key «reading» cannot have placeholders «{…}» in its message; remove them")
+		c.addError(path+".says", "an indicator with the key “reading” cannot have placeholders “{…}” in its message; remove them")
 	} else {
 		c.checkMessage(path+".says", ind.Message)
 	}
@@ -230,7 +230,7 @@ func (c *checker) build(
 ) any {
 	i := kindIndex(known, name)
 	if i < 0 {
-		c.addError(namePath, "there is no %s «%s»; indicators.schema.json lists them", noun, name)
+		c.addError(namePath, "there is no %s “%s”; indicators.schema.json lists them", noun, name)
 		added := &c.diagnostics[len(c.diagnostics)-1]
 		added.Name = name
 		added.Known = kindNames(known)
@@ -248,11 +248,11 @@ func (c *checker) checkManifestations() {
 		path := "manifestations." + m.ID
 		hasSameID := func(earlier indicator.Manifestation) bool { return earlier.ID == m.ID }
 		if slices.ContainsFunc(c.data.Manifestations[:i], hasSameID) {
-			c.addError(path, "«%s» appears twice; keep one", m.ID)
+			c.addError(path, "“%s” appears twice; keep one", m.ID)
 		}
 
 		if m.Measured != indicator.Fully && m.Measured != indicator.Partly && m.Measured != indicator.Never {
-			c.addError(path+".measured", "«measured» must be fully, partly or never")
+			c.addError(path+".measured", "“measured” must be fully, partly or never")
 		}
 	}
 }
@@ -268,7 +268,7 @@ func (c *checker) checkMessage(path string, message i18n.Text) {
 		for _, placeholder := range placeholderPattern.FindAllString(text, -1) {
 			if !slices.Contains(placeholders, strings.Trim(placeholder, "{}")) {
 				available := strings.Join(placeholders, ", ")
-				c.addError(path, "there is no placeholder «%s»; available: %s", placeholder, available)
+				c.addError(path, "there is no placeholder “%s”; available: %s", placeholder, available)
 			}
 		}
 	}

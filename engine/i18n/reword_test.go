@@ -7,8 +7,8 @@ import (
 )
 
 func ExampleText_Reword() {
-	advice := i18n.Rewordable("ask «%s»", "binh")
-	text := i18n.Rewordable("unit «%s» has %d cases; %v", "land", 3, advice)
+	advice := i18n.Rewordable("ask “%s”", "binh")
+	text := i18n.Rewordable("unit “%s” has %d cases; %v", "land", 3, advice)
 
 	titles := map[any]string{"land": "Land office", "binh": "Bình"}
 	withTitles := text.Reword(func(arg any) any {
@@ -21,6 +21,6 @@ func ExampleText_Reword() {
 	fmt.Println(text.In(i18n.EN))
 	fmt.Println(withTitles.In(i18n.EN))
 	// Output:
-	// unit «land» has 3 cases; ask «binh»
-	// unit «Land office» has 3 cases; ask «Bình»
+	// unit “land” has 3 cases; ask “binh”
+	// unit “Land office” has 3 cases; ask “Bình”
 }

@@ -20,7 +20,7 @@ type verb struct {
 	spaced bool // the flags include a space, as when "% d" is found in the plain text "50% done"
 	// options holds the flags, width and precision, without the argument's index.
 	options string
-	// quote is the opening quotation mark around the argument: « or ", or 0 if there is none. The verb %q counts as ".
+	// quote is the opening quotation mark around the argument: “ or ", or 0 if there is none. The verb %q counts as ".
 	// Translations must keep the marks, because the HTTP API uses them to find input to redact, and the erasure of
 	// personal data uses them to find names.
 	quote rune
@@ -76,13 +76,13 @@ func verbsOf(format string) []verb {
 	}
 }
 
-// quoteOf returns the opening quotation mark that encloses a formatting verb: '«' for «%s», and '"' for "%s" or %q. It
+// quoteOf returns the opening quotation mark that encloses a formatting verb: '“' for “%s”, and '"' for "%s" or %q. It
 // returns 0 if the verb is not quoted. The parameters are the text before the verb, the verb's letter, and the text
 // after the verb.
 func quoteOf(before string, letter byte, after string) rune {
 	switch {
-	case strings.HasSuffix(before, "«") && strings.HasPrefix(after, "»"):
-		return '«'
+	case strings.HasSuffix(before, "“") && strings.HasPrefix(after, "”"):
+		return '“'
 	case letter == 'q', strings.HasSuffix(before, `"`) && strings.HasPrefix(after, `"`):
 		return '"'
 	}
@@ -103,10 +103,11 @@ func hasSameNamedPlaceholders(a, b string) bool {
 }
 
 // closesQuotations checks that a translation does not forget a closing quotation mark. It returns false if the
-// translation has more unclosed « and " marks than the English message.
+// translation has more unclosed “ and " marks than the English message.
 func closesQuotations(translation, english string) bool {
 	open := func(text string) int {
-		return max(0, strings.Count(text, "«")-strings.Count(text, "»")) + strings.Count(text, `"`)%2
+		opened := strings.Count(text, "“") - strings.Count(text, "„") // in German, “ closes a quotation
+		return max(0, opened-strings.Count(text, "”")) + strings.Count(text, `"`)%2
 	}
 	return open(translation) <= open(english)
 }
@@ -150,7 +151,7 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 
 // mayReplace reports whether a translation may use the formatting verb v in place of a verb in the English message.
 // Both must print the same argument. They must also have the same letter, except that %s and %q may be replaced by %s,
-// %q or %v. If the English quotes the argument, the translation must use the same quotation marks or «».
+// %q or %v. If the English quotes the argument, the translation must use the same quotation marks or “”.
 func (v verb) mayReplace(original verb) bool {
 	if v.arg != original.arg || v.spaced != original.spaced {
 		return false
@@ -162,7 +163,7 @@ func (v verb) mayReplace(original verb) bool {
 	if v.options != original.options && (isQuoted || strings.Contains(v.options, ".")) {
 		return false
 	}
-	if isQuoted && v.quote != original.quote && v.quote != '«' {
+	if isQuoted && v.quote != original.quote && v.quote != '“' {
 		return false
 	}
 

@@ -35,7 +35,7 @@ func TestApplicantGetsOneMessageForEachWait(t *testing.T) {
 	c.expect(5*time.Minute, "")
 	c.correct(id, engine.Note, "an")
 	first := c.expect(5*time.Minute, "applicant:supplement")[0] // the note does not postpone it
-	wantWords(t, first, "xác nhận bản nháp", "04/03", "«Im lặng là đồng ý»")
+	wantWords(t, first, "xác nhận bản nháp", "04/03", "“Im lặng là đồng ý”")
 
 	c.correct(id, engine.Note, "an")
 	c.expect(20*time.Minute, "")

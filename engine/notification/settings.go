@@ -92,12 +92,12 @@ func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc No
 func choicesOf(s NotificationSettings) (choices, error) {
 	for _, topic := range s.Topics {
 		if !slices.Contains(OfficerTopics, topic) {
-			return choices{}, errs.New(errs.ErrInvalid, "there is no topic «%s»", string(topic)).
+			return choices{}, errs.New(errs.ErrInvalid, "there is no topic “%s”", string(topic)).
 				WithHint("choose among reminder, returned, due, digest and late")
 		}
 	}
 	if s.Language != "" && !slices.Contains(i18n.Languages(), s.Language) {
-		return choices{}, errs.New(errs.ErrInvalid, "no language «%s»", string(s.Language)).
+		return choices{}, errs.New(errs.ErrInvalid, "no language “%s”", string(s.Language)).
 			WithHint("choose one of %v", i18n.Languages())
 	}
 

@@ -57,7 +57,7 @@ func (f *File) Check() []Diagnostic {
 func (c *checker) checkCode(code string) {
 	hasOtherCharacters := strings.Trim(code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != ""
 	if hasOtherCharacters || strings.HasSuffix(code, ".") {
-		c.addError("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", code)
+		c.addError("code", "code “%s” may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", code)
 	}
 }
 
@@ -67,7 +67,7 @@ func (c *checker) checkCode(code string) {
 func (c *checker) checkClasses(classes []string) {
 	for i, class := range classes {
 		if strings.Trim(class, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
-			c.addError("classes."+strconv.Itoa(i), "the district's class «%s» may contain only lower-case letters, digits and _; spell it as in the procedure files that use this class", class)
+			c.addError("classes."+strconv.Itoa(i), "the district's class “%s” may contain only lower-case letters, digits and _; spell it as in the procedure files that use this class", class)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func (c *checker) checkAllLeave(f *File) {
 
 		key := leave.key()
 		if seen[key] {
-			c.addError(path+".from", "officer «%s» has two periods of leave starting on %s; merge them", leave.Officer, leave.From)
+			c.addError(path+".from", "officer “%s” has two periods of leave starting on %s; merge them", leave.Officer, leave.From)
 		}
 		seen[key] = true
 	}
@@ -95,7 +95,7 @@ func (c *checker) checkProcedures(procedures []Procedure) {
 	for _, proc := range procedures {
 		path := "procedures." + proc.Name
 		if parent, _, isOpinion := strings.Cut(proc.Name, "--"); isOpinion {
-			c.addError(path, "a request for an opinion is part of a procedure and cannot be adopted separately; adopt the procedure «%s» instead", parent)
+			c.addError(path, "a request for an opinion is part of a procedure and cannot be adopted separately; adopt the procedure “%s” instead", parent)
 		}
 		c.checkBindings(path+".roles.", proc.Roles)
 	}
@@ -110,9 +110,9 @@ func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string
 		n := name(&list[i])
 		switch {
 		case n == "" || strings.ContainsAny(n, "/: "):
-			c.addError(prefix+n, "the name «%s» is empty or contains a slash, a colon or a space; choose another", n)
+			c.addError(prefix+n, "the name “%s” is empty or contains a slash, a colon or a space; choose another", n)
 		case seen[n]:
-			c.addError(prefix+n, "«%s» appears twice here; keep one", n)
+			c.addError(prefix+n, "“%s” appears twice here; keep one", n)
 		}
 		seen[n] = true
 	}
@@ -135,7 +135,7 @@ func (c *checker) addError(path string, msg i18n.Msg, args ...any) {
 func (c *checker) unknown(path string, text i18n.Text, name string) {
 	c.diagnostics = append(c.diagnostics, Diagnostic{
 		Path: path, Unknown: name,
-		Text: i18n.T("no %s named «%s»; declare it or correct the name", text, name),
+		Text: i18n.T("no %s named “%s”; declare it or correct the name", text, name),
 	})
 }
 
@@ -147,7 +147,7 @@ func (c *checker) checkUnit(unit *Unit) {
 		c.unknown(path+".parent", i18n.T("unit"), unit.Parent)
 	}
 	if c.isInCycle(unit) {
-		c.addError(path+".parent", "unit «%s» is its own ancestor in the tree of units; correct its parent key", unit.ID)
+		c.addError(path+".parent", "unit “%s” is its own ancestor in the tree of units; correct its parent key", unit.ID)
 	}
 
 	for _, old := range unit.Succeeds {
@@ -158,7 +158,7 @@ func (c *checker) checkUnit(unit *Unit) {
 			old = id
 		}
 		if c.units[old] != nil {
-			c.addError(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name from the key succeeds", old)
+			c.addError(path+".succeeds", "unit “%s” is still in the file, so it cannot have a successor; remove that unit, or remove its name from the key succeeds", old)
 		}
 	}
 
@@ -173,10 +173,10 @@ func (c *checker) checkUnit(unit *Unit) {
 			c.addError(officerPath, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", id)
 		}
 		if isReserved(id) { // such as "applicant", which names an actor who is not an officer
-			c.addError(officerPath, "«%s» is reserved and cannot be an officer's id; choose another", id)
+			c.addError(officerPath, "“%s” is reserved and cannot be an officer's id; choose another", id)
 		}
 		if slices.ContainsFunc(unit.Officers[:i], func(earlier Officer) bool { return earlier.ID == id }) {
-			c.addError(officerPath, "officer «%s» appears twice in this unit; keep one", id)
+			c.addError(officerPath, "officer “%s” appears twice in this unit; keep one", id)
 		}
 	}
 }
@@ -198,7 +198,7 @@ func (c *checker) checkHeads(f *File) {
 		}
 
 		warned[root.ID] = true
-		c.addError("units."+root.ID, "unit «%s» has no head, so when the head of its subunit «%s» is away, nobody can assign that subunit's cases; give the first unit a head", root.ID, unit.ID)
+		c.addError("units."+root.ID, "unit “%s” has no head, so when the head of its subunit “%s” is away, nobody can assign that subunit's cases; give the first unit a head", root.ID, unit.ID)
 		c.diagnostics[len(c.diagnostics)-1].Warning = true
 	}
 }
@@ -244,7 +244,7 @@ func (c *checker) checkLeave(path string, l Leave) {
 		c.unknown(path+".substitute", i18n.T("officer"), l.Substitute)
 	}
 	if l.Substitute == l.Officer {
-		c.addError(path+".substitute", "officer «%s» cannot be their own substitute; name someone else", l.Officer)
+		c.addError(path+".substitute", "officer “%s” cannot be their own substitute; name someone else", l.Officer)
 	}
 	if l.To < l.From {
 		c.addError(path+".to", "the leave ends on %s, before it begins on %s; correct the dates", l.To, l.From)

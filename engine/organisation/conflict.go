@@ -11,7 +11,7 @@ import (
 
 // Conflicts finds the conflicts in a three-way merge of a district's configuration. The second and third arguments are
 // independent edits of the first. Conflicts returns a sorted description of each thing that they changed in different
-// ways, such as "the unit «desk»".
+// ways, such as "the unit “desk”".
 //
 // It is also a conflict if one file changes an officer, a unit or a procedure that the other file removes. If there are
 // no conflicts, [Merge] keeps the changes of both files.
@@ -24,7 +24,7 @@ func Conflicts(base, edited, current *File) []i18n.Text {
 }
 
 // Differences compares two versions of a district's configuration. It returns a sorted description of each thing that
-// differs, such as "the unit «desk»". The descriptions match those from [Conflicts], so that the two lists can be
+// differs, such as "the unit “desk”". The descriptions match those from [Conflicts], so that the two lists can be
 // compared.
 //
 // It looks only at values that can conflict in a merge. For example, it ignores the list of units that perform a role,
@@ -35,7 +35,7 @@ func Differences(file, current *File) []i18n.Text {
 }
 
 // differing compares two district files, each flattened into a map by [File.parts]. It returns sorted, unique
-// descriptions of the things whose values differ, such as "the unit «desk»". The last argument is a filter, which
+// descriptions of the things whose values differ, such as "the unit “desk”". The last argument is a filter, which
 // returns true for the differences to include.
 func differing(edited, current map[part]any, counts func(p part, inEdited, inCurrent any) bool) (names []i18n.Text) {
 	for _, parts := range []map[part]any{edited, current} {
@@ -56,7 +56,7 @@ func differing(edited, current map[part]any, counts func(p part, inEdited, inCur
 func byEnglish(x, y i18n.Text) int { return cmp.Compare(x.EN, y.EN) }
 
 // part identifies one value in a district file, for detecting merge conflicts. For example, the head of the unit "desk"
-// is part{of: "the unit «desk»", field: "head"}. The first field is worded so that it can be shown to the user.
+// is part{of: "the unit “desk”", field: "head"}. The first field is worded so that it can be shown to the user.
 type part struct {
 	of    i18n.Text
 	field string
@@ -87,7 +87,7 @@ func (f *File) parts(base *File) map[part]any {
 		all[part{i18n.T("the make-up working day %s", day.Date), ""}] = day
 	}
 	for _, leave := range f.Leave {
-		all[part{i18n.T("the leave of «%s»", leave.Officer), leave.key()}] = leave
+		all[part{i18n.T("the leave of “%s”", leave.Officer), leave.key()}] = leave
 	}
 
 	f.addUnitParts(all)
@@ -101,7 +101,7 @@ func (f *File) parts(base *File) map[part]any {
 // edits to it can always be combined. The officers are handled by addOfficerParts.
 func (f *File) addUnitParts(all map[part]any) {
 	for _, u := range f.Units {
-		unit := i18n.T("the unit «%s»", u.ID)
+		unit := i18n.T("the unit “%s”", u.ID)
 		fields := map[string]any{
 			"title":      u.Title,
 			"parent":     u.Parent,
@@ -148,7 +148,7 @@ func (f *File) addOfficerParts(all map[part]any) {
 	// The order does not matter, but this package must be deterministic, and so is not allowed to range over a map.
 	people := f.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
-		officer := i18n.T("the officer «%s»", id)
+		officer := i18n.T("the officer “%s”", id)
 		person := people[id]
 		all[part{officer, "person"}] = person
 		all[part{officer, "posts"}] = posts[id]
@@ -166,7 +166,7 @@ func (f *File) addProcedureParts(all map[part]any, base *File) {
 			}
 		}
 
-		procedure := i18n.T("the procedure «%s»", p.Name)
+		procedure := i18n.T("the procedure “%s”", p.Name)
 		all[part{procedure, wholePart}] = p
 		if p.Version != 0 {
 			all[part{procedure, "version"}] = p.Version

@@ -8,21 +8,21 @@ import (
 
 func TestDiagnosticTextFormatsArgumentsInBothLanguages(t *testing.T) {
 	f := Diagnostic{Code: "C28", Path: "states.sign.transitions.send_back", Args: []string{"draft → sign → draft"}}
-	english := "a case could go round the loop «draft → sign → draft» unchecked, because the loop has no sends_back, at_most or waiting state; mark the transition that goes back with sends_back, or limit it with at_most"
+	english := "a case could go round the loop “draft → sign → draft” unchecked, because the loop has no sends_back, at_most or waiting state; mark the transition that goes back with sends_back, or limit it with at_most"
 	if got, want := f.Text().EN, english; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	vietnamese := "vòng «draft → sign → draft» không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most"
+	vietnamese := "vòng “draft → sign → draft” không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most"
 	if got, want := f.Text().VI, vietnamese; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	f = Diagnostic{Code: "C04", Path: "x", Args: []string{"a | b", "số | a number"}, Hint: t2("quote it")}
-	if got := f.Text().EN; got != "«a | b» is missing or not a valid value here; expected a number (quote it)" {
-		t.Errorf("English text of C04 = %q; want «a | b» kept whole, then \"expected a number (quote it)\"", got)
+	if got := f.Text().EN; got != "“a | b” is missing or not a valid value here; expected a number (quote it)" {
+		t.Errorf("English text of C04 = %q; want “a | b” kept whole, then \"expected a number (quote it)\"", got)
 	}
 	f = Diagnostic{Code: "C35", Args: []string{"legal"}}
-	if got := f.Text().VI; !strings.Contains(got, "«legal»") || !strings.Contains(got, "100000") {
-		t.Errorf("Vietnamese text of C35 = %q; want it to contain «legal» and 100000", got)
+	if got := f.Text().VI; !strings.Contains(got, "“legal”") || !strings.Contains(got, "100000") {
+		t.Errorf("Vietnamese text of C35 = %q; want it to contain “legal” and 100000", got)
 	}
 }
 

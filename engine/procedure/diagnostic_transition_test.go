@@ -43,13 +43,13 @@ func TestCompileReportsInvalidStates(t *testing.T) {
 		{
 			"a limit of nothing",
 			func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 },
-			`C04 states.sign.within [0 days] [a limit such as «5 working days»]`,
+			`C04 states.sign.within [0 days] [a limit such as “5 working days”]`,
 		},
 		{"a cut-off on hours", func(d *Definition) {
 			l := lim("2 working hours")
 			l.CutOff = 900
 			d.stateDef("sign").Within.Limits[0].Limit = l
-		}, `C04 states.sign.within [120 working minutes cut-off 15:00] [a limit such as «5 working days»]`},
+		}, `C04 states.sign.within [120 working minutes cut-off 15:00] [a limit such as “5 working days”]`},
 		{
 			"until a text",
 			func(d *Definition) { d.stateDef("inspect").Within.Limits[0].Limit.Until = "area_note" },
@@ -59,16 +59,16 @@ func TestCompileReportsInvalidStates(t *testing.T) {
 		{
 			"a share of months",
 			func(d *Definition) { d.Timers[1].WarnAt = []sla.Warning{{Percent: 50}} },
-			`C04 timers.whole.warn_at [warn_at] [a percentage from 1% to 100%, which works only if the time limit does not use «months», «years», «same day» or «until»]`,
+			`C04 timers.whole.warn_at [warn_at] [a percentage from 1% to 100%, which works only if the time limit does not use “months”, “years”, “same day” or “until”]`,
 		},
 		{
 			"a share of 101 percent",
 			func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 101 },
-			`C04 timers.legal.warn_at.1 [warn_at] [a percentage from 1% to 100%, which works only if the time limit does not use «months», «years», «same day» or «until»]`,
+			`C04 timers.legal.warn_at.1 [warn_at] [a percentage from 1% to 100%, which works only if the time limit does not use “months”, “years”, “same day” or “until”]`,
 		},
 		{"a warning of another kind", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
 		{"a warning that is no amount", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("same day").Limit },
-			`C04 timers.legal.warn_at.2 [warn_at] [an amount of time such as «2 working days», without a cut-off]`},
+			`C04 timers.legal.warn_at.2 [warn_at] [an amount of time such as “2 working days”, without a cut-off]`},
 	})
 }
 
@@ -103,11 +103,11 @@ C08 states.consult`},
 		}, `C14 states.draft.transitions.escalate`},
 		{"an opening that takes itself", func(d *Definition) { d.Open.After = &Trigger{Limit: lim("1 day")} }, `C14 open`},
 		{"an opening bounded by at_most", func(d *Definition) { d.Open.AtMost = 1 }, `C14 open`},
-		{"an opening by nobody", func(d *Definition) { d.Open.By = nil }, `C04 open.by [by] [the name of a role, «applicant» or «parent»]`},
+		{"an opening by nobody", func(d *Definition) { d.Open.By = nil }, `C04 open.by [by] [the name of a role, “applicant” or “parent”]`},
 		{
 			"an opening by the holder",
 			func(d *Definition) { d.Open.By = []string{"one_stop", "holder"} },
-			`C04 open.by.2 [holder] [the name of a role, «applicant» or «parent»]`,
+			`C04 open.by.2 [holder] [the name of a role, “applicant” or “parent”]`,
 		},
 		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [an opening transition that has the key by, and either to or choose]`},
 		{"an opening with a branch that stays", func(d *Definition) {
@@ -147,7 +147,7 @@ C08 states.consult`},
 		{
 			"a suspension of nothing",
 			func(d *Definition) { d.Everywhere[1].Suspends = &Suspension{} },
-			`C04 everywhere.suspend.suspends [suspends] [a limit such as «5 working days»]`,
+			`C04 everywhere.suspend.suspends [suspends] [a limit such as “5 working days”]`,
 		},
 		{"a need, a performer, an event and a slip twice", func(d *Definition) {
 			m := d.transitionDef("sign", "send_back")
@@ -204,7 +204,7 @@ func TestCompileReportsInvalidTimers(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"a timer in words, without basis", func(d *Definition) { k := &d.Timers[1]; k.Within, k.Basis = BudgetDef{Reason: t2("x")}, nil }, `
 C04 timers.whole.basis [basis] [a list of legal provisions]
-C04 timers.whole.within [within] [a limit such as «5 working days»]`},
+C04 timers.whole.within [within] [a limit such as “5 working days”]`},
 		{"it starts where it stops", func(d *Definition) { d.Timers[0].Stops = []string{"collect", "check"} }, `C24 timers.legal`},
 		{"it starts with the opening where it pauses", func(d *Definition) {
 			d.Timers[1].PausedIn = []string{"check"}

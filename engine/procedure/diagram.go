@@ -24,7 +24,7 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	// If another office carries out this step, name that office. Such a state also has WaitsFor set, but that is less
 	// informative.
 	if s.At != "" {
-		lines = append(lines, i18n.T("at the office «%s»", s.Agency).In(lang))
+		lines = append(lines, i18n.T("at the office “%s”", s.Agency).In(lang))
 	} else if s.WaitsFor != "" {
 		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}

@@ -57,7 +57,7 @@ func ExampleCompile() {
 	fmt.Println(state.Within.Text().VI, "→", state.Transition("sign").Branches[0].To)
 	fmt.Println(machine.RulesHash[:12])
 	// Output:
-	// states.sign.transitions.sign.to: C03 there is no state «don»; declare it or correct the name
+	// states.sign.transitions.sign.to: C03 there is no state “don”; declare it or correct the name
 	// 2 ngày làm việc → done
 	// 9f66a951a530
 }

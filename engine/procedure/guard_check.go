@@ -177,7 +177,7 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 		return
 	}
 	if timer := gc.c.def.timer(name); timer != nil && timer.IsPeriod {
-		gc.addError("C18", i18n.T("timer %s only measures a period and has no due date, so it is never overdue; in the condition, replace «overdue» with «expired»", name).String())
+		gc.addError("C18", i18n.T("timer %s only measures a period and has no due date, so it is never overdue; in the condition, replace “overdue” with “expired”", name).String())
 	}
 }
 

@@ -202,7 +202,7 @@ func TestAUnitKeepsItsFiguresUnderANewTitle(t *testing.T) {
 		t.Errorf("the desk: %+v", desk)
 	}
 	if got := lostHours(doc); got != "Cabinet (now Bureau) (formerly Office; Chancery) 32" {
-		t.Errorf("lost hours = %q, want 32 for «Cabinet (now Bureau) (formerly Office; Chancery)»", got)
+		t.Errorf("lost hours = %q, want 32 for “Cabinet (now Bureau) (formerly Office; Chancery)”", got)
 	}
 }
 

@@ -18,7 +18,7 @@ func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 	f, err := shipped.IndicatorSet(name)
 	if err != nil {
 		const have = "general, logs, standard"
-		return nil, errs.New(errs.ErrNotFound, "there is no indicator set «%s»; available: %s", name, have)
+		return nil, errs.New(errs.ErrNotFound, "there is no indicator set “%s”; available: %s", name, have)
 	}
 	return f, nil
 }

@@ -121,7 +121,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	// Some districts may lack the unit, owner or procedure. The query is invalid only if no district matches.
 	if !filtersMatch {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
-		return Report{}, errs.New(errs.ErrInvalid, "no district has a unit, role or procedure that matches «%s»", asked).About(errs.NounUnit)
+		return Report{}, errs.New(errs.ErrInvalid, "no district has a unit, role or procedure that matches “%s”", asked).About(errs.NounUnit)
 	}
 
 	doc.AsOf, err = call.Read.AsOf(ctx, call.Within)

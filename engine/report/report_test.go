@@ -100,7 +100,7 @@ func TestReportCanApplyIndicatorsThatWereNeverInForce(t *testing.T) {
 	}
 	r := c.WardReport(report.ReportQuery{Indicators: f})
 	if len(r.Findings) != 1 || r.Findings[0].Case != id || r.Findings[0].Title != "More than an hour" || Deref(r.Indicators) != f.Version() {
-		t.Errorf("Report finds %+v with the indicators %v; want only «More than an hour» in case %s, with the strict ones", r.Findings, Deref(r.Indicators), id)
+		t.Errorf("Report finds %+v with the indicators %v; want only “More than an hour” in case %s, with the strict ones", r.Findings, Deref(r.Indicators), id)
 	}
 	if r = c.WardReport(report.ReportQuery{}); len(r.Findings) != 0 {
 		t.Errorf("under its own indicators: %+v", r.Findings)

@@ -117,7 +117,7 @@ func (s *Service) Describe(lang i18n.Lang) string {
 		phrase += p.Tr("; tasks ") + strings.Join(s.Tasks, ", ")
 	}
 	if s.Province != "" {
-		phrase += p.Tr("; in the whole province «%s»", s.Province)
+		phrase += p.Tr("; in the whole province “%s”", s.Province)
 	}
 	return phrase
 }

@@ -15,7 +15,7 @@ sessions:                    # office hours; the first line that matches a date 
 
 provisional: [UNDECIDED]          # years whose days off are not decided yet; due dates in them may change
 
-closures:                    # days off; for several days in a row, add «to» with the last day
+closures:                    # days off; for several days in a row, add “to” with the last day
 CLOSURES
 
 worked:NONE                      # Saturdays worked in exchange for a day off

@@ -1,7 +1,7 @@
 # A district to start from. Edit the names, units and people, then load it with
 #   motcua district load NAME.yaml
-# This file is for Viet Nam. For another country, first run «motcua calendar new local --zone Europe/Paris», or pass --calendar england.
-# Write a text as «Vietnamese | English», or once for both languages. Quote a text that has a comma, colon or bracket.
+# This file is for Viet Nam. For another country, first run “motcua calendar new local --zone Europe/Paris”, or pass --calendar england.
+# Write a text as “Vietnamese | English”, or once for both languages. Quote a text that has a comma, colon or bracket.
 language: 1                  # version of the file format
 district: NAME               # the district's id, which never changes
 title: Phường Mẫu | Sample ward

@@ -1,6 +1,6 @@
 # Một địa phương để bắt đầu. Sửa tên, đơn vị, người; nạp bằng
 #   motcua district load NAME.yaml
-# Lời viết «tiếng Việt | tiếng Anh» hoặc chỉ một thứ tiếng; trong ngoặc kép nếu có dấu phẩy, hai chấm hay ngoặc.
+# Lời viết “tiếng Việt | tiếng Anh” hoặc chỉ một thứ tiếng; trong ngoặc kép nếu có dấu phẩy, hai chấm hay ngoặc.
 language: 1                  # phiên bản ngôn ngữ
 district: NAME               # mã, không đổi về sau
 title: Phường Mẫu | Sample ward

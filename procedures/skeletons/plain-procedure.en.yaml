@@ -1,7 +1,7 @@
 # A procedure to start from. Edit the names, texts and limits, then check it with
 #   motcua procedure lint NAME.yaml
 # Quote a text that has a comma, colon or bracket.
-# «motcua help language» explains every key, and «motcua procedure schema» prints a schema for editors.
+# “motcua help language” explains every key, and “motcua procedure schema” prints a schema for editors.
 language: 1
 procedure: NAME
 version: 1                   # raise it when the rules change
@@ -18,7 +18,7 @@ documents:                   # the documents that a case can have
 
 data:                        # the fields of a case; the value of a personal field is kept out of the journal
   applicant_name: {type: string, personal: true, max: 100, title: Name of the applicant, help: As in your passport.}
-  fee: {type: decimal, min: 0, by: office, title: Fee paid}   # «by: office» hides the field from the applicant's form; type money would allow only whole amounts
+  fee: {type: decimal, min: 0, by: office, title: Fee paid}   # “by: office” hides the field from the applicant's form; type money would allow only whole amounts
   # postcode: {type: string, pattern: '[A-Z0-9 ]{5,8}', title: Postcode, help: In capitals.}   # a field with a pattern must have a help text
 
 timers:                      # time limits for the whole case

@@ -1,8 +1,8 @@
 # A procedure to start from. Edit the names, texts and limits, then check it with
 #   motcua procedure lint NAME.yaml
-# This file is for Viet Nam. For another country, first run «motcua calendar new local --zone Europe/Paris», or pass --calendar england.
-# Write a text as «Vietnamese | English», or once for both languages. Quote a text that has a comma, colon or bracket.
-# «motcua help language» explains every key, and «motcua procedure schema» prints a schema for editors.
+# This file is for Viet Nam. For another country, first run “motcua calendar new local --zone Europe/Paris”, or pass --calendar england.
+# Write a text as “Vietnamese | English”, or once for both languages. Quote a text that has a comma, colon or bracket.
+# “motcua help language” explains every key, and “motcua procedure schema” prints a schema for editors.
 language: 1
 procedure: NAME
 version: 1                   # raise it when the rules change
@@ -14,7 +14,7 @@ legal:
 # fee: 50000                 # in đồng, or in words
 
 # The template one-stop-3 adds the receipt, one request for missing documents, refusal, withdrawal, apology and handing over the result.
-# «motcua procedure show NAME.yaml --expanded» prints the complete procedure, as a file that you can change in any way.
+# “motcua procedure show NAME.yaml --expanded” prints the complete procedure, as a file that you can change in any way.
 follows: one-stop-3
 within: 5 ngày làm việc      # the total time limit; it restarts from zero when the applicant supplies missing documents
 
@@ -26,7 +26,7 @@ documents:                   # a document that no step needs must come with the 
 
 data:                        # the fields of a case; the value of a personal field is kept out of the journal
   applicant_name: {type: string, personal: true, title: Họ tên người nộp | Name of the applicant}
-  # A field may also have help, min, max and pattern. «by: office» keeps it out of the applicant's form:
+  # A field may also have help, min, max and pattern. “by: office” keeps it out of the applicant's form:
   # floors: {type: integer, min: 1, max: 7, by: applicant, title: Số tầng | Floors, help: Kể cả tầng trệt | With the ground floor}
   # Do not add fields for the address, the telephone number or how the result is collected. Every receipt asks for them.
 

@@ -1,7 +1,7 @@
 # Một thủ tục để bắt đầu. Sửa tên, lời và thời hạn, rồi kiểm tra bằng
 #   motcua procedure lint NAME.yaml
-# Lời viết «tiếng Việt | tiếng Anh», hoặc một lời cho cả hai; lời có dấu phẩy, hai chấm hay ngoặc thì để trong ngoặc kép.
-# «motcua help language» giải thích mọi khóa; «motcua procedure schema» in lược đồ cho trình soạn thảo.
+# Lời viết “tiếng Việt | tiếng Anh”, hoặc một lời cho cả hai; lời có dấu phẩy, hai chấm hay ngoặc thì để trong ngoặc kép.
+# “motcua help language” giải thích mọi khóa; “motcua procedure schema” in lược đồ cho trình soạn thảo.
 language: 1
 procedure: NAME
 version: 1                   # tăng lên khi nội dung thay đổi
@@ -13,7 +13,7 @@ legal:
 # fee: 50000                 # số đồng, hoặc bằng lời
 
 # Mẫu thêm việc tiếp nhận, một lần yêu cầu bổ sung, từ chối, rút hồ sơ, xin lỗi và trả kết quả.
-# «motcua procedure show NAME.yaml --expanded» in ra tất cả, thành một tệp sửa được mọi chỗ.
+# “motcua procedure show NAME.yaml --expanded” in ra tất cả, thành một tệp sửa được mọi chỗ.
 follows: one-stop-3
 within: 5 ngày làm việc      # tổng thời hạn; nhận đủ bổ sung thì tính lại từ đầu
 
@@ -25,7 +25,7 @@ documents:                   # giấy tờ; giấy nào không bước nào cầ
 
 data:                        # dữ liệu của hồ sơ; personal: nhật ký không giữ giá trị
   applicant_name: {type: string, personal: true, title: Họ tên người nộp | Name of the applicant}
-  # Trường còn có thể có help, min, max và pattern. Có «by: office» thì biểu mẫu của người nộp không hỏi:
+  # Trường còn có thể có help, min, max và pattern. Có “by: office” thì biểu mẫu của người nộp không hỏi:
   # floors: {type: integer, min: 1, max: 7, by: applicant, title: Số tầng | Floors, help: Kể cả tầng trệt | With the ground floor}
   # Địa chỉ, điện thoại và cách nhận kết quả không cần ghi: giấy tiếp nhận nào cũng hỏi.
 

@@ -76,7 +76,7 @@ func (w *wardStory) chooseProcedures() {
 		b.Click(title)
 	}
 	b.Submit("Chọn người làm")
-	b.Expect("«Người làm công tác hộ tịch» thuộc đơn vị nào?")
+	b.Expect("“Người làm công tác hộ tịch” thuộc đơn vị nào?")
 	b.Type("Bạn là ai?", "Phạm Quốc Huy")
 	b.Submit("Hoàn tất")
 }

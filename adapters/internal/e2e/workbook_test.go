@@ -18,7 +18,7 @@ func TestUploadingDistrictAndStaffSheetsCreatesWardsAndInvitationsForTheirAdmini
 		staff += fmt.Sprintf("%[1]d,anh%[1]d,Lê Anh,Ủy ban nhân dân,administrator\n", n)
 	}
 	b.uploadSheets(wards, staff+"7,lan,Hồ Lan,Phòng Lạ,officer\n")
-	b.Expect("Chưa nạp dòng nào", "can-bo.csv, dòng 15: tài khoản «lan»", "Thêm các xã, phường")
+	b.Expect("Chưa nạp dòng nào", "can-bo.csv, dòng 15: tài khoản “lan”", "Thêm các xã, phường")
 	b.Inspect("members-refused")
 	b.uploadSheets(wards, staff)
 	b.Expect("13 cơ quan trong tỉnh", "Tại 12 cơ quan", "Văn phòng đăng ký đất đai")

@@ -16,7 +16,7 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 		statement string // selects a damaged row
 		why       i18n.Text
 	}{
-		{sqlWrongSweep, i18n.T("the time of the case's next deadline check («cases.sweep_at») is wrong, so the case could be missing from the overdue list")},
+		{sqlWrongSweep, i18n.T("the time of the case's next deadline check (“cases.sweep_at”) is wrong, so the case could be missing from the overdue list")},
 		{sqlWrongSummary, i18n.T("the case appears in case lists, but has no journal")},
 		{sqlWrongTally, wrongTotals()},
 		{sqlWrongEpoch, InvalidColumn("district.epoch_at")},
@@ -48,6 +48,6 @@ func wrongTotals() i18n.Text {
 // AlteredSchema returns a *store.CorruptError for the named table, index or trigger. A store returns it when that
 // object differs from what the migrations create, which suggests that somebody has altered the database.
 func AlteredSchema(name string) error {
-	why := i18n.T("the database object «%s» differs from the schema that motcua creates; it may have been altered outside motcua", name)
+	why := i18n.T("the database object “%s” differs from the schema that motcua creates; it may have been altered outside motcua", name)
 	return &store.CorruptError{Why: why}
 }

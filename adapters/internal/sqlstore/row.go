@@ -24,7 +24,7 @@ func DistrictID(district string) int64 {
 // InvalidColumn returns the message for a store.CorruptError about a value that motcua would never have written. The
 // column parameter names the affected column or table, such as "cases.sweep_at".
 func InvalidColumn(column string) i18n.Text {
-	return i18n.T("the column «%s» contains an invalid value", column)
+	return i18n.T("the column “%s” contains an invalid value", column)
 }
 
 // ID is a scan destination for a nullable UUID column. NULL becomes uuid.Nil. A malformed value sets Invalid instead of

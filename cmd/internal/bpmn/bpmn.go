@@ -150,10 +150,10 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 	for _, child := range s.Opens {
 		note := g.tr("Opens a child case: %s", child.Procedure)
 		if child.IsOpinion() { // the child's procedure has a generated name, which would tell the reader nothing
-			note = g.tr("Asks for the opinion of «%s» within %s", g.m.OfficeTitle(child.At), child.Within.Text())
+			note = g.tr("Asks for the opinion of “%s” within %s", g.m.OfficeTitle(child.At), child.Within.Text())
 		}
 		if child.IsSteps() { // the child case only asks another office to do this step
-			note = g.tr("At the office «%s»", s.Agency)
+			note = g.tr("At the office “%s”", s.Agency)
 		}
 		c.notes = append(c.notes, note)
 	}

@@ -71,7 +71,7 @@ func (u *BadTime) Text() i18n.Text {
 	if u.Line > 0 {
 		where = i18n.T("line %d", u.Line)
 	}
-	return i18n.T("%s: «%s» cannot be read as a time", where, u.Time)
+	return i18n.T("%s: “%s” cannot be read as a time", where, u.Time)
 }
 
 func (u *BadTime) Error() string { return u.Text().EN }

@@ -96,7 +96,7 @@ func TestXESReaderRejectsMalformedAndMaliciousFiles(t *testing.T) {
 		{"inside a tag", strings.NewReader("<log>\n <trace"), "line 2, column 2: invalid XML: unexpected EOF"},
 		{"wrong end", strings.NewReader("<log><trace></log>"), "line 1, column 13: found </log>, expected </trace>"},
 		{"two roots", strings.NewReader("<log/><log/>"), "line 1, column 7: there is a second element"},
-		{"no key", strings.NewReader(`<log><trace><string value="a"/></trace></log>`), "line 1, column 13: the element <string> has no «key» attribute"},
+		{"no key", strings.NewReader(`<log><trace><string value="a"/></trace></log>`), "line 1, column 13: the element <string> has no “key” attribute"},
 		{"20,000 elements deep", strings.NewReader("<log>" + strings.Repeat("<trace>", 20_000)), "line 1, column 447: elements are nested more than 64 deep"},
 		{
 			"20,000 attributes deep",

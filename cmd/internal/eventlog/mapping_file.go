@@ -204,12 +204,12 @@ func (r *mappingReader) root(node ast.Node) {
 		}
 		hasVersion = true
 		if r.scalar(value, key) != "1" {
-			r.addError(key, "the key «mapping» gives the format version, and must be 1")
+			r.addError(key, "the key “mapping” gives the format version, and must be 1")
 		}
 	})
 
 	if !hasVersion {
-		r.addError("", "«mapping: 1» is missing")
+		r.addError("", "“mapping: 1” is missing")
 	}
 }
 
@@ -291,7 +291,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 	case *ast.MappingValueNode: // only a safeguard, because the parser wraps even a single pair in a MappingNode
 		pairs = []*ast.MappingValueNode{node}
 	default:
-		r.addError(path, "expected «key: value» pairs")
+		r.addError(path, "expected “key: value” pairs")
 		return
 	}
 
@@ -404,10 +404,10 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	})
 
 	if len(rule.From) == 0 {
-		r.addError(path, "the key «from» is missing")
+		r.addError(path, "the key “from” is missing")
 	}
 	if rule.As != "" && rule.Match == nil {
-		r.addError(path, "«as» requires «match»")
+		r.addError(path, "“as” requires “match”")
 	}
 
 	// Without "as", the unit is the pattern's first group, or the whole match if the pattern has no group.

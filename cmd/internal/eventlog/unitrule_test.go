@@ -63,8 +63,8 @@ units:
 func TestInvalidUnitRulesAreRejected(t *testing.T) {
 	for _, c := range []struct{ doc, want string }{
 		{"units: {a: {from: x, match: '('}}", "not a regular expression"},
-		{"units: {a: {match: x}}", "the key «from» is missing"},
-		{"units: {a: {from: x, as: y}}", "«as» requires «match»"},
+		{"units: {a: {match: x}}", "the key “from” is missing"},
+		{"units: {a: {from: x, as: y}}", "“as” requires “match”"},
 		{"units: {a: {from: x, odd: y}}", "unknown key"},
 		{"units: 3", "pairs"},
 	} {

@@ -217,7 +217,7 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 	}
 	key, hasKey := r.tags.attr("key")
 	if !hasKey && !inList {
-		return nil, r.tags.locate(newError("the element <%s> has no «key» attribute", kind))
+		return nil, r.tags.locate(newError("the element <%s> has no “key” attribute", kind))
 	}
 	value, hasValue := r.tags.attr("value")
 	if err := r.charge(len(key) + len(value) + traceItemOverhead); err != nil {

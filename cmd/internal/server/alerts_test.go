@@ -88,7 +88,7 @@ func TestExpiringAPITokenRaisesAlertInLogInMetricsAndOnAdministratorsPage(t *tes
 	var log serverLog
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.NewJSONHandler(&log, nil)))
 	must(t, err)
-	cause := "The API token " + token.ID + ", issued to «an», is valid only until 31/05/2026 09:00."
+	cause := "The API token " + token.ID + ", issued to “an”, is valid only until 31/05/2026 09:00."
 	wantShownTo := func(when string, want ...string) {
 		t.Helper()
 		var got []string

@@ -148,7 +148,7 @@ func (a *Access) explain(ctx context.Context, alert *adminview.Alert, token *gra
 
 	holder := cmp.Or(token.serviceName(), token.Officer)
 	expiry := view.FormatTime(token.Expires, roster.Zone)
-	alert.Cause = i18n.T("The API token %s, issued to «%s», is valid only until %s.", token.id(), holder, expiry)
+	alert.Cause = i18n.T("The API token %s, issued to “%s”, is valid only until %s.", token.id(), holder, expiry)
 	alert.Remedy = i18n.T("Issue a new token to the program that uses it, or revoke it if it is no longer needed.")
 	return true
 }

@@ -147,7 +147,7 @@ func (a *Access) issueWith(
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", grant{}, &errs.Error{
 			Kind:    errs.ErrNotFound,
-			Message: i18n.T("the officer «%s» has no post in %s", issued.Officer, title),
+			Message: i18n.T("the officer “%s” has no post in %s", issued.Officer, title),
 			Noun:    errs.NounOfficer,
 		}
 	}
@@ -351,7 +351,7 @@ func explainUnreadable(err error) error {
 	}
 	return &errs.Error{
 		Kind:    errs.ErrCorrupt,
-		Message: i18n.T("the sign-in data of «%s» cannot be read", corrupt.District),
+		Message: i18n.T("the sign-in data of “%s” cannot be read", corrupt.District),
 		Err:     err,
 	}
 }

@@ -40,11 +40,11 @@ func (c *Client) newProvinceToken(
 	}
 	switch {
 	case len(members) == 0:
-		return authview.Token{}, errs.New(errs.ErrInvalid, "no district belongs to the province «%s»", service.Province)
+		return authview.Token{}, errs.New(errs.ErrInvalid, "no district belongs to the province “%s”", service.Province)
 	case keeper == "":
 		keeper = members[0]
 	case !slices.Contains(members, keeper):
-		return authview.Token{}, errs.New(errs.ErrInvalid, "the selected district is not in the province «%s»", service.Province)
+		return authview.Token{}, errs.New(errs.ErrInvalid, "the selected district is not in the province “%s”", service.Province)
 	}
 
 	// Check that no administrator in the province has issued a token under this service name. Tokens with the same name

@@ -132,11 +132,11 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 		proc, err := client.Procedure(ctx, name, 0)
 		switch {
 		case errors.Is(err, errs.ErrNotFound):
-			return invalid("there is no procedure «%s»", name)
+			return invalid("there is no procedure “%s”", name)
 		case err != nil:
 			return err
 		case proc.Machine.Confidential:
-			return invalid("the procedure «%s» is confidential, so it is closed to all services", name)
+			return invalid("the procedure “%s” is confidential, so it is closed to all services", name)
 		}
 
 		for _, state := range proc.Machine.States {
@@ -147,7 +147,7 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 		}
 	}
 	if len(unknownTasks) > 0 {
-		return invalid("none of the service's procedures has the task «%s»", unknownTasks[0])
+		return invalid("none of the service's procedures has the task “%s”", unknownTasks[0])
 	}
 	return nil
 }

@@ -60,6 +60,6 @@ func TestPostedHTMLFormIsConvertedToCommandAndEmptyRequiredFieldIsReported(t *te
 		t.Fatal(err)
 	}
 	if answer, err := alice.Describe(ctx, result); err != nil || answer.Entry.To != "invalid" {
-		t.Errorf("Do with a reason = %+v, %v; want a move to the state «invalid»", answer.Entry, err)
+		t.Errorf("Do with a reason = %+v, %v; want a move to the state “invalid”", answer.Entry, err)
 	}
 }

@@ -220,16 +220,16 @@ func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 	case unit == nil:
 		return i18n.T("only the head of a top-level unit may decide who is charged for the time used by an outside body or by another district")
 	case unit.Parent == "":
-		return i18n.T("this period is part of the time used by «%s», so only that unit's head may decide who is charged for it", unit.Title)
+		return i18n.T("this period is part of the time used by “%s”, so only that unit's head may decide who is charged for it", unit.Title)
 	}
 
 	// Do not name the former parent of a dissolved unit, because the authority lies with the heads above its
 	// successors.
 	inForce := org.At(a.history.Until)
 	if inForce.Unit(unit.ID) == nil {
-		return i18n.T("this period is part of the time used by «%s», so only the head of a higher unit may decide who is charged for it", unit.Title)
+		return i18n.T("this period is part of the time used by “%s”, so only the head of a higher unit may decide who is charged for it", unit.Title)
 	}
-	return i18n.T("this period is part of the time used by «%s», so only the head of «%s», or a higher head, may decide who is charged for it",
+	return i18n.T("this period is part of the time used by “%s”, so only the head of “%s”, or a higher head, may decide who is charged for it",
 		unit.Title, inForce.Unit(unit.Parent).Title)
 }
 

@@ -227,7 +227,7 @@ func TestEnglishWardSeesNoVietnameseText(t *testing.T) {
 		}
 	}
 	b.expect(b.shown.String(),
-		"returned the case to", "«Decision period» ran out on",
+		"returned the case to", "“Decision period” ran out on",
 		"Due: Tue 04 Aug 2026 24:00", "17:00, Wednesday 30 September 2026", "As of 02/11/2026 10:00")
 
 	// As a control, check that the search does find such texts when the ward uses the Vietnamese calendar.

@@ -324,7 +324,7 @@ func TestDistrictAcceptsRequestsOfWardMergedIntoAllowedSender(t *testing.T) {
 func TestUnknownDistrictInAllowedRequestSendersGivesWarning(t *testing.T) {
 	a := newAsking(t, askingWard)
 	loaded := a.Load(askedBrigade + "answers: [ward, wrad]\n")
-	if len(loaded.Warnings) != 1 || !strings.Contains(loaded.Warnings[0], "«wrad»") {
-		t.Errorf("warnings of Load = %+v, want one about «wrad»", loaded.Warnings)
+	if len(loaded.Warnings) != 1 || !strings.Contains(loaded.Warnings[0], "“wrad”") {
+		t.Errorf("warnings of Load = %+v, want one about “wrad”", loaded.Warnings)
 	}
 }

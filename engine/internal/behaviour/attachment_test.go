@@ -126,7 +126,7 @@ func TestAttachmentIsSharedWithChildAndErasedWithCase(t *testing.T) {
 	}
 	for district, id := range map[string]string{"ward": a.Case, "police": child} {
 		if got := readAttachment(c, district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
-			t.Errorf("attachment in %s after the erasure = %q, want «was erased»", district, got)
+			t.Errorf("attachment in %s after the erasure = %q, want “was erased”", district, got)
 		}
 	}
 	v, err = audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
@@ -303,7 +303,7 @@ func TestAttachmentCanHoldSeveralFilesWithPrivateNames(t *testing.T) {
 	got := readAttachment(c, "ward", a.Case, "form") + "|" +
 		readAttachment(c, "police", child, "question.2") + "|" +
 		readAttachment(c, "ward", a.Case, "form.3")
-	if got != "%PDF-front|back|the document «form» has only files numbered 1 to 2" {
+	if got != "%PDF-front|back|the document “form” has only files numbered 1 to 2" {
 		t.Errorf("form, question.2 and form.3 read %q, want the front, the back, and that there are only 2 files", got)
 	}
 	back, err := c.InDistrict("ward").Attachment(t.Context(), a.Case, "form.2")
@@ -354,7 +354,7 @@ func TestOnlyOfficerCanRecordDocumentAsReceivedOnPaper(t *testing.T) {
 		t.Errorf("OpenCase again = %+v, %v; want a replay", again, err)
 	}
 	if got := readAttachment(c, "ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
-		t.Errorf("attachment reads %q, want «was received on paper»", got)
+		t.Errorf("attachment reads %q, want “was received on paper”", got)
 	}
 	v, err := audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
 	if err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {

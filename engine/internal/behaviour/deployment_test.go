@@ -150,10 +150,10 @@ func refuseStart(t *testing.T, s store.Store, files fstest.MapFS, want string) {
 
 func TestDeploymentAppliesFilesOnlyWithHigherRevision(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
-		refuseStart(d.T, d.store, d.files(1, 2), "«revision: 2»")
+		refuseStart(d.T, d.store, d.files(1, 2), "“revision: 2”")
 		d.start(d.files(2, 2), 2, "")
 		d.start(d.files(2, 2), 2, "")
-		d.start(d.files(1, 1), 2, "«revision: 3»")
+		d.start(d.files(1, 1), 2, "“revision: 3”")
 		d.start(d.files(3, 1), 1, "")
 		d.start(d.files(4, 2, "licence: {}", "licence: {version: 1}"), 1, "names another")
 		d.start(d.files(5, 2), 2, "")
@@ -168,8 +168,8 @@ func TestDeploymentThatFailsWritesNothing(t *testing.T) {
 		west := strings.NewReplacer("borough", "west", "roles: {clerk: [desk]}", "").Replace(ownBorough)
 		files["west.yaml"] = &fstest.MapFile{Data: []byte(west)}
 		refuseStart(d.T, d.store, files, "west.yaml")
-		refuseStart(d.T, d.store, d.files(2, 2, withChecker...), "«checker»")
-		refuseStart(d.T, d.store, d.files(2, 2, "licence: {}", "licence: {}, lisence: {}"), "no procedure «lisence»")
+		refuseStart(d.T, d.store, d.files(2, 2, withChecker...), "“checker”")
+		refuseStart(d.T, d.store, d.files(2, 2, "licence: {}", "licence: {}, lisence: {}"), "no procedure “lisence”")
 		d.start(d.files(1, 1), 1, "")
 	})
 }
@@ -225,7 +225,7 @@ func TestDeploymentKeepsManuallyAdoptedProcedureVersionAndRoleAssignments(t *tes
 		d.start(d.files(1, 1), 2, "by hand")
 		wantInvalid(d.T, d.load(d.files(2, 1), admin.LoadOptions{}), "adopted by hand")
 		d.start(d.files(2, 1), 2, "adopted by hand")
-		d.start(d.files(3, 1, "{licence: {}}", "{}"), 2, "«checker» stays bound")
+		d.start(d.files(3, 1, "{licence: {}}", "{}"), 2, "“checker” stays bound")
 	})
 }
 
@@ -253,7 +253,7 @@ func TestDeployedProcedureVersionAppliesOnlyFromItsLegalEffectiveDate(t *testing
 func TestDeploymentKeepsManuallyScheduledProcedureVersion(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		Must(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(1, 2)), On: April}))
-		const want = "version 2 of «Licence» is scheduled for 01/04/2026"
+		const want = "version 2 of “Licence” is scheduled for 01/04/2026"
 		wantInvalid(d.T, d.load(d.files(2, 3), admin.LoadOptions{}), want)
 		d.start(d.files(2, 3), 1, want)
 
@@ -266,7 +266,7 @@ func TestDeploymentOverridesProcedureVersionItScheduledEarlierAndWarns(t *testin
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2, "[An act]", `[An act], from: "2026-12-01"`), 1, "takes effect later")
 		wantInvalid(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(3, 3))}), "is scheduled for 01/12/2026")
-		d.start(d.files(3, 3), 3, "version 2 of «Licence» was to take effect on 01/12/2026")
+		d.start(d.files(3, 3), 3, "version 2 of “Licence” was to take effect on 01/12/2026")
 		d.start(d.files(3, 3), 3, "")
 	})
 }
@@ -432,8 +432,8 @@ func TestDeploymentAcceptsConfigChecksumWrittenByOlderRelease(t *testing.T) {
 		Must(d.T, kv.Revision.PutBytes(d.Context(), d.store, d.keeper, "1", digest))
 
 		d.start(files, 1, "")
-		d.start(d.files(1, 1, "title: Desk", "title: Counter"), 1, "«revision: 2»")
-		d.start(d.files(1, 2), 1, "«revision: 2»")
+		d.start(d.files(1, 1, "title: Desk", "title: Counter"), 1, "“revision: 2”")
+		d.start(d.files(1, 2), 1, "“revision: 2”")
 		d.start(d.files(2, 2), 2, "")
 	})
 }

@@ -280,7 +280,7 @@ func TestDeskLosesAccessToOtherDistrictsCaseWhenRoleOrProvinceChanges(t *testing
 func TestExportedDistrictConfigIncludesProvince(t *testing.T) {
 	exported, err := admin.For(newTwoWards(t).Client).DistrictFile(t.Context())
 	if err != nil || !strings.Contains(exported.File, "\nprovince: tinh\n") {
-		t.Errorf("DistrictFile = %q, %v; want the line «province: tinh»", exported.File, err)
+		t.Errorf("DistrictFile = %q, %v; want the line “province: tinh”", exported.File, err)
 	}
 }
 

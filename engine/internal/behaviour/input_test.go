@@ -32,7 +32,7 @@ func TestUnusableContactDetailsAreRefused(t *testing.T) {
 		o.At, o.Input["phone"] = time.Time{}, contact
 		_, err := c.OpenCase(t.Context(), o)
 		if want == "" && err != nil || want != "" && (RefusalCode(err) != "needs" || !strings.Contains(err.Error(), want)) {
-			t.Errorf("OpenCase with the contact %q = %v, want a «needs» refusal with %q (no error if that is empty)", contact, err, want)
+			t.Errorf("OpenCase with the contact %q = %v, want a “needs” refusal with %q (no error if that is empty)", contact, err, want)
 		}
 	}
 }

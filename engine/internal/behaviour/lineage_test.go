@@ -51,7 +51,7 @@ func TestInterruptedMergerIsCompletedByNextLoad(t *testing.T) {
 	// The file may omit the key "continues" now, because the configuration log has recorded the merger.
 	l, err := c.TryLoad(strings.Replace(MergedWard, "continues: ward\n", "", 1), admin.LoadOptions{})
 	if err != nil || l.Records != 0 || len(l.Continued) != 1 {
-		t.Fatalf("loading without «continues» = %+v, %v; want no record and one continued ward", l, err)
+		t.Fatalf("loading without “continues” = %+v, %v; want no record and one continued ward", l, err)
 	}
 	cmd := engine.Command{Event: "pass", Actor: "binh", At: Monday.Add(time.Hour)}
 	if _, err := c.InDistrict("city-ward").Do(t.Context(), id, cmd); err != nil {
@@ -88,7 +88,7 @@ func TestDroppingProcedureWithOpenCasesGivesWarning(t *testing.T) {
 	without := strings.NewReplacer("permit: {version: 1}", "opinion: {version: 1}", "  boss: [office]\n  police: [\"police:hq\"]", "  expert: [desk]",
 		"  desk: [desk]\n", "", "[desk]}", "[expert]}", "an: [desk]", "an: [expert]", "[boss]", "[expert]").Replace(MergedWard)
 	l, err := c.TryLoad(without, admin.LoadOptions{})
-	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "«permit» has open cases in district «ward» (count: 1);") {
+	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "“permit” has open cases in district “ward” (count: 1);") {
 		t.Fatalf("loading without the permit warns %v, %v; want one warning about its open case", l.Warnings, err)
 	}
 }
@@ -207,7 +207,7 @@ func TestMergerAcceptsSharedOfficerIDOnlyForSamePerson(t *testing.T) {
 		).Replace(MergedWard)
 		_, err := c.TryLoad(both, admin.LoadOptions{})
 		if (err == nil) != second.one || err != nil && !strings.Contains(err.Error(), "the same name and login") {
-			t.Errorf("merger where the other officer «an» is %s: error %v; want success: %t, and any error to say «the same name and login»",
+			t.Errorf("merger where the other officer “an” is %s: error %v; want success: %t, and any error to say “the same name and login”",
 				second.person, err, second.one)
 		}
 	}
@@ -236,7 +236,7 @@ func TestDistrictConfigLoadWarnsUnlessRolesNeededByOlderOpenCasesAreStaffed(t *t
 		Must(t, err)
 		return l.Districts[0].Warnings
 	}
-	if w := load(); len(w) != 1 || !strings.Contains(w[0], "«permit» has open cases in district «ward» (count: 1); they need the role «boss» of version 1") {
+	if w := load(); len(w) != 1 || !strings.Contains(w[0], "“permit” has open cases in district “ward” (count: 1); they need the role “boss” of version 1") {
 		t.Fatalf("warnings of LoadDistricts = %q, want one that nobody has the role boss of version 1", w)
 	}
 	next = strings.NewReplacer("chi: [chief]", "chi: [chief, boss]", "  chief: [office]", "  chief: [office]\n  boss: [office]").Replace(next)

@@ -200,7 +200,7 @@ func TestReplacementCaseInheritsExternalKeyOfVoidedCase(t *testing.T) {
 			t.Errorf("the first answer does not say %q: %+v", want, answer)
 		}
 	}
-	wantNotice("voided; to enter the application again, open a new case and link it to «HS-77»")
+	wantNotice("voided; to enter the application again, open a new case and link it to “HS-77”")
 	second := mustOpen(c, opening("HS-77", "HS-77", 4))
 	wantNotice("voided, and another case has replaced it")
 	wantReplay(opening("HS-77", "", 3), first)

@@ -152,7 +152,7 @@ func (f caseTree) inChild(n int, event string, at time.Time) {
 func (f caseTree) want(state, kinds string) {
 	f.T.Helper()
 	if got := EntryKinds(f.Entries("ward", f.id)); f.parent().State != state || !strings.HasSuffix(got, kinds) {
-		f.T.Fatalf("in %s after «%s», want %s after «%s»", f.parent().State, got, state, kinds)
+		f.T.Fatalf("in %s after “%s”, want %s after “%s”", f.parent().State, got, state, kinds)
 	}
 }
 
@@ -281,7 +281,7 @@ func TestParentCaseContinuesWithWarningAfterChildWithdrawsItsAnswer(t *testing.T
 	f.inChild(2, "agree", march(2, 11))
 	f.do("", engine.Command{Event: "give", Actor: "binh", At: march(2, 11)})
 	wantCaveat(f.City, f.id, caveat)
-	wantPreview(f.City, f.id, engine.Opening{Command: confirm("chi", time.Time{})}, "moves on at once to «Refused»;")
+	wantPreview(f.City, f.id, engine.Opening{Command: confirm("chi", time.Time{})}, "moves on at once to “Refused”;")
 	f.do("", because(engine.Decline, "chi", march(2, 11)))
 	wantCaveat(f.City, f.id, "")
 	f.CheckAudit()

@@ -258,7 +258,7 @@ func TestOnlyUploaderCanSubmitUploadedFile(t *testing.T) {
 			"another officer":                asOfficer(p.AsOfficer("ward", "an"), file),
 		} {
 			if err == nil || !strings.Contains(err.Error(), "uploaded by someone other") {
-				t.Errorf("handing the file in as %s = %v, want «uploaded by someone other»", thief, err)
+				t.Errorf("handing the file in as %s = %v, want “uploaded by someone other”", thief, err)
 			}
 		}
 		if asOfficer(p.AsOfficer("police", "binh"), file) == nil {

@@ -47,7 +47,7 @@ func columnTitle(name string) i18n.Text {
 	if t, ok := columnTitles[name]; ok {
 		return t
 	}
-	return i18n.T("«%s»", name)
+	return i18n.T("“%s”", name)
 }
 
 var columnTitles = map[string]i18n.Text{
@@ -60,7 +60,7 @@ var columnTitles = map[string]i18n.Text{
 	"state":         i18n.T("the state"),
 	"due_at":        i18n.T("the due date"),
 	"late_at":       i18n.T("the time from which the case is overdue"),
-	"late":          i18n.T("the flag «resolved late»"),
+	"late":          i18n.T("the flag “resolved late”"),
 	"month":         i18n.T("the month in which the case was resolved"),
 	"settled_at":    i18n.T("the time at which the case was resolved"),
 	"found":         i18n.T("the list of findings"),

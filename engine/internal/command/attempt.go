@@ -134,7 +134,7 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	return cmd, checkReceipt(cmd, machine, loaded.Calendar)
 }
 
-var ifMatchIsRequired = i18n.T("a command from a program must include the «etag» of the case as the program last read it")
+var ifMatchIsRequired = i18n.T("a command from a program must include the “etag” of the case as the program last read it")
 
 // checkInForce returns an ErrInvalid if the legal start date of procedure version m is after today. No case may be
 // opened under a version before that date.
@@ -144,7 +144,7 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 	}
 
 	from := cal.Zone().FormatDate(m.Legal.From)
-	message := i18n.T("version %d of «%s» takes effect only on %s", m.Version, m.Title, from)
+	message := i18n.T("version %d of “%s” takes effect only on %s", m.Version, m.Title, from)
 	return errs.New(errs.ErrInvalid, "%s", message).
 		WithHint("ask an administrator to adopt the version of the procedure that applies today")
 }

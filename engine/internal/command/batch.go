@@ -63,7 +63,7 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 		}
 
 		if isNamed[key] {
-			return nil, errs.New(errs.ErrInvalid, "case «%s» is named more than once", ref)
+			return nil, errs.New(errs.ErrInvalid, "case “%s” is named more than once", ref)
 		}
 		isNamed[key] = true
 		cases = append(cases, BatchTarget{Key: key})

@@ -64,14 +64,14 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 	if declared := current.Machine.Timer(timer); declared != nil {
 		title = declared.Title
 	}
-	reason := i18n.T("no action in this state extends the time limit «%s»", title)
+	reason := i18n.T("no action in this state extends the time limit “%s”", title)
 
 	// Suggest an apology for the delay, if the state has such a transition and a person can choose it.
 	isApology := func(transition *procedure.Transition) bool {
 		return !transition.Automatic() && slices.Contains(transition.Issues, procedure.Apology)
 	}
 	if i := slices.IndexFunc(transitions, isApology); i >= 0 {
-		reason = i18n.T("no action in this state extends the time limit «%s»; if the result will be late, use «%s», which promises a new date but does not change the time limit",
+		reason = i18n.T("no action in this state extends the time limit “%s”; if the result will be late, use “%s”, which promises a new date but does not change the time limit",
 			title, transitions[i].Title)
 	}
 	return "", x.refusalError(ctx, sub, current.Machine, &casefile.Refusal{

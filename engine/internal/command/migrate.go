@@ -132,7 +132,7 @@ func (x *migrator) authors(ctx context.Context, districts []string) ([]string, e
 	if x.IsOperator && len(districts) > 1 && isUnqualified {
 		return nil, &errs.Error{
 			Kind:    errs.ErrInvalid,
-			Message: i18n.T("it is not clear which district the person «%s» belongs to", x.By),
+			Message: i18n.T("it is not clear which district the person “%s” belongs to", x.By),
 			Hint:    i18n.T("put the person's district before the name, as in tinh:%s", x.By),
 		}
 	}

@@ -41,7 +41,7 @@ func (x executor) explainError(ctx context.Context, sub *submission, err error) 
 		return errmap.NoDistrict(sub.key.District)
 	case errors.Is(err, store.ErrNotFound):
 		district := x.Districts.DistrictTitle(ctx, sub.key.District)
-		return errs.New(errs.ErrNotFound, "%s does not run procedure «%s»", district, sub.opening.Procedure).
+		return errs.New(errs.ErrNotFound, "%s does not run procedure “%s”", district, sub.opening.Procedure).
 			WithHint("ask an administrator to adopt the procedure")
 	}
 	return errmap.Wrap(err)

@@ -203,7 +203,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Di
 		return nil
 	}
 
-	note := i18n.Rewordable("on «%s» only the desk is open: applicants see these opening hours, but the hours do not count towards time limits", days)
+	note := i18n.Rewordable("on “%s” only the desk is open: applicants see these opening hours, but the hours do not count towards time limits", days)
 	return source.Diagnostics{file.Warning("sessions", note)}
 }
 
@@ -291,7 +291,7 @@ func (svc *Service) findBaseCalendar(
 	case svc.config.Calendars != nil:
 		base, err = svc.config.Calendars(file.Calendar)
 	default:
-		return nil, false, errs.New(errs.ErrInvalid, "there is no calendar «%s» among the files; add its file to Config.Files, or set Config.Calendars to procedures.Calendar",
+		return nil, false, errs.New(errs.ErrInvalid, "there is no calendar “%s” among the files; add its file to Config.Files, or set Config.Calendars to procedures.Calendar",
 			file.Calendar)
 	}
 	if err != nil {
@@ -350,7 +350,7 @@ func overruledCalendar(
 	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
 	if namesAnother || bringsUpdate {
 		edition := CalendarEdition(*base)
-		note := i18n.T("calendar «%s» was adopted from the catalogue, and this file cannot replace it; to use another calendar or edition, adopt that calendar from the catalogue", edition)
+		note := i18n.T("calendar “%s” was adopted from the catalogue, and this file cannot replace it; to use another calendar or edition, adopt that calendar from the catalogue", edition)
 		warning := file.Warning("calendar", note)
 		warning.Cause = CauseKept
 		warnings = append(warnings, warning)

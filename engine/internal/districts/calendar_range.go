@@ -23,7 +23,7 @@ func IsShorter(next, current calendar.Data) bool {
 // RangeText returns the message for refusing a new calendar that does not cover the whole date range of the current
 // calendar.
 func RangeText(current calendar.Data, zone calendar.Zone) i18n.Text {
-	return i18n.T("the calendar must still cover %s to %s, or cases would lose their due dates; extend it, or enter a year's holidays under «closures» in the district's file",
+	return i18n.T("the calendar must still cover %s to %s, or cases would lose their due dates; extend it, or enter a year's holidays under “closures” in the district's file",
 		zone.FormatDate(current.From), zone.FormatDate(current.To))
 }
 
@@ -64,7 +64,7 @@ func (svc *Service) HasCases(ctx context.Context, district *configlog.State) (bo
 // ShorterFollowsText returns the message for refusing to extend a calendar's date range when a shorter calendar is
 // already scheduled to replace it.
 func ShorterFollowsText(scheduled calendar.Data) i18n.Text {
-	return i18n.T("calendar «%s», which covers fewer dates, is scheduled to replace this one; cancel that scheduled change first",
+	return i18n.T("calendar “%s”, which covers fewer dates, is scheduled to replace this one; cancel that scheduled change first",
 		CalendarEdition(scheduled))
 }
 

@@ -96,7 +96,7 @@ func (svc *Service) AppendAt(
 		return configLogUpdate{District: district, Records: len(records), Position: next.Position}, nil
 	}
 
-	return configLogUpdate{}, errs.New(errs.ErrConflict, "too many people are changing the configuration of «%s» at once", district).
+	return configLogUpdate{}, errs.New(errs.ErrConflict, "too many people are changing the configuration of “%s” at once", district).
 		WithHint("try again")
 }
 

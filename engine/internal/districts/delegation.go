@@ -195,7 +195,7 @@ func (o *organisations) checkGrants(file *checkedFile) error {
 	for _, given := range slices.Concat(before, after) {
 		isKept := slices.Contains(before, given) && slices.Contains(after, given)
 		if !isKept && !slices.Contains(copied, given) {
-			return errs.New(errs.ErrDenied, "only the operator can give the role «%s» to «%s» of another district, or take it away", given.role, given.unit).
+			return errs.New(errs.ErrDenied, "only the operator can give the role “%s” to “%s” of another district, or take it away", given.role, given.unit).
 				WithHint("leave that role as it is, or ask the operator to load the file")
 		}
 	}

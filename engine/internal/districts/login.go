@@ -78,7 +78,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 				continue
 			}
 			if o.err == nil { // a store error must not be reported as a missing right
-				return errLoginTaken(i18n.T("the login «%s» of «%s» is in use in another district", login, id))
+				return errLoginTaken(i18n.T("the login “%s” of “%s” is in use in another district", login, id))
 			}
 		}
 	}
@@ -92,10 +92,10 @@ func loginOwners(people map[string]organisation.Person) (map[string]string, erro
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		login := people[id].Login
 		if owner, isTaken := owners[login]; isTaken {
-			return nil, errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
+			return nil, errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", owner, id, login))
 		}
 		if other, isID := people[login]; isID && other.Login == "" { // the other officer signs in with their id
-			return nil, errLoginTaken(i18n.T("the officer «%s» already uses the login «%s»", cmp.Or(other.Name, login), login))
+			return nil, errLoginTaken(i18n.T("the officer “%s” already uses the login “%s”", cmp.Or(other.Name, login), login))
 		}
 
 		if login != "" {

@@ -35,7 +35,7 @@ func (o *organisations) checkMemberRights(file *checkedFile) error {
 		if key != "" {
 			title := o.service.DistrictTitle(o.ctx, province)
 			return errs.New(errs.ErrDenied, "only an administrator of %v can change the key %s for its members", title, key).
-				WithHint("export the file again and change only «units» and «leave», or ask the province's administrator")
+				WithHint("export the file again and change only “units” and “leave”, or ask the province's administrator")
 		}
 	}
 	return errmap.Wrap(o.err)

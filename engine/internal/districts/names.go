@@ -252,7 +252,7 @@ func (svc *Service) putNames(ctx context.Context, district string, items []store
 }
 
 func (svc *Service) errNoName(ctx context.Context, district, officer string) error {
-	message := i18n.T("no name is stored for «%s» in %v", officer, svc.DistrictTitle(ctx, district))
+	message := i18n.T("no name is stored for “%s” in %v", officer, svc.DistrictTitle(ctx, district))
 	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
 }
 

@@ -127,7 +127,7 @@ func sortFiles(files []ParsedFile) (sorted []ParsedFile, ids []string, err error
 			continue
 		}
 		if other, isTwice := byID[id]; isTwice {
-			return nil, nil, errs.New(errs.ErrInvalid, "%s and %s both describe the district «%s»; load only one of these files",
+			return nil, nil, errs.New(errs.ErrInvalid, "%s and %s both describe the district “%s”; load only one of these files",
 				other.Name, file.Name, id)
 		}
 		byID[id] = file

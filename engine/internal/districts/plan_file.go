@@ -334,7 +334,7 @@ func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []
 
 // lapsedText returns a message saying that the plan was discarded because its author lost the right to load it.
 func (p *Plan) lapsedText() i18n.Text {
-	return i18n.T("the file scheduled for %s has been discarded, because «%s» no longer has the right to load it; if its changes are still wanted, load the file again", p.Date(), p.By)
+	return i18n.T("the file scheduled for %s has been discarded, because “%s” no longer has the right to load it; if its changes are still wanted, load the file again", p.Date(), p.By)
 }
 
 // dropSuperseded is called after a district's configuration file has been applied. It discards and returns the

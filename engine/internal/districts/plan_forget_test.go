@@ -10,7 +10,7 @@ import (
 
 func TestErasingOfficerRemovesTheirNamesFromChangeDescriptionsOfOldPlan(t *testing.T) {
 	plan := Plan{Changes: []i18n.Text{
-		i18n.Verbatim("name of Lê Bình in lists: «Bình một cửa»"),
+		i18n.Verbatim("name of Lê Bình in lists: “Bình một cửa”"),
 		i18n.Verbatim("login changed for Lê Bình"),
 	}}
 	plan.eraseOfficer("binh", map[string]organisation.Person{"binh": {Name: "Lê Bình"}})

@@ -111,10 +111,10 @@ func (r renamedRole) isNamedIn(file *organisation.File) bool {
 // tells the author what to write instead.
 func (r renamedRole) advice() i18n.Text {
 	if r.successors == nil {
-		return i18n.T("the bundled procedures no longer have the role «%s», because an officer chooses the district in each case; remove the role from this file",
+		return i18n.T("the bundled procedures no longer have the role “%s”, because an officer chooses the district in each case; remove the role from this file",
 			r.former)
 	}
-	return i18n.T("the bundled procedures now use the role «%s» instead of «%s»; rename the role in this file",
+	return i18n.T("the bundled procedures now use the role “%s” instead of “%s”; rename the role in this file",
 		strings.Join(r.successors, ", "), r.former)
 }
 

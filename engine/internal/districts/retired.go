@@ -55,14 +55,14 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 			return err
 		}
 		if len(leavers) == 0 {
-			return errs.New(errs.ErrInvalid, "the id «%s» belonged to an officer who has left and whose name was erased", id).
-				WithHint("use a new id, such as «%s»", freeID(lineage, file, id))
+			return errs.New(errs.ErrInvalid, "the id “%s” belonged to an officer who has left and whose name was erased", id).
+				WithHint("use a new id, such as “%s”", freeID(lineage, file, id))
 		}
 
 		isArrival := func(leaver organisation.Person) bool { return isSamePerson(leaver, arrivals[id]) }
 		if !slices.ContainsFunc(leavers, isArrival) {
-			return errs.New(errs.ErrInvalid, "the id «%s» belongs to an officer who has left", id).
-				WithHint("give a newcomer a new id, such as «%s»; if the same officer is returning, enter their previous name or login", freeID(lineage, file, id))
+			return errs.New(errs.ErrInvalid, "the id “%s” belongs to an officer who has left", id).
+				WithHint("give a newcomer a new id, such as “%s”; if the same officer is returning, enter their previous name or login", freeID(lineage, file, id))
 		}
 	}
 	return nil

@@ -44,10 +44,10 @@ func (o Override) BlocksRepeal() bool { return o.Starting.Version == 0 }
 // administrators also read it in the browser.
 func (o Override) Refusal() i18n.Text {
 	if o.BlocksRepeal() {
-		return i18n.T("the withdrawal of «%[1]v» on %[2]s applies to only some of the selected districts; put version %[3]d in force in two steps: in the districts with the withdrawal, and then in the rest",
+		return i18n.T("the withdrawal of “%[1]v” on %[2]s applies to only some of the selected districts; put version %[3]d in force in two steps: in the districts with the withdrawal, and then in the rest",
 			o.Title, o.Day, o.Version)
 	}
-	return i18n.T("version %[1]d of «%[2]v» is scheduled for %[3]s, but would never start, because version %[4]d has a higher number. If version %[1]d is no longer wanted, withdraw it. To keep the changes of both versions: (1) copy version %[1]d, and add the changes of version %[4]d to the copy; (2) give the copy a number above %[4]d, and schedule it for %[3]s; (3) put version %[4]d in force",
+	return i18n.T("version %[1]d of “%[2]v” is scheduled for %[3]s, but would never start, because version %[4]d has a higher number. If version %[1]d is no longer wanted, withdraw it. To keep the changes of both versions: (1) copy version %[1]d, and add the changes of version %[4]d to the copy; (2) give the copy a number above %[4]d, and schedule it for %[3]s; (3) put version %[4]d in force",
 		o.Starting.Version, o.Title, o.Day, o.Version)
 }
 
@@ -55,9 +55,9 @@ func (o Override) Refusal() i18n.Text {
 // change. The message says what happens to the scheduled change.
 func (o Override) Notice() i18n.Text {
 	if o.BlocksRepeal() {
-		return i18n.T("this cancels the withdrawal of «%v» that was scheduled for %s", o.Title, o.Day)
+		return i18n.T("this cancels the withdrawal of “%v” that was scheduled for %s", o.Title, o.Day)
 	}
-	return i18n.T("version %d of «%v» was to take effect on %s; version %d now stays in force instead",
+	return i18n.T("version %d of “%v” was to take effect on %s; version %d now stays in force instead",
 		o.Starting.Version, o.Title, o.Day, o.Version)
 }
 
@@ -145,7 +145,7 @@ func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Ad
 // InheritedRepealText returns a warning for somebody who puts a new version in force while the whole procedure is
 // scheduled to be withdrawn at the given time. The warning says that the new version will end then too.
 func InheritedRepealText(version catalogue.Published, until time.Time, zone calendar.Zone) i18n.Text {
-	return i18n.T("«%[1]v» will still be withdrawn on %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again after it has started",
+	return i18n.T("“%[1]v” will still be withdrawn on %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again after it has started",
 		version.Title, zone.FormatDate(zone.DateOf(until)), version.Version)
 }
 
@@ -159,7 +159,7 @@ func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 		check := func(listed organisation.Procedure, without, with int) {
 			if without < listed.Version && listed.Version < with {
 				notes = append(notes, i18n.T(
-					"a district file that is scheduled for %s names version %d of «%s», which will not start, because version %d has a higher number; if the lower version's changes are still wanted, schedule them as a new version",
+					"a district file that is scheduled for %s names version %d of “%s”, which will not start, because version %d has a higher number; if the lower version's changes are still wanted, schedule them as a new version",
 					d.StandardOwner.Zone().FormatDate(plan.Date()), listed.Version, listed.Name, with))
 			}
 		}

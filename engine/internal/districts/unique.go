@@ -64,9 +64,9 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 			return errmap.Wrap(o.err)
 		}
 
-		message := i18n.T("another district of the province has the title «%v»", other.Title)
+		message := i18n.T("another district of the province has the title “%v”", other.Title)
 		if takesCode {
-			message = i18n.T("the office code «%s» belongs to another district", file.Code)
+			message = i18n.T("the office code “%s” belongs to another district", file.Code)
 		}
 		hint := i18n.T("choose a different title or code, or ask an administrator of both districts to load the file")
 		return &errs.Error{Kind: errs.ErrDenied, Message: message, Hint: hint}

@@ -9,7 +9,7 @@ import (
 
 // NoCase returns the ErrNotFound for a case that does not exist, or that the caller may not see.
 func NoCase(ref string) *errs.Error {
-	return errs.New(errs.ErrNotFound, "no case «%s»", ref).About(errs.NounCase)
+	return errs.New(errs.ErrNotFound, "no case “%s”", ref).About(errs.NounCase)
 }
 
 // DamagedCase returns the ErrCorrupt for a case whose stored data is damaged. The message includes the case number,
@@ -24,7 +24,7 @@ func DamagedCase(number string, cause error) *errs.Error {
 
 // NoDistrict returns the ErrNotFound for a district that does not exist.
 func NoDistrict(name string) *errs.Error {
-	return errs.New(errs.ErrNotFound, "no district «%s»", name).About(errs.NounDistrict)
+	return errs.New(errs.ErrNotFound, "no district “%s”", name).About(errs.NounDistrict)
 }
 
 // Denied returns the ErrDenied for a user who lacks an access right. The argument is the title of that right.

@@ -21,5 +21,5 @@ func Example() {
 	fmt.Println(err)
 	// Output:
 	// justice <nil>
-	// no unit «lamd»; nearest: Land registry («land»), Justice («justice»)
+	// no unit “lamd”; nearest: Land registry (“land”), Justice (“justice”)
 }

@@ -32,14 +32,14 @@ func (c *Candidate) names() []string {
 	return append([]string{c.ID, c.Title.VI, c.Title.EN}, c.aliases...)
 }
 
-// Label returns the candidate's title followed by its id, such as "Justice («justice»)", or only the id if it has
+// Label returns the candidate's title followed by its id, such as "Justice (“justice”)", or only the id if it has
 // no title.
 func (c *Candidate) Label() i18n.Text {
 	withID := func(title string) string {
 		if title == "" || title == c.ID {
-			return "«" + c.ID + "»"
+			return "“" + c.ID + "”"
 		}
-		return title + " («" + c.ID + "»)"
+		return title + " (“" + c.ID + "”)"
 	}
 	return i18n.Compose(func(in func(i18n.Text) string) string { return withID(in(c.Title)) })
 }
@@ -95,7 +95,7 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 			return matches[0].ID, nil
 		}
 		if len(matches) > 1 {
-			message := i18n.T("«%s» has several matches: %s", typed, matches.List(MaxSuggestions))
+			message := i18n.T("“%s” has several matches: %s", typed, matches.List(MaxSuggestions))
 			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("use the id of the one that you mean")}
 		}
 	}
@@ -109,7 +109,7 @@ func (all Candidates) hasID(id string) bool {
 // Unknown returns the ErrNotFound for typed text that matches no candidate. The error's hint suggests up to
 // [MaxSuggestions] of the closest candidates.
 func (all Candidates) Unknown(noun errs.Noun, typed string) error {
-	err := errs.New(errs.ErrNotFound, cmp.Or(notFound[noun], "no «%s»"), typed).About(noun)
+	err := errs.New(errs.ErrNotFound, cmp.Or(notFound[noun], "no “%s”"), typed).About(noun)
 	if suggestions := all.nearest(i18n.Fold(typed)); len(suggestions) > 0 {
 		err.Hint = i18n.T("nearest: %s", suggestions.List(MaxSuggestions))
 	}
@@ -188,15 +188,15 @@ func (all Candidates) List(limit int) i18n.Text {
 
 // notFound holds the error message that [Candidates.Unknown] uses for each kind of thing.
 var notFound = map[errs.Noun]i18n.Msg{
-	errs.NounDistrict:   "mistyped::no district «%s»",
-	errs.NounUnit:       "no unit «%s»",
-	errs.NounOfficer:    "no officer «%s»",
-	errs.NounProcedure:  "no procedure «%s»",
-	errs.NounState:      "no state «%s»",
-	errs.NounCase:       "no case «%s»",
-	errs.NounTransition: "no transition «%s»",
-	errs.NounFinding:    "no finding «%s»",
-	errs.NounTimer:      "no time limit «%s»",
-	errs.NounDocument:   "no document «%s»",
-	errs.NounTask:       "no task «%s»",
+	errs.NounDistrict:   "mistyped::no district “%s”",
+	errs.NounUnit:       "no unit “%s”",
+	errs.NounOfficer:    "no officer “%s”",
+	errs.NounProcedure:  "no procedure “%s”",
+	errs.NounState:      "no state “%s”",
+	errs.NounCase:       "no case “%s”",
+	errs.NounTransition: "no transition “%s”",
+	errs.NounFinding:    "no finding “%s”",
+	errs.NounTimer:      "no time limit “%s”",
+	errs.NounDocument:   "no document “%s”",
+	errs.NounTask:       "no task “%s”",
 }

@@ -351,9 +351,9 @@ func (r *changeDescriber) webhook(id string, _, webhook *configlog.Webhook) stri
 func (r *changeDescriber) withdrawal(_ string, _, withdrawal *configlog.Withdrawal) string {
 	title := titleOf(r.procedures, withdrawal.Procedure)
 	if withdrawal.IsLifted {
-		return r.Tr("version %d of «%s» may be used again", withdrawal.Version, title)
+		return r.Tr("version %d of “%s” may be used again", withdrawal.Version, title)
 	}
-	return r.Tr("version %d of «%s» is withdrawn", withdrawal.Version, title)
+	return r.Tr("version %d of “%s” is withdrawn", withdrawal.Version, title)
 }
 
 // omission describes a scheduled change of configuration that was not fully carried out. The change was a configuration
@@ -486,7 +486,7 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 	}
 
 	procedure, name, _ := strings.Cut(key, "/")
-	what := r.Tr("limit «") + name + r.Tr("» of ") + titleOf(r.procedures, procedure)
+	what := r.Tr("limit “") + name + r.Tr("” of ") + titleOf(r.procedures, procedure)
 	return r.nowAndBefore(what, limits(old), limits(now))
 }
 

@@ -93,7 +93,7 @@ func (c *Case) valueChanges(e *journal.Entry) []view.ValueChange {
 func (c *Case) extensionChange(corrected journal.CorrectedExtension) view.ValueChange {
 	change := view.ValueChange{
 		Name:  corrected.Timer,
-		Title: c.tr("Extension of «%s»", c.limitTitle(corrected.Timer)),
+		Title: c.tr("Extension of “%s”", c.limitTitle(corrected.Timer)),
 		Old:   corrected.Old.Text().In(c.Lang),
 		New:   c.tr("no extension"),
 	}

@@ -231,7 +231,7 @@ func (c *Case) onBehalfMessage() string {
 	if last.Outcome != c.File.Outcome { // the case has ended since, or was reopened
 		return ""
 	}
-	return c.tr("An officer recorded «%s» on your behalf. If you did not ask for that, please tell the head of the desk.",
+	return c.tr("An officer recorded “%s” on your behalf. If you did not ask for that, please tell the head of the desk.",
 		c.Labels.Events[last.Event].In(c.Lang))
 }
 
@@ -288,7 +288,7 @@ func (c *Case) expiryMessage(waiting *Case) string {
 	case transition.When != nil, ends && continues:
 		return ""
 	case continues:
-		return c.tr("If you have not answered by then, we will record «%s» and continue without your answer.", transition.Title)
+		return c.tr("If you have not answered by then, we will record “%s” and continue without your answer.", transition.Title)
 	case waiting.File.ID == c.File.ID:
 		return c.tr("Otherwise the case will be closed.")
 	default:

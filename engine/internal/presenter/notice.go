@@ -125,7 +125,7 @@ func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	}
 
 	name := cmp.Or(c.File.Key, c.Number)
-	text := i18n.T("This case has since been voided; to enter the application again, open a new case and link it to «%s» as the earlier case", name)
+	text := i18n.T("This case has since been voided; to enter the application again, open a new case and link it to “%s” as the earlier case", name)
 	return extendNotice(notice, text.In(c.Lang))
 }
 

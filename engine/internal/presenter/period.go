@@ -11,7 +11,7 @@ import (
 func ParsePeriod(p view.Period) (first, last calendar.Date, err error) {
 	first, last, ok := p.Dates()
 	if !ok {
-		return 0, 0, errs.New(errs.ErrInvalid, "cannot read the period «%s»", string(p)).
+		return 0, 0, errs.New(errs.ErrInvalid, "cannot read the period “%s”", string(p)).
 			WithHint("write a week like 2026-W50, weeks in order like 2026-W38..2026-W50, a month like 2026-11, a quarter like 2026-Q4, or a year like 2026")
 	}
 	return first, last, nil

@@ -32,7 +32,7 @@ func (c *Case) Arrival() string {
 // the new case, and reminds the officer to print the notice for the applicant.
 func (c *Case) TransferWarning(to view.LinkedCase) string {
 	number := cmp.Or(to.Number, c.tr("its number is not known yet"))
-	return c.tr("Transferred to %s, %s. This is final; print the slip «%s» for the applicant",
+	return c.tr("Transferred to %s, %s. This is final; print the slip “%s” for the applicant",
 		to.DistrictTitle, number, string(view.SlipTransfer))
 }
 

@@ -238,7 +238,7 @@ func (c reader) checkpointedCases(
 	}
 
 	if !agrees {
-		return nil, errs.New(errs.ErrConflict, "the log of district «%s» does not match the checkpoint", log).
+		return nil, errs.New(errs.ErrConflict, "the log of district “%s” does not match the checkpoint", log).
 			WithHint("audit the database against the checkpoints")
 	}
 	return lengths, nil
@@ -312,7 +312,7 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 		case len(upTo) == 0:
 			bounds[log.Name] = log.Log
 		case position < 0 || position > log.Log:
-			message := i18n.T("the log of «%s» has %d entries, and none at position %s",
+			message := i18n.T("the log of “%s” has %d entries, and none at position %s",
 				log.Name, log.Log, strconv.FormatInt(position, 10))
 			return nil, &errs.Error{Kind: errs.ErrInvalid, Message: message}
 		case isNamed:

@@ -251,7 +251,7 @@ var acts = []attack{
 		o := newOffice(s)
 		files := []source.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}
 		loaded, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), files, admin.LoadOptions{By: "an"})
-		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "«indicators» is ignored") {
+		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "“indicators” is ignored") {
 			o.Errorf("no warning: %v\n%s", err, text)
 		}
 		o.open(march(9, 9), "prompt")

@@ -262,7 +262,7 @@ var attacks = []attack{
 		cut := without(week(), "sign late", "fire timers")
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
-		s.isCaught(s.checkpoints, auditview.CheckLost, "05/03/2026 11:00, by «chi»", "lost entries that a checkpoint covered: 5")
+		s.isCaught(s.checkpoints, auditview.CheckLost, "05/03/2026 11:00, by “chi”", "lost entries that a checkpoint covered: 5")
 		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "according to 3 checkpoints, except for 5 checkpointed entries lost in a restore")
 
 		s.checkpoints["ward"] = s.checkpoints["ward"][:3]
@@ -313,16 +313,16 @@ var attacks = []attack{
 	{"two officers' names are swapped", func(s *scene) {
 		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)
 		s.play(load(thursday.Add(time.Hour), "chi", married))
-		s.passes("by «chi»", "name, login or e-mail changed for binh")
+		s.passes("by “chi”", "name, login or e-mail changed for binh")
 		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
 			transition(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
 		s.passes("according to 5 checkpoints") // a merger
 
 		s.db.exec(s, "update @item set name = 'was ' || name where name in ('an', 'binh')")
 		s.db.exec(s, "update @item set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
-		s.isCaught(nil, auditview.CheckNames, "the stored name of «an» does not match the name recorded in the configuration log")
+		s.isCaught(nil, auditview.CheckNames, "the stored name of “an” does not match the name recorded in the configuration log")
 		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
-		s.isCaught(nil, auditview.CheckNames, "the name of the officer «an» is missing")
+		s.isCaught(nil, auditview.CheckNames, "the name of the officer “an” is missing")
 		for _, officer := range []string{"an", "binh"} {
 			_ = admin.For(s.engine.Operator().InDistrict("merged")).EraseOfficer(s.Context(), officer) // it finds no name, but records the erasure
 		}
@@ -345,7 +345,7 @@ var attacks = []attack{
 			{"update @summary set late_at = null", "case ward-260302-0003, entry 3: in case lists, the time from which the case is overdue is empty"},
 			{"update @summary set late_at = null, seq = 1", "in case lists, the entry number is 1"},
 			{"delete from @summary where outcome = ''", "in case lists, the case is missing"},
-			{"update @summary set late = not late where outcome <> ''", "the flag «resolved late»"},
+			{"update @summary set late = not late where outcome <> ''", "the flag “resolved late”"},
 		} {
 			s.rewrite(week())
 			s.db.exec(s, cheat.change)
@@ -363,7 +363,7 @@ var attacks = []attack{
 		s.passes("Entries made from the command line, where anybody can act under any officer's name: 1.", "ward-260302-0003")
 		shown, err := s.engine.Operator().Case(s.Context(), id("idle"))
 		if text := render.Text(shown, i18n.EN); err != nil || strings.Count(text, "from the command line") != 1 {
-			s.Errorf("Case: error %v, text:\n%s\nwant «from the command line» once", err, text)
+			s.Errorf("Case: error %v, text:\n%s\nwant “from the command line” once", err, text)
 		}
 	}},
 }

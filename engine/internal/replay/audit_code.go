@@ -53,7 +53,7 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 					continue
 				}
 
-				adopted.text = i18n.T("put the procedure «%s» in force, although the procedure «%s» has the same code (%s)", name, other, code)
+				adopted.text = i18n.T("put the procedure “%s” in force, although the procedure “%s” has the same code (%s)", name, other, code)
 				copies[name] = append(copies[name], procedureCopy{adoption: adopted, original: original})
 			}
 		}

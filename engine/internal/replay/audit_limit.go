@@ -94,7 +94,7 @@ func (a *audit) newLimitChanges() limitChanges {
 // Such a record may have been copied automatically from another district, such as the province. The message then names
 // that district, because it chose the version and the time.
 func describeAdoption(rec *configlog.Record, later []configlog.Record) i18n.Text {
-	text := i18n.T("put version %s of «%s» in force", rec.Body, rec.Key)
+	text := i18n.T("put version %s of “%s” in force", rec.Body, rec.Key)
 
 	// A batch of copied records is followed by a CopyKind record, which has the same timestamp and names the source
 	// district.
@@ -104,7 +104,7 @@ func describeAdoption(rec *configlog.Record, later []configlog.Record) i18n.Text
 			break
 		}
 		if next.Kind == configlog.CopyKind && next.Key != rec.District {
-			return i18n.T("%v (adopted by «%s», and copied to this district automatically at that time)", text, next.Key)
+			return i18n.T("%v (adopted by “%s”, and copied to this district automatically at that time)", text, next.Key)
 		}
 	}
 	return text

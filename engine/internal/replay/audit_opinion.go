@@ -94,7 +94,7 @@ func (ca *caseAudit) auditConsent(entry *journal.Entry) error {
 		consents = org.ConsentsTo(lineage.District, lineage.Timeline.At(entry.At))
 	}
 	if !consents {
-		return ca.discrepancy(entry.Seq, i18n.T("«%s» sent this case, although this district had not agreed to accept cases from there", sender))
+		return ca.discrepancy(entry.Seq, i18n.T("“%s” sent this case, although this district had not agreed to accept cases from there", sender))
 	}
 	return nil
 }

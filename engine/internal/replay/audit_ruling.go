@@ -137,10 +137,10 @@ func (ca *caseAudit) describeRuling(entry *journal.Entry) i18n.Text {
 
 	period := i18n.T("the time from %s to %s", ca.minute(ruling.From), ca.minute(ruling.To))
 	if ruling.HeldBy != "" {
-		period = i18n.T("%v during which «%s» was the assignee", period, ruling.HeldBy)
+		period = i18n.T("%v during which “%s” was the assignee", period, ruling.HeldBy)
 	}
 	if ruling.Charge != "" {
-		return i18n.T("charged %v to the unit «%s» (entry %d)", period, ruling.Charge, entry.Seq)
+		return i18n.T("charged %v to the unit “%s” (entry %d)", period, ruling.Charge, entry.Seq)
 	}
 	return i18n.T("excused %v (entry %d)", period, entry.Seq)
 }

@@ -48,7 +48,7 @@ func (a *audit) reportTitles() {
 		// offices.
 		for _, earlier := range slices.Backward(given) {
 			if earlier.unit != unit.ID && earlier.at.Before(rec.At) && isSameTitle(earlier.title, unit.Title) {
-				what := i18n.T("gave the unit «%s» the title «%v», which had earlier been given to the unit «%s»", unit.ID, unit.Title, earlier.unit)
+				what := i18n.T("gave the unit “%s” the title “%v”, which had earlier been given to the unit “%s”", unit.ID, unit.Title, earlier.unit)
 				a.reportRecord(auditview.CheckTitle, rec, &tally{}, what)
 				break
 			}

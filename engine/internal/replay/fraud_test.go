@@ -71,7 +71,7 @@ var frauds = []attack{
 		s.db.exec(s, "update @cases set sweep_at = at where sweep_at is not null") // too early only costs a sweep
 		s.onBoth("")
 		s.db.exec(s, "update @cases set sweep_at = null")
-		s.onBoth(auditview.CheckSummary, "next deadline check («cases.sweep_at») is wrong")
+		s.onBoth(auditview.CheckSummary, "next deadline check (“cases.sweep_at”) is wrong")
 	}},
 	{"an entry is deleted, and a report meets the gap", func(s *scene) {
 		s.wantOnTime(1)

@@ -45,11 +45,11 @@ func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 var rulingActs = []attack{
 	{"a head excuses the time of a unit that is not theirs", func(s *scene) {
 		s.play(excuse(thursday.Add(time.Hour), "late", "chi", monday.Add(day), monday.Add(2*day)))
-		s.onBoth("", "by «chi»: excused the time from 03/03/2026 09:00 to 04/03/2026 09:00", "was judging their own time",
+		s.onBoth("", "by “chi”: excused the time from 03/03/2026 09:00 to 04/03/2026 09:00", "was judging their own time",
 			"working time added, or charged to another party: 8 h") // one day, which is less than the overrun of the step
 
 		s.play(forgeRuling(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)))
-		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by «Desk», so only that unit's head may decide who is charged for it")
+		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by “Desk”, so only that unit's head may decide who is charged for it")
 	}},
 	{"a head had the right at another time than that of the ruling", func(s *scene) {
 		deskUnderChi := strings.Replace(wardFile, "    head: an\n", "    head: an\n    parent: office\n", 1)
@@ -62,6 +62,6 @@ var rulingActs = []attack{
 
 		s.play(forgeRuling(thursday.Add(4*time.Hour), "good", "chi", monday, monday.Add(time.Hour)),
 			load(thursday.Add(5*time.Hour), "an", deskUnderChi))
-		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by «Desk»")
+		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by “Desk”")
 	}},
 }

@@ -135,7 +135,7 @@ var staffActs = []attack{
 		swap := strings.NewReplacer("Một cửa | Desk", "Văn phòng | Office", "Văn phòng | Office", "Một cửa | Desk")
 		o.play(load(march(10, 9), "chi", swap.Replace(wardFile)))
 		o.lists("title by chi: ", "title by chi: ")
-		s.passes("gave the unit «desk» the title «Office», which had earlier been given to the unit «office»")
+		s.passes("gave the unit “desk” the title “Office”, which had earlier been given to the unit “office”")
 	}},
 	{"a unit takes a title that another has given up", func(s *scene) {
 		o := newOffice(s)

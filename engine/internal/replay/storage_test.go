@@ -31,19 +31,19 @@ func TestAuditDetectsTamperedDatabaseIndexesAndSchema(t *testing.T) {
 		"an index that misplaces rows": {newSQLite, rebuildIndex("(district_id, iif(late, 0, changed_at), case_id)"), integrity},
 		"an index that lacks rows":     {newSQLite, rebuildIndex("(district_id, changed_at, case_id) where not late"), integrity},
 		"another index of that name": {
-			newSQLite, "drop index summary_changed; create index summary_changed on summary (seq)", "«summary_changed»" + schema,
+			newSQLite, "drop index summary_changed; create index summary_changed on summary (seq)", "“summary_changed”" + schema,
 		},
-		"a further index": {newSQLite, "create index extra on summary (seq)", "«extra»" + schema},
+		"a further index": {newSQLite, "create index extra on summary (seq)", "“extra”" + schema},
 		"a trigger": {
-			newSQLite, "create trigger hide before insert on SUMMARY begin select raise(ignore); end", "«hide»" + schema,
+			newSQLite, "create trigger hide before insert on SUMMARY begin select raise(ignore); end", "“hide”" + schema,
 		},
 
 		"PostgreSQL, the tables of a program": {newPostgres, "create table public.fee (n int)", ""},
-		"PostgreSQL, a missing index":         {newPostgres, "drop index @summary_changed", "«summary_changed»" + schema},
+		"PostgreSQL, a missing index":         {newPostgres, "drop index @summary_changed", "“summary_changed”" + schema},
 		"PostgreSQL, a view for a table": {
 			newPostgres,
 			"alter table @summary rename to kept; create view @summary as select * from @kept; grant all on @summary to public",
-			"«summary»" + schema,
+			"“summary”" + schema,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -37,7 +37,7 @@ func (f fixture) replay(t *testing.T, s store.Store) (auditview.Audit, error) {
 	}
 
 	for _, found := range audit.Findings {
-		if found.Check == auditview.CheckIndicators && strings.Contains(found.Message.EN, "«standard»") {
+		if found.Check == auditview.CheckIndicators && strings.Contains(found.Message.EN, "“standard”") {
 			return audit, fmt.Errorf("the indicators of a release count as a district's own: %s", found.Message.EN)
 		}
 	}

@@ -29,7 +29,7 @@ func (m *merger) lose(what i18n.Text) { m.lost = append(m.lost, what) }
 // as "within: 2 days". It does nothing if there are no edits.
 func (m *merger) loseAt(step *node, edits []string) {
 	if len(edits) > 0 {
-		m.lose(i18n.T("at the step «%v»: %s", dutyOf(step), strings.Join(edits, "; ")))
+		m.lose(i18n.T("at the step “%v”: %s", dutyOf(step), strings.Join(edits, "; ")))
 	}
 }
 
@@ -240,7 +240,7 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 		case present.value == nil && isSameValue(former, next.value):
 			removedByHand = append(removedByHand, next)
 		case present.value == nil: // deleted by hand but changed by the import, so restore it
-			m.lose(i18n.T("the removal of the step «%v», which the annex has changed", dutyOf(next.value)))
+			m.lose(i18n.T("the removal of the step “%v”, which the annex has changed", dutyOf(next.value)))
 			steps.pairs = append(steps.pairs, next)
 		case next.value == nil && former != nil: // removed by the import
 			dropped = append(dropped, present)
@@ -336,12 +336,12 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	// Always report a removed waiting step. Its time may not count towards the procedure's total, so the loss is easy
 	// to overlook.
 	case dropped.value.hasKey("waits_for"):
-		m.lose(i18n.T("the waiting step «%v», which is not in the imported annex", dutyOf(dropped.value)))
+		m.lose(i18n.T("the waiting step “%v”, which is not in the imported annex", dutyOf(dropped.value)))
 
 	// The step seems to have been added by hand, because imported steps normally have the key "written". The merge
 	// removes hand-made steps only when it has no previous import to compare with.
 	case m.isBaseAssumed && !dropped.value.hasKey("written"):
-		m.lose(i18n.T("the step «%v», which the annex does not have", dutyOf(dropped.value)))
+		m.lose(i18n.T("the step “%v”, which the annex does not have", dutyOf(dropped.value)))
 	}
 
 	var edits []string

@@ -69,7 +69,7 @@ func TestAmendPerformsThreeWayMerge(t *testing.T) {
 		},
 		"the same key": {
 			byHand: []string{"4 ngày", "3 ngày"}, annex: shorter, want: shorter,
-			lost: "at the step «Đếm thùng»: within: 3 ngày",
+			lost: "at the step “Đếm thùng”: within: 3 ngày",
 		},
 		"the annex catches up with an edit": {byHand: shorter, annex: shorter, want: shorter},
 		"the total": {
@@ -110,7 +110,7 @@ func TestAmendPerformsThreeWayMerge(t *testing.T) {
 		},
 		"the annex changes a step that was replaced by hand": {
 			byHand: []string{count, visit}, annex: shorter, want: []string{count, visit + count, "4 ngày", "2 ngày"},
-			lost: "the removal of the step «Đếm thùng», which the annex has changed",
+			lost: "the removal of the step “Đếm thùng”, which the annex has changed",
 		},
 		"the annex drops an edited step": {
 			byHand: []string{
@@ -118,7 +118,7 @@ func TestAmendPerformsThreeWayMerge(t *testing.T) {
 				"Ký giấy", "Ký giấy, not_by: [b3]",
 			},
 			annex: []string{review, ""}, want: []string{review, ""},
-			lost: "at the step «Soát giấy»: needs: [map]; b4.not_by",
+			lost: "at the step “Soát giấy”: needs: [map]; b4.not_by",
 		},
 		"a deciding step chosen by hand": {
 			byHand: []string{", decides: true", "", "Soát giấy", "Soát giấy, decides: true"}, annex: shorter,
@@ -128,7 +128,7 @@ func TestAmendPerformsThreeWayMerge(t *testing.T) {
 			byHand: []string{", decides: true", "", "Đếm thùng", "Đếm thùng, decides: true"},
 			annex:  []string{", decides: true", "", "Soát giấy", "Soát giấy, decides: true"},
 			want:   []string{", decides: true", "", "Soát giấy", "Soát giấy, decides: true"},
-			lost:   "at the step «Đếm thùng»: decides: true",
+			lost:   "at the step “Đếm thùng”: decides: true",
 		},
 		"the annex adds a class and the place": {
 			byHand: []string{"steps:", "data: {hives: {type: string, title: Số thùng}}\nneeds: [hives]\nsteps:"},
@@ -144,7 +144,7 @@ func TestAmendPerformsThreeWayMerge(t *testing.T) {
 		"without a base, a step and an owner are reported": {
 			hasNoBase: true,
 			byHand:    []string{review, visit + review, "owner: head", "owner: head@kinh_te"},
-			lost:      "at the step «Soát giấy»: owner: head@kinh_te / the step «Thăm trại», which the annex does not have",
+			lost:      "at the step “Soát giấy”: owner: head@kinh_te / the step “Thăm trại”, which the annex does not have",
 		},
 		"without a base, a step that the annex counts no longer pauses": {
 			hasNoBase: true, byHand: []string{"Đếm thùng", "Đếm thùng, pauses: true"},

@@ -77,7 +77,7 @@ func CalendarWarnings(file string, b []byte) Diagnostics {
 
 	diag := r.addError("C04", "zone")
 	diag.Warning = true
-	diag.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
+	diag.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add “dates: dmy”, “dates: mdy” or “dates: ymd”")
 	return r.diagnostics
 }
 

@@ -56,7 +56,7 @@ func (d DistrictFile) Check(
 
 	// A district that was merged into another can no longer load a file, so further diagnostics would not help.
 	if successor := check.current.ContinuedBy(); successor != "" {
-		check.report("district", "the district «%[1]s» has been merged into «%[2]s»; edit and load the file of «%[2]s» instead",
+		check.report("district", "the district “%[1]s” has been merged into “%[2]s”; edit and load the file of “%[2]s” instead",
 			d.District, successor)
 		return check.diagnostics.sorted()
 	}
@@ -145,11 +145,11 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		legal := def.Legal
 		switch {
 		case on < legal.From:
-			diag := check.report(pathOf(&p), "version %d of «%s» takes effect on %s; no case can be opened under it before then",
+			diag := check.report(pathOf(&p), "version %d of “%s” takes effect on %s; no case can be opened under it before then",
 				p.Version, p.Name, legal.From)
 			diag.Warning = true
 		case legal.To != 0 && on > legal.To: // To is 0 if the version has no end date
-			diag := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
+			diag := check.report(pathOf(&p), "version %d of “%s” was valid only until %s; use a later version",
 				p.Version, p.Name, legal.To)
 			diag.Warning = true
 		}
@@ -182,10 +182,10 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 
 	var diag *Diagnostic
 	if p.Version == 0 {
-		diag = c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder",
+		diag = c.report(path, "there is no procedure “%s”; correct the name, or put the procedure's file in the same folder",
 			excerpt(p.Name))
 	} else {
-		diag = c.report(path, "there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder",
+		diag = c.report(path, "there is no version %d of procedure “%s”; correct the name, correct or remove the version, or put the procedure's file in the same folder",
 			p.Version, excerpt(p.Name))
 	}
 	diag.Code = "C03"
@@ -247,7 +247,7 @@ func (c *districtCheck) reportUnbound(path, role string) {
 	}
 
 	c.unbound = append(c.unbound, name)
-	c.report(path, "%s «%s» of the procedure is not bound to a unit; under roles, write «%s: [UNIT]», "+
+	c.report(path, "%s “%s” of the procedure is not bound to a unit; under roles, write “%s: [UNIT]”, "+
 		"or DISTRICT:UNIT for a unit of another district", kind, name, name)
 }
 
@@ -279,7 +279,7 @@ func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string,
 	for _, unit := range units {
 		isForeign := strings.Contains(unit, ":") // the format is district:unit
 		if isForeign && acts(m, role) {
-			c.report(at, "role «%s» owns steps or takes transitions, so it cannot be bound to «%s» of another district; name a unit of this district",
+			c.report(at, "role “%s” owns steps or takes transitions, so it cannot be bound to “%s” of another district; name a unit of this district",
 				role, unit)
 		}
 	}
@@ -305,7 +305,7 @@ func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 			continue
 		}
 
-		diag := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask this district for an opinion yet; load its file, or correct the name",
+		diag := c.report(indexPath("answers", i), "district “%s” is not loaded, so it cannot ask this district for an opinion yet; load its file, or correct the name",
 			excerpt(district))
 		diag.setMissingDistrict(district)
 	}
@@ -345,13 +345,13 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			consents := c.hasConsentOf(district, other)
 			switch {
 			case !consents && !isDelegation:
-				c.report(at, "the district «%[1]s» does not accept cases from this district, so none will reach it; ask it to list «%[2]s» under the key answers in its own file, or choose a district in the same province",
+				c.report(at, "the district “%[1]s” does not accept cases from this district, so none will reach it; ask it to list “%[2]s” under the key answers in its own file, or choose a district in the same province",
 					district, c.file.District).Warning = true
 			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit or its successor exists
 			case consents:
 				c.warnOfMissingUnit(at, district, unit, other)
 			default: // the other district has not agreed, so do not list its units
-				c.report(at, "«%s» has no unit «%s»", district, unit).Warning = true
+				c.report(at, "“%s” has no unit “%s”", district, unit).Warning = true
 			}
 		}
 	}
@@ -384,7 +384,7 @@ func (c *districtCheck) warnOfMissingDistrict(at, district string) {
 		return
 	}
 
-	diag := c.report(at, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name",
+	diag := c.report(at, "district “%s” is not loaded, so nobody there has this role yet; load its file, or correct the name",
 		excerpt(district))
 	diag.setMissingDistrict(district)
 }
@@ -398,7 +398,7 @@ func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organi
 		ids = append(ids, existing.ID)
 	}
 
-	diag := c.report(at, "«%s» has no unit «%s»; its units are: %s",
+	diag := c.report(at, "“%s” has no unit “%s”; its units are: %s",
 		district, unit, strings.Join(ids, ", "))
 	diag.Warning = true
 }
@@ -496,7 +496,7 @@ func (c *districtCheck) checkRoleNames() {
 		switch {
 		case c.roles[role]:
 		case role == organisation.ListKeeper:
-			diag := c.report(path, "the role «%s» is obsolete, because motcua no longer stores cases from other systems; delete the role from this file", role)
+			diag := c.report(path, "the role “%s” is obsolete, because motcua no longer stores cases from other systems; delete the role from this file", role)
 			diag.Warning = c.isRoleInForce(role) // only a warning if already in use, so that old files still load
 		case !c.isRoleInForce(role):
 			c.addError("C03", path, excerpt(role)).Hint = didYouMean(role, names)

@@ -96,7 +96,7 @@ func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, i
 	}
 
 	rank, _ := procedure.SplitRole(role) // for the role "head@kinh_te", officers are listed only as "head"
-	c.report(at, "nobody in unit «%s» has role «%s»; %s", unit.ID, rank, advice).Warning = isWarning
+	c.report(at, "nobody in unit “%s” has role “%s”; %s", unit.ID, rank, advice).Warning = isWarning
 }
 
 // unit returns the unit with the given ID in the district file, or nil.
@@ -150,7 +150,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 //
 // The last two arguments are the titles of the actions: in this example, "Approve" and then "Draft".
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
-	diag := c.report(pathOf(p), "only %s may take the transition «%s», but may not do so after taking «%s» in the same case, so such a case would get stuck; give the role to a second officer",
+	diag := c.report(pathOf(p), "only %s may take the transition “%s”, but may not do so after taking “%s” in the same case, so such a case would get stuck; give the role to a second officer",
 		c.file.Mention(officer), transition, earlier)
 	diag.Warning = true
 }
@@ -231,7 +231,7 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 			id = qualifiedID
 		}
 		c.report("units",
-			"unit «%[1]s» is no longer in the file; add succeeds: [\"%[1]s\"] to the unit that takes over its open cases", id)
+			"unit “%[1]s” is no longer in the file; add succeeds: [\"%[1]s\"] to the unit that takes over its open cases", id)
 	}
 }
 
@@ -257,11 +257,11 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		at := indexPath("continues", i)
 		before, people := inForce(name)
 		if name == c.file.District || slices.Contains(c.file.Continues[:i], name) {
-			c.report(at, "remove «%s» from the key continues; that list cannot include this district itself, or the same district twice", name)
+			c.report(at, "remove “%s” from the key continues; that list cannot include this district itself, or the same district twice", name)
 			continue
 		}
 		if before == nil {
-			c.report(at, "there is no district «%s»; correct the name, or load its file first", name)
+			c.report(at, "there is no district “%s”; correct the name, or load its file first", name)
 			continue
 		}
 
@@ -270,7 +270,7 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		successor := before.ContinuedBy()
 		hasOtherSuccessor := successor != "" && successor != c.file.District
 		if hasOtherSuccessor && !slices.Contains(c.file.Continues, successor) {
-			c.report(at, "«%[1]s» has already been merged into «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»",
+			c.report(at, "“%[1]s” has already been merged into “%[2]s”; write continues: [%[2]s] if that district is also being merged, or remove “%[1]s”",
 				name, successor)
 			continue
 		}
@@ -310,7 +310,7 @@ func (c *districtCheck) checkSharedIDs(
 			hasNameAndLogin := here.Name != "" && here.Login != ""
 			isSamePerson := hasNameAndLogin && earlier.Name == here.Name && earlier.Login == here.Login
 			if isShared && !isSamePerson {
-				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both districts' files; if not, change the officer's id in one of those files and reload it; then load this file",
+				c.report("continues", "“%s” is an officer of both “%s” and “%s”; if this is one person, use the same name and login in both districts' files; if not, change the officer's id in one of those files and reload it; then load this file",
 					officer.ID, earlier.district, district)
 				return // the message is long, and its advice applies to the other IDs too
 			}
@@ -337,7 +337,7 @@ func (c *districtCheck) checkReusedIDs(at, district string, before map[string]or
 		namesDiffer := i18n.Fold(here.Name) != i18n.Fold(earlier.Name)
 		hasSameLogin := here.Login != "" && here.Login == earlier.Login
 		if namesDiffer && !hasSameLogin && !c.hasDiagnostic("continues", "continues") {
-			c.report(at, "the id «%s» already belongs to the officer %s in the district «%s»; give the officer %s another id", id, earlier.Name, district, here.Name)
+			c.report(at, "the id “%s” already belongs to the officer %s in the district “%s”; give the officer %s another id", id, earlier.Name, district, here.Name)
 		}
 	}
 }

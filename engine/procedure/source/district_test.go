@@ -167,14 +167,14 @@ func TestDistrictCheckRequiresOfficersForNewlyAssignedRoleAndSuccessorForRemoved
 		errors      int
 		want        string
 	}{
-		{"new and nobody", nobody, nil, 1, "roles.desk: C04 nobody in unit «mot-cua» has role «desk»; give the role to one of: «an»"},
+		{"new and nobody", nobody, nil, 1, "roles.desk: C04 nobody in unit “mot-cua” has role “desk”; give the role to one of: “an”"},
 		{"known, and they left", nobody, now.Latest(), 0, "until then, cases sent to that unit will wait"},
 		{
 			"one signs what only they may check",
 			"  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n",
 			nil,
 			0,
-			"only «an» may take the transition «Sign»",
+			"only “an” may take the transition “Sign”",
 		},
 		{"one more unit", whole + "  moi: {" + title + "head: an}\n", now.Latest(), 0, ""},
 		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, `add succeeds: ["ubnd"]`},

@@ -17,7 +17,7 @@ var (
 	hintDirective   = i18n.T("remove the line that begins with %")
 	hintAnchor      = i18n.T("write the content in full here, instead of using a YAML anchor or alias")
 	hintTag         = i18n.T("a text that begins with ! must be in double quotes")
-	hintKey         = i18n.T("write «key: value»")
+	hintKey         = i18n.T("write “key: value”")
 	hintColon       = i18n.T("a text with a colon must be in double quotes")
 	hintComma       = i18n.T("a comma cut the text short; put the whole text in double quotes")
 	hintItem        = i18n.T("an item with a comma must be in double quotes")
@@ -38,7 +38,7 @@ var (
 )
 
 func hintDidYouMean(name string) i18n.Text {
-	return i18n.T("did you mean «%s»?", name)
+	return i18n.T("did you mean “%s”?", name)
 }
 
 // hintQuote returns advice on how to rewrite an ambiguous unquoted value, such as yes, null or 1_000. YAML parsers

@@ -14,8 +14,8 @@ import (
 // Descriptions of valid values, which complete the message "expected ..." of an invalid-value error (C04). Each has the
 // form "Vietnamese | English".
 var (
-	wantBound   = i18n.T("a number such as 12 or 0.5, a date such as 1900-01-01, or «today»").String()
-	wantSize    = i18n.T("a size such as «5 MB» or «500 KB»").String()
+	wantBound   = i18n.T("a number such as 12 or 0.5, a date such as 1900-01-01, or “today”").String()
+	wantSize    = i18n.T("a size such as “5 MB” or “500 KB”").String()
 	wantPattern = i18n.T("a regular expression in single quotes").String()
 )
 

@@ -200,8 +200,8 @@ func TestInvalidFormKeysAreReported(t *testing.T) {
 	}
 
 	_, _, diags := Procedure("p.yaml", []byte(edited(t, well, "by: applicant", "from_parent: true")), nil)
-	if !strings.Contains(formatDiagnostics(diags), "write «by: parent»") {
-		t.Errorf("faults with from_parent:\n%s\nwant the hint to write «by: parent»", formatDiagnostics(diags))
+	if !strings.Contains(formatDiagnostics(diags), "write “by: parent”") {
+		t.Errorf("faults with from_parent:\n%s\nwant the hint to write “by: parent”", formatDiagnostics(diags))
 	}
 }
 

@@ -257,7 +257,7 @@ func limitHint(n *node) i18n.Text {
 	case n.splitByComma:
 		return hintComma
 	case n.kind == intNode:
-		return i18n.T("the unit is missing; write it like «%s working days»", n.text)
+		return i18n.T("the unit is missing; write it like “%s working days”", n.text)
 	case strings.Contains(s, "\u00a0"):
 		return hintNoBreak
 	case grouped.MatchString(s):
@@ -266,7 +266,7 @@ func limitHint(n *node) i18n.Text {
 		return i18n.T("a number of months cannot have a fraction; give the limit in days")
 	case timeOfDay.MatchString(s):
 		m := timeOfDay.FindStringSubmatch(s)
-		return i18n.T("write the time of day as «%02s:%02s»", m[1], m[2])
+		return i18n.T("write the time of day as “%02s:%02s”", m[1], m[2])
 	}
 	return i18n.Text{}
 }

@@ -131,7 +131,7 @@ func (r *reader) sectionHint(key string) i18n.Text {
 	if names == nil {
 		return i18n.Text{}
 	}
-	return i18n.T("«%s» belongs in %s", excerpt(key), i18n.Join(names, ", "))
+	return i18n.T("“%s” belongs in %s", excerpt(key), i18n.Join(names, ", "))
 }
 
 // entries returns a decoder for a YAML map whose keys are names that the author chooses, such as unit IDs. The decoder

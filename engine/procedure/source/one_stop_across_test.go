@@ -128,7 +128,7 @@ func TestWaitingStepCountsCalendarDaysAndPausesTotalTimeLimitByDefault(t *testin
 	// The seven counted days are five working days, which the three other counted rows make eight.
 	for state, want := range map[string]string{"s2": "15 days", "s3": "", "s4": "7 days", "s5": "8 of 64 working hours"} {
 		if got := limitsText(def.State(state).Within); got != want {
-			t.Errorf("%s has «%s», want «%s»", state, got, want)
+			t.Errorf("%s has “%s”, want “%s”", state, got, want)
 		}
 	}
 

@@ -30,7 +30,7 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 	if first < 0 {
 		f := r.addError("C04", "steps", "decides", "true")
 		f.Cause = CauseDecidingStep
-		f.Message = i18n.T("no step decides the case; write «decides: true» in the step that approves or signs the result")
+		f.Message = i18n.T("no step decides the case; write “decides: true” in the step that approves or signs the result")
 		return
 	}
 
@@ -49,7 +49,7 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 		case i > first:
 			f := r.addError("C04", path, "decides", "false")
 			f.Cause = CauseDecidingStep
-			f.Message = i18n.T("the step «%s» decides the case already; keep «decides: true» in one step only",
+			f.Message = i18n.T("the step “%s” decides the case already; keep “decides: true” in one step only",
 				s.steps[first].state.Name)
 		}
 	}

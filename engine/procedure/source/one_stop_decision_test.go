@@ -218,7 +218,7 @@ func TestInvalidDecidingStepIsReported(t *testing.T) {
 	const officer = "owner: officer"
 	for want, text := range map[string][]byte{
 		"steps: C04 no step decides":                      rows("5 ngày", officer+", decides: false"),
-		"steps.s2.decides: C04 the step «s1» decides":     rows("5 ngày", officer+decides, officer+decides),
+		"steps.s2.decides: C04 the step “s1” decides":     rows("5 ngày", officer+decides, officer+decides),
 		"steps.collect.decides: C04 the hand-over cannot": append(rows("5 ngày", officer), "  collect: {owner: one_stop, duty: D, decides: true}\n"...),
 	} {
 		if _, _, diags := Procedure("p", text, nil); len(diags) != 1 || !strings.Contains(diags[0].String(), want) {

@@ -24,7 +24,7 @@ const (
 // Descriptions of the expected value, for the error that a value is invalid (C04). Each is converted to a string,
 // because the arguments of a diagnostic are strings.
 var (
-	wantMap       = i18n.T("«key: value» pairs").String()
+	wantMap       = i18n.T("“key: value” pairs").String()
 	wantProcedure = i18n.T("a procedure file, with follows and steps, or open and states").String()
 	wantList      = i18n.T("a list").String()
 	wantString    = i18n.T("a text").String()
@@ -34,10 +34,10 @@ var (
 	wantBool      = i18n.T("true or false").String()
 	wantName      = i18n.T("a name of at most 64 characters").String()
 	wantItems     = i18n.T("at most 1000 items").String()
-	wantLimit     = i18n.T("a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»").String()
-	wantTrigger   = i18n.T("a time limit, or one of «expiry», «expiry of TIMER», «all children», «any child» and «supplied»").String()
-	wantWarning   = i18n.T("«50%», «3 days before» or «1 day after»").String()
-	wantReason    = i18n.T("a limit such as «5 working days», or a reason for having none, in both languages").String()
+	wantLimit     = i18n.T("a limit such as “5 working days”, “3 working hours”, “same day cut-off 15:00”, “until FIELD”").String()
+	wantTrigger   = i18n.T("a time limit, or one of “expiry”, “expiry of TIMER”, “all children”, “any child” and “supplied”").String()
+	wantWarning   = i18n.T("“50%”, “3 days before” or “1 day after”").String()
+	wantReason    = i18n.T("a limit such as “5 working days”, or a reason for having none, in both languages").String()
 	wantDate      = i18n.T("a date in quotes, such as \"2026-12-24\"").String()
 	wantDays      = i18n.T("days of the week, such as mon-fri or sat").String()
 	wantHours     = i18n.T("a session in quotes, such as \"07:30-11:30\"").String()

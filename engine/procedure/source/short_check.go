@@ -125,7 +125,7 @@ func checkWait(r *reader, row *step, path string) {
 		forbid("at", i18n.T("a waiting step cannot have the key at, because no office works in it; put the office's work in a separate step"))
 	}
 	if row.decides {
-		forbid("decides", i18n.T("a waiting step cannot decide the case; move «decides: true» to the step that approves or signs the result"))
+		forbid("decides", i18n.T("a waiting step cannot decide the case; move “decides: true” to the step that approves or signs the result"))
 	}
 	// The remaining rules do not apply to a wait for the applicant, because a person ends that wait.
 	if row.state.WaitsFor != procedure.WaitsForDate {
@@ -134,7 +134,7 @@ func checkWait(r *reader, row *step, path string) {
 
 	within := row.times[anyClass]
 	if len(within.Limits) == 0 && !row.times.hasClass() { // checkStep reports a wait that has times only for classes
-		forbid("within", i18n.T("a step that waits for a date needs a duration, such as «15 days»"))
+		forbid("within", i18n.T("a step that waits for a date needs a duration, such as “15 days”"))
 	}
 
 	endsByItself := i18n.T("a step that waits for a date ends automatically, so it cannot take or issue documents; do that in the next step")

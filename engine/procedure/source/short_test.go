@@ -74,7 +74,7 @@ func TestShortFormStepTimeLimitsAreConvertedToWorkingHoursAtEightPerDay(t *testi
 			t.Fatalf("faults with total %q and step %q:\n%s\nwant none", x.total, x.step, formatDiagnostics(diags))
 		}
 		if got := m.State("s1").Within.Text().EN; got != x.want {
-			t.Errorf("«%s» under «%s» is %s, want %s", x.step, x.total, got, x.want)
+			t.Errorf("“%s” under “%s” is %s, want %s", x.step, x.total, got, x.want)
 		}
 	}
 }
@@ -86,12 +86,12 @@ func TestPublishedStepTimesCompileEvenIfTheyExceedTotal(t *testing.T) {
 		takes string // "" if the steps fit
 	}{
 		{"3 ngày làm việc", []string{"0,5 ngày", "2 ngày", "04 giờ"}, ""},
-		{"3 ngày làm việc", []string{"0,5 ngày", "2 ngày", "1 ngày"}, "«3.5 working days»"},
+		{"3 ngày làm việc", []string{"0,5 ngày", "2 ngày", "1 ngày"}, "“3.5 working days”"},
 		{"17 ngày", []string{"0,5 ngày", "0,25 ngày", "14,25 ngày", "2 ngày"}, ""},
-		{"17 ngày", []string{"0,5 ngày", "0,5 ngày", "14,25 ngày", "2 ngày"}, "«17.25 days»"},
+		{"17 ngày", []string{"0,5 ngày", "0,5 ngày", "14,25 ngày", "2 ngày"}, "“17.25 days”"},
 		{"2,5 ngày", []string{"0,5 ngày", "2 ngày"}, ""},
 		{"3 ngày", []string{"3 ngày", "as s1", "as legal", "Không tính thời gian"}, ""},
-		{"3 ngày", []string{"5 ngày"}, "«5 days»"},
+		{"3 ngày", []string{"5 ngày"}, "“5 days”"},
 	} {
 		m, _, diags := Procedure("p.yaml", []byte(table(x.total, x.steps...)), nil)
 		got := formatDiagnostics(diags)
@@ -136,7 +136,7 @@ func TestRemovedTemplateDiagnosticSuggestsReplacement(t *testing.T) {
 			t.Fatalf("faults of a file that follows %s:\n%s\nwant the error C04 for follows at 7:1 first", template, formatDiagnostics(diags))
 		}
 
-		advice := []string{template, "«follows: one-stop-3»", "«decides: true»"}
+		advice := []string{template, "“follows: one-stop-3”", "“decides: true”"}
 		if keys != "" {
 			advice = append(advice, "examines", "action", "back_at_most")
 		}

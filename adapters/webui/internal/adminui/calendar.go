@@ -182,7 +182,7 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 		// Quote a title that would be parsed wrongly, for example because it begins with a date.
 		title := list[0].Title.In(lang)
 		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title {
-			title = "«" + title + "»"
+			title = "“" + title + "”"
 		}
 
 		lines = append(lines, days+" "+title)
@@ -211,7 +211,7 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 		title, hasTitle := i18n.Parse(words)
 		isInYear := from.Year() == year && to.Year() == year
 		if !hasTitle || !isInYear || !isClosablePeriod(from, to) {
-			in.Refuse("Cannot read «%s». Write one or two dates of %d, and then the name of the holiday.", line, year)
+			in.Refuse("Cannot read “%s”. Write one or two dates of %d, and then the name of the holiday.", line, year)
 			continue
 		}
 
@@ -258,9 +258,9 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
 		case day.Year() != year || dayOff == 0:
-			in.Refuse("Cannot read «%s». Write the date of the make-up working day, and then the date of the day off that it makes up for.", line)
+			in.Refuse("Cannot read “%s”. Write the date of the make-up working day, and then the date of the day off that it makes up for.", line)
 		case !isListed && (isWeekend || c.Cal.Hours(dayOff) != nil):
-			in.Refuse("«%s»: the second date must be a day off. Add it to the days off above.", line)
+			in.Refuse("“%s”: the second date must be a day off. Add it to the days off above.", line)
 		}
 		// An invalid swap is appended too. That is harmless, because the file is not applied while any input has an
 		// error.
@@ -288,7 +288,7 @@ var typedDays = sync.OnceValue(func() *regexp.Regexp {
 // readDays parses a typed line that has one or two dates followed by optional text, such as "14/02 - 18/02 Lunar New
 // Year". The year parameter is the default for dates without a year.
 //
-// It returns the two dates and the text, without any enclosing « and ». The second date is 0 if the line has only one.
+// It returns the two dates and the text, without any enclosing “ and ”. The second date is 0 if the line has only one.
 // All results are zero if the line is invalid.
 func readDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
 	// Groups 1 and 2 are the first date and its year, 3 and 4 the second date and its year, and 5 the words.
@@ -318,8 +318,8 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 		return 0, 0, ""
 	}
 	// Remove the quotes that formatClosures puts around a title that would otherwise be misread or rejected.
-	if strings.HasPrefix(words, "«") && strings.HasSuffix(words, "»") {
-		words = words[len("«") : len(words)-len("»")]
+	if strings.HasPrefix(words, "“") && strings.HasSuffix(words, "”") {
+		words = words[len("“") : len(words)-len("”")]
 	}
 	return first, second, words
 }

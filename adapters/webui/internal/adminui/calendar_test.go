@@ -15,7 +15,7 @@ import (
 func FuzzReadClosures(f *testing.F) {
 	for _, typed := range []string{
 		"1/1 Tết", "04/02/2027 – 08/02/2027 Tết\n2.9 đến 3.9: Quốc khánh 2/9", "31/2 x", "1/1 - 31/12 x", "1/1/2028 x",
-		"1/1", "1/1 a|b", "1/1  31/\xa92 x", "30/4 «30 tháng 4»", "1/1: đến 5/1 x", "1/1 ««x»»",
+		"1/1", "1/1 a|b", "1/1  31/\xa92 x", "30/4 “30 tháng 4”", "1/1: đến 5/1 x", "1/1 ““x””",
 	} {
 		f.Add(typed)
 	}

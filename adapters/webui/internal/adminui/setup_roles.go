@@ -139,10 +139,10 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		}
 
 		// If the role needs no officer, offer only units.
-		label := c.Tr("Which unit is «%s»?", role.Title.In(c.Lang))
+		label := c.Tr("Which unit is “%s”?", role.Title.In(c.Lang))
 		choices := units
 		if role.needsPerson {
-			label = c.Tr("Who is «%s»?", role.Title.In(c.Lang))
+			label = c.Tr("Who is “%s”?", role.Title.In(c.Lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
 		if !role.needsUnit { // optional: the front desk can record another office's answers
@@ -249,7 +249,7 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 		named = roles[i]
 	}
 
-	label := c.Tr("Which unit has the role «%s»?", named.Title.In(c.Lang))
+	label := c.Tr("Which unit has the role “%s”?", named.Title.In(c.Lang))
 	suggestion := suggest(neededRole{Named: procedure.Named{Name: body}})
 	in := c.Choose("role."+body, label, suggestion, "", units).Required()
 	in.WithHint(c.Tr("The unit's head gets the role of head, and its other staff get the role of officer"))
@@ -289,7 +289,7 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 
 		// The role is still unfilled, so ask the user. Either it has another rank, such as "signer", or the unit has no
 		// head or no other officers.
-		label := c.Tr("Who is «%s»?", role.Title.In(c.Lang))
+		label := c.Tr("Who is “%s”?", role.Title.In(c.Lang))
 		in := c.Choose("role."+role.Name, label, "", "", c.posts()).
 			WithHint(c.summariseTitles(role.procedures)).Required()
 		if in.Value() != "" {
@@ -427,7 +427,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
-			c.Tr("This person records the answers for the roles that you gave to «Outside bodies». Answers to child cases are recorded by the desk instead. Time spent waiting for an answer is not charged to your units."))
+			c.Tr("This person records the answers for the roles that you gave to “Outside bodies”. Answers to child cases are recorded by the desk instead. Time spent waiting for an answer is not charged to your units."))
 	}
 	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
 		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a different person from the one who entered an earlier step."))

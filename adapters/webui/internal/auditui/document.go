@@ -18,7 +18,7 @@ func addDocument(req *ui.Request, page *auditPage) (err error) {
 	query := req.R.URL.Query()
 	period := view.Period(query.Get("period"))
 	if _, _, isValid := period.Dates(); period != "" && !isValid {
-		return ui.BadRequest(nil, "cannot read the period «%s»; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", period)
+		return ui.BadRequest(nil, "cannot read the period “%s”; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", period)
 	}
 
 	result := page.Job.Audit

@@ -85,7 +85,7 @@ func ShowCoverage(req *ui.Request) error {
 	}
 	for _, class := range slices.Sorted(maps.Keys(doc.Classes)) {
 		page.Classes = append(page.Classes, coverageRow{
-			Subjects:  shortList{req.Tr("Class «%s»", class)},
+			Subjects:  shortList{req.Tr("Class “%s”", class)},
 			Districts: titlesOf(doc.Classes[class], doc.Titles),
 		})
 	}

@@ -21,7 +21,7 @@ wards:
     signer: ubnd
     van_hoa_xa_hoi: van-hoa
     van_phong: van-phong
-    # Any division may lead or support a task. A request for an opinion from another office goes to the first unit under «officer».
+    # Any division may lead or support a task. A request for an opinion from another office goes to the first unit under “officer”.
     chu_tri: [van-phong, kinh-te, van-hoa]
     phoi_hop: [van-phong, kinh-te, van-hoa]
     officer: [van-phong, kinh-te, van-hoa]

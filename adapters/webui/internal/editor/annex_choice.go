@@ -175,7 +175,7 @@ func (v *worksheetView) meaningTitle(meaning string) string {
 	case annex.MeansNothing, "":
 		return v.tr("meaning::Not used")
 	}
-	return v.tr("Limit for «%s»", strings.TrimPrefix(meaning, annex.MeansTime+":"))
+	return v.tr("Limit for “%s”", strings.TrimPrefix(meaning, annex.MeansTime+":"))
 }
 
 // field returns a text input that edits the same value in all the given worksheet rows. The first argument, one of the

@@ -128,7 +128,7 @@ func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 
 		// The linter's message for an empty time limit names a YAML key, which the form does not show.
 		if input.Value == "" && strings.Contains(input.Path, ".within") && input.contains(diag.Path) && !diag.Warning {
-			diag.Message = req.Tr("This time limit is empty. Write a number and a unit, such as «5 working days».")
+			diag.Message = req.Tr("This time limit is empty. Write a number and a unit, such as “5 working days”.")
 		}
 
 		if hasOtherUnit || input.contains(diag.Path) {

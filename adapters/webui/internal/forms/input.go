@@ -248,7 +248,7 @@ func (in *Input) Title(old i18n.Text) i18n.Text {
 	t, ok := i18n.Parse(in.Value())
 	if !ok && in.Value() != "" {
 		//i18n:keep sample
-		in.Refuse("A | only separates Vietnamese from English: «Một cửa | Desk».")
+		in.Refuse("A | only separates Vietnamese from English: “Một cửa | Desk”.")
 	}
 	return t
 }

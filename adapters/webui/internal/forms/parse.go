@@ -150,9 +150,9 @@ func storeFile(req *ui.Request, part *multipart.Part) string {
 func uploadRefusal(req *ui.Request, name string, err error) error {
 	switch {
 	case errors.As(err, new(*http.MaxBytesError)):
-		return ui.BadRequest(nil, "nothing was recorded: the file «%s» is larger than 64 MB; scan it at a lower resolution, or split it", name)
+		return ui.BadRequest(nil, "nothing was recorded: the file “%s” is larger than 64 MB; scan it at a lower resolution, or split it", name)
 	case errors.Is(err, errs.ErrInvalid):
-		why := i18n.T("nothing was recorded: «%s»: %v", name, err)
+		why := i18n.T("nothing was recorded: “%s”: %v", name, err)
 		return ui.BadRequest(nil, "%s", why)
 	case errors.Is(err, errs.ErrDenied), errors.Is(err, errs.ErrQuota):
 		return err
@@ -161,7 +161,7 @@ func uploadRefusal(req *ui.Request, name string, err error) error {
 	req.LogFailure("a file was not stored", err)
 	return &errs.Error{
 		Kind:    errs.ErrUnavailable,
-		Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name),
+		Message: i18n.T("nothing was recorded: the file “%s” could not be stored; choose it again and send the form again", name),
 	}
 }
 

@@ -30,7 +30,7 @@ func TestAdministratorCanEditOfficeHours(t *testing.T) {
 
 	// The case is due on Wednesday, when the office closes.
 	shorter := act.typeHours(url.Values{"wednesday": {"08:00-11:00"}, "saturday": {"07:30 – 11:30"}})
-	act.change("/admin/hours", shorter, number, "18/11/2026 11:00", "thứ tư 08:00-11:00", "«thứ bảy»")
+	act.change("/admin/hours", shorter, number, "18/11/2026 11:00", "thứ tư 08:00-11:00", "“thứ bảy”")
 	act.expectFile(`days: "mon-tue, thu-fri"`, "days: wed", "days: sat")
 	act.expect(act.get("khoa", "/admin/hours"), http.StatusOK, `value="07:30–11:30"`)
 }

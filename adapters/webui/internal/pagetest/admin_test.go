@@ -136,7 +136,7 @@ func TestPreviewOfClosureAbsenceDepartureOrUnitMergerListsAffectedCases(t *testi
 	act.change("/admin/absence?officer=binh", url.Values{"to": {"2026-11-20"}, "substitute": {"an"}}, number, "Nguyễn Văn An làm thay Lê Thị Bình")
 	act.change("/admin/departure?officer=binh", url.Values{}, number, "Lê Thị Bình → Một cửa, chờ phân công")
 	act.expectFile("no binh", "no closures")
-	act.change("/admin/departure?officer=chi", url.Values{"head.lanh-dao": {"an"}}, "Ở đơn vị «Lãnh đạo» không ai có vai trò «Người ký»")
+	act.change("/admin/departure?officer=chi", url.Values{"head.lanh-dao": {"an"}}, "Ở đơn vị “Lãnh đạo” không ai có vai trò “Người ký”")
 	act.expect(act.get("khoa", "/admin"), http.StatusOK, "Có đơn vị đang khuyết vai trò", "Chưa ai có vai trò: Người ký")
 	act.change("/admin/officer?officer=oanh&unit=van-phong", url.Values{"name": {"Vũ Oanh"}}, "Họ tên: Vũ Oanh")
 	act.change("/admin/unit", url.Values{"title": {"Trung tâm"}, "head": {"an"}}, "Không ảnh hưởng hồ sơ nào")
@@ -155,7 +155,7 @@ func TestChangePreviewWarnsOfCaseLeftWithoutSigner(t *testing.T) {
 	}
 	act.expect(absence("chi", ""), http.StatusOK, number, "Phạm Chi vắng, không ai làm thay")
 	act.expect(absence("chi", "an"), http.StatusOK, number, "Nguyễn Văn An làm thay Phạm Chi")
-	act.expect(absence("chi", "binh"), http.StatusOK, number, "Lê Thị Bình không làm thay được bước «Ký»")
+	act.expect(absence("chi", "binh"), http.StatusOK, number, "Lê Thị Bình không làm thay được bước “Ký”")
 	act.expect(absence("an", ""), http.StatusOK, "Không ảnh hưởng hồ sơ nào")
 
 	// The other signer has submitted the case.
@@ -248,13 +248,13 @@ func TestAdminFormsRejectInvalidInputWithExplanationAndLeaveDistrictUnchanged(t 
 		{"officer", "name=An&unit=mot-cua", "ít nhất một vai trò"},
 		{"officer", "name=An&unit=nowhere&roles=desk", "Lựa chọn này không còn"},
 		{"officer", "name=An&unit=mot-cua&roles=desk&email=a@b%0d%0aBcc:+c@d", "email"},
-		{"officer", "name=An&unit=mot-cua&roles=desk&login=khoa", "«Mai Văn Khoa» đang đăng nhập bằng tên «khoa»"},
+		{"officer", "name=An&unit=mot-cua&roles=desk&login=khoa", "“Mai Văn Khoa” đang đăng nhập bằng tên “khoa”"},
 		{"departure?officer=binh", "on=2026-01-01", "đã qua"},
 		{"absence?officer=binh", "to=2026-01-01", "sớm hơn ngày đầu"},
 		{"closure", "date=31/02/2026&reason=x", "Viết ngày như"},
 		{"closure", "date=2026-12-01&to=2062-12-01&reason=x", "không quá 60 ngày"},
 		{"closure", "date=2062-12-01&reason=x", "ngoài phạm vi"},
-		{"year?year=2027", "closed=04/02+và+05/02+Tết", "Không đọc được «04/02 và 05/02 Tết»"},
+		{"year?year=2027", "closed=04/02+và+05/02+Tết", "Không đọc được “04/02 và 05/02 Tết”"},
 		{"year?year=2027", "worked=11/02+cho+20/02", "ngày thứ hai phải là ngày được nghỉ"},
 		{"file", "text=language:+1%0Adistrict:+xa-a", "Dòng 1"},
 	} {

@@ -44,7 +44,7 @@ func TestCaseFieldCorrectionIsSavedOnlyAfterPreview(t *testing.T) {
 	input := url.Values{"value.owner": {"Trần Thị Nở"}, "value.reason": {"Gõ nhầm dấu"}}
 	page = p.correct("binh", page, number, engine.Correct, input)
 	p.expect(page, http.StatusOK, `value="Trần Thị Nở"`, ">Gõ nhầm dấu</textarea>", "<dt>Thời hạn</dt><dd>Không đổi</dd>")
-	p.expect(page, http.StatusOK, "Chưa có gì được ghi. Hãy xem lại các thay đổi, rồi bấm «Xác nhận».")
+	p.expect(page, http.StatusOK, "Chưa có gì được ghi. Hãy xem lại các thay đổi, rồi bấm “Xác nhận”.")
 	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, "<h1>Trần Thị Nỡ ")
 
 	page = p.correct("binh", page, number, engine.Correct, input)

@@ -106,10 +106,10 @@ func TestCaseListMarksInvalidParameter(t *testing.T) {
 func TestCaseListErrorSuggestsValidInput(t *testing.T) {
 	p := newFixture(t)
 	for query, want := range map[string]string{
-		"worker=chi":                  "«worker» needs a period: add «worked_in=2026-W50»",
-		"missed_in=50":                "«50»; write it like 2026-W50",
-		"state=none":                  "There is no step «none»",
-		"procedure=permit&state=none": "There is no step «none»",
+		"worker=chi":                  "“worker” needs a period: add “worked_in=2026-W50”",
+		"missed_in=50":                "“50”; write it like 2026-W50",
+		"state=none":                  "There is no step “none”",
+		"procedure=permit&state=none": "There is no step “none”",
 	} {
 		p.expect(p.getInEnglish("chi", "/cases?"+query), http.StatusBadRequest, want)
 	}

@@ -150,5 +150,5 @@ func TestProcedurePageShowsWhoChangedTheFee(t *testing.T) {
 		_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})
 		p.check(err)
 	}
-	p.expect(p.get(jurist, "/procedures/permit"), http.StatusOK, "dòng lệnh", "từ «20.000 đồng» thành «900.000 đồng»")
+	p.expect(p.get(jurist, "/procedures/permit"), http.StatusOK, "dòng lệnh", "từ “20.000 đồng” thành “900.000 đồng”")
 }

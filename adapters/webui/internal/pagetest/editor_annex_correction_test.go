@@ -108,7 +108,7 @@ func TestAnnexImportKeepsFormInputWhenCorrectionIsRejected(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	s.press("edit", "8")
 	s.press("cell.8.1", "Đo đạc", "decides.9", "10", "typed_at.8", "113", "show", "actors")
-	s.expect(s.page, http.StatusUnprocessableEntity, "«113»", `value="113"`)
+	s.expect(s.page, http.StatusUnprocessableEntity, "“113”", `value="113"`)
 
 	s.press("typed_at.8", "")
 	s.expectOpen("10")
@@ -167,5 +167,5 @@ func TestAnnexImportRejectsLongValueAppliedToThousandsOfRowsAsTooLarge(t *testin
 	s := openAnnex(newFixture(t))
 	page := s.pressAnnex("an", s.page, "kind."+strings.Repeat("8-", 20_000)+"8", strings.Repeat("x", 20_000))
 	s.expect(page, http.StatusUnprocessableEntity, "quá lớn")
-	s.expectNone(page, "«xxx")
+	s.expectNone(page, "“xxx")
 }

@@ -151,7 +151,7 @@ func TestAnnexImportPublishesSameProceduresWhetherCorrectedInBrowserOrExcel(t *t
 	// Another deciding step raises a question of its own.
 	b.Click("Decides, line 15")
 	b.Submit("Check the changes")
-	b.Expect("1 question left", "signed in the step «Đóng dấu»")
+	b.Expect("1 question left", "signed in the step “Đóng dấu”")
 	b.Submit("Confirm")
 	b.Submit("Preview the adoption")
 	b.Submit("Publish and put in force")
@@ -188,7 +188,7 @@ func TestAnnexImportButtonsStayEnabledAfterDownloadingWorksheetOrOpeningEditor(t
 		b.Click(button)
 		const disabled = `new Promise((f) => setTimeout(f)).then(() => document.querySelectorAll("button:disabled").length)`
 		if got := b.Eval(disabled); got != "0" {
-			t.Fatalf("«%s» has disabled %s buttons, want 0", button, got)
+			t.Fatalf("“%s” has disabled %s buttons, want 0", button, got)
 		}
 	}
 
@@ -197,7 +197,7 @@ func TestAnnexImportButtonsStayEnabledAfterDownloadingWorksheetOrOpeningEditor(t
 	b.Type("Paste the tables", plainAnnex)
 	b.Submit("Read the tables")
 	b.Submit("Preview the adoption")
-	b.Expect("Ward A: bind «kinh_te» to a unit", "New procedures that would be published Cấp phép đào đường")
+	b.Expect("Ward A: bind “kinh_te” to a unit", "New procedures that would be published Cấp phép đào đường")
 	b.Inspect("annex-refused")
 }
 
@@ -241,7 +241,7 @@ func TestPublishingAnnexRequiresAnsweredQuestionsDecisionNumberAndPermission(t *
 	page := p.post(jurist, annexURL, url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
 	p.expect(page, http.StatusOK, "Đã đọc 3 thủ tục", "2 thủ tục đã sẵn sàng")
 	page = p.pressAnnex(jurist, page, "show", "preview")
-	p.expect(page, http.StatusUnprocessableEntity, "Xã A: hãy gán «kinh_te»", "vì còn câu hỏi: 1 thủ tục", "chặt hạ cây xanh")
+	p.expect(page, http.StatusUnprocessableEntity, "Xã A: hãy gán “kinh_te”", "vì còn câu hỏi: 1 thủ tục", "chặt hạ cây xanh")
 	p.expect(p.pressAnnex(jurist, page, "publish", "1"), http.StatusUnprocessableEntity, "Hãy điền vào đây")
 
 	publish := []string{"publish", "1", "decision", "12/QĐ-UBND"}
@@ -322,7 +322,7 @@ func TestAnnexImportRejectsInvalidWorksheetWithoutLosingEarlierAnswers(t *testin
 	const refused = http.StatusUnprocessableEntity
 	p := newFixture(t)
 	page := p.confirmAll("an", p.post("an", annexURL, url.Values{"pasted": {landAnnex}}))
-	p.expect(p.pressAnnex("an", page, "owner.0", "king"), refused, "«king»", "2 thủ tục đã sẵn sàng")
+	p.expect(p.pressAnnex("an", page, "owner.0", "king"), refused, "“king”", "2 thủ tục đã sẵn sàng")
 	p.expect(p.uploadWorksheet("an", page, []byte("%PDF-1.7")), refused, "2 thủ tục đã sẵn sàng")
 
 	forged := []string{"kind.9999", "step", "cell.8.999999999", "x", "cell.8.-1", "x", "edit", "9999", "add", "-", "part", "x"}

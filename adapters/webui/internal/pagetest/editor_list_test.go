@@ -19,7 +19,7 @@ B;THỦ TỤC HÀNH CHÍNH BỊ BÃI BỎ
 	act := newStandardProvince(t, 1)
 	act.expect(act.get(jurist, annexURL), http.StatusOK, `name="division"`)
 	page := act.post(jurist, annexURL, url.Values{"pasted": {list}, "division": {"Phòng Kinh tế"}, "decision": {"9/QĐ-UBND"}})
-	act.expect(page, http.StatusOK, "1 thủ tục mới", "theo dòng 3, thủ tục này đã bị bãi bỏ", "«Địa điểm thực hiện»")
+	act.expect(page, http.StatusOK, "1 thủ tục mới", "theo dòng 3, thủ tục này đã bị bãi bỏ", "“Địa điểm thực hiện”")
 
 	form := sent(page, "worksheet")
 	form.Set("publish", "1")

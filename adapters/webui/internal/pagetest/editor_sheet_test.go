@@ -24,7 +24,7 @@ func TestPastedProcedureSpreadsheetCanBePreviewedAndPublishedInBrowser(t *testin
 	}
 
 	read(sheet)
-	b.Expect("2 new procedures; 1 row needs an answer", "Row 3: Đổi thẻ", "«3» states no time limit")
+	b.Expect("2 new procedures; 1 row needs an answer", "Row 3: Đổi thẻ", "“3” states no time limit")
 	b.Inspect("catalogue-sheet")
 	if files := act.publishedFiles(); len(files) > 0 {
 		t.Fatalf("the preview has published %v", files)
@@ -69,5 +69,5 @@ func TestProcedureSpreadsheetImportListsAtMost100ProblemsAndCountsRest(t *testin
 	worksheet := "line,key,kind,at,owner,decides,issues,checked,question\n" +
 		",,heading,,,,,,,TT,Công việc,Người thực hiện,Thời gian\n" +
 		strings.Repeat(",,title,,,,,,,1. Lấp ao\n", 140)
-	expectListed(worksheet, "Lấp ao»:", 100, "và 40 mục khác")
+	expectListed(worksheet, "Lấp ao”:", 100, "và 40 mục khác")
 }

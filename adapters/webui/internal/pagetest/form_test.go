@@ -36,7 +36,7 @@ func TestCaseFormsShowFieldHelpAndMarkEveryInvalidField(t *testing.T) {
 	b.Type("Số thửa", "12")
 	b.Submit("Tiếp nhận")
 	wantMarked("number.floors:true value.plot:true paper.drawing:null")
-	b.Expect("Cần xem lại:", "«Số tầng» không được lớn hơn 7.")
+	b.Expect("Cần xem lại:", "“Số tầng” không được lớn hơn 7.")
 	b.Inspect("counter-bad-fields")
 
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{

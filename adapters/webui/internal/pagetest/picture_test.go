@@ -165,7 +165,7 @@ func TestOfficerCannotActOnOrDiscoverCaseOfAnotherWard(t *testing.T) {
 		p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}, "etag": {"1-0123456789abcdef"}}),
 		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1-0123456789abcdef"}}),
 	} {
-		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {
+		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ “"+a.Number+"”.") || strings.Contains(got.text, "Lê Thị Xa") {
 			t.Errorf("status %d, or the page tells of a case elsewhere", got.Code)
 		}
 	}

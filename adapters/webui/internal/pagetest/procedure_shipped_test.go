@@ -218,7 +218,7 @@ func TestAddingBuiltInProceduresAsksAdministratorForRoleMappingsProvinceConfigLa
 	act.load(string(source.FormatDistrict(file)))
 
 	_, err = province.Adopt(t.Context(), admin.Adoption{Procedure: "denunciation"})
-	if err == nil || !strings.Contains(err.Error(), "«decider»") {
+	if err == nil || !strings.Contains(err.Error(), "“decider”") {
 		t.Errorf("the adoption does not name what is lacking: %v", err)
 	}
 	page := act.get(provinceAdministrator, "/decision?shipped")
@@ -248,7 +248,7 @@ func TestAdministratorOfStandaloneWardCanAddBuiltInProcedure(t *testing.T) {
 
 // Release 0.5.0 set provinces up without a unit that answers other wards.
 func TestRolloutWarnsIfProvinceConfigHasNoUnitToAnswerRequestsFromOtherWards(t *testing.T) {
-	const warning = "«officer»"
+	const warning = "“officer”"
 	act := newShippedProvince(t)
 	preview := func(name string) response {
 		address := "/decision?shipped=" + name

@@ -138,7 +138,7 @@ func TestMapShowsDeclaredLimitAndOfficerPageShowsMeasuredBudget(t *testing.T) {
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
 		">time limit 1 working day<", "Signatory · time limit 1 working day")
 	p.expectNone(p.getInEnglish("chi", "/procedures/permit"), "budget 15 h")
-	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">budget 15 h<", "«Budget» is")
+	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">budget 15 h<", "“Budget” is")
 }
 
 func TestProcedureDiagramLaneShowsRoleAndUnitName(t *testing.T) {

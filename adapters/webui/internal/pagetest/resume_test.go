@@ -84,7 +84,7 @@ func TestReceptionFormKeepsTextAndUploadAfterSessionExpiryAndValidationErrors(t 
 	page := act.get("an", next)
 	act.expect(page, http.StatusUnprocessableEntity, "Mai Thị Hoa", "ban-ve.pdf", "chưa ghi gì")
 	tooLarge := act.upload("/reception", form, bytes.NewReader(make([]byte, 64<<20+1)))
-	act.expect(act.send("an", tooLarge), http.StatusUnprocessableEntity, "Mai Thị Hoa", "» lớn hơn 64 MB")
+	act.expect(act.send("an", tooLarge), http.StatusUnprocessableEntity, "Mai Thị Hoa", "” lớn hơn 64 MB")
 	act.expect(act.send("an", act.upload("/reception", form, bytes.NewReader(nil))), http.StatusUnprocessableEntity, "Mai Thị Hoa", "tệp không có nội dung")
 
 	form.Set("kept.drawing", act.kept(page))
@@ -168,7 +168,7 @@ func TestFormForReopeningLapsedCaseKeepsUploadThroughValidationErrorAndPreview(t
 	input.Set("kept.drawing", act.kept(page))
 	input.Set("value."+engine.KeyStated, "2026-11-17T09:00")
 	page = act.correct("binh", page, number, engine.Reopen, input)
-	act.expect(page, http.StatusOK, ">Gửi để xác nhận</button>", "rồi bấm «Gửi để xác nhận».")
+	act.expect(page, http.StatusOK, ">Gửi để xác nhận</button>", "rồi bấm “Gửi để xác nhận”.")
 	input.Set("kept.drawing", act.kept(page))
 	act.correct("binh", page, number, engine.Reopen, input)
 	act.expect(act.press("an", act.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "Đã đủ giấy tờ được yêu cầu")

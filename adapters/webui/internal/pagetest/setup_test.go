@@ -145,8 +145,8 @@ Bùi Văn Sơn	Địa chính	Chuyên viên`)
 	b.Expect("Mã chỉ gồm chữ cái", "Hãy viết như ten@phuong.gov.vn", "một lần: Đỗ Thị My.", "6 đơn vị")
 	b.Inspect("setup")
 	b.Type("Mã cơ quan", "h99.12.07")
-	b.Submit("Gộp «TT PVHCC» vào «Trung tâm")
-	b.Submit("Gộp «P. KT,HT&ĐT» vào «Phòng Kinh tế")
+	b.Submit("Gộp “TT PVHCC” vào “Trung tâm")
+	b.Submit("Gộp “P. KT,HT&ĐT” vào “Phòng Kinh tế")
 	b.Click("Trùng với đơn vị khác : Địa chính")
 	b.Submit("Phòng Kinh tế, Hạ tầng và Đô thị")
 	b.Type("Bạn là ai?", "Mai Thị Lan")
@@ -249,7 +249,7 @@ func TestSetupPageTruncatesLongCellsAndErrorListsOfPastedStaffList(t *testing.T)
 
 	page := act.post("", address, filledIn(act.get("", address), url.Values{"ward": {"An Hòa"}, "pasted": {pasted}}))
 	act.expect(page, http.StatusOK, "và 30 mục khác", "và 50 mục khác")
-	if listed := strings.Count(page.text, "«?»"); listed != 100 {
+	if listed := strings.Count(page.text, "“?”"); listed != 100 {
 		t.Errorf("%d skipped rows are listed", listed)
 	}
 	if strings.Contains(page.Body.String(), strings.Repeat("x", 301)) {

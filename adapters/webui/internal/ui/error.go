@@ -19,7 +19,7 @@ func BadRequest(cause error, msg i18n.Msg, args ...any) error {
 
 // BadDate returns the error to show when the user's input cannot be parsed as a date.
 func BadDate(input string) error {
-	return BadRequest(nil, "cannot read the date «%s»", input)
+	return BadRequest(nil, "cannot read the date “%s”", input)
 }
 
 type errorPage struct {

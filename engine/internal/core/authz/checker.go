@@ -135,7 +135,7 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 
 	return &errs.Error{
 		Kind:    errs.ErrDenied,
-		Message: i18n.T("«%s» is not an officer of «%s»", who.Officer, who.District),
+		Message: i18n.T("“%s” is not an officer of “%s”", who.Officer, who.District),
 		Hint:    i18n.T("use the ids from the district file"),
 	}
 }

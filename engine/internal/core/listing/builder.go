@@ -203,7 +203,7 @@ func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error
 	if err != nil {
 		return err
 	}
-	return errs.New(errs.ErrNotFound, "no officer «%s»", b.query.Mine).About(errs.NounOfficer)
+	return errs.New(errs.ErrNotFound, "no officer “%s”", b.query.Mine).About(errs.NounOfficer)
 }
 
 // collectNamed loads the cases in Query.IDs from one district into b.loaded. It ignores malformed and repeated ids.

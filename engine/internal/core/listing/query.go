@@ -207,7 +207,7 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 
 	return &errs.Error{
 		Kind:    errs.ErrInvalid,
-		Message: i18n.T("cases cannot be found by the field «%s»", field),
+		Message: i18n.T("cases cannot be found by the field “%s”", field),
 		Hint:    i18n.T("name a field that the procedure declares with search: true"),
 	}
 }
@@ -262,8 +262,8 @@ func (b *builder) parseQuery() error {
 
 	after, ok := parseCursor(b.query.After, b.query.Order)
 	if !ok {
-		return errs.New(errs.ErrInvalid, "«%s» is not a valid page cursor for this list", b.query.After).
-			WithHint("use the value of «next» from the previous page, with the same sort order")
+		return errs.New(errs.ErrInvalid, "“%s” is not a valid page cursor for this list", b.query.After).
+			WithHint("use the value of “next” from the previous page, with the same sort order")
 	}
 	b.after = &after
 	return nil
@@ -301,7 +301,7 @@ func (b *builder) parseOrder() error {
 	case view.ByChange:
 		b.order = store.ByChange
 	default:
-		return errs.New(errs.ErrInvalid, "there is no sort order «%s»", string(query.Order)).
+		return errs.New(errs.ErrInvalid, "there is no sort order “%s”", string(query.Order)).
 			WithHint("choose urgency, opened, due or changed; for the latest first, add a minus sign, as in -opened")
 	}
 	b.descending = descending
@@ -319,17 +319,17 @@ func checkFilters(q *view.Query) error {
 		return errs.New(errs.ErrInvalid, "the filters for open cases and for ended cases cannot be combined; choose one")
 	}
 	if !procedure.WaitsFor(q.Report.WaitsFor).Valid() {
-		return errs.New(errs.ErrInvalid, "«%s» is not something that a case can wait for", string(q.Report.WaitsFor)).
+		return errs.New(errs.ErrInvalid, "“%s” is not something that a case can wait for", string(q.Report.WaitsFor)).
 			WithHint("choose applicant, agency, child, date or program")
 	}
 
 	if !procedure.Outcome(q.Outcome).Valid() {
-		return errs.New(errs.ErrInvalid, "no outcome «%s»", string(q.Outcome)).
+		return errs.New(errs.ErrInvalid, "no outcome “%s”", string(q.Outcome)).
 			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled")
 	}
 
 	if !q.Report.OriginalDue.Valid() {
-		return errs.New(errs.ErrInvalid, "«%s» is not a valid status of an original due date", string(q.Report.OriginalDue)).
+		return errs.New(errs.ErrInvalid, "“%s” is not a valid status of an original due date", string(q.Report.OriginalDue)).
 			WithHint("choose kept, confirmed, unconfirmed, late or pending")
 	}
 

@@ -298,7 +298,7 @@ func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []store.
 	if len(labels) > match.MaxSuggestions {
 		labels = append(labels[:match.MaxSuggestions], "…")
 	}
-	err := &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("«%s» matches several cases: %s", ref, strings.Join(labels, ", "))}
+	err := &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("“%s” matches several cases: %s", ref, strings.Join(labels, ", "))}
 
 	// Districts that share an office code can have the same number. Only the district tells those cases apart.
 	if isFullNumber := strings.HasPrefix(labels[0], ref+" "); isFullNumber {

@@ -244,7 +244,7 @@ func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (distri
 	default:
 		return "", "", &errs.Error{
 			Kind:    errs.ErrInvalid,
-			Message: i18n.T("«%s» matches several people: %s", typed, matches.List(match.MaxSuggestions)),
+			Message: i18n.T("“%s” matches several people: %s", typed, matches.List(match.MaxSuggestions)),
 			Hint:    i18n.T("name the district"),
 			Noun:    errs.NounDistrict,
 		}
