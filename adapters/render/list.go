@@ -60,6 +60,9 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
+		if since := list[i].Since; since != 0 {
+			state += ", " + p.Tr("since %s", c.Zone.FormatDate(since))
+		}
 		assignee := p.assigneeCell(c) + p.absenceNote(c)
 		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, assignee, p.dueCell(c)}
 		if showsLoops {

@@ -76,11 +76,10 @@ func (c *openCase) isUnaccepted() bool {
 }
 
 func (o *overview) attentionCase(c *openCase) AttentionCase {
-	cal := c.own.Calendar()
 	row := AttentionCase{
 		Case:           c.Case,
-		Status:         c.SLAStatus(cal, o.At),
-		Since:          cal.DateOf(c.own.File.StepTimer.Started),
+		Status:         c.SLAStatus(c.own.Calendar(), o.At),
+		Since:          c.own.StepBegan(),
 		MostTimeLostBy: c.own.MostTimeLostBy(),
 	}
 	if c.isUnaccepted() {

@@ -95,7 +95,12 @@ func (o *overview) addMostUrgent(ctx context.Context, cases []*openCase) error {
 		if err := o.Read.AddOthers(ctx, c.own); err != nil {
 			return err
 		}
-		o.doc.AnyOverdue = append(o.doc.AnyOverdue, c.own.Overdue())
+
+		overdue := c.own.Overdue()
+		if o.query.Urgent {
+			overdue.MostTimeLostBy = c.own.MostTimeLostBy()
+		}
+		o.doc.AnyOverdue = append(o.doc.AnyOverdue, overdue)
 	}
 	return nil
 }

@@ -164,15 +164,20 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 	}
 }
 
-func TestOverviewMessageListsOverdueCaseUnderOfficerWhoDelayedItMostNotCurrentHolder(t *testing.T) {
+func TestOverviewMessageListsOverdueCaseUnderItsAssigneeAndNamesTheUnitThatLostMostTime(t *testing.T) {
 	c, shelved := threeWeeks(t)
 	c.MustDo(shelved, "pass", "binh", march(18, 9))
 	doc, err := report.For(c.InDistrict("ward").InLanguage("en")).Overview(t.Context(), report.OverviewQuery{Urgent: true})
 	Must(t, err)
 
 	message := render.OverviewMessage(doc, i18n.EN)
-	if !strings.Contains(message, "Overdue:\n- binh (Desk): "+doc.AnyOverdue[0].Number) || !strings.Contains(message, "; now with Office") {
-		t.Errorf("OverviewMessage:\n%s\nwant the overdue case under binh (Desk), now with Office", message)
+	for _, want := range []string{
+		"Overdue:\n- Office: " + doc.AnyOverdue[0].Number,
+		"; in this step since 18/03/2026; most time lost so far: Desk)",
+	} {
+		if !strings.Contains(message, want) {
+			t.Errorf("OverviewMessage lacks %q:\n%s", want, message)
+		}
 	}
 }
 

@@ -22,6 +22,11 @@ type OverdueCase struct {
 	// Awaited names the offices that have yet to answer, if the case is waiting for requests that it sent to other
 	// offices.
 	Awaited []string `json:"-"`
+	// Since is the day on which the current step began.
+	Since calendar.Date `json:"-"`
+	// MostTimeLostBy names the unit or other party that is charged with most of the overrun so far, unless that is the
+	// unit that has the case now. It is set only in an overview whose query asks for urgent cases.
+	MostTimeLostBy string `json:"-"`
 	// Calendar is the working calendar of the case's district.
 	Calendar *calendar.Calendar `json:"-"`
 }

@@ -70,7 +70,8 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	p.expectLines(page, row+" 1 1 1")
 	p.expect(page, http.StatusOK, "call or write to the office that has the case")
 	p.followFigures("chi", week, 5)
-	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
+	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "- Survey office")
+	p.expect(p.getInEnglish("chi", "/cases?result_overdue"), http.StatusOK, "In this step since 16/11/2026")
 	p.expect(p.getInEnglish("chi", "/cases?missed_in=2026-W47"), http.StatusOK,
 		"Delay charged to: Field (Surveyors) 32 h")
 
@@ -146,5 +147,5 @@ func TestOverviewNamesConsultedOfficesThatOverdueCaseIsStillWaitingFor(t *testin
 	p.check(err)
 	p.check(p.RunOnce(t.Context()))
 	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Waiting for Tax office")
-	p.expect(p.getInEnglish("chi", "/city?message"), http.StatusOK, "now with Tax office")
+	p.expect(p.getInEnglish("chi", "/city?message"), http.StatusOK, "- Tax office: "+number)
 }

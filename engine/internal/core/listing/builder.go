@@ -360,7 +360,11 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	}
 
 	isApplication := own.File.CountsAsApplication() && !own.Machine.Confidential
-	return Item{View: &view.ListedCase{Case: own.Summary(), IsApplication: isApplication}, Case: own}, nil
+	listed := &view.ListedCase{Case: own.Summary(), IsApplication: isApplication}
+	if listed.AnyOverdue {
+		listed.Since = own.StepBegan()
+	}
+	return Item{View: listed, Case: own}, nil
 }
 
 // loadItems loads the cases with the given distinct keys, and returns one item per key, in the same order. An item's
