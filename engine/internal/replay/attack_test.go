@@ -208,6 +208,11 @@ func (b *busyStore) Cursors(ctx context.Context, districts ...string) (map[strin
 func expect(t testing.TB, v auditview.Audit, failedAt auditview.Check, want ...string) auditview.Audit {
 	t.Helper()
 	text := render.Text(v, i18n.EN)
+	for _, found := range v.Findings {
+		if found.Check == auditview.CheckOriginalDue { // the document has a table instead of this message
+			text += found.Message.EN
+		}
+	}
 	if v.OK != (failedAt == "") || !v.OK && v.FirstDiscrepancy.Check != failedAt {
 		t.Errorf("want the check %q to fail, got %+v:\n%s", failedAt, v.FirstDiscrepancy, text)
 	}
