@@ -20,6 +20,8 @@ import (
 type counted struct {
 	number                string
 	isOverdue, isStepLate bool
+	remainsLate           bool // the application has no result, and has missed a due date
+	hasEarlierCase        bool
 }
 
 // countedCases returns the cases of a ward and of the wards that were merged into it.
@@ -28,7 +30,11 @@ func countedCases(w *world, ward string, details []view.CaseDetail) (all []count
 		if w.answersFor(c.District).District != ward {
 			continue
 		}
-		all = append(all, counted{number: c.Number, isOverdue: c.AnyOverdue, isStepLate: c.IsStepLate()})
+		all = append(all, counted{
+			number: c.Number, isOverdue: c.AnyOverdue, isStepLate: c.IsStepLate(),
+			remainsLate:    c.Result.Missed && c.Resolved == nil && c.Ended == nil,
+			hasEarlierCase: len(c.EarlierCases) > 0,
+		})
 	}
 	return all
 }
@@ -77,7 +83,7 @@ func checkOverview(w *world, details []view.CaseDetail) {
 			}
 		}
 		checkOverviewPage(w, ward, behind)
-		checkWorkbook(w, ward, sum)
+		checkWorkbook(w, ward, sum, cases)
 	}
 }
 
@@ -100,8 +106,26 @@ func checkOverviewPage(w *world, ward string, behind func(query string) []string
 	}
 }
 
-// checkWorkbook compares the totals of a ward's workbook with the overview, and its periodic report with its rows.
-func checkWorkbook(w *world, ward string, sum report.DistrictCount) {
+// checkOverdueMarks compares the cases with the rows that a workbook marks as pending and overdue.
+func checkOverdueMarks(w *world, rows []map[string]string, cases []counted) {
+	marks := map[string]bool{}
+	for _, row := range rows {
+		marks[row["Number"]] = row["Pending: overdue"] == "1"
+	}
+	for _, c := range cases {
+		isMarked, hasRow := marks[c.number]
+		if !hasRow && c.hasEarlierCase { // after a late transfer, only the sender counts the application
+			continue
+		}
+		if isMarked != c.remainsLate {
+			w.fail("the workbook marks other cases: %s is marked overdue: %t, want %t", c.number, isMarked, c.remainsLate)
+		}
+	}
+}
+
+// checkWorkbook compares the rows of a ward's workbook with the cases, its totals with the overview, and its periodic
+// report with its rows.
+func checkWorkbook(w *world, ward string, sum report.DistrictCount, all []counted) {
 	book, err := excelize.OpenReader(w.get(cityAuditor, "/city/excel?district="+ward).Body)
 	w.check(err)
 	defer book.Close()
@@ -118,6 +142,7 @@ func checkWorkbook(w *world, ward string, sum report.DistrictCount) {
 		return rows
 	}
 	cases := sheet("Cases")
+	checkOverdueMarks(w, cases, all)
 	marked := func(column string, keep func(row map[string]string) bool) (numbers []string) {
 		for _, row := range cases {
 			if row[column] == "1" && keep(row) {
