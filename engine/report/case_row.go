@@ -19,7 +19,8 @@ type CaseRow struct {
 	Field string
 	// Unit is the title of the unit that the case is assigned to, or "" if there is none.
 	Unit string
-	// Each date is 0 if the event has not happened or its date is unknown.
+	// Each date is 0 if the event has not happened or its date is unknown. Due is the legal due date, which an apology
+	// does not move.
 	Received, Due, Decided, HandedOver calendar.Date
 
 	finding.Flow
@@ -52,8 +53,11 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		HandedOver: date(own.History.HandedOver()),
 		IsOnline:   (opener == journal.Applicant || opener == journal.Program) && !own.File.CameByTransfer(),
 	}
-	if due, _ := presenter.PromisedDue(own.File.Timers); !due.IsZero() { // zero if no timer has set a date
-		row.Due = cal.DueDate(due)
+	// A timer can stop while the applicant supplies what is missing. Its date then no longer binds the office.
+	result := summary.Result
+	isLifted := own.IsPending() && !result.Running && !result.Missed
+	if result.Due != nil && !isLifted {
+		row.Due = cal.DueDate(*result.Due)
 	}
 
 	// Replace the status while a decision awaits collection, because the step's title would suggest that the case is

@@ -54,6 +54,6 @@ func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
 		}
 	}
 
-	due, _ := PromisedDue(file.Timers)
+	due, _ := promisedDue(file.Timers)
 	return timeOrNull(due)
 }

@@ -102,7 +102,7 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 			break
 		}
 	}
-	due, limit := PromisedDue(rootThen.Timers)
+	due, limit := promisedDue(rootThen.Timers)
 	slip.Due = root.slipDue(root.History.Calendar, due)
 	slip.Limit = limit.In(c.Lang)
 }

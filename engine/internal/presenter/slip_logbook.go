@@ -35,7 +35,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 	}
 
 	// No date is promised if, for example, the procedure has no case timer or states its limit only in words.
-	if due, _ := PromisedDue(c.File.Timers); !due.IsZero() {
+	if due, _ := promisedDue(c.File.Timers); !due.IsZero() {
 		note := timetext.ProvisionalNote(timetext.IsProvisional(cal, due)).In(c.Lang)
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
 	}

@@ -158,6 +158,30 @@ func TestPeriodicSheetJudgesCasesAtTheEndOfThePeriod(t *testing.T) {
 	p.expectSheet("2026-W48", "Periodic report", "Total||4|0|0|4|2|0|1|1|2|1|1|0")
 }
 
+// The case is submitted on Monday 16 November, and is due on the 23rd.
+func TestCaseRowHasLegalDueDateOnlyWhileItApplies(t *testing.T) {
+	p := newFixtureWith(t, strings.NewReplacer(
+		"data:", "data:\n  promised: {type: date, title: Ngày hẹn | New date}",
+		"stops: [done]", "stops: [supplement, done]",
+		"      sign: {", `      sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}
+      wait: {title: Chờ | Wait, to: supplement}
+      sign: {`,
+	).Replace(permit))
+	number := p.workIn("xa-a", "submit")
+	_, err := p.in("xa-a").Do(t.Context(), number, engine.Command{
+		Event: "sorry", Actor: "chi", Input: map[string]any{"reason": "Busy", "promised": "2026-11-30"},
+	})
+	p.check(err)
+	if due := rowOf(p, number).Due; due.String() != "2026-11-23" {
+		t.Errorf("after an apology, Due = %s, want 2026-11-23", due)
+	}
+
+	p.transition(number, "chi", "wait")
+	if due := rowOf(p, number).Due; due != 0 {
+		t.Errorf("while the timer is stopped, Due = %s, want none", due)
+	}
+}
+
 // newTown returns a fixture with seven more wards, which Dung audits. The overdue map gives the number of overdue cases
 // in each ward.
 func newTown(t *testing.T, overdue map[string]int) *fixture {
