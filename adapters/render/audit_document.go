@@ -229,7 +229,7 @@ func (w auditWriter) section(district *auditview.AuditFigures) AuditSection {
 
 	// Testing Cases is not enough, because it leaves out requests from other districts, which can be late or in a loop.
 	if district.Cases+district.Overdue+district.InLoop > 0 {
-		section.Figures = w.Tr("Recomputed for all periods: %s, %d open; %d of %d on time; %d overdue or step late and %d in a loop.",
+		section.Figures = w.Tr("Totals since the first case, whatever the period: %s, %d pending or awaiting collection; %d of %d on time; %d overdue or step late and %d in a loop.",
 			w.Cases(int(district.Cases)), district.Open, district.OnTime, district.Due,
 			district.Overdue, district.InLoop)
 	}
@@ -255,6 +255,12 @@ func (w auditWriter) addCounts(section *AuditSection, counts map[casefile.Origin
 	section.Rate = w.Tr("%d {application was|applications were} given a due date.", total)
 	if decided := total - counts[casefile.OriginalDuePending]; decided > 0 {
 		kept := counts[casefile.OriginalDueKept]
-		section.Rate += " " + w.Tr("Original due date met: %s (%d of %d).", w.Percent(kept, decided), kept, decided)
+		percent := w.Percent(kept, decided)
+		rate := w.Tr("Original due date met: %s (%d of %d).", percent, kept, decided)
+		if w.period != "" {
+			rate = w.Tr("Among those received in the period, original due date met: %s (%d of %d). The overview's Excel file instead counts those that were resolved or became late in the period.",
+				percent, kept, decided)
+		}
+		section.Rate += " " + rate
 	}
 }
