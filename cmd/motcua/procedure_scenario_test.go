@@ -114,6 +114,32 @@ func TestScenarioSetsFieldsThatAreNamedLikeItsOptions(t *testing.T) {
 	wantScenarios(t, 0, "ok scenario.txt")
 }
 
+func TestScenarioCitesTheFileOfAnInvalidProcedure(t *testing.T) {
+	permit := strings.Replace(readGuide(t, readmePermit), "to: granted", "to: nowhere", 1)
+	t.Chdir(t.TempDir())
+	must(t, os.WriteFile("cafe.yaml", []byte(permit), 0o600))
+	must(t, os.WriteFile("scenario.txt", []byte("02/03/2026 09:00 clerk open permit site=A\n"), 0o600))
+	wantScenarios(t, 2, "scenario.txt:1: cafe.yaml:")
+}
+
+func TestHandingOverAResultMakesNoLoop(t *testing.T) {
+	const scenario = `02/03/2026 08:00 one-stop open licence applicant_name=An doc:application
+02/03/2026 09:00 officer submit doc:draft
+02/03/2026 10:00 signer sign
+loops
+  0
+02/03/2026 11:00 one-stop give_result
+loops
+  0
+`
+	t.Chdir(t.TempDir())
+	if status, _, errs := runEnglish("", "procedure", "new", "licence", "--calendar", "vietnam"); status != 0 {
+		t.Fatal(errs)
+	}
+	must(t, os.WriteFile("scenario.txt", []byte(scenario), 0o600))
+	wantScenarios(t, 0, "ok scenario.txt")
+}
+
 func TestStarterProcedurePassesItsScenarioAndRunsAsDemo(t *testing.T) {
 	t.Setenv(envClockShift, shiftToFixedTime())
 	for _, commands := range [][]string{
