@@ -295,7 +295,10 @@ func (r *Report) Text(lang i18n.Lang) string {
 	for _, p := range r.Procedures {
 		out.procedure(&p)
 	}
-	for _, left := range r.LeftOut[:min(len(r.LeftOut), maxListed)] {
+	for i, left := range r.LeftOut[:min(len(r.LeftOut), maxListed)] {
+		if r.IsList && i > 0 && left.Why == r.LeftOut[i-1].Why {
+			left.Why = i18n.T("for the same reason").In(lang)
+		}
 		if left.Title != "" {
 			left.Why = "“" + left.Title + "”: " + left.Why
 		}

@@ -37,22 +37,10 @@ func ShareFigures(breakdown *view.TimeBreakdown, share *view.Share, lang i18n.La
 		return hours, share.PercentText()
 	case share.Party.Unit == nil: // such as the procedure itself, which has no step
 		return i18n.T("%s so far", hours).In(lang), ""
-	case paysForOthersStep(breakdown, share.Party):
+	case share.CausedRework:
 		return i18n.T("%s so far, counting the rework that they caused", hours).In(lang), ""
 	}
 	return i18n.T("%s over the step's limit so far", hours).In(lang), ""
-}
-
-// paysForOthersStep reports whether party is charged in a step that its unit never had, which happens only for rework.
-func paysForOthersStep(breakdown *view.TimeBreakdown, party view.Party) bool {
-	isCharged := func(charge view.Charge) bool {
-		return isSameUnit(charge.Party, party) && deref(charge.Party.Officer) == deref(party.Officer)
-	}
-	hadCase := func(span view.Span) bool { return span.Party == nil || isSameUnit(*span.Party, party) }
-	return slices.ContainsFunc(breakdown.Steps, func(step view.BreakdownRow) bool {
-		isOthers := len(step.Spans) > 0 && !slices.ContainsFunc(step.Spans, hadCase)
-		return isOthers && slices.ContainsFunc(step.Charges, isCharged)
-	})
 }
 
 // WaitingRow returns an extra row for the table that shows where a case's time went, step by step. A case may spend

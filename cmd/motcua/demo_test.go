@@ -81,7 +81,11 @@ func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
 		t.Errorf("want the story first, and at most 30 lines:\n%s%s", out, errs)
 	}
-	for _, want := range []string{"Current assignee: Trần Văn Sang", "Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)"} {
+	for _, want := range []string{
+		"Current assignee: Trần Văn Sang",
+		"Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)",
+		"counting the rework that they caused",
+	} {
 		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 			t.Errorf("nothing says %q:\n%s", want, out)
 		}
@@ -138,6 +142,14 @@ func TestDemoCommandPrintsEnglishSummaryToStdoutAndSuggestedCommandsToStderr(t *
 	const last = "\n  motcua demo --weeks 2 --db city.db\n"
 	if !strings.HasSuffix(errs, last) || !strings.Contains(errs, "serve --demo") || strings.Contains(out, last) {
 		t.Errorf("want only standard error to suggest serve --demo, and to end with %q:\n%s", last, errs)
+	}
+}
+
+func TestSavedDemoSuggestsTheTransferredCase(t *testing.T) {
+	testenv.NeedFull(t)
+	_, _, errs := run("", "demo", "--lang", "en", "--weeks", "2", "--db", filepath.Join(t.TempDir(), "city.db"))
+	if !strings.Contains(errs, "# A citizen sent from ward to ward") {
+		t.Errorf("want the transferred case among the next steps:\n%s", errs)
 	}
 }
 

@@ -167,8 +167,8 @@ func TestBuckPassingFindingSumsHoldingTimeOfAllListedHandovers(t *testing.T) {
 	found := playMatter(t, "3 lea submit draft=2; 4 sam back reason; "+
 		"5 lea submit draft=3; 7 sam back reason; 9 lea submit; 13 sam back reason").passing(i18n.EN)
 
-	const want = "sam (Board) returned the case to Land 3 times, after holding it for 7 h in all (the step allows 8 h), " +
-		"with nothing new recorded for 1 of those handovers"
+	const want = "sam (Board) returned the case to Land 3 times, after holding it for 7 h in all as its assignee " +
+		"(the step allows 8 h), with nothing new recorded for 1 of those handovers"
 	if len(found) != 1 || found[0].Message != want || found[0].WorkingSeconds != 7*3600 {
 		t.Errorf("found %+v, want %q", found, want)
 	}

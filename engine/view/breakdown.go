@@ -121,6 +121,9 @@ type Share struct {
 	Charge
 	// Percent is this share as a percentage of all the case's shares, from 0 to 100.
 	Percent float64 `json:"percent"`
+
+	// CausedRework reports that the share includes rework that the party caused by sending the case away.
+	CausedRework bool `json:"-"`
 }
 
 // PercentText returns Percent rounded to a whole number, such as "24%".

@@ -169,6 +169,7 @@ var notInJSON = map[string]string{
 	"BreakdownRow.Requests":    "the breakdown of each of children",
 	"BreakdownRow.Ruling":      "the option rule in next, and the spans of the row",
 	"BreakdownRow.Limit":       "step, and the response of Client.Procedure",
+	"Share.CausedRework":       "the findings, which name the sender",
 	"TimeBreakdown.IsPending":  "resolved and ended",
 	"TimeBreakdown.Rulings":    "the entries of history",
 	"TimeBreakdown.Revocable":  "the option rule in next",

@@ -222,6 +222,9 @@ func (w breakdownWriter) shares() []view.Share {
 		merged := &shares[indexOf[party]]
 		merged.Seconds += seconds(share.Time)
 		merged.Percent += 100 * float64(share.Fraction) / attribution.Whole
+		merged.CausedRework = slices.ContainsFunc(w.shown.Rows, func(row *attribution.Row) bool {
+			return w.causedRework(row, party) && w.shown.CountsTowardsLateness(row)
+		})
 	}
 
 	slices.SortStableFunc(shares, func(x, y view.Share) int { return cmp.Compare(y.Seconds, x.Seconds) })

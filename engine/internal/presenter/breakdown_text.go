@@ -187,7 +187,7 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	}
 	if len(row.Reworked) > 0 {
 		sentences = append(sentences,
-			w.tr("Prompt rework took %s in this step. No officer is charged for doing rework promptly.", w.hours(row.Rework.Total())))
+			w.tr("Prompt rework took %s in this step. An officer is charged for it only if they caused it, by sending the case away with nothing new recorded.", w.hours(row.Rework.Total())))
 	}
 
 	rest := row.Overrun - unusable.Total() - row.Reworked.Total()
@@ -228,16 +228,24 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 
 // whyRework explains why payer is charged with rework in row.
 func (w breakdownWriter) whyRework(row *attribution.Row, payer attribution.Party) string {
-	isOthersWork := func(span *attribution.Span) bool {
-		return w.visible(span.Payer) == payer && span.Party.WithoutOfficer() != payer
-	}
 	switch {
 	case payer.Kind == attribution.LoopParty:
 		return w.tr("rework after the case was sent away and came back, which is held against no unit")
-	case slices.ContainsFunc(row.Spans, isOthersWork):
+	case w.causedRework(row, payer):
 		return w.tr("rework that they caused by sending the case away, with nothing new recorded")
 	}
 	return w.tr("the unit's own repeat of the step")
+}
+
+// causedRework reports whether payer bears rework in row for sending the case away, and not merely as the unit that did
+// the rework.
+func (w breakdownWriter) causedRework(row *attribution.Row, payer attribution.Party) bool {
+	isCharged := func(charge attribution.Charge) bool { return w.visible(charge.Party) == payer }
+	isCaused := func(span *attribution.Span) bool {
+		return w.visible(span.Payer) == payer && span.Party.WithoutOfficer() != payer
+	}
+	return payer.Kind != attribution.LoopParty &&
+		slices.ContainsFunc(row.Reworked, isCharged) && slices.ContainsFunc(row.Spans, isCaused)
 }
 
 // whyOwn explains the part of a charge that is not for rework.
@@ -389,7 +397,7 @@ func (w breakdownWriter) notes() (notes []string) {
 		// case is late only by an evening outside working hours, and then needs no note.
 		if share.Party.Kind == attribution.ProcedureParty && share.Time > 0 {
 			notes = append(notes,
-				w.tr("%s of the delay is not due to any overrun: the steps' time limits, with any extensions, do not fit within the case's time limit.", w.hours(share.Time)))
+				w.tr("%s of the delay is not due to any overrun: together, the steps were allowed more time than the case. This can happen if a step is extended, or if its limit is in days and so does not count the day on which the step begins.", w.hours(share.Time)))
 		}
 	}
 	if shared > w.shown.Lateness {
