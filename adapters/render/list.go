@@ -63,6 +63,9 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 		if since := list[i].Since; since != 0 {
 			state += ", " + p.Tr("since %s", c.Zone.FormatDate(since))
 		}
+		if list[i].ObjectionStands {
+			state += "; " + p.objectionMark()
+		}
 		assignee := p.assigneeCell(c) + p.absenceNote(c)
 		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, assignee, p.dueCell(c)}
 		if showsLoops {
@@ -75,6 +78,8 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	}
 	return rows
 }
+
+func (p *Printer) objectionMark() string { return strings.ToUpper(p.Tr("Another office has objected")) }
 
 func anyHasLoops(list []view.ListedCase) bool {
 	return slices.ContainsFunc(list, func(c view.ListedCase) bool { return hasLoops(&c.Case) })
@@ -122,6 +127,9 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 	var parts []string
 	if deref(c.Why) != view.WhyAsked {
 		parts = append(parts, p.whyListed(c))
+	}
+	if c.ObjectionStands {
+		parts = append(parts, p.objectionMark())
 	}
 	if c.Confirms {
 		parts = append(parts, p.Tr("a correction needs confirmation"))

@@ -46,6 +46,11 @@ func caseOptionsCmd(app *app) *cobra.Command {
 			if err != nil {
 				return s.printRefusal(err) // Options returns a refusal for an unknown event
 			}
+			if flags.ref != "" && flags.Actor != engine.ActorApplicant && !app.JSON {
+				if err := s.printObjections(ctx, flags.ref); err != nil {
+					return err
+				}
+			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}

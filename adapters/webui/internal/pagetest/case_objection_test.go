@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 const marriedHere = "Đã đăng ký kết hôn tại xã, số 14/2018"
@@ -59,6 +60,13 @@ func TestObjectionMustBeSeenOnCasePageBeforeSubmittingOrSigning(t *testing.T) {
 		page := q.get(user, "/cases/"+q.number)
 		q.expect(page, http.StatusOK, "UBND nơi từng cư trú không đồng ý ngày", marriedHere, `value="`+step.event+`"`)
 		q.move(step.officer, step.event, nil)
+	}
+
+	q.move("kim", "stamped", nil)
+	listed, err := q.in(shippedWard).Cases(t.Context(), view.Query{Open: true})
+	q.check(err)
+	if len(listed.Cases) != 1 || listed.Cases[0].ObjectionStands {
+		t.Errorf("at the hand-over, the list is %+v; want one unmarked case", listed.Cases)
 	}
 }
 

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// eventsThatDecideNothing may be sent to several cases at once, even if another office has objected to one of them.
+var eventsThatDecideNothing = []string{
+	engine.Note, engine.Remind, engine.AskExplanation, engine.Claim, engine.Release, engine.Assign,
+}
+
+// checkNoObjections refuses a batch that would move a case past another office's objection, perhaps unread.
+func (f *commandFlags) checkNoObjections(ctx context.Context, s *session, typed []string) error {
+	if slices.Contains(eventsThatDecideNothing, f.Event) {
+		return nil
+	}
+
+	var objected []string
+	for _, ref := range typed {
+		stands, err := f.objectionStands(ctx, s, ref)
+		if err != nil && !errors.Is(err, errs.ErrCorrupt) { // DoEach reports the damage
+			return err
+		}
+		if stands {
+			objected = append(objected, ref)
+		}
+	}
+	if len(objected) > 0 {
+		return cli.BadInput("nothing was recorded, because another office has objected to %s; read the objection with motcua case show, and run the command for each such case separately",
+			strings.Join(objected, ", "))
+	}
+	return nil
+}
+
+func (f *commandFlags) objectionStands(ctx context.Context, s *session, ref string) (bool, error) {
+	id, err := s.Resolve(ctx, errs.NounCase, engine.Scope{Actor: f.Actor}, ref)
+	if err != nil {
+		return false, err
+	}
+	listed, err := s.Cases(ctx, view.Query{IDs: []string{id}})
+	return slices.ContainsFunc(listed.Cases, func(c view.ListedCase) bool { return c.ObjectionStands }), err
+}
+
+// printObjections quotes other offices' standing objections to the case ref.
+func (s *session) printObjections(ctx context.Context, ref string) error {
+	doc, err := s.Case(ctx, ref)
+	if err != nil {
+		return err
+	}
+
+	out := render.NewPrinter(s.app.Lang)
+	for i := range doc.Children {
+		switch child := &doc.Children[i]; {
+		case child.ObjectionReason != "":
+			out.Line("%s: “%s”", child.Objection, strings.Join(strings.Fields(child.ObjectionReason), " "))
+		case child.ObjectionStands:
+			out.Line("%s", child.Objection)
+		}
+	}
+	_, err = fmt.Fprint(s.app.Out, out.String())
+	return err
+}
