@@ -114,22 +114,51 @@ func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Look
 	return Published{Machine: machine, Definition: def, Warnings: diags}, nil
 }
 
-// Differs reports whether file has other rules or texts than published, or does not compile. Comments and layout make
-// no difference.
-func (m *Machines) Differs(ctx context.Context, file source.File, published Published) (bool, error) {
+// Differs reports whether file has other rules than published, and whether it has other texts, such as another fee.
+// A file that does not compile differs in both. Comments and layout make no difference.
+func (m *Machines) Differs(ctx context.Context, file source.File, published Published) (rules, texts bool, err error) {
 	all, err := m.definitions(ctx)
 	if err != nil {
-		return false, err
+		return false, false, err
 	}
 	isSameFile := func(def store.Definition) bool {
 		return def.TextsHash == published.TextsHash && bytes.Equal(def.Source, file.Text)
 	}
 	if slices.ContainsFunc(all, isSameFile) { // the usual case, which needs no compiling
-		return false, nil
+		return false, false, nil
 	}
 
 	machine, _, _ := source.Published(file.Name, file.Text, latestIn(all))
-	return machine == nil || machine.RulesHash != published.RulesHash || machine.TextsHash != published.TextsHash, nil
+	if machine == nil {
+		return true, true, nil
+	}
+	return machine.RulesHash != published.RulesHash, machine.TextsHash != published.TextsHash, nil
+}
+
+// FeeChange is a change to the fee of a published version.
+type FeeChange struct{ Before, After source.Heading }
+
+// FeeChanges returns the changes of fee that storing defs would make.
+func (m *Machines) FeeChanges(ctx context.Context, defs []store.Definition) (changes []FeeChange, err error) {
+	if len(defs) == 0 {
+		return nil, nil
+	}
+	all, err := m.definitions(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, def := range defs {
+		i := latestIndex(all, def.RulesHash)
+		if i < 0 {
+			continue
+		}
+		before, after := source.ReadHeading(all[i].Source), source.ReadHeading(def.Source)
+		if before.Fee != after.Fee {
+			changes = append(changes, FeeChange{Before: before, After: after})
+		}
+	}
+	return changes, nil
 }
 
 // Unstored returns those of defs that would change the catalogue: new versions, and other texts for published ones.
