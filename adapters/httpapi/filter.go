@@ -62,7 +62,7 @@ func (c *call) checkFilters() error {
 				name, opposite+"=true")
 		}
 		return c.invalid("query."+name,
-			"the filter %s can only be true, and does not select the opposite; leave it out, or use another filter", name)
+			"the filter %s can only be true, and has no opposite; leave it out to list both kinds of case, then skip those that the filter lists", name)
 	}
 	return nil
 }
