@@ -24,7 +24,7 @@ var shippedTasks = map[string]string{
 	"collect_refusal": "văn bản từ chối",
 	"confirm":         "cần làm: xem và xác nhận bản nháp giấy khai sinh",
 	"payment":         "cần làm: nộp tiền theo thông báo",
-	"signing":         "mang giấy hẹn đến",
+	"signing":         "cần làm: hai bên cùng có mặt để ký sổ",
 	"supplement":      "bổ sung",
 	"undertake":       "cần làm: cam đoan về tình trạng hôn nhân",
 }

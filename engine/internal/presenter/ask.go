@@ -43,15 +43,15 @@ func (c *Case) AskTitle() string {
 	// A fee can be due outside a payment state, and a payment state may have no amount set.
 	case fee != nil || state.IsPayment():
 		return c.tr("Pay the fee")
-	// Do not use the names of these national statuses, which say what the office does: it "demands a payment".
+	// Do not use the name of this national status, which says what the office does: it "demands a payment".
 	case state.NationalStatus == statusToPay:
 		return c.tr("Pay the amount that is due")
-	case state.NationalStatus.NeedsApplicant():
-		return c.tr("Send the missing documents")
 	// Use the state's title only if it has one of its own. Otherwise Title is a copy of Duty, the description of the
 	// work, which is written for officers.
 	case state.Title != state.Duty:
 		return state.Title.In(c.Lang)
+	case state.NationalStatus.NeedsApplicant():
+		return c.tr("Send the missing documents")
 	case slices.ContainsFunc(state.Transitions, isAnswer):
 		return c.tr("Give us your answer")
 	default: // the applicant has no transition here, except perhaps to withdraw

@@ -148,7 +148,14 @@ func (c *Case) refusalMessage() string {
 // post. It is used while the case is still open, waiting for the result or the refusal to be handed over.
 func (c *Case) readyMessage() string {
 	come := c.tr("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
+	// A wait has a title of its own if the applicant must do more than collect, such as sign a register.
+	state := c.Machine.State(c.File.State)
+	if state.WaitsFor == procedure.WaitsForApplicant && state.Title != state.Duty {
+		come = c.tr("The result is ready. Please bring your receipt to: %s. What to do there: %s.",
+			c.collectFrom(), i18n.Uncapitalise(state.Title.In(c.Lang)))
+	}
 	come = c.withDeadline(come, c)
+
 	switch {
 	case c.isRefused():
 		return c.refusalMessage()
