@@ -30,7 +30,8 @@ func (r *Reader) addChanges(ctx context.Context, doc *view.Catalogue, published 
 			var shown view.ProcedureChange
 			if isRecorded {
 				if _, ok := described[stamp]; !ok {
-					described[stamp] = r.describeAuthor(ctx, stamp)
+					id, name := r.describeAuthor(ctx, stamp)
+					described[stamp] = view.ProcedureChange{By: id, ByName: name}
 				}
 				shown = described[stamp]
 			}
@@ -45,25 +46,25 @@ func (r *Reader) addChanges(ctx context.Context, doc *view.Catalogue, published 
 	return nil
 }
 
-// describeAuthor returns a change in which only By and ByName are set.
-func (r *Reader) describeAuthor(ctx context.Context, stamp catalogue.Stamp) view.ProcedureChange {
+// describeAuthor returns the values of By and ByName in a [view.ProcedureChange].
+func (r *Reader) describeAuthor(ctx context.Context, stamp catalogue.Stamp) (id, name string) {
 	switch {
 	case stamp.IsProgram:
-		return view.ProcedureChange{By: "program", ByName: i18n.T("the program's files").In(r.Lang)}
+		return "program", i18n.T("the program's files").In(r.Lang)
 	case stamp.Officer == "":
-		return view.ProcedureChange{By: configlog.CommandLine, ByName: i18n.T("command line").In(r.Lang)}
+		return configlog.CommandLine, i18n.T("command line").In(r.Lang)
 	case r.IsConfined && stamp.District != r.Within:
-		return view.ProcedureChange{ByName: i18n.T("an administrator of another district").In(r.Lang)}
+		return "", i18n.T("an administrator of another district").In(r.Lang)
 	}
 
 	// Show the ID if the officer's district is unreachable, or was not copied to this database.
-	id := stamp.District + ":" + stamp.Officer
-	change := view.ProcedureChange{By: id, ByName: id}
+	id = stamp.District + ":" + stamp.Officer
 	if !r.Answers(ctx, stamp.District) {
-		return change
+		return id, id
 	}
-	if district, err := r.District(ctx, stamp.District); err == nil {
-		change.ByName = district.OfficerAt(stamp.Officer, stamp.At) + " (" + district.Title() + ")"
+	district, err := r.District(ctx, stamp.District)
+	if err != nil {
+		return id, id
 	}
-	return change
+	return id, district.OfficerAt(stamp.Officer, stamp.At) + " (" + district.Title() + ")"
 }
