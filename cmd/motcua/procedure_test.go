@@ -37,7 +37,7 @@ func TestProcedureLintPrintsDiagnosticsAndSetsExitStatus(t *testing.T) {
 		{"several files", []string{warned, faulty, base}, 2, []string{"C40", "3 tệp, 5 lỗi, 2 cảnh báo"}, ""},
 		{"a file that is missing", []string{base, "none.yaml"}, 2, []string{"2 tệp, 1 lỗi"}, "none.yaml"},
 		{"a folder", []string{brokenFolder}, 2, []string{"c03-several.yaml:19:5 ", "c36-unused.yaml"}, ""},
-		{"no file", nil, 2, nil, "--help"},
+		{"no file", nil, 2, nil, "Cách dùng: motcua procedure lint"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if slices.Contains(c.args, brokenFolder) {

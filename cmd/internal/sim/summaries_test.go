@@ -37,6 +37,9 @@ func (w *world) compareSummaries() {
 				fresh = append(fresh, f.Indicator)
 			}
 			slices.Sort(fresh)
+			if c.Looping {
+				fresh = append(fresh, "~")
+			}
 			const marks = store.ConfidentialMark + store.ChildMark + store.ElsewhereMark + "*" // "*" means overdue
 			stored := strings.Fields(strings.Trim(s.Found, marks))
 			if fresh = slices.Compact(fresh); !slices.Equal(stored, fresh) {

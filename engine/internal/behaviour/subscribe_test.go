@@ -84,7 +84,8 @@ func TestBackAndForthFindingIsAttachedOnlyToEventThatCompletesLoop(t *testing.T)
 			named = append(named, fmt.Sprint(e.Entry.Seq, " ", f.Indicator))
 		}
 	}
-	if !slices.Equal(named, []string{"7 ping-pong"}) {
+	// Entry 6 answers the second return with nothing new, which shows that both returns were empty.
+	if !slices.Equal(named, []string{"6 ping-pong"}) {
 		t.Errorf("the events name %q", named)
 	}
 }

@@ -24,7 +24,7 @@ var treatmentsOfATransfer = map[string]string{
 	"carried":          "Procedure Version RulesHash Applicant Data Documents ExtraDocuments",
 	"in the snapshots": "Key Origin Predecessor",
 	"made anew": "ID District TextsHash Tightened Classes Calendar Seq At Opened Arrived State Assignee StepTimer " +
-		"Timers Periods",
+		"Timers Periods Path",
 	"left":       "Follows Former Visits StateCounts EventCounts Prompts Fold",
 	"called off": "Wait Lacks Supplied Children",
 	"forbids it": "Outcome Voided TransferredTo Suspension Pending Parent Askers Limit Balance AtDesk AskedUnit " +

@@ -94,6 +94,9 @@ func checkStoredFindings(c *City, now time.Time) (found int) {
 		}
 		slices.Sort(fresh)
 		fresh = slices.Compact(fresh)
+		if detail.Looping {
+			fresh = append(fresh, "~")
+		}
 
 		stored := strings.Fields(strings.TrimSuffix(row.Found, "*")) // without the mark of an overdue case
 		if row.Seq != detail.Seq || !slices.Equal(stored, fresh) {

@@ -31,7 +31,8 @@ func (act *fixture) listed(officer, address string) (names []string) {
 func (act *fixture) linkTo(officer, address, rest string) string {
 	act.t.Helper()
 	link := regexp.MustCompile(`<a href="([^"]*)"[^>]*` + regexp.QuoteMeta(rest))
-	match := link.FindStringSubmatch(act.get(officer, address).Body.String())
+	_, belowNavigation, _ := strings.Cut(act.get(officer, address).Body.String(), "<main")
+	match := link.FindStringSubmatch(belowNavigation)
 	if match == nil {
 		act.t.Fatalf("%s has no link with %q", address, rest)
 	}

@@ -163,6 +163,7 @@ func TestCasePageIsCompactAndNavigableInBrowser(t *testing.T) {
 		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3*round+4)))
 		p.transition(number, "chi", "send_back")
 	}
+	onTime := p.fileCase("Lê Văn Tám")
 	user := "an"
 	b, site := p.browse(&user)
 	address := site + "/cases/" + number
@@ -175,9 +176,13 @@ func TestCasePageIsCompactAndNavigableInBrowser(t *testing.T) {
 		}
 
 		user = "an"
-		b.Open(address)
+		b.Open(site + "/cases/" + onTime)
 		if b.Eval(`document.querySelector("#details").getBoundingClientRect().top <= 400`) != "true" {
 			t.Errorf("%s: for its holder, the application starts below 400 pixels", lang)
+		}
+		b.Open(address)
+		if b.Eval(`document.querySelector(".picture svg").getBoundingClientRect().top <= 500`) != "true" {
+			t.Errorf("%s: for the holder of an overdue case, the picture starts below 500 pixels", lang)
 		}
 		if n := b.Controls(); n > 25 {
 			t.Errorf("%s: the page has %d controls", lang, n)

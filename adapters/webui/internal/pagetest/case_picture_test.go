@@ -71,8 +71,9 @@ func TestTimelineStartsNewBarOnHandoverWaitOrSuspensionButNotOnClaim(t *testing.
 }
 
 // The leaders' time budget is the limit of their first state visit, from Monday at 10:00 to Tuesday's close: 14 hours.
-// They used two on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November
-// is a holiday. Chi was the assignee in every visit, so the whole overrun of 28 hours is hers.
+// They used one on Monday, and a second for prompt rework, so their own time runs out on Wednesday at 15:00. In all they
+// use 42 hours, because 24 November is a holiday. Chi was the assignee in every visit and caused the rework, so the
+// whole overrun of 28 hours is hers.
 func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
@@ -81,10 +82,10 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 		act.moveAt(round[1], number, "chi", "send_back")
 	}
 	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-5 returned", "Lãnh đạo 5-6",
-		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 53", "Một cửa 216-217 returned")
+		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 54", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		"<h2>Thời gian trễ hạn đến nay thuộc về: Phạm Chi (Lãnh đạo) 28 giờ</h2>", `class="timeline is-overdue"`,
-		"<li>Lãnh đạo chiếm 42 giờ: vượt 28 giờ</li>",
+		"<li>Lãnh đạo chiếm 42 giờ: bị tính 28 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hồ sơ quay lại không được tính thời hạn mới")
 

@@ -127,6 +127,9 @@ save withdrawn
 motcua case reopen 0001 --as diep --reason "Withdrawn by mistake"
 restore withdrawn
 motcua case erase 0001 requester --as minh --reason "At the applicant's request"
+restore accepted
+motcua case do 0001 note --as diep --reason "The neighbour has complained"
+motcua case erase 0001 --entry 3 --as minh --reason "A note on the wrong case"
 
 restore accepted
 motcua case do 0002 ask --as nga --reason "No drawings" --set lacks=drawings
