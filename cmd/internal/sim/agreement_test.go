@@ -115,6 +115,12 @@ func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 	}
 	options := decode[view.Options](w, w.call(by, http.MethodPost, address+"/options", struct{}{})).Options
 	want, offered := possible(shown.Next), matches(offerPattern, page.Body.String())
+	if i := slices.Index(offered, "erase"); i >= 0 { // the history offers it, but options list it only on request
+		asked := decode[view.Options](w, w.call(by, http.MethodPost, address+"/options", map[string]string{"event": "erase"}))
+		if slices.Contains(possible(asked.Options), "erase") {
+			offered = slices.Delete(offered, i, i+1)
+		}
+	}
 	if !slices.Equal(offered, want) || !slices.Equal(possible(options), want) {
 		w.fail("the case calls %v possible for %s, its options call %v possible, and its page offers %v", want, by, possible(options), offered)
 	}

@@ -176,6 +176,7 @@ func (b *borough) work() {
 		b.see(nil, err)
 		b.see(b.op.Describe(ctx, r))
 		b.see(b.op.Options(ctx, "P1", engine.Command{Actor: cmd.Actor}))
+		b.see(b.op.Case(ctx, "P1")) // Bob is named for his returns only until the plan arrives
 	}
 	for _, values := range []map[string]any{{}, {"name": "Jo", "cost": "a lot"}, {"name": "Jo", "cost": "1", "size": "2"}} {
 		for _, typed := range []bool{false, true} {
