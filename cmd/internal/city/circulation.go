@@ -155,14 +155,22 @@ func returnUntilRefused(p *process) {
 	}
 }
 
-// breakLoop simulates misconduct: two units send a case back and forth, until one unit finally does the work. The case
-// then runs normally to its end.
+// breakLoop simulates a reviewer who returns an unchanged draft until it is finally mended. The case then runs normally
+// to its end. The returns look like "ping-pong" while they last, but the engine must clear the reviewer afterwards.
 func breakLoop(p *process) {
 	p.bounce(returnsInLoop, afterReading)
 	p.mustWait(afterReading)
 	p.mustMake(returnsCase)
 	p.mustWait(afterReading)
 	p.mustMake(advances, p.addOptional)
+
+	for i := range p.city.labels {
+		if label := &p.city.labels[i]; label.Case == p.id && label.Indicator == "ping-pong" {
+			label.Control = true
+			label.Units = nil
+		}
+	}
+
 	p.mainPathOnly = true
 	routine(p)
 }
