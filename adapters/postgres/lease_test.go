@@ -18,7 +18,7 @@ func lockDistrict(t *testing.T, s *Store, district string) {
 	t.Helper()
 	tx := s.db.MustBegin()
 	t.Cleanup(func() { _ = tx.Rollback() })
-	if _, err := tx.Exec(sqlErase, sqlstore.DistrictID(district), uuid.New(), 0, "{}"); err != nil {
+	if _, err := tx.Exec(sqlErase, sqlstore.DistrictID(district), uuid.New(), 1, 1, "{}"); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -56,7 +56,7 @@ func openSampleDistricts(t *testing.T, attachments store.Attachments) *engine.En
 	}
 
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments,
+		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments, DiscardUploads: attachments == nil,
 		Language: "en", Log: slog.New(slog.DiscardHandler),
 		Files: files, Procedures: procedures.Load, Calendars: procedures.Calendar,
 		Builtins: engine.AllBuiltins(),
