@@ -88,7 +88,7 @@ var periodicColumns = []struct {
 	{i18n.T("Resolved: total"), func(r *report.CaseRow) bool { return r.IsResolved }},
 	{i18n.T("Resolved: early"), func(r *report.CaseRow) bool { return r.IsEarly }},
 	{i18n.T("Resolved: on time"), func(r *report.CaseRow) bool { return r.IsResolved && !r.IsEarly && !r.IsLate }},
-	{i18n.T("Resolved: late"), func(r *report.CaseRow) bool { return r.IsLate }},
+	{i18n.T("prescribed::Resolved: late"), func(r *report.CaseRow) bool { return r.IsLate }},
 	{i18n.T("Pending: total"), func(r *report.CaseRow) bool { return r.IsRemaining }},
 	{i18n.T("Pending: in time"), func(r *report.CaseRow) bool { return r.IsRemaining && !r.IsOverdue }},
 	{i18n.T("Pending: overdue"), func(r *report.CaseRow) bool { return r.IsOverdue }},

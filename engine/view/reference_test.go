@@ -173,6 +173,7 @@ var notInJSON = map[string]string{
 	"TimeBreakdown.IsPending":  "resolved and ended",
 	"TimeBreakdown.Rulings":    "the entries of history",
 	"TimeBreakdown.Revocable":  "the option rule in next",
+	"Child.ObjectionReason":    "the reason of the answer, in the history of the case or of the child",
 	"Span.Text":                "reason and party",
 	"Charge.Why":               "it is a wording of the spans of its row",
 	"Party.Title":              "the response of Client.District has the names",
