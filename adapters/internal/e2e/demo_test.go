@@ -78,8 +78,8 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 	b.Submit(i18n.T("Open this case").In(lang))
 	b.Expect("Trần Thị Mai")
 	inspect("demo-case")
-	const detailsBottom = `document.querySelector(".case-application").getBoundingClientRect().bottom + scrollY`
-	atMost("bottom of the application on its holder's page", pixels(detailsBottom), 768)
+	const pictureBottom = `document.querySelector(".picture .wide svg").getBoundingClientRect().bottom + scrollY`
+	atMost("bottom of the picture on the overdue case's page", pixels(pictureBottom), 768)
 	atMost("controls on the case page", b.Controls(), 25)
 
 	b.Open(site + "/demo")
