@@ -52,7 +52,7 @@ follow() {
   local lines line hosts host
   say "$1"
   lines=$(blocks "$1")
-  [ -n "$lines" ] || fail "the guide has no commands under “$1”"
+  [ -n "$lines" ] || fail "the guide has no commands under \"$1\""
   for line in $lines; do
     hosts=$(sed -n "${line}p" "$guide" | grep -oE '(db|app)[0-9]') || hosts=$2
     for host in $hosts; do
