@@ -29,7 +29,7 @@ concurrent() {
 }
 
 race() {
-  local packages=(./engine/internal/behaviour ./engine/{admin,report,audit,backup,notification,notification/webhook} ./engine/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
+  local packages=(./engine/internal/test/behaviour ./engine/{admin,report,audit,backup,notification,notification/webhook} ./engine/domain/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
   debian gcc:build-essential
   if ! has gcc; then
     untested "the race detector: there is no C compiler, and none may be installed by this user"
@@ -69,7 +69,7 @@ cities() {
 
 stories() {
   say "invented stories of buck-passing"
-  run_tests ./engine/internal/stories
+  run_tests ./engine/internal/test/stories
 }
 
 province() {
@@ -220,7 +220,7 @@ fuzz() {
     run_tests -timeout 60m -skip "$alone" "${packages[@]}" || failed=$'\n!! FAILED: the random cases'
   say "300 new walks, in which all readers must agree on what was late"
   MOTCUA_NEW_WALKS=300 GOTESTSUM_FORMAT=pkgname \
-    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/internal/attribution || failed+=$'\n!! FAILED: the walks'
+    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/domain/attribution || failed+=$'\n!! FAILED: the walks'
   while IFS=: read -r -u 3 file _ target; do
     target=${target#func }
     dir=./$(dirname "$file")

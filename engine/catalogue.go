@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/query"
+	"github.com/motcua/motcua/engine/internal/usecase/query"
 	"github.com/motcua/motcua/engine/view"
 )
 

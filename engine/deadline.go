@@ -3,7 +3,7 @@ package engine
 import (
 	"context"
 
-	"github.com/motcua/motcua/engine/internal/query"
+	"github.com/motcua/motcua/engine/internal/usecase/query"
 	"github.com/motcua/motcua/engine/view"
 )
 

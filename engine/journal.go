@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/background"
-	"github.com/motcua/motcua/engine/internal/query"
+	"github.com/motcua/motcua/engine/internal/usecase/background"
+	"github.com/motcua/motcua/engine/internal/usecase/query"
 	"github.com/motcua/motcua/engine/view"
 )
 

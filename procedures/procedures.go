@@ -17,8 +17,8 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 //go:embed catalogue/*.yaml examples/*.yaml retired/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml

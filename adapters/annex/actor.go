@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // This file parses actors. An actor is the text that says who does a step, such as "Chuyên viên Phòng Kinh tế" (officer

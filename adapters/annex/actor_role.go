@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // This file suggests an office and a role for each actor (the text that says who does a step). It uses the parser in

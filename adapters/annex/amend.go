@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // amend prepares the file to publish for t, an imported table of a procedure's steps. It modifies result.Text, the YAML

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // This file is the entry point of the import's second stage, which builds procedures from a worksheet. This stage uses

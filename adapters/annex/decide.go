@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // This file finds the deciding step, in which the final result is signed. No result can be handed over before that

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // seedAnnex has a second column of times, phases, another office, a wait, alternatives and a note.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // This file determines which published procedure, if any, each imported table amends.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // registry simulates a catalogue over several years. It imports annexes and stores the published procedure files, so

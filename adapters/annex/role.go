@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // This file works out which office and role perform each step of a table, and which office and level of government the

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Parts of an invented list, with the headings that decisions print.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 

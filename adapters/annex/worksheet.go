@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Worksheet is an editable copy of an annex (a document with tables of procedure steps). It holds the original cells,

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // workbook returns the worksheet as an .xlsx file for the user to edit, with colours and drop-down lists. Its headings

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // file generates the YAML file for version 1 of the procedure, under the given name. The file uses the short form of

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/checkpoint"
+	"github.com/motcua/motcua/engine/domain/checkpoint"
 	"github.com/motcua/motcua/engine/i18n"
 )
 

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/motcua/motcua/adapters/folder"
-	"github.com/motcua/motcua/engine/audit/checkpoint"
+	"github.com/motcua/motcua/engine/domain/checkpoint"
 )
 
 func must[T any](v T, err error) T {

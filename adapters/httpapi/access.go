@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/authview"
 )
 
 func (c *call) listTokens(

@@ -10,8 +10,8 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // offeredKey returns the secret of the second factor that an invitation's page shows.

@@ -19,11 +19,11 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/auth/authview"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/authview"
 	"github.com/motcua/motcua/procedures"
 )
 

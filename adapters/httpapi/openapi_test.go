@@ -18,12 +18,12 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/authview"
 	"github.com/motcua/motcua/procedures"
 )
 

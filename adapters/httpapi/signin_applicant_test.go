@@ -19,8 +19,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/internal/browsertest"
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // site is the public URL of the servers in this file. It has a path, which every redirect and cookie must respect.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // provider is a fake OpenID Connect provider with one user. It supports state, nonce and

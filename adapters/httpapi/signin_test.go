@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine/auth/authview"
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/authview"
 )
 
 // browser is a minimal HTTP client that keeps cookies and does not follow redirects.

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/motcua/motcua/engine/notification/outbound"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // Gateway posts notifications to an external program, which delivers them by chat or SMS. It is safe for concurrent

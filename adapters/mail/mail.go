@@ -26,7 +26,7 @@ import (
 	"github.com/wneessen/go-mail"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/notification/outbound"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // timeout is how long to wait for the SMTP server at each step of sending a message.

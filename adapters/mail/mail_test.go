@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/mailtest"
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/notification/outbound"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 func TestNotificationIsDeliveredUnchanged(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/mailtest"
 	"github.com/motcua/motcua/adapters/mail"
-	"github.com/motcua/motcua/engine/notification/outbound"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // remote is an address that reaches this machine, but that a sender treats as remote.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // isRenamed reports whether the district's row in the workbook gives a title that differs from the district's current

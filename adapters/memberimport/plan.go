@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 const (

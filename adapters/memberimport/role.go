@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // deskRole is the role of the front desk, the unit that receives applications.

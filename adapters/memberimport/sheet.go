@@ -9,9 +9,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/officefile"
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // The headings of the workbook's columns, in Vietnamese and English.

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // addAllStaff adds the officers in the workbook's staff rows to their districts' configuration files. It adds officers

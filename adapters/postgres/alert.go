@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // Grace periods for [Store.Alerts]. Each says how long a database problem may last before an operator must act.

@@ -11,9 +11,9 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // The path from each stalled write to a Prometheus alert is tested in cmd/internal/server, by ./test.sh alerts.

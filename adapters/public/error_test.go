@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/public"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 func TestClientDisconnectIsNotReportedAsFailure(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/public"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 

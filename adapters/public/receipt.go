@@ -7,8 +7,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // receipt holds the case number and the eight-letter access code that are printed on an applicant's receipt. Together

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // Export is the result of exporting case journals as an event log for process mining. It names the file that was

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // AuditDocument is the result of an audit in words, as an inspector attaches it to a report. The command line and the

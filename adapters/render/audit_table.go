@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // AuditTable is a list of cases in an [AuditDocument], with one line for each case.

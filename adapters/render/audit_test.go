@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 func TestAuditTextShowsOverdueWorkOfDistrictWithNoCasesOfItsOwn(t *testing.T) {

@@ -1,9 +1,9 @@
 package render
 
 import (
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // configLogHistoryText formats the history of a district's configuration, such as changes to its staff, calendar and

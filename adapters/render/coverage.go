@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // coverageText formats the report on whether wards (the lowest-level districts) follow their province's standard

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 

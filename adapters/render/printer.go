@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Printer builds text for a terminal in one language. It extends [i18n.Printer] with methods for tables and numbers. A

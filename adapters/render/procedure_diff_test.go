@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )

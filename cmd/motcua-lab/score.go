@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 

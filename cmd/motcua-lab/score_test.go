@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 

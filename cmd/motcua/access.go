@@ -7,8 +7,8 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // accessAction is the body of a command that manages API tokens or passwords.

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 func auditProveCmd(app *app) *cobra.Command {

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
-	"github.com/motcua/motcua/engine/journal"
 )
 
 func TestKilledBatchCaseCommandCanBeSafelyRepeated(t *testing.T) {

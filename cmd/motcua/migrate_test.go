@@ -11,7 +11,7 @@ import (
 // databaseOf060 returns the path of a copy of the database that release 0.6.0 wrote for the upgrade tests.
 func databaseOf060(t *testing.T) string {
 	t.Helper()
-	frozen, err := os.Open("../../engine/internal/upgrade/testdata/0.6.0/sqlite/motcua.db.gz")
+	frozen, err := os.Open("../../engine/internal/test/upgrade/testdata/0.6.0/sqlite/motcua.db.gz")
 	if err != nil {
 		t.Fatal(err)
 	}

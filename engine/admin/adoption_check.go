@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
 
 // checkStandard checks the changes that [Client.Adopt] has drafted for one province or independent district. It adds
@@ -21,7 +21,7 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 		return x.checkCalendar(ctx, std)
 	}
 
-	check := districts.DraftCheck{Before: std.StandardOwner, After: std.after, Members: std.followers[1:]}
+	check := districtconfig.DraftCheck{Before: std.StandardOwner, After: std.after, Members: std.followers[1:]}
 	check.MayShareCode = func(string) bool { return x.req.IsVariant || x.req.Withdraw }
 	for _, changed := range std.changes {
 		check.Changed = append(check.Changed, changed.published)
@@ -50,7 +50,7 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 //
 // Call it once for each province or independent district in the request. It sets std.hidesSubject if the version would
 // go unused there, and refuses once that is true for all of them.
-func (x *adopter) checkNotSuperseded(std *standard, check *districts.DraftCheck) {
+func (x *adopter) checkNotSuperseded(std *standard, check *districtconfig.DraftCheck) {
 	if x.req.Withdraw || x.isList() {
 		return
 	}
@@ -83,7 +83,7 @@ func (x *adopter) refuse(msg i18n.Msg, args ...any) {
 //
 // A role that represents an outside office is optional, because the front desk can record that office's answers. Such a
 // role is listed only if none of the given districts has a unit for it.
-func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State) {
+func (x *adopter) listUnbound(arrival districtconfig.Arrival, all []*configlog.State) {
 	org := arrival.District.Timeline.Latest()
 	machine := arrival.Machine
 	required := source.UnboundRoles(org, machine)
@@ -182,7 +182,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	}
 
 	for _, district := range std.followers {
-		records, err := districts.Difference(std.after, district, start)
+		records, err := districtconfig.Difference(std.after, district, start)
 		if err != nil { // the district's own hours or days off do not fit the new calendar
 			x.refuse("%v: %v", district.Title, i18n.ErrorText(err))
 		}
@@ -204,10 +204,10 @@ func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 	adopted := std.changes[0]
 	next := x.req.Calendar.Data()
 	for _, later := range std.StandardOwner.Adoptions(configlog.BaseCalendar) {
-		isOther := districts.CalendarEdition(*later.Calendar) != districts.CalendarEdition(next)
+		isOther := districtconfig.CalendarEdition(*later.Calendar) != districtconfig.CalendarEdition(next)
 		follows := isOther && later.From.After(adopted.at) && !later.HasEnded(adopted.at)
-		if follows && districts.IsShorter(*later.Calendar, next) {
-			x.refuse("%v", districts.ShorterFollowsText(*later.Calendar))
+		if follows && districtconfig.IsShorter(*later.Calendar, next) {
+			x.refuse("%v", districtconfig.ShorterFollowsText(*later.Calendar))
 		}
 	}
 
@@ -216,7 +216,7 @@ func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 		if scheduled := std.StandardOwner.AdoptionFor(district, configlog.BaseCalendar, adopted.at); scheduled.Calendar != nil {
 			current = *scheduled.Calendar
 		}
-		if !adopted.concerns(district) || !districts.IsShorter(next, current) {
+		if !adopted.concerns(district) || !districtconfig.IsShorter(next, current) {
 			continue
 		}
 
@@ -225,7 +225,7 @@ func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 			return err
 		}
 		if hasCases || adopted.at.After(std.Now) { // a scheduled change may find cases when its date comes
-			x.refuse("%v", districts.RangeText(current, district.Zone()))
+			x.refuse("%v", districtconfig.RangeText(current, district.Zone()))
 			return nil
 		}
 	}

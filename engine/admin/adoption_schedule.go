@@ -3,8 +3,8 @@ package admin
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
 
 // inheritRepeal keeps a newly adopted version from outliving a scheduled withdrawal of its procedure. For example,
@@ -16,8 +16,8 @@ import (
 func (x *adopter) inheritRepeal(std *standard, subj *subject, next *configlog.Adoption) {
 	var shared configlog.Adoption
 	for i, adoptions := range std.adoptionsByDistrict(subj.Procedure, *next) {
-		repeal := districts.ScheduledRepeal(adoptions, next.From)
-		isRunning := districts.Running(adoptions, std.Now).Version == next.Version
+		repeal := districtconfig.ScheduledRepeal(adoptions, next.From)
+		isRunning := districtconfig.Running(adoptions, std.Now).Version == next.Version
 		if x.cancels(repeal, next.Version, isRunning) || (i > 0 && !repeal.Until.Equal(shared.Until)) {
 			return
 		}
@@ -29,7 +29,7 @@ func (x *adopter) inheritRepeal(std *standard, subj *subject, next *configlog.Ad
 
 	next.Until = shared.Until
 	next.EndedBy = shared.EndedBy
-	x.note("%v", districts.InheritedRepealText(subj.published, next.Until, std.StandardOwner.Zone()))
+	x.note("%v", districtconfig.InheritedRepealText(subj.published, next.Until, std.StandardOwner.Zone()))
 }
 
 // adoptionsByDistrict returns the existing adoptions of a procedure that could conflict with the given new one. An
@@ -72,7 +72,7 @@ func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool
 // It refuses the adoption if it would override a scheduled upgrade. It also refuses to override a scheduled withdrawal
 // of the procedure, unless the adoption is meant to cancel that withdrawal. Any other conflict only adds a note to the
 // response.
-func (x *adopter) checkOverrides(std *standard, overrides []districts.Override) {
+func (x *adopter) checkOverrides(std *standard, overrides []districtconfig.Override) {
 	if x.req.Withdraw { // a withdrawal can only move the date of an earlier withdrawal, which is allowed
 		return
 	}

@@ -15,13 +15,13 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/runtime/scheduler"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/adminview"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -135,7 +135,7 @@ func TestHungBackgroundJobRaisesAlert(t *testing.T) {
 		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1, Poll: time.Minute})
 		city.Load(Police)
 		city.Load(Ward)
-		core.Unwrap(city.Engine).Node.Scheduler.AddJob(scheduler.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
+		apicall.Unwrap(city.Engine).Node.Scheduler.AddJob(scheduler.Job{Name: "stuck", Do: func(context.Context) (bool, error) {
 			<-gate
 			return false, nil
 		}})

@@ -11,12 +11,12 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -64,7 +64,7 @@ func (Approval) Precautions() []i18n.Text {
 // Unreachable districts are omitted. If the caller is the server's operator, Approval also returns an
 // [errs.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (Approval, error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, apicall.Present)
 	if err != nil {
 		return Approval{}, err
 	}
@@ -89,7 +89,7 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	// Use checkCtx only for reading. It caches configuration logs, so it could miss a record that another engine has
 	// just written.
-	checkCtx, call, err := c.begin(ctx, core.Change)
+	checkCtx, call, err := c.begin(ctx, apicall.Change)
 	if err != nil {
 		return Approval{}, err
 	}

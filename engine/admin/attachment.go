@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/service/attachment"
 )
 
 // MarkAttachments guards against engines that share a database but keep their attachments in different places. Call it
@@ -20,7 +20,7 @@ import (
 // An error from the attachment storage has the noun [errs.NounDocument]; any other error comes from the database.
 // MarkAttachments does nothing if Config.Attachments is nil.
 func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error {
-	config := core.Unwrap(e).Config
+	config := apicall.Unwrap(e).Config
 	marked, ok := config.Attachments.(*attachment.Marked)
 	if !ok {
 		return nil
@@ -34,7 +34,7 @@ func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error 
 //
 // It writes nothing, and returns nil if Config.Attachments is nil.
 func CheckAttachments(ctx context.Context, e *engine.Engine) error {
-	marked, ok := core.Unwrap(e).Config.Attachments.(*attachment.Marked)
+	marked, ok := apicall.Unwrap(e).Config.Attachments.(*attachment.Marked)
 	if !ok {
 		return nil
 	}

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/procedure/source"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/apicall"
 )
 
 // Client administers districts and the catalogue of procedures on behalf of one caller. Create a Client with [For],
@@ -32,12 +32,12 @@ type Client struct{ client *engine.Client }
 func For(c *engine.Client) Client { return Client{c} }
 
 // call is the state of one method call of a [Client].
-type call struct{ *core.Call }
+type call struct{ *apicall.Call }
 
 // begin authenticates the caller and sets up the state for one method call. The returned context caches the districts'
-// configuration logs, so use it only for checks and reads; see [core.Begin].
-func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
-	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
+// configuration logs, so use it only for checks and reads; see [apicall.Begin].
+func (c Client) begin(ctx context.Context, mode apicall.Mode) (context.Context, *call, error) {
+	ctx, begun, err := apicall.Begin(ctx, apicall.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
 }
 

@@ -7,11 +7,11 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node/clock"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/clock"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -39,7 +39,7 @@ type ClockConfirmed struct {
 // The engine always trusts a virtual clock, and a clock that agrees with a database server on another machine. A
 // negative Config.Skew turns the check off. UntrustedClock returns an error only if the store fails.
 func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock, error) {
-	return core.Unwrap(e).Districts.UntrustedClock(ctx)
+	return apicall.Unwrap(e).Districts.UntrustedClock(ctx)
 }
 
 // ConfirmClock tells the engine that a jump of the system clock is correct, as after a long downtime, so that work can
@@ -57,7 +57,7 @@ func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock
 func (c Client) ConfirmClock(
 	ctx context.Context, stated time.Time, backUp func(context.Context) error,
 ) (ClockConfirmed, error) {
-	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
+	ctx, call, err := c.begin(ctx, apicall.ChangeIgnoringClock)
 	if err != nil {
 		return ClockConfirmed{}, err
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 // openUntil gives a district the same hours from Monday to Saturday, in one line.

@@ -11,14 +11,14 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
 
 // Coverage reports where districts differ from the procedure versions, calendar and units that their province
@@ -32,7 +32,7 @@ import (
 //
 // The caller needs [auth.OpProcedureShow].
 func (c Client) Coverage(ctx context.Context) (Coverage, error) {
-	ctx, call, err := c.begin(ctx, core.ConfigLogQuery)
+	ctx, call, err := c.begin(ctx, apicall.ConfigLogQuery)
 	if err != nil {
 		return Coverage{}, err
 	}
@@ -76,7 +76,7 @@ type survey struct {
 // newSurvey starts a [Coverage] report, which lists how districts differ from their province's configuration. Pass it
 // the reachable districts, and then call addDistrict for each of them. newSurvey itself adds the unreachable districts
 // to the report.
-func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*survey, error) {
+func (c *call) newSurvey(ctx context.Context, all []districtconfig.TitledDistrict) (*survey, error) {
 	now, err := c.Districts.Now(ctx)
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*
 	inUse := map[string]bool{}
 	for _, listed := range published {
 		s.procedures[listed.Name] = listed.Title
-		runsIt := func(d districts.TitledDistrict) bool { return d.Run(listed.Name).Version == listed.Version }
+		runsIt := func(d districtconfig.TitledDistrict) bool { return d.Run(listed.Name).Version == listed.Version }
 		if !slices.ContainsFunc(all, runsIt) {
 			continue
 		}
@@ -260,7 +260,7 @@ func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calend
 	add := func(subject string, title i18n.Text) { s.add(member.District, ExceptionCalendar, subject, title) }
 	own := member.LatestCalendar()
 	data := own.Data()
-	if edition := districts.CalendarEdition(data); edition != districts.CalendarEdition(standard.Data()) {
+	if edition := districtconfig.CalendarEdition(data); edition != districtconfig.CalendarEdition(standard.Data()) {
 		add(edition, i18n.T("%s, edition %s", data.Title, data.Edition))
 		return nil
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/procedure/source"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 // The district "host" has the units to which the district "guest" delegates roles. Ich administers only the host, and

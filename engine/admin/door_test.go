@@ -9,10 +9,10 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/procedure/source"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 // Hill and lake are in one province, and shore is in none. Each has an administrator called Son.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/districts"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
 
 // countOpenCases counts the open cases that will stay on another version when a district switches a procedure to
@@ -99,7 +99,7 @@ func (b *effectBuilder) countInPilots(ctx context.Context) error {
 // noteAbsorbedCases adds notes to the response when a change merges districts. Each note says how many open cases the
 // new district takes over from one former district, because other officers will have to finish those cases.
 // Confidential cases are not counted.
-func (b *effectBuilder) noteAbsorbedCases(ctx context.Context, effect *districts.Effect) error {
+func (b *effectBuilder) noteAbsorbedCases(ctx context.Context, effect *districtconfig.Effect) error {
 	for _, absorbed := range effect.Absorbed() {
 		byVersion, err := b.Districts.OpenByVersion(ctx, absorbed.District, "")
 		if err != nil {

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 )
 
 // DistrictsFromFiles returns the sorted IDs of the districts that were loaded through Config.Files.
@@ -20,7 +20,7 @@ import (
 // An unreachable district is omitted, so that one failed machine cannot keep a server from starting. If no district
 // responds, DistrictsFromFiles returns an error. It checks no permissions.
 func DistrictsFromFiles(ctx context.Context, e *engine.Engine) ([]string, error) {
-	host := core.Unwrap(e)
+	host := apicall.Unwrap(e)
 	all, err := host.Node.Directory.Names(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
+	"github.com/motcua/motcua/engine/internal/runtime/scheduler"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
 
 // Joining tells [Client.Join] which districts are to become members of their province.
@@ -38,7 +38,7 @@ type Joining struct {
 // province prescribes no configuration for members, if a due date would change, or if a role would newly lack staff
 // (see [VacantRole]).
 func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
-	_, call, err := c.begin(ctx, core.Change)
+	_, call, err := c.begin(ctx, apicall.Change)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -53,7 +53,7 @@ func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 		}
 	}
 
-	load := call.newLoader(districts.LoadOptions{Joins: true}, req.DryRun, req.Progress)
+	load := call.newLoader(districtconfig.LoadOptions{Joins: true}, req.DryRun, req.Progress)
 	load.check = call.checkJoining
 	// Set load.edit so that, after a conflict, the loader retries with a fresh copy of the district's configuration
 	// file. The function leaves that file as it is, because the Joins option makes the change.
@@ -89,7 +89,7 @@ func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 
 // checkJoining inspects the simulated effect of making a district a member of its province. It returns ErrInvalid if
 // the district did not become a member, if the due date of any case would change, or if a role would newly lack staff.
-func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjusted []scheduler.Adjustment) error {
+func (c *call) checkJoining(ctx context.Context, effect *districtconfig.Effect, adjusted []scheduler.Adjustment) error {
 	before := effect.Before
 	after := effect.After.Timeline.Latest()
 	if after.Membership() == nil {

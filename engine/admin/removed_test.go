@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/admin"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 func TestDistrictFileWithObsoleteRoleIsRejectedWithAdviceToDeleteRole(t *testing.T) {

@@ -13,12 +13,12 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
-	"github.com/motcua/motcua/engine/internal/record"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/runtime/scheduler"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -304,10 +304,10 @@ func TestChildCaseInWardBackFromOutageUsesProvincesCurrentProcedureVersion(t *te
 	db.Inject(storetest.Fault{})
 
 	// The request arrives before any background work has reconciled the ward.
-	request := &scheduler.Message{From: record.CaseKey("asker", opened.Case), Entry: core.Unwrap(opened)}
-	Must(t, ErrOf(core.Unwrap(p.Engine).Node.Scheduler.Relay().Deliver(t.Context(), request)))
+	request := &scheduler.Message{From: record.CaseKey("asker", opened.Case), Entry: apicall.Unwrap(opened)}
+	Must(t, ErrOf(apicall.Unwrap(p.Engine).Node.Scheduler.Relay().Deliver(t.Context(), request)))
 
-	if child := p.Row("b", core.Unwrap(opened).ChildRequests[0].ID); child.Version != 5 {
+	if child := p.Row("b", apicall.Unwrap(opened).ChildRequests[0].ID); child.Version != 5 {
 		t.Errorf("the child has version %d, want 5", child.Version)
 	}
 	p.skipTo(3)

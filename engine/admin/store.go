@@ -4,15 +4,15 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
 )
 
 // IsEmpty reports whether the store has no districts, as is the case before the first set-up. It uses no cache. If the
 // store has districts but all are unreachable, IsEmpty returns false and [errs.ErrUnavailable].
 func IsEmpty(ctx context.Context, e *engine.Engine) (bool, error) {
-	return core.Unwrap(e).Districts.IsEmpty(ctx)
+	return apicall.Unwrap(e).Districts.IsEmpty(ctx)
 }
 
 // Lag says how far a background job has processed a district's log, which lists the journal entries of all the
@@ -40,7 +40,7 @@ type LogProgress struct {
 // districts if none is named. Use it to monitor the backlog. It reads no cases, and returns an error only if none of
 // the districts responds.
 func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p LogProgress, err error) {
-	logs, err := core.Unwrap(e).Node.Scheduler.Progress(ctx, districts...)
+	logs, err := apicall.Unwrap(e).Node.Scheduler.Progress(ctx, districts...)
 	p.Positions = make(map[string]int64, len(logs))
 	for _, log := range logs {
 		p.Positions[log.District] = log.End

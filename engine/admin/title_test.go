@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/kv"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 func TestDistrictTitleIsReadFromConfigLogWhenMetadataIsMissing(t *testing.T) {

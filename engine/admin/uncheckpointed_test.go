@@ -9,13 +9,13 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/kv"
-	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -41,19 +41,21 @@ func scheduleItem(c *City, file string) store.Item {
 }
 
 // alterPlan changes a scheduled file directly in the store, bypassing the engine.
-func alterPlan(c *City, item store.Item, change func(*districts.Plan)) {
+func alterPlan(c *City, item store.Item, change func(*districtconfig.Plan)) {
 	c.T.Helper()
-	var p districts.Plan
+	var p districtconfig.Plan
 	Must(c.T, json.Unmarshal(item.Value, &p))
 	change(&p)
 	Must(c.T, kv.Plan.Put(c.T.Context(), c.Store, item.District, item.Name, p))
 }
 
 func TestForgedScheduledFileIsNotAppliedAndFailsAudit(t *testing.T) {
-	otherDay := func(p *districts.Plan) { p.File = bytes.ReplaceAll(p.File, []byte("2026-03-20"), []byte("2026-03-06")) }
+	otherDay := func(p *districtconfig.Plan) {
+		p.File = bytes.ReplaceAll(p.File, []byte("2026-03-20"), []byte("2026-03-06"))
+	}
 	for name, forge := range map[string]func(*City, store.Item){
 		"another closure": func(c *City, item store.Item) { alterPlan(c, item, otherDay) },
-		"another author":  func(c *City, item store.Item) { alterPlan(c, item, func(p *districts.Plan) { p.By = "an" }) },
+		"another author":  func(c *City, item store.Item) { alterPlan(c, item, func(p *districtconfig.Plan) { p.By = "an" }) },
 		"deleted":         func(c *City, item store.Item) { Must(c.T, kv.Plan.Delete(c.T.Context(), c.Store, "ward", item.Name)) },
 		"planted": func(c *City, item store.Item) {
 			Must(c.T, admin.For(c.Client).CancelPlan(c.T.Context(), item.Name))
@@ -106,7 +108,7 @@ func TestTamperedScheduledMergerIsNotAppliedAndFailsAudit(t *testing.T) {
 	c.Open("1")
 	item := scheduleItem(c, Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]"))
 	c.CheckAudit()
-	alterPlan(c, item, func(p *districts.Plan) { p.File = append(p.File, "\ncode: H29.99\n"...) })
+	alterPlan(c, item, func(p *districtconfig.Plan) { p.File = append(p.File, "\ncode: H29.99\n"...) })
 	Must(t, c.Engine.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
 	if created, err := c.Store.Districts(t.Context(), "town"); err != nil || len(created) > 0 {
 		t.Errorf("the merger was recorded: %v, %v", created, err)
@@ -124,11 +126,11 @@ func TestScheduledMergerFileForgedInDatabaseCreatesNoDistrictButProperlyReplaced
 			item := scheduleItem(c, merger)
 			switch how {
 			case "forged":
-				alterPlan(c, item, func(p *districts.Plan) { *p = districts.Plan{At: p.At, Name: p.Name, File: []byte(alone)} })
+				alterPlan(c, item, func(p *districtconfig.Plan) { *p = districtconfig.Plan{At: p.At, Name: p.Name, File: []byte(alone)} })
 			case "replaced":
 				scheduleItem(c, alone)
 			default:
-				registry := core.Unwrap(c.Engine).Districts
+				registry := apicall.Unwrap(c.Engine).Districts
 				plans, err := registry.Plans(t.Context(), "town")
 				Must(t, err)
 				Must(t, registry.DropPlan(t.Context(), &plans[0], configlog.CommandLine))

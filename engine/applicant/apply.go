@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 )
 
 // Application is the input to [Client.Apply], which opens a case for the applicant.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -49,7 +49,7 @@ func WithLogin(eng *engine.Engine, service *view.Service, id string) *Client {
 //   - For a confidential case, it does not see the office's reasons or any issued document.
 func WithReceipt(ctx context.Context, eng *engine.Engine, number, code string) (*Client, error) {
 	operator := eng.Operator()
-	ctx, call, err := core.Begin(ctx, core.Unwrap(operator), core.Query)
+	ctx, call, err := apicall.Begin(ctx, apicall.Unwrap(operator), apicall.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -70,11 +70,11 @@ func (c *Client) InLanguage(lang i18n.Lang) *Client {
 // begin starts an engine call on behalf of the applicant. The call can read every case, because it has the operator's
 // unrestricted rights. Before showing anything that is not public, the caller must therefore check with [Client.own]
 // that the case belongs to the applicant.
-func (c *Client) begin(ctx context.Context, mode core.Mode) (context.Context, *core.Call, error) {
+func (c *Client) begin(ctx context.Context, mode apicall.Mode) (context.Context, *apicall.Call, error) {
 	if err := c.who.Check(); err != nil {
 		return ctx, nil, err
 	}
-	return core.Begin(ctx, core.Unwrap(c.sender("")), mode)
+	return apicall.Begin(ctx, apicall.Unwrap(c.sender("")), mode)
 }
 
 // sender returns an engine client that sends commands to the given district in this applicant's name. Pass "" for calls
@@ -83,7 +83,7 @@ func (c *Client) begin(ctx context.Context, mode core.Mode) (context.Context, *c
 // The returned client does not check that a case belongs to the applicant, and its errors may contain details that the
 // applicant must not see.
 func (c *Client) sender(district string) *engine.Client {
-	return core.ForApplicant(c.operator.InDistrict(district), c.who)
+	return apicall.ForApplicant(c.operator.InDistrict(district), c.who)
 }
 
 // requirePerson returns an error unless the client represents a particular applicant, identified by a receipt or a

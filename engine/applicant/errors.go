@@ -3,10 +3,10 @@ package applicant
 import (
 	"errors"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/apicall"
 )
 
 // The "not found" errors below deliberately omit the requested ID, so that the error for somebody else's case is
@@ -51,7 +51,7 @@ func withoutDetails(err error) error {
 //
 // The district and number parameters identify the applicant's own case in the new error, because the original error may
 // name a child case. The number is "" if the case has not been opened yet.
-func refusalForApplicant(call *core.Call, district, number string, err error) error {
+func refusalForApplicant(call *apicall.Call, district, number string, err error) error {
 	var original *casefile.Refusal
 	refused, isRefusal := errors.AsType[*errs.RefusedError](err)
 	if !isRefusal || !errors.As(refused, &original) {

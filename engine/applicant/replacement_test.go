@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -34,7 +34,7 @@ func TestOriginalReceiptOpensOnlyFirstOfTwoConcurrentReplacementCases(t *testing
 	j.connect(withoutFollowers{db})
 	rival, err := j.clerk().OpenCase(t.Context(), opening)
 	j.ok(err)
-	j.want("the origin of the later one", core.Unwrap(rival).Opening.Origin.Number, j.filed.Number)
+	j.want("the origin of the later one", apicall.Unwrap(rival).Opening.Origin.Number, j.filed.Number)
 	j.connect(db)
 
 	j.want("the code of the earlier one", j.printed().Code, j.filed.Code)

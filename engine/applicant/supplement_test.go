@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 )
 
 // askedForPlanAgain returns an applicant whose plan has the pages "1", "2" and so on, and who is asked for it again.

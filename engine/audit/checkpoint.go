@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
 )
 
 // Checkpoint is a signed hash of one district's log of journal entries and of its configuration log. An independent
@@ -54,13 +54,13 @@ type CheckpointedLogs struct {
 // A Checkpointer is safe for concurrent use. It computes one checkpoint at a time, so that anonymous callers cannot
 // occupy more than one processor. A server should therefore share one Checkpointer among all requests.
 type Checkpointer struct {
-	host *core.Engine
+	host *apicall.Engine
 	slot chan struct{} // a semaphore with one slot
 }
 
 // NewCheckpointer returns a Checkpointer for the districts in the engine's store.
 func NewCheckpointer(e *engine.Engine) *Checkpointer {
-	return &Checkpointer{core.Unwrap(e), make(chan struct{}, 1)}
+	return &Checkpointer{apicall.Unwrap(e), make(chan struct{}, 1)}
 }
 
 // Logs lists the districts that can be passed to [Checkpointer.Checkpoint]. The list includes districts that have been

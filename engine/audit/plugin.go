@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
-	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/internal/runtime/scheduler"
+	"github.com/motcua/motcua/engine/internal/service/plugin"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // progressInterval is the minimum time between two saves of a running audit's progress.
@@ -40,7 +40,7 @@ func New() *Plugin { return &Plugin{} }
 // Attach implements [engine.Plugin] by registering the background job that runs audits. It writes nothing to the store,
 // and never fails.
 func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
-	w := &worker{Engine: core.Unwrap(e), release: p.Release}
+	w := &worker{Engine: apicall.Unwrap(e), release: p.Release}
 	w.AddHooks(plugin.Hooks{RunsAudits: true})
 	w.Node.Scheduler.AddJob(scheduler.Job{Name: "audits", Do: w.runNext, OncePerPoll: true})
 	return nil
@@ -48,7 +48,7 @@ func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 
 // worker runs queued audits in the background for one engine.
 type worker struct {
-	*core.Engine
+	*apicall.Engine
 	release string
 	busy    sync.Mutex
 }

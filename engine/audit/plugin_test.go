@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/kv"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
 

@@ -5,13 +5,13 @@ import (
 	"maps"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // AuditJob describes the progress and the result of a district audit that runs in the background.
@@ -49,7 +49,7 @@ const (
 func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	// Queuing a job adds no dated entry or configuration record, so allow it even while the system clock is not
 	// trusted.
-	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
+	ctx, call, err := c.begin(ctx, apicall.ChangeIgnoringClock)
 	if err != nil {
 		return AuditJob{}, err
 	}
@@ -95,7 +95,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 // It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if no audit has been requested since the district
 // was last restored or merged.
 func (c Client) Latest(ctx context.Context) (AuditJob, error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, apicall.Present)
 	if err != nil {
 		return AuditJob{}, err
 	}
@@ -177,7 +177,7 @@ func (j *storedJob) restoreResult() {
 // readJob reads the background audit for s from table, which is kv.AuditQueue or kv.AuditResult, and reports whether it
 // was found. An audit that was requested before the district was last restored or merged is reported as not found,
 // because it describes a different history.
-func readJob(ctx context.Context, svc *districts.Service, table kv.Table, s scope) (storedJob, bool, error) {
+func readJob(ctx context.Context, svc *districtconfig.Service, table kv.Table, s scope) (storedJob, bool, error) {
 	job, found, err := kv.Get[storedJob](ctx, svc.Store, table, kv.WholeStore, s.name())
 	if err != nil {
 		return storedJob{}, false, err
@@ -202,7 +202,7 @@ func readJob(ctx context.Context, svc *districts.Service, table kv.Table, s scop
 //
 // The result is saved when an audit is requested. If a later result differs, there has been a restore or a merger, and
 // the audit is obsolete.
-func readEpochs(ctx context.Context, svc *districts.Service, district string) (map[string]string, error) {
+func readEpochs(ctx context.Context, svc *districtconfig.Service, district string) (map[string]string, error) {
 	logs, err := svc.Logs(ctx, district)
 	if err != nil {
 		return nil, err

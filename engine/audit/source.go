@@ -15,23 +15,23 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/core/snapshot"
-	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/indicator/shipped"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/node/summary"
-	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/internal/storecopy"
-	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
+	"github.com/motcua/motcua/engine/internal/runtime/node"
+	"github.com/motcua/motcua/engine/internal/runtime/summary"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
+	"github.com/motcua/motcua/engine/internal/service/districtconfig"
+	"github.com/motcua/motcua/engine/internal/service/indicatorsets"
+	"github.com/motcua/motcua/engine/internal/service/storecopy"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -223,7 +223,7 @@ func (s *storeSource) Summarised(district string) (c replay.Summarised, err erro
 
 func (s *storeSource) CountSummaries(district string) (n int64, err error) {
 	// The time affects only which cases count as late, not the total, so use a time at which nothing was late.
-	counts, err := s.store.Count(s.ctx, []string{district}, districts.VirtualEpoch, store.Grouping{Found: true})
+	counts, err := s.store.Count(s.ctx, []string{district}, districtconfig.VirtualEpoch, store.Grouping{Found: true})
 	for _, c := range counts[district] {
 		n += c.Cases
 	}
@@ -282,7 +282,7 @@ func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 }
 
 func (s *storeSource) ShippedIndicatorSet(name string) *finding.IndicatorSet {
-	f, _ := shipped.IndicatorSet(name) // the audit asks only for embedded indicator sets, so this cannot fail
+	f, _ := indicatorsets.IndicatorSet(name) // the audit asks only for embedded indicator sets, so this cannot fail
 	return f
 }
 

@@ -1,6 +1,6 @@
 package auth
 
-import "github.com/motcua/motcua/engine/journal"
+import "github.com/motcua/motcua/engine/domain/journal"
 
 // PublicPages is the service name of the server's built-in pages for applicants. A service name identifies a calling
 // program, such as an external portal. No API token can claim this name, because a token's service name cannot contain

@@ -8,12 +8,12 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/attachment"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/storecopy"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
+	"github.com/motcua/motcua/engine/internal/service/attachment"
+	"github.com/motcua/motcua/engine/internal/service/storecopy"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -71,7 +71,7 @@ type Result struct {
 //   - [errs.ErrUnavailable], before anything is copied, if the attachment storage does not belong to this database; see
 //     admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
-	host := core.Unwrap(e)
+	host := apicall.Unwrap(e)
 	source, err := storecopy.CopyInfo(ctx, host.Store)
 	if err != nil {
 		return Result{}, errmap.Wrap(err)
@@ -137,7 +137,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 // check (audit).
 //
 // The source parameter describes the engine's store if that store is itself a backup. Otherwise source.At is zero.
-func checkDestinationClock(ctx context.Context, host *core.Engine, source store.Copy, to store.Store) error {
+func checkDestinationClock(ctx context.Context, host *apicall.Engine, source store.Copy, to store.Store) error {
 	needsVirtual := host.Districts.IsVirtual
 	if !source.At.IsZero() { // the store is itself a backup, so use the kind of clock that its original had
 		needsVirtual = source.Virtual
@@ -190,7 +190,7 @@ func Verify(ctx context.Context, s store.Store, written Result) error {
 // database B was restored from a backup of database A, then B counts that backup as its own. But A does not count B's
 // later backups as its own, because they record a restore that A has not seen.
 func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
-	host := core.Unwrap(e)
+	host := apicall.Unwrap(e)
 	districts, err := s.Districts(ctx)
 	if err != nil {
 		return false, errmap.Wrap(err)
@@ -214,7 +214,7 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 // A database that was restored elsewhere has that secret too. However, each restore adds a record, called an epoch, to
 // the district's configuration log. The engine's store must therefore also have the backup's latest epoch, if there is
 // one.
-func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, district string) (bool, error) {
+func isOwnDistrict(ctx context.Context, host *apicall.Engine, backup store.Store, district string) (bool, error) {
 	ownSecret, ownErr := host.Store.Secret(ctx, district)
 	if errors.Is(ownErr, store.ErrNotFound) { // the engine's database does not have the district at all
 		return false, nil
@@ -256,7 +256,7 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 // logsToCopy returns the sorted IDs of the districts whose logs a backup or restore must copy. Merged districts are
 // always copied together, so the result has the given district and all districts that are joined to it by mergers. If
 // district is "", the result is nil, which means the whole store.
-func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]string, error) {
+func logsToCopy(ctx context.Context, host *apicall.Engine, district string) ([]string, error) {
 	if district == "" {
 		return nil, nil
 	}

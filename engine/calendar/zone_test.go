@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // zoned returns a calendar of weekdays from nine to five, as read back from a configuration log.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -19,7 +19,7 @@ var update = flag.Bool("update", false, "regenerate the results in scenarios")
 
 // folders match the scenarios, relative to this package.
 var folders = []string{
-	"../procedure/testdata/pattern/*/scenario.txt",
+	"../domain/procedure/testdata/pattern/*/scenario.txt",
 	"testdata/*/scenario.txt",
 	"../../procedures/catalogue/testdata/*/scenario.txt",
 }
@@ -44,7 +44,7 @@ func TestEveryProcedureScenarioPasses(t *testing.T) {
 func play(t *testing.T, script string) {
 	config := enginetest.Config{Procedures: procedures.Load, Calendars: procedures.Calendar}
 	config.AfterLine(func(eng *engine.Engine, district, id string) {
-		ctx, call, err := core.Begin(t.Context(), core.Unwrap(eng.Operator()), core.Query)
+		ctx, call, err := apicall.Begin(t.Context(), apicall.Unwrap(eng.Operator()), apicall.Query)
 		testcity.Must(t, err)
 		testcity.CompareReaders(ctx, t, call.Read.Case, district, id)
 	})

@@ -3,7 +3,7 @@ package enginetest
 import (
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 

@@ -1,6 +1,6 @@
 package errs
 
-import "github.com/motcua/motcua/engine/casefile"
+import "github.com/motcua/motcua/engine/domain/casefile"
 
 // Code says why a command was refused. It is the type of Detail.Code in a [RefusedError].
 type Code = casefile.Code

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/notification/outbound"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // alert is a security warning that is queued for an officer. It reports a change that could let somebody take over a

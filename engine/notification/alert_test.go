@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/notification/outbound"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // The alert is sent even at night, whatever the officer's settings, and even if the officer's address has just changed.
@@ -24,7 +24,7 @@ func TestOfficerIsAlwaysNotifiedOfLoginChange(t *testing.T) {
 	c.expect(13*time.Hour, "")
 	invite := func(id string, isReset bool) {
 		by := view.Identity{District: "ward", Officer: "an"}
-		Must(t, core.Unwrap(c.Engine).RecordCredential(t.Context(), core.Credential{
+		Must(t, apicall.Unwrap(c.Engine).RecordCredential(t.Context(), apicall.Credential{
 			IsInvitation: true,
 			IsReset:      isReset,
 			ID:           id,

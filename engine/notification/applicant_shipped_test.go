@@ -8,13 +8,13 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/notification/outbound"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view/outbound"
 	"github.com/motcua/motcua/procedures"
 )
 

@@ -3,10 +3,10 @@ package notification
 import (
 	"net/url"
 
-	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // message composes the notification that brings the applicant up to date on their case. The caller fills in the ID and

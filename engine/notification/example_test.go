@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // printer is a Sender that prints each notification. A real program uses package adapters/mail or adapters/httppost.

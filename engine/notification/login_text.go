@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // loginNotification holds the details for a security alert to an officer. The alert warns of a change that could let

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 // newWarnedCases returns two cases that An has claimed. The clock shows 09:00 on Monday 9 March, the day on which they

@@ -5,12 +5,12 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node/scheduler"
-	"github.com/motcua/motcua/engine/internal/node/subscription"
-	"github.com/motcua/motcua/engine/internal/plugin"
-	"github.com/motcua/motcua/engine/notification/outbound"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/scheduler"
+	"github.com/motcua/motcua/engine/internal/runtime/subscription"
+	"github.com/motcua/motcua/engine/internal/service/plugin"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
 // Plugin makes an engine send notifications. Create it with [New], and add it to the Plugins field of [engine.Config].
@@ -30,7 +30,7 @@ func New(config Config) *Plugin { return &Plugin{config} }
 //
 // It returns an error if the store fails, or if the engine already has a notification plugin with a Sender.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
-	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
+	nf := &notifier{Engine: apicall.Unwrap(e), public: e, plugin: p.config}
 	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
 	// Add these hooks even without a sender, because they only answer queries.
 	nf.AddHooks(plugin.Hooks{NotificationStatus: nf.applicantNotification, Resends: nf.resends, Senders: senders})
@@ -138,7 +138,7 @@ type Sender interface {
 // Messages are composed at the time of sending, not queued. They therefore cannot become outdated while they wait for
 // office hours or a mail server, and no address has to be copied. Only a security [alert] is stored with its address.
 type notifier struct {
-	*core.Engine
+	*apicall.Engine
 	public *engine.Engine // for queries that run with an officer's rights
 	plugin Config         // the plugin's own configuration, as opposed to Engine.Config
 	schedule

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 )
 
 // schedule tracks when each district needs its next [round], which is one background pass that sends its officers'

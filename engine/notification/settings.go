@@ -9,11 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/core/snapshot"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -36,7 +36,7 @@ type NotificationSettings struct {
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [errs.ErrNotFound] if the officer is unknown.
 func (c Client) Settings(ctx context.Context, officer string) (NotificationSettings, error) {
-	ctx, call, err := c.begin(ctx, core.Present)
+	ctx, call, err := c.begin(ctx, apicall.Present)
 	if err != nil {
 		return NotificationSettings{}, err
 	}
@@ -64,7 +64,7 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 //   - the client is a read-only view of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
 	// Settings are stored without a timestamp, so they can be changed even while the system clock is not trusted.
-	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
+	ctx, call, err := c.begin(ctx, apicall.ChangeIgnoringClock)
 	if err != nil {
 		return NotificationSettings{}, err
 	}

@@ -9,9 +9,9 @@ import (
 	"unique"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/attribution"
-	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )

@@ -1,7 +1,7 @@
 package report
 
 import (
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/domain/finding"
 )
 
 // FamilyCount summarises one family of findings in the overview of a district. A finding is a suspicious pattern in the

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/apicall"
 )
 
 // Client computes overviews, reports and other statistics about cases, on behalf of one caller. Use [For] to create a
@@ -17,13 +17,13 @@ type Client struct{ client *engine.Client }
 // For returns a Client for reading reports, with the same caller, language, district and time as c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call holds the state of one invocation of a [Client] method. It wraps [core.Call] so that this package can add
+// call holds the state of one invocation of a [Client] method. It wraps [apicall.Call] so that this package can add
 // methods.
-type call struct{ *core.Call }
+type call struct{ *apicall.Call }
 
 // begin sets up the state for one invocation of a Client method. It authenticates the caller, but each method must
 // check the caller's rights itself.
-func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
-	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
+func (c Client) begin(ctx context.Context, mode apicall.Mode) (context.Context, *call, error) {
+	ctx, begun, err := apicall.Begin(ctx, apicall.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
 }

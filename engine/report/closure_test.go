@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/engine/finding"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/domain/finding"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/report"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/internal/core/snapshot"
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 

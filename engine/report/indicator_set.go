@@ -1,9 +1,9 @@
 package report
 
 import (
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/internal/service/indicatorsets"
 )
 
 // IndicatorSet returns one of the built-in indicator sets. An indicator set holds the rules that detect problems in
@@ -15,7 +15,7 @@ import (
 //
 // An empty name means "standard". Any other name gives an errs.ErrNotFound. The result is shared and immutable.
 func IndicatorSet(name string) (*finding.IndicatorSet, error) {
-	f, err := shipped.IndicatorSet(name)
+	f, err := indicatorsets.IndicatorSet(name)
 	if err != nil {
 		const have = "general, logs, standard"
 		return nil, errs.New(errs.ErrNotFound, "there is no indicator set “%s”; available: %s", name, have)
@@ -27,5 +27,5 @@ func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 // text in b. The file name is used only in error messages. If the text is invalid, the error is a *source.Error that
 // lists all the problems.
 func ReadIndicatorSet(file string, b []byte) (*finding.IndicatorSet, error) {
-	return shipped.Read(file, b)
+	return indicatorsets.Read(file, b)
 }

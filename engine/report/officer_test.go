@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // passedCases counts the cases that show signs of buck-passing, that is, of being sent elsewhere instead of being dealt
@@ -84,7 +84,7 @@ func (o *overview) readPassed(ctx context.Context) (passedCases, error) {
 //
 // It uses a separate [call], so that outages and damaged cases in those districts are not reported in this overview.
 func (o *overview) totalsOfOthers(ctx context.Context) (map[string][]*total, error) {
-	ctx, call, err := o.client.begin(ctx, core.Query)
+	ctx, call, err := o.client.begin(ctx, apicall.Query)
 	if err != nil {
 		return nil, err
 	}

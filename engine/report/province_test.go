@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	. "github.com/motcua/motcua/engine/internal/testcity"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/report"
 )
 

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -74,7 +74,7 @@ func (r Report) HasFindings(least finding.Severity) bool {
 // It needs the right [auth.OpReport]. It returns [errs.ErrInvalid] if the period is malformed or ends before it starts,
 // or if no district matches the query's Unit, Owner and Procedure.
 func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
-	ctx, call, err := c.begin(ctx, core.Query)
+	ctx, call, err := c.begin(ctx, apicall.Query)
 	if err != nil {
 		return Report{}, err
 	}

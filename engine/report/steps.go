@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/attribution"
+	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
 // Steps totals the steps that a unit worked on, and their overruns, for one reporting period. An overrun is working

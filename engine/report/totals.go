@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/runtime/node"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -36,7 +36,7 @@ const totalsAtOnce = 200
 // Totals returns an error if the current time or the list of districts cannot be read, or if ctx is done. It can also
 // fail if a configuration log is damaged.
 func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err error) {
-	host := core.Unwrap(eng)
+	host := apicall.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)
 	if err != nil {
 		return StoreTotals{}, err

@@ -3,7 +3,7 @@ package report
 import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 )
 
 // unitTitleOn returns the name that a unit had at the end of the given day.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // LinkedCase refers to another case in the same case chain. A chain consists of the cases that one application passes

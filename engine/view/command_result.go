@@ -3,8 +3,8 @@ package view
 import (
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // CommandResult is the response to an accepted command. It holds the journal entry that the command wrote, and the case

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // CaseDues lists the due dates of a case, earliest first, and explains how each was counted.

@@ -1,6 +1,6 @@
 package view
 
-import "github.com/motcua/motcua/engine/journal"
+import "github.com/motcua/motcua/engine/domain/journal"
 
 // The values of [Entry.Kind]. cmd/motcua/docs/reference/codes.md explains what each kind records and which fields it
 // sets.

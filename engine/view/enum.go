@@ -3,9 +3,9 @@ package view
 import (
 	"encoding/json"
 
-	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // Outcome is how a case ended. While the case is open, it is "" in Go and null in JSON.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
 // Epoch describes one generation of a district's data. A new epoch begins when the database is restored from a backup,

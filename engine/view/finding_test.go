@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 

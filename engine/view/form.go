@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // Form lists the inputs of a command, in the order in which a user interface should ask for them. The caller puts each

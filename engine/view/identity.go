@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/journal"
 )
 
 // Identity says who is calling the engine, as in Identity{District: "borough", Officer: "alice"}. The engine does not

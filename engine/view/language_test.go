@@ -16,14 +16,14 @@ import (
 
 // userFacing lists the folders whose strings users read.
 var userFacing = []string{
-	"engine", "engine/auth/signin", "engine/finding", "engine/internal/presenter", "engine/internal/replay", "engine/view",
+	"engine", "engine/signin", "engine/domain/finding", "engine/internal/convert/presenter", "engine/internal/replay", "engine/view",
 	"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/notification/webhook",
-	"engine/admin/adminview", "engine/audit/auditview", "engine/calendar/timetext",
-	"engine/errs", "engine/internal/indicator/shipped", "engine/internal/attachment", "engine/auth",
-	"engine/internal/core", "engine/internal/core/*",
-	"engine/internal/command", "engine/internal/query", "engine/internal/upload", "engine/internal/background",
-	"engine/internal/configfiles",
-	"engine/internal/plugin", "engine/internal/kv", "engine/internal/match", "engine/internal/districts",
+	"engine/view/adminview", "engine/view/auditview", "engine/calendar/timetext",
+	"engine/errs", "engine/internal/service/indicatorsets", "engine/internal/service/attachment", "engine/auth",
+	"engine/internal/apicall", "engine/internal/apicall/*",
+	"engine/internal/usecase/command", "engine/internal/usecase/query", "engine/internal/usecase/upload", "engine/internal/usecase/background",
+	"engine/internal/usecase/configfiles",
+	"engine/internal/service/plugin", "engine/internal/storage/kv", "engine/internal/convert/namematch", "engine/internal/service/districtconfig",
 	"adapters/webui", "adapters/webui/internal/*",
 	"cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",

@@ -3,8 +3,8 @@ package view
 import (
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 )
 
 // OriginalDue describes the earliest due date that the applicant was given, and what has postponed that date since. The

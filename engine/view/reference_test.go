@@ -11,10 +11,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/indicator/shipped"
-	"github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/internal/service/indicatorsets"
+	"github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -67,7 +67,7 @@ func compare(t *testing.T, rows, want map[string][]string) {
 }
 
 func TestReferenceDocsListEveryRefusalCodeWithItsArguments(t *testing.T) {
-	source, want := readAll(t, "../casefile/*.go")+readAll(t, "../decider/*.go"), map[string][]string{}
+	source, want := readAll(t, "../domain/casefile/*.go")+readAll(t, "../domain/decider/*.go"), map[string][]string{}
 	for _, code := range matches(`\w +Code = "(\w+)"`, source) {
 		want[code] = casefile.RefusalArgs[casefile.Code(code)]
 	}
@@ -81,11 +81,11 @@ func TestReferenceDocsListEveryRefusalCodeWithItsArguments(t *testing.T) {
 }
 
 func TestReferenceDocsListEveryBuiltInCommandAndReasonForRefusingMigration(t *testing.T) {
-	source := readAll(t, "../decider/*.go")
+	source := readAll(t, "../domain/decider/*.go")
 	for heading, names := range map[string][]string{
 		"Built-in commands": journal.BuiltinEvents(),
 		"Obstacles to a migration": slices.Concat(matches(`refuseMigration\("(\w+)"`, source),
-			matches(`"(\w+)", (?:text|d\.\w+Obstacle)`, readAll(t, "../decider/migrate_check.go"))),
+			matches(`"(\w+)", (?:text|d\.\w+Obstacle)`, readAll(t, "../domain/decider/migrate_check.go"))),
 	} {
 		want := map[string][]string{}
 		for _, name := range names {
@@ -99,7 +99,7 @@ func TestReferenceDocsListEveryBuiltInCommandAndReasonForRefusingMigration(t *te
 func TestReferenceListsEveryJournalEntryKindAndField(t *testing.T) {
 	section, rows := reference(t, "Entries")
 	want := map[string][]string{}
-	for _, kind := range matches(`\w +Kind = "(\w+)"`, readAll(t, "../journal/*.go")) {
+	for _, kind := range matches(`\w +Kind = "(\w+)"`, readAll(t, "../domain/journal/*.go")) {
 		want[kind] = rows[kind]
 	}
 	compare(t, rows, want)
@@ -133,7 +133,7 @@ func TestReferenceListsEveryJournalEntryKindAndField(t *testing.T) {
 func TestReferenceDocsListEveryFindingTypeWithItsMessageArguments(t *testing.T) {
 	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}",
 		"{units}", "{parties}", "{lost}", "{working_seconds}")
-	standard, err := shipped.IndicatorSet("standard")
+	standard, err := indicatorsets.IndicatorSet("standard")
 	testcity.Must(t, err)
 	_, rows := reference(t, "Findings")
 	want := map[string][]string{}

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/sla"
 	shipped "github.com/motcua/motcua/procedures"
 )
 

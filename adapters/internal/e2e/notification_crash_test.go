@@ -22,9 +22,9 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/outbound"
 	"github.com/motcua/motcua/procedures"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/procedures"
 )
 

@@ -12,11 +12,11 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -49,7 +49,7 @@ func TestClassifyMapsErrorsToCodeAndHTTPStatus(t *testing.T) {
 }
 
 func TestEveryRefusalCodeHasHTTPStatusAndTitle(t *testing.T) {
-	f, err := parser.ParseFile(token.NewFileSet(), "../../../engine/casefile/refusal.go", nil, 0)
+	f, err := parser.ParseFile(token.NewFileSet(), "../../../engine/domain/casefile/refusal.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,8 +20,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // exit is an arrow out of a state in the diagram. It stands for one branch of a transition.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // This file computes the coordinates of the diagram. Each column holds one task. A task's first arrow leaves at the

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // scheduleArrivals schedules about Config.Daily random applications per working day for a district, for the whole

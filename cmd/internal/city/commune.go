@@ -1,8 +1,8 @@
 package city
 
 import (
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // commune describes a small district in the demos. The communes differ in size, and in how often a draft waits for the

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // disruption is an event, such as a merger or an outbreak of flu, that upsets the work of a simulated ward. It tests

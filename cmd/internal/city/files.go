@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/procedures"
 )
 

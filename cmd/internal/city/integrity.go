@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // integrityScenarios are the scenarios in which an office treats the applicant improperly. The office requests

@@ -6,9 +6,9 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // model is a compiled procedure, with the extra information that simulated people need to choose sensible transitions.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // scheduleFollowUp makes this case's applicant apply again, after a random delay in the given range. The new case is

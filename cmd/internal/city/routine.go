@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/decider"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // routine is the default script of a simulated case. It runs the case to its end with honest officers, who claim the

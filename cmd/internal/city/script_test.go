@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // The script wants to wait until a timer expires, but that timer has already stopped.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // stepTime compares the working time that a case spent in one step with the step's time budget. It adds up all the

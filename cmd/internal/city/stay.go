@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // stay is a period that a case spent in one step with one assignee. From these periods, the simulation works out who is

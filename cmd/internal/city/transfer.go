@@ -6,8 +6,8 @@ import (
 	"math"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 

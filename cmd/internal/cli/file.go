@@ -12,8 +12,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // OpenInput is like [OpenFile], but "-" means standard input.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/domain/finding"
 )
 
 // Analysis computes statistics about the cases in an event log, such as how long they take and how often they pass

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/domain/finding"
 )
 
 // Finding reports that a case in another system's event log went round in a loop or stalled. It comes from the same

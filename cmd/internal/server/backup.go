@@ -18,11 +18,11 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // Backups makes a backup of the database every night, and deletes old backups. The folder may also hold backups of

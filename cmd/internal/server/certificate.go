@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/crypto/acme/autocert"
 
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // replaceBy returns the time at which to alert the operator that a certificate has not been renewed. The margin before

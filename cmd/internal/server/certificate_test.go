@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/admin/adminview"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // newCertificate returns a certificate that is valid for the given number of days, and its key, both as PEM.

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/crypto/acme/autocert"
 
 	"github.com/motcua/motcua/adapters/httpapi"
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // Keywords that some fields of [Settings] accept in place of an address.

@@ -19,8 +19,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/server"
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 func TestAnonymousRequestBodyHasSmallSizeLimit(t *testing.T) {

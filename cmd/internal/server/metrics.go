@@ -10,8 +10,8 @@ import (
 
 	"github.com/VictoriaMetrics/metrics"
 
-	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // observe adds the duration of an HTTP request to the Prometheus histogram for its route and status.

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/public"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 

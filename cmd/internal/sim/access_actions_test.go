@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/authview"
 )
 
 // serviceToken returns the token of the portal of ward A, which files for applicants and looks plots up. The operator

@@ -47,7 +47,7 @@ func libraryOperations() (names []string) {
 		function = `([A-Z]\w*)\(\s*ctx\b`
 	)
 	folders := []string{
-		"engine", "engine/admin", "engine/audit", "engine/auth/signin", "engine/backup", "engine/notification",
+		"engine", "engine/admin", "engine/audit", "engine/signin", "engine/backup", "engine/notification",
 		"engine/notification/webhook", "engine/report",
 	}
 	for _, folder := range folders {
@@ -62,9 +62,9 @@ func libraryOperations() (names []string) {
 // storedKinds returns the kinds of entry, record and item that the source declares, such as "entry opened".
 func storedKinds() (names []string) {
 	for class, found := range map[string][][]string{
-		"entry ":  searchSource(`\w Kind = "(.+?)"`, "engine/journal/kind.go"),
-		"record ": searchSource(`Kind += "(.+?)"`, "engine/internal/configlog/*.go", "engine/organisation/fact.go"),
-		"item ":   searchSource(`= declare\("(.+?)"`, "engine/internal/kv/tables.go"),
+		"entry ":  searchSource(`\w Kind = "(.+?)"`, "engine/domain/journal/kind.go"),
+		"record ": searchSource(`Kind += "(.+?)"`, "engine/domain/configlog/*.go", "engine/domain/organisation/fact.go"),
+		"item ":   searchSource(`= declare\("(.+?)"`, "engine/internal/storage/kv/tables.go"),
 	} {
 		for _, m := range found {
 			names = append(names, class+m[1])

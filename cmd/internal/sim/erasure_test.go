@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // erasure is the invariant that an erased personal value is in no live file and in no later backup. No personal value

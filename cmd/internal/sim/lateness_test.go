@@ -3,9 +3,9 @@ package sim
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 

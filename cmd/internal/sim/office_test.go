@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/journal"
 )
 
 // Each invariant about other offices must accept a correct run, and must fail once the test has falsified what the

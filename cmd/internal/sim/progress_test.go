@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/admin/adminview"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/adminview"
 )
 
 // progress: the server respects the responses of its peers. While its background work cannot finish, the gauge is

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -3,8 +3,8 @@ package sim
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 )
 
 // rightBranch: if a value is corrected before the result, the case still passes the steps that the corrected value

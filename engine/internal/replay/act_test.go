@@ -14,18 +14,18 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/indicator/shipped"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/internal/service/indicatorsets"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // licence is a procedure that allows five working days, or ten if the field "large" is set.
@@ -256,7 +256,7 @@ var acts = []attack{
 		}
 		o.open(march(9, 9), "prompt")
 		o.configure = func(c *engine.Config) { // as an operator's own program can
-			c.Indicators = func() (*finding.IndicatorSet, error) { return shipped.IndicatorSet("logs") }
+			c.Indicators = func() (*finding.IndicatorSet, error) { return indicatorsets.IndicatorSet("logs") }
 		}
 		o.start(o.store)
 		o.play(load(march(9, 10), "an", wardFile))
@@ -270,7 +270,7 @@ var acts = []attack{
 		o := newOffice(s)
 		o.configure = func(c *engine.Config) {
 			c.Indicators = func() (*finding.IndicatorSet, error) {
-				logs, err := shipped.IndicatorSet("logs")
+				logs, err := indicatorsets.IndicatorSet("logs")
 				data := logs.Data()
 				data.Name = "standard"
 				lax, _ := finding.NewIndicatorSet(data)

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/checkpoint"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/merkle"
-	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/internal/lib/merkle"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // heldCheckpoint is a checkpoint (a signed hash of a district's logs) that the auditor saved, together with the results

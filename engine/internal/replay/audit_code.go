@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // procedureCopy records that a district adopted a procedure with the same national procedure code as another of its

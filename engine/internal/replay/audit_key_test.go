@@ -7,8 +7,8 @@ import (
 
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
 func TestAuditDetectsDeletionOfMarkerThatDistrictHasCasesWithExternalKeys(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // limitChanges holds the changes in a district's configuration log that may have given cases more time. It is read-only

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // noteLosses adds an [auditview.Loss] to the audit's result for each restore from backup that provably lost history.

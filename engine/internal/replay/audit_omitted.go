@@ -3,8 +3,8 @@ package replay
 import (
 	"errors"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // goOnAfter lets an audit continue after a discrepancy, so that it can still report on the other cases. If err is a

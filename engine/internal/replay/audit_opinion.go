@@ -5,11 +5,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/canonical"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/canonical"
-	"github.com/motcua/motcua/engine/internal/configlog"
-	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 )
 
 // auditRequest checks that a child case was properly requested. It takes the case's first entry.

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // auditPrivate verifies the case's personal values, uploaded files and search keys. Personal values are stored outside

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/canonical"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/attribution"
-	"github.com/motcua/motcua/engine/internal/canonical"
-	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // checkRuling repeats the engine's permission check for a ruling, which is a unit head's decision about who, if anyone,

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // givenTitle records that a unit was given a title (its display name) at a certain time.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/decider"
-	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/sla"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // whatIf finds out whether a case would have been late without certain acts. An act is an intervention that can give a

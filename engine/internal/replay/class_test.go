@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/journal"
 )
 
 func TestAuditDetectsForgedDistrictClassificationInJournalEntry(t *testing.T) {

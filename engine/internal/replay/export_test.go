@@ -3,7 +3,7 @@ package replay
 import (
 	"runtime"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // Without runs f with one check of the audit disabled. No other audit may run concurrently.

@@ -8,11 +8,11 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/decider"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 )
 
 // A child case records a suspension that cites entry 2 of its parent, but the parent's journal has only the opening.
@@ -28,7 +28,7 @@ func TestAuditDetectsSuspensionNoticeThatParentCaseNeverSent(t *testing.T) {
 			Event: journal.EventParentSuspended, Actor: journal.Parent, Sender: decider.Sender{Case: parent.ID, Seq: 2}, SentAt: w.now,
 		}
 		request := txn.Target{Key: record.CaseKey("ward", parent.Children[0].ID), At: w.now}
-		_, err = core.Unwrap(w.engine).Node.Cases.Execute(w.Context(), request, cmd, nil)
+		_, err = apicall.Unwrap(w.engine).Node.Cases.Execute(w.Context(), request, cmd, nil)
 		return err
 	}}
 

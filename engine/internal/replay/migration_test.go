@@ -18,14 +18,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
-	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // migrationTime is when the case "a" has missed the limit of its step, but not that of the whole case.

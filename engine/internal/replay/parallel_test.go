@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // Definitions are compiled in parallel, and an unreadable one fails sooner than one whose hash is wrong. No case uses

@@ -7,13 +7,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/decider"
-	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/journal"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/internal/runtime/node"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // excuse has a head excuse a period of a case.

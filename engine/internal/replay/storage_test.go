@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/sqlite"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // rebuildIndex returns SQL that rebuilds the index summary_changed from a false definition, and then puts the true

@@ -49,7 +49,7 @@ func wantDeclared(t *testing.T, names []string) {
 
 func TestEveryDatabaseColumnAndStoredItemKindIsDeclaredSealedDerivedOrOperational(t *testing.T) {
 	t.Run("items", func(t *testing.T) {
-		source, err := os.ReadFile("../kv/tables.go")
+		source, err := os.ReadFile("../storage/kv/tables.go")
 		must(t, err)
 		var kinds []string
 		for _, m := range regexp.MustCompile(`declare\("([^"]+)"`).FindAllSubmatch(source, -1) {
@@ -99,16 +99,16 @@ func TestEveryItemKindDocumentsItsEffectOnConfigLog(t *testing.T) {
 		}
 	}
 	isUsed := map[string]bool{}
-	for _, m := range search(`\bkv\.(\w+)`, "../districts/*.go") {
+	for _, m := range search(`\bkv\.(\w+)`, "../service/districtconfig/*.go") {
 		isUsed[m[1]] = true
 	}
-	for _, m := range search(`(\w+) = declare\("([^"]+)"`, "../kv/tables.go") {
+	for _, m := range search(`(\w+) = declare\("([^"]+)"`, "../storage/kv/tables.go") {
 		table, kind := m[1], m[2]
 		switch {
 		case len(effects[kind]) != 1:
 			t.Errorf("the section [register] of stored.txt must list %s once", kind)
 		case isUsed[table] && effects[kind][0] == "No effect.":
-			t.Errorf("package districts uses kv.%s; check it against the register before it feeds a record, and say so in stored.txt", table)
+			t.Errorf("package districtconfig uses kv.%s; check it against the register before it feeds a record, and say so in stored.txt", table)
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/apicall"
 )
 
 // Client manages a district's webhooks on behalf of one caller. Use [For] to create a Client.
@@ -16,15 +16,15 @@ type Client struct{ client *engine.Client }
 // For returns a Client that acts on behalf of the same caller as c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call holds the state of one [Client] method call. It wraps [core.Call] so that this package can add methods.
+// call holds the state of one [Client] method call. It wraps [apicall.Call] so that this package can add methods.
 type call struct {
-	*core.Call
+	*apicall.Call
 	client *engine.Client
 }
 
 // begin is the first step of every [Client] method. It authenticates the caller, but the method must check the caller's
 // rights itself. The mode says whether the method will read or write.
-func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
-	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
+func (c Client) begin(ctx context.Context, mode apicall.Mode) (context.Context, *call, error) {
+	ctx, begun, err := apicall.Begin(ctx, apicall.Unwrap(c.client), mode)
 	return ctx, &call{begun, c.client}, err
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/plugin"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/service/plugin"
 )
 
 // Plugin makes an engine post journal entries to webhooks. Create it with [New], and add it to the Plugins field of
@@ -19,7 +19,7 @@ func New(config Config) *Plugin { return &Plugin{config} }
 // webhooks. It writes nothing to the store, and always returns nil.
 func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	if p.config.Sender != nil {
-		poster := &poster{core.Unwrap(e), p.config.Sender}
+		poster := &poster{apicall.Unwrap(e), p.config.Sender}
 		poster.AddHooks(plugin.Hooks{Scan: poster.scan, CheckWebhook: p.config.Sender.Check})
 	}
 	return nil

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/core/snapshot"
-	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 )
 
 // subscriptionPrefix, followed by a webhook's id, is the name of the subscription that delivers entries to that

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // rolePatterns helps the set-up form to guess who performs each role. It maps a role or a department of the shipped

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // maxLines is how many cases a list shows unless the URL has the parameter "all".

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // sheetPart is the section of the import page that previews a catalogue sheet, which is a spreadsheet that lists

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // typeHours returns the form of the office hours as a browser would send it, with some days typed anew.

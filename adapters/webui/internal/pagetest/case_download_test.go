@@ -10,8 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // download returns the rows of the workbook of a list, with their cells joined by "|". The headings come first, and

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 const thirdWard = `{language: 1, district: xa-cat, title: Xã Cát, province: tinh-mau,

@@ -11,8 +11,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // The first case is received on Monday 16 November, and is due on Monday the 23rd. The second is received on that day.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // memberWard is the file of a ward of newStandardProvince, given its number.

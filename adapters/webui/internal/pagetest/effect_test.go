@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/view"
 )
 

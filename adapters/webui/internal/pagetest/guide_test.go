@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/journal"
 )
 
 // boldWords matches what a guide has in bold. Words that end in a punctuation mark head a paragraph.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
 

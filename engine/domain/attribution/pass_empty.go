@@ -1,0 +1,237 @@
+package attribution
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/loop"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// markEmpty finds the passes in r.list that achieved nothing, and sets their IsEmpty. It also fills in the durations
+// of every pass.
+//
+// For example, unit A receives a case, forwards it to B, and gets it back. The forward achieved nothing if the case
+// gained no new value or document in all that time. If the case has not come back, only the time up to the forward
+// counts.
+//
+// A pass is not marked if it is too early to judge (p.Shown is 0), or if it is a return that may have led to work on
+// paper; see mayBeReworkedOnPaper.
+func (r *passReader) markEmpty() {
+	if len(r.list) == 0 {
+		return
+	}
+
+	isNew := r.news()
+	for i := range r.list {
+		p := &r.list[i]
+		r.setDurations(p)
+		p.insists = r.insists(i, isNew)
+		if p.Shown == 0 || slices.Contains(isNew[p.Got:r.endOfDispute(p)], true) {
+			continue
+		}
+		if p.Kind == loop.SendBack && r.mayBeReworkedOnPaper(p) {
+			continue
+		}
+
+		p.IsEmpty = true
+	}
+}
+
+// insists reports whether r.list[i] returned a resubmission that was unchanged, and the work was mended afterwards.
+func (r *passReader) insists(i int, isNew []bool) bool {
+	p := &r.list[i]
+	for j := range slices.Backward(r.list[:i]) {
+		if previous := &r.list[j]; previous.isSameDispute(p) {
+			wasIgnored := !slices.Contains(isNew[previous.Seq:p.Seq], true)
+			return wasIgnored && slices.Contains(isNew[p.Seq:r.endOfDispute(p)], true)
+		}
+	}
+	return false
+}
+
+// isSameDispute reports whether both passes are returns by one unit from one step.
+func (p *Pass) isSameDispute(other *Pass) bool {
+	return p.Kind == loop.SendBack && other.Kind == p.Kind && other.By.Unit == p.By.Unit && other.Step == p.Step
+}
+
+// endOfDispute returns the last entry in which to look for work that p led to. A reviewer may have to return a case
+// several times before it is mended, so the search includes the sender's later returns from the same step.
+func (r *passReader) endOfDispute(p *Pass) int64 {
+	last := p
+	for i := range slices.Backward(r.list) {
+		if r.list[i].isSameDispute(p) {
+			last = &r.list[i]
+			break
+		}
+	}
+	if last.Shown == 0 {
+		return int64(len(r.Entries))
+	}
+	return max(last.Shown, last.Back)
+}
+
+// setDurations fills in the durations of pass p, an action that sent the case away. They say how long the unit and the
+// officer had held the case, and how long the step allowed.
+//
+// If the procedure refused the action, the durations stay zero. The case did not change hands, so the time counts
+// towards the next pass instead.
+func (r *passReader) setDurations(p *Pass) {
+	if p.Kind == loop.Blocked {
+		return
+	}
+
+	p.held = r.timeHeld(p, "")
+	p.heldInPerson = r.timeHeld(p, p.By.Officer)
+	p.Allowed, p.Limit = r.timeAllowed(p)
+}
+
+// news reports, for each element of r.Entries, whether that entry shows real work on the case. Real work means a
+// changed field value or a new document. It is used to tell whether sending the case away achieved anything.
+//
+// Anything attached to an apology for delay, or to an entry that itself sends the case away, does not count as work.
+func (r *passReader) news() []bool {
+	isNew := make([]bool, len(r.Entries))
+	values := map[string]journal.FieldValue{}
+	for i := range r.Entries {
+		e := &r.Entries[i]
+		if !addsInputs(e) || slices.Contains(e.Issued, procedure.Apology) {
+			continue
+		}
+
+		isNew[i] = len(e.Documents) > len(e.Unchanged)
+		for _, fieldValue := range e.Data {
+			isNew[i] = isNew[i] || fieldValue != values[fieldValue.Name]
+			values[fieldValue.Name] = fieldValue
+		}
+	}
+
+	for i := range r.list {
+		isNew[r.list[i].Seq-1] = false
+	}
+	return isNew
+}
+
+// addsInputs reports whether entry e really adds its field values and documents to the case, so that they can count as
+// work done. Every entry does, except for three kinds:
+//
+//   - an action that the procedure refused;
+//   - an erasure of data;
+//   - the end of a child case in which another office carried out some of this case's steps (IsSteps). That office's
+//     values and documents reach the case only with the next transition.
+func addsInputs(e *history.Entry) bool {
+	return e.Kind != journal.RefusedByPolicy && e.Kind != journal.Erased && !e.Child.IsSteps
+}
+
+// mayBeReworkedOnPaper reports whether returning the case to an earlier step, as recorded in p, may have led to work
+// that the journal does not show. Such a return gets the benefit of the doubt, and is not treated as pointless.
+//
+// After a return by another office, work is assumed if the time taken to resubmit the case exceeds both [loop.Grace]
+// and the time that the other office had held it.
+//
+// For other returns, work is assumed if the officers seem to keep their drafts on paper: a transition on the way back
+// takes a document, but nobody has attached a file since the case was opened.
+func (r *passReader) mayBeReworkedOnPaper(p *Pass) bool {
+	returned, sentAgain := &r.Entries[p.Seq-1], &r.Entries[p.Shown-1]
+	if p.isByOtherOffice() {
+		// Use the calendar as it was on the day of the resubmission, so that a holiday declared later cannot make the
+		// return look pointless.
+		cal := sentAgain.DayCalendar
+		rework := cal.Between(returned.EffectiveAt(), sentAgain.EffectiveAt())
+		return rework > loop.Grace && rework > p.held
+	}
+
+	if p.Shown != p.Back { // the case went on to another unit, so nothing was reworked for whoever returned it
+		return false
+	}
+	attachesFile := func(e history.Entry) bool {
+		return addsInputs(&e) && slices.ContainsFunc(e.Documents, func(d journal.Document) bool {
+			return d.Files != ""
+		})
+	}
+	hasDraft := slices.ContainsFunc(r.Entries[p.Seq:p.Shown], takesDocument)
+	return hasDraft && !slices.ContainsFunc(r.Entries[openingSeq:p.Shown], attachesFile)
+}
+
+// takesDocument reports whether e has a document, or makes a transition to which one could have been attached.
+func takesDocument(e history.Entry) bool {
+	isDocument := func(need procedure.Need) bool { return e.Machine.Document(need.Name) != nil }
+	return len(e.Documents) > 0 || (e.Transition != nil && slices.ContainsFunc(e.Transition.Needs, isDocument))
+}
+
+func (p *Pass) isByOtherOffice() bool {
+	_, isOffice := journal.ParseOffice(p.By.Unit)
+	return isOffice
+}
+
+// timeHeld returns how long officer had the case before p or, if officer is "", how long the sender's whole unit had
+// it. Only working time in the current step counts, and only while they were able to work on the case.
+//
+// If the sender is another office, all of that office's time counts, apart from pauses. That office's own journal has
+// more detail but is not read, because findings must be verifiable from this district's records alone.
+func (r *passReader) timeHeld(p *Pass, officer string) time.Duration {
+	e := &r.Entries[p.Seq-1]
+	if p.objection != nil {
+		return running(r.Calendar, p.Since, p.objection.EndedAt, e.Before.StepTimer.Pauses)
+	}
+	if p.isByOtherOffice() {
+		return running(r.Calendar, p.Since, e.EffectiveAt(), e.Before.StepTimer.Pauses)
+	}
+
+	couldWork := func(span *Span) bool {
+		isWork := span.Reason == Held || span.Reason == Unassigned
+		return isWork && span.Party.Unit == p.By.Unit && (officer == "" || span.Party.Officer == officer)
+	}
+	from := calendar.Later(p.Since, e.Before.StepTimer.Started).Truncate(time.Second)
+	to := e.EffectiveAt().Truncate(time.Second)
+
+	var held time.Duration
+	for _, period := range r.breakdown().Periods(from, to, couldWork) {
+		held += r.Calendar.Between(period.From, period.To)
+	}
+	return held
+}
+
+// timeAllowed returns the time budget of the step that the case was in when it was sent away, as recorded in p.
+// It also returns the value for p.Limit.
+//
+// If p is an objection by another office whose consent was requested, the result is the working time that the office
+// was given to answer.
+func (r *passReader) timeAllowed(p *Pass) (time.Duration, calendar.Limit) {
+	e := &r.Entries[p.Seq-1]
+	if p.objection != nil && !p.objection.Due.IsZero() {
+		return running(e.DayCalendar, p.Since, p.objection.Due, e.Before.StepTimer.Pauses), calendar.Limit{}
+	}
+
+	// A case that re-enters a state may get only the time left over from its first stay there, so take the larger of
+	// the two budgets.
+	first := slices.IndexFunc(r.Entries, func(other history.Entry) bool { return other.Before.State == e.Before.State })
+	if r.budgetBefore(&r.Entries[first]) >= r.budgetBefore(e) {
+		e = &r.Entries[first]
+	}
+
+	timer := &e.Before.StepTimer
+	isInDays := slices.Contains([]calendar.Unit{calendar.WorkingDay, calendar.Day, calendar.Month}, timer.Limit.Unit)
+	if !isInDays || timer.Limit.Until != "" || !timer.Balance.IsZero() {
+		return r.budgetBefore(e), calendar.Limit{}
+	}
+	return r.budgetBefore(e), timer.Limit.Limit
+}
+
+// budgetBefore returns the working time allowed for the step that the case was in just before entry e. The time that
+// the procedure publishes for a step can differ from the time that the step's timer actually gave. budgetBefore returns
+// the longer of the two.
+func (r *passReader) budgetBefore(e *history.Entry) time.Duration {
+	published, _ := casefile.PublishedTime(e.Machine, e.Before)
+	allowed := time.Duration(published.N) * time.Minute
+
+	visit := &e.Before.StepTimer
+	if visit.Due.IsZero() {
+		return allowed
+	}
+	return max(allowed, running(r.ConfigLog.Calendar(e.Before.Calendar), visit.Started, visit.Due, visit.Pauses))
+}

@@ -1,0 +1,423 @@
+package attribution
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// recorder performs the first stage of computing a [Breakdown]. It reads a case's entries, with all corrections
+// applied, and divides the case's time into spans (intervals with one responsible party).
+//
+// It also collects rulings. A ruling is a head's decision on which unit, if any, is to blame for a delay. The caller
+// then applies the rulings and sets each span's Time.
+type recorder struct {
+	spans    []Span
+	visits   []*StateVisit
+	requests []*Request
+	rulings  []ruling
+	// lacksReplaced is true if the journal of a replaced case could not be read.
+	lacksReplaced bool
+	// reissues counts how often the case's result has been taken back so far, in order to be issued again.
+	reissues int
+
+	ignoresVoidWaits bool // see OfIgnoringVoidWaits
+
+	// history is the case being read. ownVisits indexes the visits of that case, as opposed to those of a voided case
+	// that it replaces.
+	history   *history.History
+	ownVisits map[visitKey]*StateVisit
+}
+
+// record reads the entries of h, and adds to r what is needed for the case's time breakdown. Chiefly it divides the
+// case's time into spans, which are intervals with one responsible party. If the case replaces a voided (cancelled)
+// case, the voided case is recorded first.
+func (r *recorder) record(h *history.History) {
+	if !h.Case.Predecessor.ReceivedAt.IsZero() { // the case replaces a voided case, and inherits its time of receipt
+		r.recordReplaced(h)
+	}
+
+	r.history = h
+	r.ownVisits = map[visitKey]*StateVisit{}
+	for _, e := range h.Rulings {
+		r.rulings = append(r.rulings, ruling{entry: e, terms: *e.Ruling, district: h.DistrictAt(e.At)})
+	}
+
+	var now, endOfGaps time.Time
+	var previous int64
+	for i := range h.Entries {
+		e := &h.Entries[i]
+		if e.Kind == journal.Flagged { // this entry only announces a finding, and must not become evidence for one
+			continue
+		}
+		gap := r.gapOf(e)
+
+		// A gap is the delay between an event and its recording. Suppose that documents arrive on Monday but are
+		// entered on Wednesday, and the resulting transition is dated Monday. The next span must start on Wednesday,
+		// because its assignee could not work before then.
+		endOfGaps = calendar.Later(endOfGaps, gap.To)
+		at := calendar.Later(whole(e.EffectiveAt()), endOfGaps)
+		r.addPeriod(e.Machine, e.Before, previous, now, calendar.Later(now, at))
+		now = calendar.Later(now, at)
+
+		// A backdated entry may change the case's state or what it waits for. The spans already recorded after its date
+		// are then wrong, so discard them. Do the same when the parent case suspends or resumes this one.
+		pausesWithParent := e.IsFromParent() && e.Kind != journal.RequestChanged
+		if e.Kind.ChangesState() || e.Kind == journal.Supplied || pausesWithParent {
+			r.cut(at)
+			now = at
+		}
+		// If the parent case gives more time to an overdue step, count the rest of the step separately, so that the
+		// delay so far is not erased. The extension may have been delivered late, so do not let it take effect before
+		// the step began.
+		if from := calendar.Later(at, whole(e.Before.StepTimer.Started)); r.extendsOverdueStep(e, from) {
+			r.cut(from)
+			now = from
+			r.splitVisit(e, from)
+		}
+		r.addGap(e, gap)
+		r.addVoidWait(e)
+		r.note(e)
+		previous = e.Seq
+	}
+	r.addPeriod(h.Machine, h.Case, previous, now, calendar.Later(now, whole(h.Until)))
+}
+
+// note records the effects of entry e, other than the time that has passed:
+//
+//   - what happened to the current step: it ended, became overdue, was left to somebody else, or was extended;
+//   - whether the case's result was taken back to be issued again;
+//   - any child cases that e opened;
+//   - any steps that a migration renamed.
+func (r *recorder) note(e *history.Entry) {
+	switch {
+	case !e.Before.Started() || e.Before.Ended(): // the case was in no state visit
+	case e.Kind.ChangesState():
+		r.visitOf(e.Machine, e.Before).End = e
+	case e.IsOverdue() && e.Deadline.Timer == sla.StepTimer:
+		visit := r.visitOf(e.Machine, e.Before)
+		visit.Expiries = append(visit.Expiries, e.Seq)
+	case passesOn(e):
+		r.markPassedOn(r.visitOf(e.Machine, e.Before))
+	case slices.ContainsFunc(e.TimerChanges, func(change sla.Change) bool { return change.Kind == sla.Extend }):
+		visit := r.visitOf(e.Machine, e.Before)
+		visit.extensions = append(visit.extensions, extension{at: e.EffectiveAt(), allowedBefore: visit.allowed})
+	}
+
+	if e.Route == history.Forwarded {
+		r.visitOf(e.Machine, e.Before).forward = e
+	}
+	if e.Reissues {
+		r.reissues++
+	}
+	for i := range e.ChildRequests {
+		r.addRequest(e, &e.ChildRequests[i])
+	}
+
+	// Rename the earlier visits too, so that visits to the same step before and after the migration add up.
+	if e.Migration != nil {
+		for _, visit := range r.visits {
+			visit.Step = e.Migration.States.Rename(visit.Step)
+		}
+	}
+}
+
+// passesOn reports whether, in entry e, the assignee chooses to leave the current step to somebody else. That means
+// forwarding the case to another unit, releasing it to the unit's queue, or giving it to a colleague.
+//
+// It returns false if the assignee had no choice: somebody else reassigned the case, or a reorganisation moved the work
+// to another unit.
+func passesOn(e *history.Entry) bool {
+	switch e.Kind {
+	case journal.Forwarded:
+		return e.Route != history.Relieved
+	case journal.Released, journal.Assigned:
+		return e.Actor == e.Before.Assignee.Officer && e.Actor != e.Assignee.Officer
+	}
+	return false
+}
+
+// markPassedOn is called when the assignee leaves the current step to somebody else, for example by forwarding the
+// case. It sets isPassedOn on the time recorded so far against that step's budget. If the budget is exceeded, those who
+// passed the case on are then blamed before the next assignee.
+func (r *recorder) markPassedOn(visit *StateVisit) {
+	row := keyOf(&Span{Visit: visit}, 0)
+	for i := range r.spans {
+		if span := &r.spans[i]; span.Step() == visit.Step && keyOf(span, 0) == row {
+			span.isPassedOn = true
+		}
+	}
+}
+
+// addPeriod divides the period [from, to) into spans (intervals with one responsible party), and appends them to
+// r.spans. It starts a new span wherever that party may change, as when an officer goes on leave. Nothing is added if
+// the case is not open.
+//
+// The arguments m and c are the procedure and the case as they were throughout the period. The seq argument is the
+// sequence number of the entry that began the period.
+func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, from, to time.Time) {
+	if !c.Started() || c.Ended() {
+		return
+	}
+
+	span := Span{
+		From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Assignee: c.Assignee, Wait: string(c.Awaited()),
+	}
+	span.forward = span.Visit.forward
+	if c.Suspended() {
+		span.Wait = journal.WaitSuspended
+	}
+
+	for _, period := range r.splitByOpinions(span, c) {
+		for _, part := range r.byStaff(period, c) {
+			part.Unruled = r.attribute(&part, m, c)
+			if part.Wait == "" { // even a working step can be waiting for another office's overdue opinion
+				part.Unruled = r.attributeWait(&part.Span, part.Unruled)
+			}
+			r.spans = append(r.spans, part.Span)
+		}
+	}
+}
+
+// cut discards everything recorded after the given time. It removes the spans that start later, and shortens any span
+// that runs past that time.
+func (r *recorder) cut(at time.Time) {
+	n := len(r.spans)
+	for n > 0 && r.spans[n-1].From.After(at) {
+		n--
+	}
+	r.spans = r.spans[:n]
+
+	if n > 0 {
+		r.spans[n-1].To = calendar.Earliest(r.spans[n-1].To, at)
+	}
+}
+
+// gapOf returns the gap that entry e reveals. A gap is a past period that the journal did not record correctly at the
+// time, such as the time between receiving papers and entering them, or between a mistaken ending and the reopening.
+//
+// The result's From and To are zero if there is no gap. They are also zero if e corrects the time at which the
+// application was received, but a later correction has superseded e.
+func (r *recorder) gapOf(e *history.Entry) Span {
+	// If the time at which the applicant supplied documents was corrected later, use the corrected time.
+	if came := r.history.CorrectedSupply(e); !came.IsZero() {
+		return Span{
+			From: whole(came), To: whole(e.At), Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee,
+		}
+	}
+	if e.Kind == journal.ReceivedEarlier && !slices.Contains(r.history.StatedReceipts(), e) {
+		return Span{}
+	}
+
+	// If the applicant's documents were entered late, the gap runs from their arrival to their entry, even if no
+	// transition follows.
+	if e.Kind == journal.Supplied && e.EffectiveAt().Before(e.At) {
+		came, entered := whole(e.Effective), whole(e.At)
+		return Span{From: came, To: entered, Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee}
+	}
+	return Span{
+		From: whole(e.Gap.From), To: whole(e.Gap.To), Entry: e.Seq, Correction: e.Kind, Assignee: e.Gap.Assignee,
+	}
+}
+
+// addGap inserts a gap into r.spans. A gap is a past period that the journal did not record correctly at the time, and
+// that entry e reveals; see [recorder.gapOf]. The gap's Correction field says what went wrong:
+//
+//   - ReceivedEarlier: the application was entered late. The gap goes before all other spans.
+//   - Reopened: the case was ended by mistake. The gap replaces the spans already recorded for that period.
+//   - Moved: the applicant's documents were entered late. This gap also replaces the recorded spans.
+//
+// Any other gap is ignored.
+func (r *recorder) addGap(e *history.Entry, gap Span) {
+	if gap.To.IsZero() {
+		return
+	}
+
+	switch gap.Correction {
+	case journal.ReceivedEarlier:
+		r.addEarlierReceipt(gap)
+	case journal.Reopened:
+		r.cut(gap.From)
+		r.addReopeningGap(e, gap)
+	case journal.Moved:
+		r.cut(gap.From)
+		gap.Unruled = r.unrecordedBy(e.Actor, &gap)
+		r.spans = append(r.spans, gap)
+	}
+}
+
+// addVoidWait charges the time since a void was requested to the unit that asked, if e confirms that void. The assignee
+// was right to leave the case alone in the meantime.
+func (r *recorder) addVoidWait(e *history.Entry) {
+	request := e.Before.Pending
+	if e.Kind != journal.Voided || request == nil || r.ignoresVoidWaits {
+		return
+	}
+
+	wait := Span{From: whole(request.At), To: whole(e.At), Entry: e.Seq, Correction: journal.CorrectionRequested}
+	wait.Assignee.Unit = r.history.UnitOfOfficer(request.By, request.At, e.Before.Assignee.Unit)
+	wait.Unruled = r.unrecordedBy(request.By, &wait)
+	r.cut(wait.From)
+	r.spans = append(r.spans, wait)
+}
+
+// addEarlierReceipt records the time between receiving an application on paper and entering it into the system. It
+// inserts that gap before all other spans.
+//
+// The time is attributed to the unit that entered the application late. No unit is responsible if the application
+// predates the district's adoption of the procedure; the span's reason is then [Backlog].
+func (r *recorder) addEarlierReceipt(gap Span) {
+	// End the gap where the recorded time begins. Part of the gap may already be covered, by an earlier correction or
+	// by a voided case that this one replaces.
+	if len(r.spans) > 0 {
+		gap.To = r.spans[0].From
+	}
+	if !gap.To.After(gap.From) {
+		return
+	}
+
+	opener := r.history.Entries[0].Actor
+	gap.Unruled = r.unrecordedBy(opener, &gap)
+	// No unit is responsible for the gap. That happens only if the application predates the district's adoption of the
+	// procedure.
+	if gap.Unruled.Reason != Unrecorded {
+		gap.Unruled = Cause{Reason: Backlog, Party: Party{Kind: BacklogParty}}
+	}
+	r.spans = slices.Insert(r.spans, 0, gap)
+}
+
+// addReopeningGap appends to r.spans the gap during which a case was closed by mistake, from its ending to its
+// reopening. The time is charged to the unit that held the case only if that unit was at fault.
+func (r *recorder) addReopeningGap(reopening *history.Entry, gap Span) {
+	h := r.history
+
+	// The case may have been only waiting when it was ended: either for a child case, which was itself ended by
+	// mistake, or for the applicant to collect the result. No work was cut short, so record the gap as part of that
+	// wait.
+	if reopening.IsReturnToWait() || h.UndoesHandOver(reopening) {
+		machine, waiting := h.After(reopening)
+		r.addPeriod(machine, waiting, reopening.Seq, gap.From, gap.To)
+		return
+	}
+
+	// Blame the unit in two situations:
+	//
+	//   - An officer ended the case.
+	//   - The case is another office's request, and timed out unanswered. Reopening must not erase that delay.
+	//
+	// Even then, blame nobody if the case would have been suspended anyway. Entries made under the oldest rules
+	// (FirstRulesEdition) do not get this exception.
+	gap.Wait = reopening.Gap.Wait
+	gap.Unruled = Cause{Reason: Waiting}
+	staysSuspended := gap.Wait == journal.WaitSuspended && reopening.Rules > journal.FirstRulesEdition
+	if gap.Wait != journal.WaitParent && !staysSuspended { // WaitParent means that the parent's ending caused the gap
+		if ending := &h.Entries[reopening.TakesBack-1]; ending.ByOfficer() || r.isLateSilence(ending) {
+			gap.Unruled = r.unrecordedBy(ending.Actor, &gap)
+		}
+	}
+	r.spans = append(r.spans, gap)
+}
+
+// isLateSilence reports whether the given entry automatically ended a request (child case) because its office did not
+// answer in time. It returns false if the office turns out not to have been late, for example because a holiday was
+// declared afterwards.
+func (r *recorder) isLateSilence(ending *history.Entry) bool {
+	c := ending.Before
+	if ending.Actor != journal.Engine || c.Parent.Case == "" || c.Wait != "" {
+		return false
+	}
+
+	limit := c.ResultTimer()
+	return limit != nil && r.history.WasLateAt(limit, ending.EffectiveAt())
+}
+
+// unrecordedBy returns who is responsible for a period that went unrecorded because the given actor entered the case
+// late or ended it by mistake.
+//
+// Normally that is the unit in gap.Assignee, or nobody if no unit is set. An actor with an id of the form
+// "district:officer" works at another district's front desk, and that district is then responsible.
+func (r *recorder) unrecordedBy(actor string, gap *Span) Cause {
+	if district, _, isOtherDesk := strings.Cut(actor, ":"); isOtherDesk {
+		return Cause{Reason: Unrecorded, Party: Party{Kind: UnitParty, District: district}}
+	}
+	if gap.Assignee.Unit == "" {
+		return Cause{Reason: Waiting}
+	}
+	return Cause{Reason: Unrecorded, Party: r.unit(gap.Assignee.Unit, gap.To)}
+}
+
+// unit returns the Party for the unit with the given id. Its District is the district that was handling the case at the
+// given time. The time matters because a merger moves cases to another district.
+func (r *recorder) unit(id string, at time.Time) Party {
+	return Party{Kind: UnitParty, District: r.history.DistrictAt(at), Unit: id}
+}
+
+// recordReplaced records the time that a case inherits from the voided (cancelled) case that it replaces. The
+// replacement keeps the original time of receipt, so its breakdown must start there. recordReplaced appends the voided
+// case's spans, and then a span for the time until the replacement was opened.
+func (r *recorder) recordReplaced(replacement *history.History) {
+	c := replacement.Case
+	voidedAt := whole(c.Predecessor.Ended)
+
+	voided := replacement.Relatives[c.Follows].History
+	// The history is nil if the voided case's journal could not be read or was not linked. Attribute its time to
+	// nobody.
+	if voided == nil {
+		r.lacksReplaced = true
+		unknown := Span{
+			From: whole(c.Predecessor.ReceivedAt), To: whole(c.Opened), Entry: 1, Correction: journal.Voided,
+		}
+		unknown.Unruled = Cause{Reason: Waiting}
+		r.spans = append(r.spans, unknown)
+		return
+	}
+
+	r.record(voided)
+	r.cut(voidedAt)
+	r.addCancelledRefusal(voided, c)
+	// Span.Entry must refer to the replacement's journal, so use its opening entry for all of the voided case's spans.
+	for i := range r.spans {
+		r.spans[i].Entry = 1
+		r.spans[i].IsReplaced = true
+	}
+
+	// A unit head may have decided who is to blame for periods of delay in the voided case (r.rulings). Cut those
+	// periods off at the voiding, because the head's permission was checked only for that case.
+	for i := range r.rulings {
+		terms := &r.rulings[i].terms
+		terms.To = calendar.Earliest(terms.To, voidedAt)
+	}
+
+	asker := c.Predecessor.EndedBy
+	gap := Span{From: voidedAt, To: whole(c.Opened), Entry: 1, Correction: journal.Voided}
+	gap.Assignee.Unit = voided.UnitOfOfficer(asker, c.Predecessor.Ended, c.Predecessor.Unit)
+	gap.Unruled = r.unrecordedBy(asker, &gap)
+	r.spans = append(r.spans, gap)
+}
+
+// addCancelledRefusal records the time lost when an application was wrongly refused. To undo the refusal, the office
+// voided (cancelled) the case and opened a replacement. addCancelledRefusal does nothing if the voided case was not
+// refused.
+//
+// The replacement continues the original timer as if the refusal had never stopped it. The time from the refusal to the
+// voiding therefore counts, and is blamed on the unit that refused.
+func (r *recorder) addCancelledRefusal(voided *history.History, replacement *casefile.Case) {
+	voidedAt := replacement.Predecessor.Ended
+	refusal := voided.Refusal()
+	if refusal == nil || voided.Resolved.IsZero() || !voided.Resolved.Before(voidedAt) {
+		return
+	}
+
+	gap := Span{From: whole(voided.Resolved), To: whole(voidedAt), Correction: journal.Reopened}
+	gap.Assignee = refusal.Before.Assignee
+	gap.Unruled = r.unrecordedBy(refusal.Actor, &gap)
+	r.cut(gap.From)
+	r.spans = append(r.spans, gap)
+}

@@ -1,0 +1,177 @@
+package attribution
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// staffedSpan is a [Span] (an interval of a case's time) together with the officer who held the case, and whether that
+// officer was on leave. [recorder.byStaff] splits spans so that neither fact changes within a span.
+type staffedSpan struct {
+	Span
+	// sample is an instant near the start of the span. The district's staff records are read as of this instant; see
+	// [sampleOf].
+	sample time.Time
+	// officer is the id of the officer who held the case, or "". If only one officer in the unit could take the case,
+	// that officer counts as holding it.
+	officer   string
+	isOnLeave bool
+}
+
+// byStaff splits a span of a case's time wherever a change of staff could change who is responsible for the case. Such
+// changes are a reorganisation, and the start or end of a vacancy or of leave. Pass the case as it was during the span.
+//
+// Staff changes do not matter while the case is waiting, for example for another office's answer. The span is then
+// split wherever one of the case's requests reached another office. From then on, that office's records show who is
+// responsible.
+func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
+	// Do not treat a suspension as a wait here. The assignee may end the suspension, so it matters whether anybody was
+	// available to do that.
+	if c.Awaited() != "" && !c.Suspended() {
+		for _, part := range split(span, r.arrivals()) {
+			parts = append(parts, staffedSpan{Span: part, sample: sampleOf(&part)})
+		}
+		return parts
+	}
+
+	org := r.history.ConfigLog.Organisation()
+	var changes []time.Time
+	for at := org.NextChange(span.From); !at.IsZero() && at.Before(span.To); {
+		changes = append(changes, at)
+		at = org.NextChange(at.Add(calendar.Tick))
+	}
+
+	for _, period := range split(span, changes) {
+		parts = append(parts, r.byPresence(period, c)...)
+	}
+	return parts
+}
+
+// byPresence splits a period of a case's time wherever staffing changes. That is at the start and end of each vacancy,
+// and of each leave taken by the case's officer. For each part, it records who held the case and whether anybody could
+// work on it.
+//
+// c is the case as it was during the period. The district's organisation must not change during the period.
+func (r *recorder) byPresence(span Span, c *casefile.Case) (parts []staffedSpan) {
+	org := r.history.ConfigLog.Organisation()
+	from := sampleOf(&span)
+	to := calendar.Later(span.To, from.Add(calendar.Tick)) // at least one tick, so that an empty span has staff too
+
+	officer := c.Assignee.Officer
+	if officer == "" {
+		if eligible := c.EligibleOfficers(org.At(from)); len(eligible) == 1 {
+			officer = eligible[0]
+		}
+	}
+
+	vacancies := org.Vacancies(c.Assignee.Unit, c.Assignee.Role, from, to, c.Askers...)
+	absences := org.Absences(officer, from, to)
+	var bounds []time.Time
+	for _, period := range slices.Concat(vacancies, absences) {
+		bounds = append(bounds, period.From, period.To)
+	}
+
+	for _, part := range split(span, bounds) {
+		sample := sampleOf(&part)
+		part.IsVacant = contains(vacancies, sample)
+		part.IsUnfilled = part.IsVacant && isUnfilled(org.At(sample), c.Assignee)
+		isOnLeave := contains(absences, sample)
+		parts = append(parts, staffedSpan{Span: part, sample: sample, officer: officer, isOnLeave: isOnLeave})
+	}
+	return parts
+}
+
+// isUnfilled reports whether a post (a role in a unit) has no officers, although there is a head who could appoint one.
+// The appointing head is the head of the parent unit, or the unit's own head if it has no parent. Officers who are on
+// leave still fill their post.
+func isUnfilled(view *organisation.View, post journal.Assignee) bool {
+	hasOfficers := len(view.OfficersInRole(post.Unit, post.Role)) > 0
+	return !hasOfficers && unitAbove(view, post.Unit).Head != ""
+}
+
+// unitAbove returns the unit that must fill a vacancy in the given unit, or name a substitute. This is the parent unit,
+// or the unit itself if it has no parent. The vacant unit must exist in view.
+func unitAbove(view *organisation.View, vacant string) *organisation.Unit {
+	return view.Unit(cmp.Or(view.Unit(vacant).Parent, vacant))
+}
+
+// sampleOf returns the instant at which to look up the staff for span: the end of the span's first second, or span.To
+// if that is earlier. Spans are truncated to whole seconds, so a change of staff at 09:00:00.4 must count for a span
+// that starts at 09:00:00.
+func sampleOf(span *Span) time.Time {
+	return calendar.Earliest(span.From.Add(time.Second-calendar.Tick), span.To)
+}
+
+// split cuts span at the given instants, each truncated to a whole second, and returns the parts in order. Instants
+// outside the span are ignored. It sorts instants in place.
+func split(span Span, instants []time.Time) (parts []Span) {
+	slices.SortFunc(instants, time.Time.Compare)
+	for _, at := range instants {
+		at = whole(at)
+		if at.After(span.From) && at.Before(span.To) {
+			first := span
+			first.To = at
+			parts = append(parts, first)
+			span.From = at
+		}
+	}
+	return append(parts, span)
+}
+
+func contains(periods []calendar.Pause, at time.Time) bool {
+	return slices.ContainsFunc(periods, func(p calendar.Pause) bool { return !at.Before(p.From) && at.Before(p.To) })
+}
+
+// unnamedAgency is the title shown for an outside body that the procedure does not name.
+var unnamedAgency = i18n.T("another agency")
+
+// attribute decides why a span of a case's time was spent, and who is responsible for it. A unit head may later
+// override the result with a ruling. The c and m parameters are the case and its procedure during the span.
+func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefile.Case) Cause {
+	// Nobody is responsible for a suspension, whoever holds the case and whatever it was waiting for.
+	if c.Suspended() {
+		return Cause{Reason: Waiting}
+	}
+
+	unit := r.unit(c.Assignee.Unit, span.sample)
+	switch awaited := c.Awaited(); {
+	case awaited == procedure.WaitsForAgency:
+		// Blame the outside agency. However, if the agency is doing the work in a child case, attributeWait lets that
+		// case's records decide who is to blame.
+		return r.attributeWait(&span.Span, Cause{Reason: Outside, Party: AwaitedBody(m, c)})
+	case awaited == procedure.WaitsForChild:
+		// The case is waiting for other offices, which normally carry the blame. Blame its own unit instead if the wait
+		// is overrunning only because an officer chose to consult an extra office.
+		if r.isProlonged(&span.Span) {
+			return r.attributeWait(&span.Span, Cause{Reason: Unassigned, Party: unit})
+		}
+		return r.attributeWait(&span.Span, Cause{Reason: Asked})
+	case awaited != "": // a wait for the applicant, a date or a program
+		return Cause{Reason: Waiting}
+	case span.IsVacant: // nobody in the unit could do the work, and the parent unit should have arranged cover
+		unit.Unit = unitAbove(r.history.ConfigLog.Organisation().At(span.sample), unit.Unit).ID
+		return Cause{Reason: Vacant, Party: unit}
+	case span.officer == "": // no officer had the case, so the unit is responsible
+		return Cause{Reason: Unassigned, Party: unit}
+	case span.isOnLeave: // the unit left the case with an officer who could not work
+		return Cause{Reason: Leave, Party: unit}
+	}
+
+	officer := Party{Kind: OfficerParty, District: unit.District, Unit: unit.Unit, Officer: span.officer}
+	return Cause{Reason: Held, Party: officer}
+}
+
+// AwaitedBody returns the outside body for which c is waiting, as a [Party]. If the procedure does not name the body,
+// its title is "another agency".
+func AwaitedBody(m *procedure.Machine, c *casefile.Case) Party {
+	return Party{Kind: OutsideParty, Agency: cmp.Or(history.AgencyOf(m, c), unnamedAgency)}
+}

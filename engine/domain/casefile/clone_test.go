@@ -1,0 +1,56 @@
+package casefile_test
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+)
+
+func TestCaseCloneCopiesEveryField(t *testing.T) {
+	var c casefile.Case
+	fill(reflect.ValueOf(&c).Elem(), new(int))
+	if clone := c.Clone(); !reflect.DeepEqual(clone, &c) {
+		t.Errorf("%+v\ncloned as %+v", c, clone)
+	}
+}
+
+// fill sets every field of a value to a distinct value, so that a field that a copy
+// forgets is noticed.
+func fill(v reflect.Value, n *int) {
+	*n++
+	switch v.Interface().(type) {
+	case time.Time:
+		v.Set(reflect.ValueOf(time.Date(2026, 3, 2, 2, 0, 0, *n*1000, time.UTC)))
+		return
+	case *casefile.Case:
+		return // a snapshot would contain another without end
+	}
+	switch v.Kind() {
+	case reflect.String:
+		v.SetString(strings.Repeat("x", *n%7+1))
+	case reflect.Bool:
+		v.SetBool(true)
+	case reflect.Int, reflect.Int64:
+		v.SetInt(int64(*n))
+	case reflect.Uint64:
+		v.SetUint(uint64(*n))
+	case reflect.Array:
+		for i := range v.Len() {
+			v.Index(i).SetUint(uint64(*n % 256))
+		}
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		fill(v.Elem(), n)
+	case reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
+		fill(v.Index(0), n)
+		fill(v.Index(1), n)
+	case reflect.Struct:
+		for i := range v.NumField() {
+			fill(reflect.NewAt(v.Field(i).Type(), v.Field(i).Addr().UnsafePointer()).Elem(), n)
+		}
+	}
+}

@@ -1,0 +1,201 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// PendingCorrection is a requested correction to a case, such as new values or a reopening, that a unit head has yet to
+// confirm or decline. Until then it changes nothing and stops no timer. A PendingCorrection is never modified, so
+// copies of a case share it.
+type PendingCorrection struct {
+	journal.Correction
+	At        time.Time // when the correction was requested
+	Data      []journal.FieldValue
+	Documents []journal.Document
+	// Child is set if the engine itself requested the correction, to roll this case back. That happens when this case
+	// has acted on a child case's answer, and the child is later reopened. Child is the ID of that child case.
+	Child string
+	// Unit is set together with Child, and is the unit that had the case when the correction was requested. That unit's
+	// head confirms or declines it, even if the case moves on in the meantime.
+	Unit      string   `json:"-"`
+	Unchanged []string `json:"-"` // names of the Documents that are handed in again with the same files
+}
+
+// Answer returns a copy of the requested correction, for the journal entry in which a unit head confirms or declines
+// it.
+//
+// The copy omits RulesHash and TextsHash. These identify a procedure version to which the correction would move the
+// case, and that version is chosen afresh when the head decides.
+func (p *PendingCorrection) Answer() *journal.Correction {
+	correction := p.Correction
+	correction.RulesHash = ""
+	correction.TextsHash = ""
+	return &correction
+}
+
+// applyPending updates c.Pending, the correction that awaits a unit head's decision. Entry e must have a Correction. If
+// e requests a correction, that request becomes c.Pending. If e confirms or declines the request, c.Pending is cleared.
+//
+// applyPending also sets c.Fold.MinExpect, so that a command is refused as stale if its sender has not seen e.
+func (c *Case) applyPending(e *journal.Entry) {
+	switch {
+	case e.Kind == journal.CorrectionRequested:
+		c.Pending = &PendingCorrection{
+			Correction: *e.Correction,
+			At:         e.At,
+			Data:       slices.Clone(e.Data),
+			Documents:  slices.Clone(e.Documents),
+			Child:      e.Child.ID,
+			Unchanged:  append([]string(nil), e.Unchanged...),
+		}
+		// If this case acts on a child case's answer and the child is then reopened, the engine itself requests a
+		// rollback. Record which unit's head must decide: the unit that has the case, or had it last.
+		if isEnginesRequest := e.Child.ID != ""; isEnginesRequest {
+			c.Pending.Unit = cmp.Or(c.Assignee.Unit, c.Fold.FinalUnit)
+		}
+
+	case e.Correction.Request > 0: // 0 means that the correction needed no request, so any pending request stays
+		// The request has been decided. If it was for a rollback, the head must have declined, because a confirmed
+		// rollback never reaches this function. Record that on the child, or the engine would ask again at once.
+		if child := c.Child(c.Pending.Child); child != nil {
+			child.undoneEndSeq = 0
+			child.IsReturnDeclined = true
+		}
+		if e.Kind == journal.Voided {
+			c.Fold.voidRequestedAt = c.Pending.At
+		}
+		c.Pending = nil
+	}
+
+	c.Fold.MinExpect = e.Seq
+}
+
+// checkCorrectionEntry validates e.Correction. It returns a description of the problem, or "" if e is valid.
+//
+// Some corrections are requested in one entry, and confirmed or declined in a later one. Only one request may be
+// pending at a time, and the later entry must name it.
+func checkCorrectionEntry(c *Case, e *journal.Entry) string {
+	if e.Kind.IsCorrection() != (e.Correction != nil) {
+		return "a correction, and only a correction, must say what it corrects"
+	}
+	if e.Correction == nil {
+		return ""
+	}
+
+	request := e.Correction.Request
+	if e.Kind == journal.CorrectionRequested {
+		// A request is identified by the sequence number of its own entry. If the reopening of a child case prompted
+		// the request, the entry names that child, which must exist.
+		isWellFormed := request == e.Seq && journal.AsksForCorrection(e.Correction.Event)
+		namesUnknownChild := e.Child.ID != "" && c.Child(e.Child.ID) == nil
+		if c.Pending != nil || !isWellFormed || namesUnknownChild {
+			return "requests a correction that is unknown, or while another is pending"
+		}
+		return ""
+	}
+
+	// request is 0 if the correction needed no confirmation.
+	isPending := c.Pending != nil && c.Pending.Request == request
+	if request > 0 && !isPending {
+		return "answers a request that is not pending"
+	}
+	return ""
+}
+
+// PastTransition records one transition that a case has made, or its opening. When a field is corrected later, these
+// records are used to check whether the case would have taken a different branch with the correct value.
+type PastTransition struct {
+	Seq      int64
+	At       time.Time
+	Event    string
+	From, To string // From is "" for the opening; To is "" if the state did not change
+	// Seen holds the values on which the transition's conditions were evaluated. The Right field holds the same values
+	// with all later corrections applied.
+	Seen, Right *Values
+}
+
+// Values holds inputs for evaluating a transition's conditions. It has only the inputs that can be corrected later.
+// Data holds the case's field values, and Classes holds the categories of its district, such as "remote".
+//
+// A Values is never modified, so [PastTransition] records and copies of a case can share it.
+type Values struct {
+	Data    []journal.FieldValue
+	Classes []string
+}
+
+// recordTransition appends a [PastTransition] to c.Fold.Transitions if entry e opens the case or makes one of the
+// procedure's transitions. Call it after e's values have been applied, but before c.State changes, because the record
+// stores the new values and the old state.
+func (c *Case) recordTransition(e *journal.Entry) {
+	if e.Kind != journal.Opened && e.Kind != journal.Moved && e.Kind != journal.Stayed && e.Kind != journal.Suspended {
+		return
+	}
+
+	var seen *Values
+	if n := len(c.Fold.Transitions); n > 0 {
+		seen = c.Fold.Transitions[n-1].Right
+	}
+	if seen == nil || !slices.Equal(seen.Data, c.Data) || !slices.Equal(seen.Classes, c.Classes) {
+		seen = &Values{slices.Clone(c.Data), c.Classes}
+	}
+	transition := PastTransition{
+		Seq: e.Seq, At: e.EffectiveAt(), Event: e.Event, From: c.State, To: e.To, Seen: seen, Right: seen,
+	}
+	c.Fold.Transitions = append(c.Fold.Transitions, transition)
+}
+
+// CorrectTransitions applies the data correction e to the given records of past transitions, in place. Each record
+// keeps a copy of the case's values in [PastTransition.Right]. That copy is used to check whether the transition would
+// have taken a different branch with the correct data.
+//
+// Only copies of the wrong value are replaced. For example, if e corrects an area from 50 to 60, a transition that was
+// made when the area was 40 is unaffected. Call CorrectTransitions before applying e to c, while c.Data still holds the
+// wrong values.
+func (c *Case) CorrectTransitions(transitions []PastTransition, e *journal.Entry) {
+	for i := range transitions {
+		transition := &transitions[i]
+		right := &Values{slices.Clone(transition.Right.Data), transition.Right.Classes}
+		for _, fieldValue := range e.Data {
+			if !isSameFieldValue(journal.FindFieldValue(right.Data, fieldValue.Name), journal.FindFieldValue(c.Data, fieldValue.Name)) {
+				continue
+			}
+			right.Data = Upsert(right.Data, fieldValue.Name, fieldValue, NameOfFieldValue)
+			if fieldValue.Name == procedure.Place && e.SetsClasses() {
+				right.Classes = e.Classes
+			}
+		}
+
+		transition.Right = right
+		if e.Rules == journal.FirstRulesEdition { // the first rules edition did not recheck past transitions
+			transition.Seen = right
+		}
+	}
+}
+
+func isSameFieldValue(a, b *journal.FieldValue) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.Input() == b.Input()
+}
+
+// recordPassedOn handles a correction that was made in the parent case or a child case, and passed on to c in entry e.
+// It remembers the correction's sequence number, so that a duplicate delivery can be ignored. It does nothing if the
+// correction was made in c itself.
+func (c *Case) recordPassedOn(e *journal.Entry) {
+	if ch := c.Child(e.Child.ID); ch != nil {
+		ch.Corrected = e.Child.Seq
+		// ch.Answer holds the values returned by a child to which this case delegated a step. Correct those values too,
+		// because this case may not have applied them yet, as when it is suspended.
+		if ch.Answer != nil {
+			ch.Answer = ch.Answer.corrected(e.Data)
+		}
+	} else if e.Child.ID != "" {
+		c.Fold.ParentCorrected = e.Child.Seq
+	}
+}

@@ -1,0 +1,126 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// TakeBackWithin is how long after making a transition a person may still undo ("take back") that transition. The bound
+// is inclusive.
+const TakeBackWithin = 10 * time.Minute
+
+// LastTransition describes the transition that a person has just made, so that it can be undone ("taken back"). It is
+// cleared by the next journal entry, unless that entry only records the passing of time, as a warning does. Seq is 0 if
+// there is no such transition.
+type LastTransition struct {
+	Seq       int64
+	At        time.Time
+	Actor     string
+	Principal string // on whose behalf Actor acted, or ""
+	IsFinal   bool   // the transition cannot be taken back; see isFinalAtOnce
+	// Before is a snapshot of the case, taken just before the transition or just before the case ended. If there is
+	// nothing to undo, it is nil or an unopened case.
+	Before *Case
+}
+
+// recordLastTransition updates c.Fold.LastTransition for entry e. If e can later be undone, by taking back a transition
+// or by reopening the case, it saves a snapshot of c. Call it before e is applied.
+//
+// It does nothing if e only records the passing of time, as a warning or an expiry does, so the previous transition can
+// still be undone. It also does nothing once the case has ended, so the snapshot for reopening the case is kept.
+func (c *Case) recordLastTransition(e *journal.Entry) {
+	isPassingOfTime := e.Kind == journal.Warned || e.Kind == journal.Expired ||
+		e.Kind == journal.TargetMissed || e.Kind == journal.Flagged
+	if isPassingOfTime || c.Ended() {
+		return
+	}
+
+	// Clear LastTransition first, so that a snapshot never contains another such snapshot. Keep the old snapshot's
+	// memory for reuse.
+	before := c.Fold.LastTransition.Before
+	c.Fold.LastTransition = LastTransition{}
+	before = before.snapshot(nil)
+
+	// Taking back is meant for human mistakes, so a program's transition is treated like an automatic transition.
+	isTransitionByPerson := e.IsTransition() && journal.IsPerson(e.Actor) && e.Actor != journal.Program
+	mayBeTakenBack := isTransitionByPerson && !isFinalAtOnce(e)
+	if mayBeTakenBack {
+		before = before.snapshot(c)
+	}
+
+	// The case is leaving its state, perhaps because of a child case's answer. Save a snapshot to roll back to if that
+	// child is reopened.
+	if e.Kind == journal.Moved {
+		c.saveRollbackSnapshot()
+	}
+
+	mayBeReopened := (e.Kind == journal.Moved && e.Outcome != "") || e.Kind == journal.Transferred
+	if mayBeReopened {
+		before = before.snapshot(c)
+	}
+
+	if isTransitionByPerson {
+		c.Fold.LastTransition = LastTransition{
+			Seq: e.Seq, At: e.At, Actor: e.Actor, Principal: e.For, IsFinal: !mayBeTakenBack,
+		}
+	}
+	c.Fold.LastTransition.Before = before
+}
+
+// MayTakeBack reports whether the case's last transition can still be undone ("taken back") at the given time. A person
+// must have made the transition, and at most [TakeBackWithin] may have passed since. Some transitions can never be
+// taken back, such as those that end the case or issue its result. MayTakeBack does not check who wants to take the
+// transition back.
+func (c *Case) MayTakeBack(now time.Time) bool {
+	last := &c.Fold.LastTransition
+	return last.Seq > 0 && !last.IsFinal && !now.After(last.At.Add(TakeBackWithin))
+}
+
+// takeBack applies e, a TakenBack entry, which undoes the last transition. It restores c from the snapshot taken before
+// that transition, and then takes the assignee, sequence number and time from e.
+func (c *Case) takeBack(e *journal.Entry) {
+	before := c.Fold.LastTransition.Before.Clone() // cloned, because the snapshot is part of c
+	// When a suspension is undone, the case notifies its child cases. Parent and child both count such notices, and the
+	// counts must agree. So keep the current c.Children, because the snapshot has outdated counts.
+	if len(e.Notices) > 0 {
+		c.recordChanges(e)
+		before.Children = slices.Clone(c.Children)
+	}
+
+	c.CopyFrom(before)
+	c.Assignee = e.Assignee
+	c.Seq = e.Seq
+	c.At = e.At
+	c.recordActivity(e)
+}
+
+// checkTakenBackEntry validates e, an entry that undoes ("takes back") a transition. Only the case's most recent
+// transition can be undone, and only if it is not marked final. It returns a description of the problem, or "" if e is
+// valid.
+func checkTakenBackEntry(c *Case, e *journal.Entry) string {
+	last := &c.Fold.LastTransition
+	if last.Seq == 0 || e.TakesBack != last.Seq || last.IsFinal {
+		return "takes back a transition that is final"
+	}
+	return ""
+}
+
+// isFinalAtOnce reports whether the transition in e is final as soon as it is made, so that its author cannot undo it.
+// A transition is final if:
+//
+//   - others rely on it, because it issues a document, opens or recalls a child case, or ends the case;
+//   - the procedure says so; or
+//   - it backdates the arrival of the applicant's documents, because due dates count from that time.
+//
+// Since edition 7 of the engine's rules (deskEdition), asking the applicant for missing documents does not count as
+// issuing a document.
+func isFinalAtOnce(e *journal.Entry) bool {
+	onlyRequests := e.Rules >= deskEdition && len(e.Issued) == 1 && e.Issued[0] == procedure.SupplementRequest
+	issuesDocument := (len(e.Issued) > 0 && !onlyRequests) || len(e.IssuedFiles) > 0
+	recallsOffice := e.Kind == journal.Moved && len(e.Notices) > 0
+	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || recallsOffice || e.Outcome != ""
+	return othersRelyOnIt || e.NoTakeBack || !e.StatedSupply().IsZero()
+}

@@ -1,0 +1,204 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Status summarises a case for display: who must act, what they must do and by when, or what the case waits for. For an
+// ended case only Title is set. For a case that has not been opened, Status is zero.
+type Status struct {
+	Title    i18n.Text // the title of the state, or a text saying that the case was voided or transferred
+	Duty     i18n.Text
+	Assignee journal.Assignee
+	// Due is the next date to meet: the earliest due date or target among the running timers. A target is an earlier
+	// date that the district sets for itself. If Due is zero, Wait and NoDueReason explain why.
+	Due time.Time
+	// DueTimer names the timer that Due comes from. IsTarget reports that Due is only a target, so missing Due does not
+	// make the case late.
+	DueTimer string
+	IsTarget bool
+	// Limit is like Due but ignores targets. LimitTimer names the timer that Limit comes from.
+	Limit      time.Time
+	LimitTimer string
+	// StepDue is the due date of the current step. If another office does the step and was given an extension, StepDue
+	// is the extended date. It is zero if the step has no due date, or if the case is suspended.
+	StepDue time.Time
+	// Wait says whom the case waits for, such as the applicant, or is [journal.WaitSuspended]. It is "" while the
+	// assignee has work to do.
+	Wait string
+	// NoDueReason explains a missing due date, if the procedure gives an explanation.
+	NoDueReason i18n.Text
+}
+
+// StatusOf returns a summary of c for display. m must be the version of the procedure that c runs, with its current
+// titles and other texts.
+func StatusOf(m *procedure.Machine, c *Case) Status {
+	if !c.Started() {
+		return Status{}
+	}
+
+	state := m.State(c.State)
+	status := Status{Title: state.Title}
+	if c.Voided {
+		status.Title = VoidedTitle
+	}
+	if c.IsTransferred() {
+		status.Title = TransferredTitle
+	}
+	if !c.Ended() {
+		status.describeOpenCase(m, state, c)
+	}
+	return status
+}
+
+// describeOpenCase fills in every field of s except Title. c must be open, and state must be its current state.
+func (s *Status) describeOpenCase(m *procedure.Machine, state *procedure.State, c *Case) {
+	s.Duty = state.Duty
+	s.Assignee = c.Assignee
+	s.Wait = string(c.Wait)
+	s.NoDueReason = state.Within.Reason
+	if c.Supplied { // the requested documents have arrived, so the assignee must make the transition that ends the wait
+		s.Duty = m.SupplementTransition(state).Title
+		s.NoDueReason = textSupplied
+	}
+
+	if c.Suspended() { // a suspension pauses every timer
+		s.Wait = journal.WaitSuspended
+		s.NoDueReason = c.SuspendingTransition(state).Suspends.Reason
+		return
+	}
+
+	// If this step was requested from another office, that office may have been given more time. Its new due date is
+	// recorded in the request, and not in this case's timers.
+	step := c.StepTimer
+	if request := c.OpenStepsRequest(); request != nil && request.WasExtended() {
+		step.Due = request.Due
+	}
+	s.StepDue = step.Due
+
+	s.addTimer(&step)
+	for i := range c.Timers {
+		s.addTimer(&c.Timers[i])
+	}
+}
+
+// addTimer updates s.Due and s.Limit from timer t, so that they hold the earliest dates among the timers added so far.
+// It ignores stopped and paused timers. The exception is a timer for the whole case that expired before it was paused,
+// because the case is still late.
+func (s *Status) addTimer(t *sla.Timer) {
+	if !t.Active {
+		return
+	}
+
+	// Ignore a paused step timer even if it has expired. addTimer is not called for a suspended case, so the pause
+	// means that the applicant has supplied all the requested documents. The applicant's deadline no longer matters.
+	isExpiredDeclared := t.Expired && t.Name != sla.StepTimer
+	if t.Paused() && !isExpiredDeclared {
+		return
+	}
+
+	// IsLater treats a zero time as the latest, so the first date is always taken and a missing date never is.
+	if calendar.IsLater(s.Limit, t.Due) {
+		s.Limit = t.Due
+		s.LimitTimer = t.Name
+	}
+	for _, at := range [...]time.Time{t.Due, t.Target} {
+		if calendar.IsLater(s.Due, at) {
+			s.Due = at
+			s.DueTimer = t.Name
+			s.IsTarget = at != t.Due
+		}
+	}
+}
+
+// Task returns the name of the task that an external program may now complete for the case, or "" if there is none. A
+// case has a task while it waits for a program to do a step, or for the applicant's payment. An ended or suspended case
+// has no task. m is the case's procedure.
+func (c *Case) Task(m *procedure.Machine) string {
+	mayHaveTask := c.Wait == procedure.WaitsForProgram || c.Wait == procedure.WaitsForApplicant
+	if c.Ended() || c.Suspended() || !mayHaveTask {
+		return ""
+	}
+	return m.State(c.State).Task
+}
+
+// IsOverdue reports whether the case is open and has exceeded the time limit of its current step, or of an active case
+// timer (one that spans several steps). m is the case's procedure. To check only the date on which the applicant is due
+// to get the result, use [Case.IsResultOverdue].
+func (c *Case) IsOverdue(m *procedure.Machine) bool {
+	if c.Ended() {
+		return false
+	}
+	// In a waiting state, an expired step timer makes no office late.
+	if c.StepTimer.Expired && m.State(c.State).Works() {
+		return true
+	}
+	return slices.ContainsFunc(c.Timers, func(timer sla.Timer) bool { return timer.Active && timer.Expired })
+}
+
+// ResultTimer returns the timer that gives the date on which the applicant is due to get the result. It returns nil if
+// the case has ended or no such timer is active.
+//
+// Several timers in c.Timers may be active, some of which limit only a part of the work. ResultTimer chooses the timer
+// that started first and, in a tie, the timer with the latest due date. The date on the applicant's receipt is chosen
+// by the same rule.
+func (c *Case) ResultTimer() *sla.Timer {
+	if c.Ended() {
+		return nil
+	}
+	// A child case (work that another case has requested) may have only a step timer, which then gives the date of its
+	// result. The timer is not used while the case is waiting, because it then counts somebody else's time.
+	if !c.IsStepTimer(sla.StepTimer) && c.Wait == "" {
+		return &c.StepTimer
+	}
+
+	var result *sla.Timer
+	for i := range c.Timers {
+		timer := &c.Timers[i]
+		if !timer.Active {
+			continue
+		}
+		if result == nil || cmp.Or(timer.FirstStarted.Compare(result.FirstStarted), result.Due.Compare(timer.Due)) < 0 {
+			result = timer
+		}
+	}
+	return result
+}
+
+// IsResultOverdue reports whether the case is open and has missed the date on which the applicant was due to get the
+// result. It returns false for a child case (work that another case has requested), because a late child is only a late
+// step of its parent's application.
+func (c *Case) IsResultOverdue() bool {
+	t := c.ResultTimer()
+	return t != nil && t.Expired && c.Parent.Case == ""
+}
+
+// IsStepTimer reports whether the named timer limits only a single step, and not the whole case. Normally that means
+// that the name is [sla.StepTimer].
+//
+// The exception is a child case (work that another case has requested) with no other timer. Its one timer limits the
+// whole case, so the result is false.
+func (c *Case) IsStepTimer(name string) bool {
+	return name == sla.StepTimer && (c.Parent.Case == "" || len(c.Timers) > 0)
+}
+
+// HasMissedLimit reports whether the case has ever missed an overall time limit, even if the timer has since stopped or
+// been extended. The limit of a single step does not count. In a child case without other timers, the step timer is the
+// overall limit and does count; see [Case.IsStepTimer].
+func (c *Case) HasMissedLimit() bool {
+	hasRunOut := func(t sla.Timer) bool { return t.Expired || t.WasLate() }
+	if !c.IsStepTimer(sla.StepTimer) {
+		return hasRunOut(c.StepTimer)
+	}
+	return slices.ContainsFunc(c.Timers, hasRunOut)
+}
+
+var textSupplied = i18n.T("all requested documents have been supplied")

@@ -1,0 +1,260 @@
+package configlog
+
+import (
+	"cmp"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Metadata is a small summary of a district's configuration, for queries across all districts. Reading the full
+// configuration logs of a whole country would take seconds, and caching them would take too much memory. Metadata
+// values are shared, and must not be modified.
+//
+//   - Continues lists the districts that were merged into this one.
+//   - ContinuedBy names the district that this one was merged into.
+//   - ApplyOnline means that applicants can apply on the server's public web pages.
+//   - OnlyOversees means that the district supervises others and runs no procedures.
+//   - IsDepartment means that it is an office above the lowest level of government.
+//   - HasLeft means that it was relocated to another database.
+//   - IsMember means that it takes its configuration from its province.
+type Metadata struct {
+	District string `json:"district"`
+	// Title is the district's display name.
+	Title i18n.Text `json:"title,omitzero"`
+	// Position is the position of the last record in the configuration log. Began is the time of the first record.
+	// ChangedAt is [State.ChangedAt].
+	Position  int64     `json:"position"`
+	Began     time.Time `json:"began"`
+	ChangedAt time.Time `json:"changed_at"`
+
+	Continues    []string `json:"continues,omitempty"`
+	ContinuedBy  string   `json:"continued_by,omitempty"`
+	Province     string   `json:"province,omitempty"`
+	ApplyOnline  bool     `json:"apply_online,omitempty"`
+	OnlyOversees bool     `json:"only_oversees,omitempty"`
+	IsDepartment bool     `json:"is_department,omitempty"`
+	HasLeft      bool     `json:"has_left,omitempty"`
+	// HasLists is true if the log mentions cases that release 0.4.0 imported from other systems.
+	HasLists   bool `json:"has_lists,omitempty"`
+	IsProvince bool `json:"is_province,omitempty"`
+	IsMember   bool `json:"is_member,omitempty"`
+	// These version stamps show whether a district has yet to copy a change of shared configuration; see
+	// [Metadata.IsBehind].
+	//
+	//   - Standard: what this district, if it is a province, shares with its members
+	//   - Adopted: this district's own choice of procedure versions and calendars
+	//   - Copy: what this district last copied
+	Standard Mark `json:"standard,omitzero"`
+	Adopted  Mark `json:"adopted,omitzero"`
+	Copy     Copy `json:"copy,omitzero"`
+	// DecidedUntil is the time up to which the calendar's holidays are officially decided.
+	DecidedUntil time.Time `json:"decided_until,omitzero"`
+	// LastLoss is the time of the latest event that may have lost data, such as a restore or a failover. It is zero if
+	// there is none.
+	LastLoss time.Time `json:"last_loss,omitzero"`
+	// UnapprovedSince is the time of a restore or similar event that still awaits an administrator's approval. It is
+	// zero if there is none.
+	UnapprovedSince time.Time `json:"unapproved_since,omitzero"`
+	// Codes lists the possible prefixes of the district's case numbers: its id, and every office code that it has had.
+	Codes []string `json:"codes"`
+	// Overseers lists, by role, the units of other districts that audit or administer this district.
+	Overseers map[string][]string `json:"overseers,omitempty"`
+	// Bound lists, in sorted order, the districts named in this district's role assignments. An assignment names a
+	// district by giving the role to a unit written as "DISTRICT:UNIT". The list may include this district.
+	Bound []string `json:"bound,omitempty"`
+	// Runs lists every procedure that the district has ever run, sorted by name.
+	Runs []Run `json:"runs,omitempty"`
+	// Logins holds two-byte hashes of the officers' logins, or nil if they are unknown; see [Metadata.SetLogins].
+	Logins []byte `json:"logins,omitempty"`
+}
+
+// Run names a procedure that a district runs, or has run in the past.
+type Run struct {
+	Name string `json:"n"`
+	// Version is the version in force, or 0 if the district no longer runs the procedure.
+	Version int `json:"v,omitempty"`
+}
+
+// Metadata returns a small summary of the district's configuration, for queries across all districts. The result's
+// Logins field is nil, because logins are stored outside the configuration log; see [Metadata.SetLogins].
+func (s *State) Metadata() *Metadata {
+	org := s.Timeline.Latest()
+	meta := &Metadata{
+		District:     s.District,
+		Title:        s.Title,
+		Position:     s.Position,
+		Began:        s.Timeline.NextChange(time.Time{}).UTC(),
+		ChangedAt:    s.ChangedAt.UTC(),
+		Continues:    org.Continues(),
+		ContinuedBy:  org.ContinuedBy(),
+		Province:     org.Province(),
+		ApplyOnline:  org.ApplyOnline(),
+		OnlyOversees: org.OnlyOversees(),
+		IsDepartment: org.IsDepartment(),
+		IsProvince:   org.Wards() != nil,
+		IsMember:     org.Membership() != nil,
+		Adopted:      s.adoptedMark,
+		Copy:         Copy{Mark: s.lastCopy.Mark, Next: s.lastCopy.Next},
+		HasLeft:      s.HasLeft(),
+		HasLists:     s.hasLists,
+		Overseers:    Overseers(org),
+		Bound:        boundDistricts(s.Timeline.Facts()),
+	}
+	if meta.IsProvince {
+		meta.Standard = s.standardMark
+	}
+	if cal := s.LatestCalendar(); cal != nil { // a district without records has no calendar
+		meta.DecidedUntil = decidedUntil(cal)
+	}
+
+	for _, epoch := range s.epochs {
+		if epoch.Cause.IsLoss() {
+			meta.LastLoss = epoch.At.UTC()
+		}
+	}
+	if s.AwaitsApproval() {
+		meta.UnapprovedSince = s.LastSignOut().At.UTC()
+	}
+
+	codes, procedures := s.codesAndProceduresSince(meta.Began)
+	meta.Codes = codes
+	for _, name := range procedures {
+		meta.Runs = append(meta.Runs, Run{Name: name, Version: org.Version(name)})
+	}
+	return meta
+}
+
+// decidedUntil returns the time up to which a calendar's holidays are final. A year is provisional until its holidays
+// are officially decided, and the result is local midnight at the start of the first such year. If no year is
+// provisional, the result is the end of the calendar's last day.
+func decidedUntil(cal *calendar.Calendar) time.Time {
+	data := cal.Data()
+	firstUndecided := data.To + 1
+	if len(data.Provisional) > 0 {
+		firstUndecided = calendar.DateOf(slices.Min(data.Provisional), time.January, 1)
+	}
+	return cal.Zone().At(firstUndecided, 0).UTC()
+}
+
+// codesAndProceduresSince returns every case number prefix that the district may have used, and the name of every
+// procedure that it has run. The prefixes are the district's id and its office codes. Both lists are sorted. The
+// argument must be the time of the first record in the configuration log.
+func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []string) {
+	codeSet := map[string]bool{s.District: true}
+	procedureSet := map[string]bool{}
+	for change := began; !change.IsZero(); {
+		after := change.Add(calendar.Tick) // a change takes effect just after its own timestamp
+		org := s.Timeline.At(after)
+		codeSet[cmp.Or(org.Code(), s.District)] = true
+		for _, name := range org.Procedures() {
+			procedureSet[name] = true
+		}
+		change = s.Timeline.NextChange(after)
+	}
+	return slices.Sorted(maps.Keys(codeSet)), slices.Sorted(maps.Keys(procedureSet))
+}
+
+// Run returns the name and current version of a procedure in the district. It returns the zero Run if the district has
+// never run the procedure.
+func (m *Metadata) Run(procedure string) Run {
+	compareName := func(run Run, name string) int { return strings.Compare(run.Name, name) }
+	i, found := slices.BinarySearchFunc(m.Runs, procedure, compareName)
+	if !found {
+		return Run{}
+	}
+	return m.Runs[i]
+}
+
+// Overseers returns the units of other districts that hold the auditor or administrator role in org, such as a
+// province's inspectorate. The result maps each role to units of the form "DISTRICT:UNIT". It is nil if there are none.
+func Overseers(org *organisation.View) (units map[string][]string) {
+	for _, role := range []string{organisation.Auditor, organisation.Administrator} {
+		for _, unit := range org.BoundUnits("", role) {
+			if isForeign := strings.Contains(unit, ":"); !isForeign {
+				continue
+			}
+			if units == nil {
+				units = map[string][]string{}
+			}
+			units[role] = append(units[role], unit)
+		}
+	}
+	return units
+}
+
+// boundDistricts returns the sorted ids of the districts that are named in a district's role bindings. A binding gives
+// a role to units, and names a unit of another district as "DISTRICT:UNIT". The facts are the items of the district's
+// configuration.
+func boundDistricts(facts []organisation.Fact) (districts []string) {
+	for _, fact := range facts {
+		if fact.Kind != organisation.BindingFact || !strings.Contains(fact.Body, ":") {
+			continue
+		}
+		units, _ := organisation.ParseBody[[]string](fact.Body) // already validated when the record was applied
+		for _, unit := range units {
+			if district, _, isForeign := strings.Cut(unit, ":"); isForeign {
+				districts = append(districts, district)
+			}
+		}
+	}
+
+	slices.Sort(districts)
+	return slices.Compact(districts)
+}
+
+// SetLogins fills in m.Logins, so that sign-in can find an officer's district without reading the staff of every
+// district. It stores a two-byte hash of each current officer's login, which rules out nearly all districts but
+// identifies nobody.
+//
+// Names and logins are stored outside the configuration log, so the caller supplies them, keyed by officer id.
+// SetLogins does nothing unless they match the hashes that the log has recorded.
+func (m *Metadata) SetLogins(s *State, names map[string]Name) {
+	hasCommitment := func(name Name, commitment string) bool { return name.Commitment() == commitment }
+	if !maps.EqualFunc(names, s.names, hasCommitment) {
+		return
+	}
+
+	for _, id := range s.Timeline.Latest().People() {
+		login := names[id].Login
+		mark := loginMark(cmp.Or(login, id), login == "")
+		m.Logins = append(m.Logins, mark[:]...)
+	}
+}
+
+// MayHaveLogin reports whether a current officer of the district may sign in with the given string. It lets sign-in
+// skip most districts without reading their staff. Officers without a login sign in with their id; set isID to look for
+// those officers instead.
+//
+// Like a Bloom filter, it can return false positives, so the caller must check the district's staff. It always returns
+// true if [Metadata.SetLogins] has not supplied the logins.
+func (m *Metadata) MayHaveLogin(login string, isID bool) bool {
+	if m.Logins == nil {
+		return true
+	}
+
+	mark := loginMark(login, isID)
+	for i := 0; i+1 < len(m.Logins); i += 2 {
+		if [2]byte(m.Logins[i:]) == mark {
+			return true
+		}
+	}
+	return false
+}
+
+// loginMark returns the two-byte hash that stands for an officer's login in [Metadata.Logins]. An officer without a
+// login signs in with their id; in that case, pass the id and set isID. The upper 15 bits come from the string's
+// CRC-32, and the lowest bit is isID.
+func loginMark(login string, isID bool) [2]byte {
+	sum := uint16(crc32.ChecksumIEEE([]byte(login))) &^ 1
+	if isID {
+		sum |= 1
+	}
+	return [2]byte{byte(sum >> 8), byte(sum)}
+}

@@ -1,0 +1,305 @@
+package decider
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// authorise returns a refusal unless the command's actor may act as one of the given roles or other parties, such as
+// "applicant". On success, it returns the person on whose behalf the actor acts: the applicant, an absent officer, or
+// "" for the actor themselves.
+func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
+	// An officer may act for the applicant only if the list includes both the officer's role and the applicant.
+	actor := d.cmd.Actor
+	actsForApplicant := d.cmd.For == journal.Applicant && journal.IsOfficer(actor)
+	if actsForApplicant && slices.Contains(by, procedure.ByApplicant) && d.allows(by, actor) {
+		return journal.Applicant, nil
+	}
+
+	isAllowed := func(person string) bool { return d.allows(by, person) }
+	if whom, ok := d.findPrincipal(now, isAllowed); ok {
+		return whom, nil
+	}
+	return "", d.refuseActor(by)
+}
+
+// findPrincipal finds the person on whose authority the actor sends the command. The callback reports whether a person
+// has the necessary authority. The results are:
+//
+//   - "" and true, if the actor has it;
+//   - an absent officer and true, if that officer has it and the actor is their substitute;
+//   - false, if nobody qualifies.
+//
+// If Command.For names an officer, only that officer is considered. In a confidential case, both the actor and the
+// absent officer must have access.
+func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
+	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
+	actor := d.cmd.Actor
+	named := d.cmd.For
+
+	// The engine is not a person, so it never qualifies. Acting for the applicant is handled by authorise. An officer
+	// without access to a confidential case cannot work on it as a substitute either.
+	switch {
+	case actor == journal.Engine || named == journal.Applicant || d.isShutOut(actor):
+		return "", false
+	case !journal.IsOfficer(actor): // only an officer can act for somebody else
+		return "", named == "" && qualifies(actor)
+	case named != "":
+		return named, d.view.IsSubstitute(actor, named, now) && qualifies(named)
+	case qualifies(actor):
+		return "", true
+	}
+
+	for _, absent := range d.view.StandsInFor(actor, now) {
+		if qualifies(absent) {
+			return absent, true
+		}
+	}
+	return "", false
+}
+
+// refuseActor returns the refusal for an actor who is not allowed to send the command. The argument lists the roles and
+// other parties that are allowed to send it. The refusal names those parties, or says that the actor is not on the
+// district's staff.
+func (d *env) refuseActor(by []string) error {
+	refusal := d.refuse(casefile.CodeNotYours, textNotYours(d.m, by))
+
+	// Skip the staff check for an officer of another district ("district:id"), who is not in this district's
+	// configuration log.
+	actor := d.cmd.Actor
+	isLocalOfficer := journal.IsOfficer(actor) && !strings.Contains(actor, ":")
+	if d.cmd.For == "" && isLocalOfficer && !d.view.IsServing(actor) {
+		refusal = d.refuseWithNames(casefile.CodeNotYours, textNotServing(actor))
+	}
+
+	asRefusal(refusal).Args = d.notYoursArgs(by)
+	return refusal
+}
+
+// allows reports whether the person matches any of the given roles or other parties, such as "applicant". It ignores
+// any rights that the person has as the substitute of an absent officer.
+func (d *env) allows(by []string, person string) bool {
+	if isOfOtherDistrict := strings.Contains(person, ":"); isOfOtherDistrict {
+		return d.allowsOtherDesk(by)
+	}
+	if person == journal.Applicant || person == journal.Parent || person == journal.Program {
+		return slices.Contains(by, person) // these actors have fixed IDs, which appear in by literally
+	}
+
+	for _, party := range by {
+		switch party {
+		case procedure.ByApplicant, procedure.ByParent, procedure.ByProgram:
+			// These parties never match an officer.
+		case procedure.ByAssignee:
+			if d.isAssignee(person) {
+				return true
+			}
+		default: // a role of the procedure
+			if d.hasRole(person, party) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// overseesAny reports whether the officer supervises any of the given parties to the case, such as a role or the
+// assignee. To supervise a party, the officer must head its unit or a unit above it.
+func (d *env) overseesAny(by []string, officer string) bool {
+	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
+	return slices.ContainsFunc(by, func(party string) bool {
+		if party == procedure.ByAssignee {
+			return oversees(d.c.Assignee.Unit)
+		}
+		return d.m.Role(party) != nil && slices.ContainsFunc(d.c.UnitsFor(d.m, d.view, party), oversees)
+	})
+}
+
+// isAssignee reports whether officer may act as the case's assignee. The officer must have the assigned role in the
+// assigned unit, and the case must not be locked to somebody else. A case is locked to an officer who claims it, or to
+// whom a head assigns it.
+func (d *env) isAssignee(officer string) bool {
+	assignee := d.c.Assignee
+	isLockedToOther := assignee.IsLocked() && assignee.Officer != officer
+	return !isLockedToOther && assignee.Unit != "" && d.view.HasRole(officer, assignee.Unit, assignee.Role)
+}
+
+// hasRole reports whether the officer has the given role in one of the units that can handle this case. If the case is
+// a request for an opinion that anybody in the assigned unit may answer, any role in that unit is enough; see
+// isHeldInAnyRole.
+func (d *env) hasRole(officer, role string) bool {
+	if d.isHeldInAnyRole() {
+		return d.view.HasRole(officer, d.c.Assignee.Unit, organisation.AnyRole)
+	}
+
+	for _, unit := range d.c.UnitsFor(d.m, d.view, role) {
+		if d.view.HasRole(officer, unit, role) {
+			return true
+		}
+	}
+	return false
+}
+
+// checkRestrictions makes the remaining checks on an actor who has the right role for the transition. The second
+// argument is the person whom the actor represents, or "". The command is refused if:
+//
+//   - either person made an earlier transition that is listed in transition.NotBy, as when an officer would approve
+//     their own draft;
+//   - either person would be answering their own request for an opinion;
+//   - the transition is for another office to make, and that office is still working on it;
+//   - the actor is a program that is not permitted to do the current task;
+//   - the transition has already been made as often as the procedure allows (at_most).
+func (d *env) checkRestrictions(transition *procedure.Transition, whom string) error {
+	// IsUnwitnessed means that the sender can name any actor, so an officer could evade NotBy by using a colleague's
+	// name. There is no such risk if the actor is the applicant or a program, because each has one fixed ID.
+	if d.cmd.IsUnwitnessed && len(transition.NotBy) > 0 && journal.IsOfficer(d.cmd.Actor) {
+		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
+	}
+	if err := d.checkNotAsker(whom); err != nil {
+		return err
+	}
+	if err := d.checkNotLeftToOffice(transition, whom); err != nil {
+		return err
+	}
+
+	// Tasks is nil for a sender that is not limited to particular tasks.
+	isLimitedProgram := d.cmd.Actor == journal.Program && d.cmd.Tasks != nil
+	if isLimitedProgram && !slices.Contains(d.cmd.Tasks, d.c.Task(d.m)) {
+		return withArg(d.refuse(casefile.CodeNotYours, textOtherTask), "by", strings.Join(transition.By, ","))
+	}
+
+	// NotBy bars whoever has made one of the listed transitions.
+	for _, earlier := range d.c.Fold.Actions {
+		byActor := earlier.Person == d.cmd.Actor
+		byPrincipal := whom != "" && earlier.Person == whom
+		if (byActor || byPrincipal) && slices.Contains(transition.NotBy, earlier.Event) {
+			refusal := d.refuseWithNames(casefile.CodeSeparation, textSeparation(d.m, earlier), earlier.Event)
+			return withArg(refusal, "officer", earlier.Person)
+		}
+	}
+
+	// A request for documents may be repeated once beyond at_most. checkRepeatedRequest restricts which documents it
+	// may ask for.
+	mayRepeat := !d.isBeforeEdition7() && mayOnlyRepeat(d.c, transition)
+	if hasReachedAtMost(d.c, transition) && !mayRepeat {
+		return d.refuseAtMost(transition, textAtMost(transition))
+	}
+	return nil
+}
+
+// requirePrincipal refuses the command with the given reason unless the callback accepts either the actor, or an absent
+// officer for whom the actor is a substitute. It returns that absent officer, or "" if the actor qualifies personally.
+// See findPrincipal.
+func (d *env) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
+	if whom, ok := d.findPrincipal(now, passes); ok {
+		return whom, nil
+	}
+	return "", d.refuse(casefile.CodeNotYours, reason)
+}
+
+var byAssignee = []string{procedure.ByAssignee}
+
+// mayNote reports whether person may add a note to the case. Any officer with one of the procedure's roles may do so.
+// The applicant may not, because nobody could reply to the note.
+func (d *env) mayNote(person string) bool {
+	if !journal.IsOfficer(person) {
+		return false
+	}
+
+	for i := range d.m.Roles {
+		if d.hasRole(person, d.m.Roles[i].Name) {
+			return true
+		}
+	}
+	return false
+}
+
+// isConcerned reports whether person may respond to q, a request to explain a finding (a detected problem, such as
+// buck-passing). The person must be on the district's staff, and must be named in q or head a unit that is named in q.
+func (d *env) isConcerned(person string, q *journal.Question) bool {
+	return d.view.IsServing(person) && slices.ContainsFunc(q.Parties, func(h journal.Assignee) bool {
+		return h.Officer == person || d.view.Leads(person, h.Unit)
+	})
+}
+
+// leadsHoldingUnit reports whether officer heads the unit to which the case is assigned. For an ended case, that is the
+// last unit that had the case. If the unit has been dissolved, the heads of its successors qualify.
+func (d *env) leadsHoldingUnit(officer string) bool {
+	unit := d.c.Assignee.Unit
+	if d.c.Ended() {
+		unit = d.c.Fold.FinalUnit
+	}
+	return d.view.Leads(officer, unit)
+}
+
+// MayAnswer returns a function that reports whether the given person may now respond to a question about c. A question
+// asks officers to explain a detected problem, such as buck-passing.
+//
+// The person may respond personally, or as the substitute of an absent officer. The whom parameter names that absent
+// officer, as [Command.For] does, and may be "".
+func MayAnswer(
+	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person, whom string, now time.Time,
+) func(journal.Question) bool {
+	return func(q journal.Question) bool {
+		cmd := &Command{Event: journal.EventAnswer, Actor: person, For: whom, Questions: []journal.Question{q}}
+		d := env{m: m, org: org, c: c, cmd: cmd}
+		d.setView(now)
+
+		_, err := d.authoriseAnswer(now)
+		return err == nil
+	}
+}
+
+// Access says whether, and on what grounds, a person may read the personal data, reasons and notes of a case.
+type Access uint8
+
+// The levels of access to a case's personal data, from the weakest connection with the case to the strongest.
+const (
+	NoAccess Access = iota
+	// LeaderAccess means that the person heads a unit above a unit that received or held the case.
+	LeaderAccess
+	// MemberAccess means that the person is the applicant, or works in a unit that received or held the case, or in a
+	// successor of such a unit.
+	MemberAccess
+)
+
+// AccessOf returns the grounds, if any, on which a person may read the personal data of c at the given time. Somebody
+// who substitutes for an absent officer also has that officer's access.
+//
+// If c is confidential, an officer has MemberAccess if they were admitted to the case as a reader, and otherwise
+// NoAccess.
+func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person string, now time.Time) Access {
+	d := env{m: m, org: org, c: c, cmd: &Command{Actor: person}}
+	d.setView(now)
+
+	if m.Confidential && c.Started() && journal.IsOfficer(person) && d.isOpenTo(person) {
+		return MemberAccess
+	}
+	if _, ok := d.findPrincipal(now, d.isMember); ok {
+		return MemberAccess
+	}
+	if _, ok := d.findPrincipal(now, d.isLeader); ok {
+		return LeaderAccess
+	}
+	return NoAccess
+}
+
+// isMember reports whether person is the applicant, or works in a unit that received or held the case, or in a
+// successor of such a unit. These people have [MemberAccess].
+func (d *env) isMember(person string) bool {
+	if person == journal.Applicant {
+		return true
+	}
+
+	servesIn := func(unit string) bool { return d.view.IsMember(person, unit) }
+	return slices.ContainsFunc(d.heldUnits(), func(unit string) bool {
+		return servesIn(unit) || slices.ContainsFunc(d.view.Successors(unit), servesIn)
+	})
+}

@@ -1,0 +1,75 @@
+package decider
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// authoriseErase checks that the actor may erase personal data from the case. Only the head of the unit that has the
+// case, or had it last, may do so, personally or through a substitute. It returns that head if the actor is the
+// substitute, and otherwise "".
+func (d *env) authoriseErase(now time.Time) (string, error) {
+	// An open confidential case may be a complaint about that head, who must not be able to erase the evidence.
+	if d.m.Confidential && !d.c.Ended() {
+		return "", d.refuse(casefile.CodeNotYours, textErasesEvidence)
+	}
+	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
+}
+
+// eraseForm adds the field "What to erase" at the top of o, the form for erasing personal data. The field has no
+// choices, because only the caller knows which personal values are still stored. The given error is returned unchanged.
+func (d *env) eraseForm(o *Option, refused error, _ time.Time) error {
+	o.Fields = slices.Insert(o.Fields, 0, Field{
+		Name:   casefile.FieldName,
+		Title:  i18n.T("What to erase"),
+		kind:   valueField,
+		Type:   procedure.String,
+		Need:   Required,
+		Filled: len(d.cmd.Documents) > 0,
+	})
+	return refused
+}
+
+// erase fills in and emits e, the journal entry for an officer's command to erase personal data. The command must give
+// a reason, and must list the values to erase in Command.Documents. The entry only records the erasure: the data itself
+// is stored outside the journal.
+func (d *decider) erase(e *journal.Entry) error {
+	// Refuse while the case is being transferred to another district, which has yet to copy the data.
+	if d.cmd.IsInTransit {
+		return d.refuse(casefile.CodePending, textInTransit)
+	}
+
+	var nothingChosen, noReason error
+	if len(d.cmd.Documents) == 0 {
+		nothingChosen = withFieldError(
+			d.refuse(casefile.CodeNeeds, textNoneToErase), casefile.FieldName, casefile.Invalid,
+		)
+	}
+	inputs := d.cmd.Inputs
+	hasOnlyReason := len(inputs) == 1 && inputs[0].Name == procedure.NeedReason && !inputs[0].Commitment.IsZero()
+	if !hasOnlyReason {
+		noReason = d.refuseMissing(procedure.NeedReason)
+	}
+	if err := joinRefusals(d.checkFieldErrors(), nothingChosen, noReason); err != nil {
+		return err
+	}
+
+	e.Kind = journal.Erased
+	e.Reason = inputs[0].Commitment
+	e.Documents = append(e.Documents, d.cmd.Documents...)
+	return d.emit(e)
+}
+
+// propagateErase records the erasure of personal values in this child case's journal. It is used when the values were
+// erased in the parent case or another ancestor. The engine sends this command, so no permission or reason is needed.
+func (d *decider) propagateErase(now time.Time) error {
+	e := d.draft(now, journal.Erased)
+	e.Event = journal.EventErase
+	e.Documents = append(e.Documents, d.cmd.Documents...)
+	return d.emit(e)
+}

@@ -1,0 +1,295 @@
+package decider
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// This file has the built-in commands by which leaders supervise a case: they send reminders, ask for explanations and
+// review the answers. A leader of a case heads a unit that has received or held the case, or any unit above such a
+// unit. These commands only annotate the journal. They change no timer, do not count as work on the case, and remove no
+// finding.
+
+// heldUnits returns the IDs of the units that received the application, have the case now, or had it earlier. The list
+// may contain duplicates.
+func (d *env) heldUnits() []string {
+	units := []string{cmp.Or(d.c.Assignee.Unit, d.c.Fold.FinalUnit)}
+	for _, h := range d.c.Fold.Handovers {
+		units = append(units, min(h.From, h.To), max(h.From, h.To))
+	}
+	for _, post := range casefile.ReceivingPosts(d.m, d.org, d.c) {
+		units = append(units, post.Unit)
+	}
+	return units
+}
+
+// isLeader reports whether officer supervises the case: they head a unit that has received or held the case, or any
+// unit above such a unit.
+func (d *env) isLeader(officer string) bool {
+	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
+	return d.view.HeadsAnyUnit(officer) && slices.ContainsFunc(d.heldUnits(), oversees)
+}
+
+// checkRemindable checks that there is work on the case about which a unit head can send a reminder. It returns a
+// refusal if the case has ended, is suspended or is waiting for somebody else.
+func (d *env) checkRemindable(time.Time) error {
+	if d.c.Ended() {
+		return d.refuse(casefile.CodeClosed, textEnded(d.m, d.c))
+	}
+	if d.c.Suspended() || d.c.Wait != "" {
+		return d.refuse(casefile.CodeNoSuchTransition, textNothingOwed)
+	}
+	return nil
+}
+
+func (d *env) authoriseLeader(now time.Time) (string, error) {
+	return d.requirePrincipal(now, d.isLeader, textLeaderOnly)
+}
+
+func (d *env) authoriseRemind(now time.Time) (string, error) {
+	whom, err := d.authoriseLeader(now)
+	if err != nil {
+		return "", err
+	}
+	if d.c.Assignee.Officer == d.cmd.Actor {
+		return "", d.refuse(casefile.CodeNotYours, textRemindsSelf)
+	}
+	return whom, nil
+}
+
+func (d *env) authoriseAsk(now time.Time) (string, error) {
+	whom, err := d.authoriseLeader(now)
+	if err != nil {
+		return "", err
+	}
+	if len(d.askable(whom)) == 0 {
+		return "", d.refuse(casefile.CodeNoSuchTransition, textNobodyToAsk)
+	}
+	return whom, nil
+}
+
+func (d *env) authoriseExplain(now time.Time) (string, error) {
+	isAsked := func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }
+	return d.requirePrincipal(now, isAsked, textNotAsked)
+}
+
+// authoriseReview checks that the actor may review an officer's answer, by accepting or returning it. An answer is an
+// explanation of the case, or a response to a detected problem. The actor must supervise the case (see isLeader).
+// Nobody may review an answer that involves them, so the check fails if all the waiting answers involve the actor.
+//
+// authoriseReview returns the officer on whose behalf the actor acts, or "".
+func (d *env) authoriseReview(now time.Time) (string, error) {
+	whom, err := d.authoriseLeader(now)
+	if err != nil {
+		return "", err
+	}
+
+	if len(d.c.Fold.Answers) == 0 {
+		return "", d.refuse(casefile.CodeNoSuchTransition, textNoOpenAnswer)
+	}
+	if len(d.reviewable(whom)) == 0 {
+		return "", d.refuse(casefile.CodeSeparation, textOwnAnswer)
+	}
+	return whom, nil
+}
+
+// askable returns the officers whom a unit head may ask to explain their handling of the case, sorted by ID. The head
+// is the actor or, if the actor is a substitute, the absent head given as the argument.
+//
+// An officer must work under that head, have access to the case, and be one of these:
+//
+//   - the assigned officer;
+//   - an officer who made a transition;
+//   - the head of a unit that has had the case;
+//   - an officer who passed the case on (since edition 7 of the engine's rules).
+func (d *env) askable(whom string) []string {
+	people := []string{d.c.Assignee.Officer}
+	for _, made := range d.c.Fold.Actions {
+		people = append(people, made.Person)
+	}
+	if !d.isBeforeEdition7() {
+		people = append(people, d.c.Fold.Passers...)
+	}
+	for _, id := range d.heldUnits() {
+		// The unit is nil if it no longer exists and has no successor.
+		if unit := d.view.Unit(d.view.CurrentUnit(id)); unit != nil {
+			people = append(people, unit.Head)
+		}
+	}
+	slices.Sort(people)
+	people = slices.Compact(people)
+
+	leader := cmp.Or(whom, d.cmd.Actor)
+	return slices.DeleteFunc(people, func(person string) bool {
+		// Drop the applicant and programs, who owe no explanation, and the "" that stands for no officer. The actor
+		// also cannot ask themselves, or the head for whom they are a substitute.
+		isOtherOfficer := journal.IsOfficer(person) && person != d.cmd.Actor && person != whom
+		mayBeAsked := isOtherOfficer && d.isOpenTo(person) && d.worksUnder(person, leader)
+		return !mayBeAsked
+	})
+}
+
+// worksUnder reports whether officer belongs to a unit that leader heads, or to any unit below such a unit.
+func (d *env) worksUnder(officer, leader string) bool {
+	return slices.ContainsFunc(d.view.Units(), func(unit organisation.Unit) bool {
+		return unit.HasMember(officer) && d.view.Oversees(leader, unit.ID)
+	})
+}
+
+// defaultAsked returns the officer who is asked to explain the case if the command names nobody: the assigned officer,
+// or else the head of the assigned unit. It returns "" if there is neither.
+func (d *env) defaultAsked() string {
+	if u := d.view.Unit(d.c.Assignee.Unit); u != nil {
+		return cmp.Or(d.c.Assignee.Officer, u.Head)
+	}
+	return ""
+}
+
+// reviewable returns the entry numbers of the answers that the actor may accept or reject. An answer is an officer's
+// explanation of the case, or a response to a detected problem.
+//
+// Nobody may review their own answer, or an answer about a problem that involves them. If the actor is a substitute,
+// the argument is the absent officer, and the rule applies to both.
+func (d *env) reviewable(whom string) (seqs []int64) {
+	answers := d.c.Fold.Answers
+	for _, answer := range answers {
+		isOwn := slices.ContainsFunc(answers, func(other casefile.OpenAnswer) bool {
+			return other.Seq == answer.Seq && (other.Person == d.cmd.Actor || other.Person == whom)
+		})
+		if !isOwn {
+			seqs = append(seqs, answer.Seq)
+		}
+	}
+	return slices.Compact(seqs) // Answers has one element for each person involved in an answer
+}
+
+func (d *decider) remind(e *journal.Entry) error {
+	e.Kind = journal.Reminded
+	e.Officer = d.c.Assignee.Officer
+	return d.emit(e)
+}
+
+func (d *decider) ask(e *journal.Entry) error {
+	e.Kind = journal.Asked
+	e.Officer = cmp.Or(d.cmd.Officer, d.defaultAsked())
+	if !slices.Contains(d.askable(e.For), e.Officer) {
+		return d.refuse(casefile.CodeNeeds, textBadAsked, casefile.OfficerName)
+	}
+	return d.emit(e)
+}
+
+func (d *decider) explain(e *journal.Entry) error {
+	e.Kind = journal.Explained
+	return d.emit(e)
+}
+
+func (d *decider) acceptAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerAccepted) }
+func (d *decider) returnAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerReturned) }
+
+// review fills in and emits e, the journal entry in which a unit head accepts or rejects an officer's answer, such as
+// an explanation of a delay. The verdict is journal.AnswerAccepted or journal.AnswerReturned. Command.Answer gives the
+// entry number of the answer.
+func (d *decider) review(e *journal.Entry, verdict journal.Kind) error {
+	e.Kind = verdict
+	e.Answer = d.cmd.Answer
+
+	reviewable := d.reviewable(e.For)
+	switch {
+	case e.Answer == 0 && len(reviewable) == 1: // the command need not name the answer if there is only one to review
+		e.Answer = reviewable[0]
+	case d.c.Fold.OpenAnswer(e.Answer) == nil:
+		return d.refuse(casefile.CodeNeeds, textNameTheAnswer, casefile.AnswerName)
+	case !slices.Contains(reviewable, e.Answer):
+		return d.refuse(casefile.CodeSeparation, textOwnAnswer)
+	}
+	return d.emit(e)
+}
+
+// supervisionOptions returns the supervising commands, such as sending a reminder or asking for an explanation, that
+// cmd.Actor can use on c now. Unavailable commands are omitted instead of being listed with a refusal, because most
+// officers can never use them.
+func supervisionOptions(
+	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
+) (list []Option) {
+	if !c.Started() { // d.builtin needs a current state, and there is nothing to supervise yet
+		return nil
+	}
+
+	d := env{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For, Channel: cmd.Channel}}
+	d.setView(now)
+	for i := range builtins {
+		d.cmd.Event = builtins[i].event
+		command := d.builtin() // nil if a transition of the current state has the same name
+		if command == nil || command.group != supervising {
+			continue
+		}
+
+		// Omit a command that the case's condition or the actor's rights do not allow.
+		if err := d.checkBuiltin(command, now); err != nil {
+			continue
+		}
+		if _, err := command.authorise(&d, now); err != nil {
+			continue
+		}
+		list = append(list, builtinOption(command.event))
+	}
+	return list
+}
+
+// askForm completes o, the form on which a unit head asks an officer for an explanation. It adds a field at the top for
+// choosing the officer. The field is optional if the default officer (see defaultAsked) can be asked. The given error
+// is returned unchanged.
+func (d *env) askForm(o *Option, refused error, _ time.Time) error {
+	askable := d.askable(o.For)
+	field := d.officerField(labelAsked, askable)
+	if slices.Contains(askable, d.defaultAsked()) {
+		field.Need = Optional
+	}
+
+	o.Fields = slices.Insert(o.Fields, 0, field)
+	return refused
+}
+
+// reviewForm completes the form on which a unit head accepts an officer's answer or sends it back. An answer is an
+// explanation of the case, or a response to a detected problem.
+//
+// It adds a field at the top for choosing which answer to review. The field is optional if there is only one answer.
+// The given error is returned unchanged.
+func (d *env) reviewForm(o *Option, refused error, _ time.Time) error {
+	field := Field{
+		Name: casefile.AnswerName, Title: labelAnswer, kind: answerField, Need: Required, Filled: d.cmd.Answer != 0,
+	}
+	for _, seq := range d.reviewable(o.For) {
+		value := strconv.FormatInt(seq, 10)
+		field.Choices = append(field.Choices, Choice{value, i18n.T("entry %s", value)})
+	}
+	if len(field.Choices) == 1 {
+		field.Need = Optional
+	}
+
+	o.Fields = slices.Insert(o.Fields, 0, field)
+	return refused
+}
+
+var (
+	labelAsked  = i18n.T("Who must explain")
+	labelAnswer = i18n.T("Answer")
+
+	textLeaderOnly    = i18n.T("only the head of a unit that holds or held the case, or the head of a higher unit, may do this")
+	textNothingOwed   = i18n.T("the case is waiting or suspended, so there is no work to send a reminder about")
+	textRemindsSelf   = i18n.T("you are the assignee of this case yourself")
+	textNotAsked      = i18n.T("nobody has asked you to explain this case")
+	textNobodyToAsk   = i18n.T("nobody under you has worked on this case")
+	textBadAsked      = i18n.T("choose who must explain: a subordinate who worked on the case, or who heads a unit that held it")
+	textNoOpenAnswer  = i18n.T("no explanation is waiting for review")
+	textNameTheAnswer = i18n.T("give the entry number of an explanation that is waiting for review")
+	textOwnAnswer     = i18n.T("you cannot review your own explanation, or an explanation of a finding that names you")
+)

@@ -1,0 +1,184 @@
+package decider
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// This file decides which requests count when a case has asked the same office more than once.
+//
+// A request is a child case, identified in the procedure by its name. An objection is a request that ended with the
+// outcome refused.
+//
+//   - A new request replaces the earlier request of the same name, which is notified if it is still open. A replaced
+//     request triggers no transition, is not awaited and returns no values. A request that is not repeated stays
+//     current.
+//   - An opinion that is open or agreed is requested again only if a value or document that was sent with it has
+//     changed, if its objection stands, or if the officer names another unit. A child case with a procedure file of its
+//     own is always requested again.
+//   - An objection stands until a later request of the same name ends with the outcome done. A timeout or a recall does
+//     not clear it, nor does the agreement of another unit that was asked before the objection came. Guards see a
+//     standing objection instead of the current request, except the guards of a transition that fires when any child
+//     ends.
+//   - An office whose objection stands is asked again whenever a state opens a request of that name, even if the
+//     request's condition is false.
+//   - A case with a standing objection cannot be voided, or migrate to a version that lacks the request's name.
+//   - If the case has acted on the answer of a child that is then reopened, a head decides whether to roll the case
+//     back to its wait. The case takes the child's new values only if it is rolled back. Until the head has decided,
+//     guards see no new agreement. A transition that fires after all children waits too, unless it only ends a wait for
+//     other requests and has no condition. The head decides even if the request is replaced or recalled meanwhile.
+
+// takesAnswerOf reports whether the answer of child case ch counts, so that it can trigger a transition and supply
+// values. For example, it does not count if:
+//
+//   - a newer request has replaced ch; or
+//   - ch was reopened after this case had acted on its first answer, and that action has not been undone.
+func (d *env) takesAnswerOf(ch *casefile.Child) bool { return d.c.Heeds(ch) && !ch.IsSetAside() }
+
+// reliesOn reports whether a transition may depend on the answer of the child case ch. The parent case makes this
+// transition automatically, from the given state, once all its children have ended. If ch is reopened after the parent
+// has acted on its answer, a dependent transition must wait until a unit head decides whether to roll the parent back.
+//
+// To be safe, the result is false only if both of these hold:
+//
+//   - The state opens child cases, and ch is not one of them.
+//   - The transition has no conditions.
+func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.Child) bool {
+	if len(state.Opens) == 0 || ch.IsOpenedBy(state) {
+		return true
+	}
+	return trans.When != nil ||
+		slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.When != nil })
+}
+
+// asks reports whether the case should send request ch to another office on entering the state that declares ch. The
+// choice parameter holds any units that the officer has picked.
+//
+// The condition ch.When decides, with two exceptions:
+//
+//   - An office that has objected is always asked again, so that the objection can be resolved.
+//   - An opinion is not requested if that would only repeat the previous request; see hasSameQuestion.
+func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
+	if d.c.Objection(ch.Name) != nil {
+		return true, nil
+	}
+	if ch.IsOpinion() && d.hasSameQuestion(ch, choice) {
+		return false, nil
+	}
+	return d.evalGuard(ch.When)
+}
+
+// hasSameQuestion reports whether a new request for another office's opinion would only repeat the previous request.
+// That is so if the previous request is still open or was agreed to, the values and documents to send are unchanged,
+// and the officer has not chosen a different unit.
+func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) bool {
+	current := casefile.CurrentAmong(d.c.Children, declared.Name)
+	// A request is set aside if it was reopened after the case had acted on its answer. Its later answers are ignored,
+	// so a new request is needed.
+	if current == nil || current.IsSetAside() {
+		return false
+	}
+	if !current.Open() && !current.IsAnswer(procedure.Done) { // it ended without agreement, so asking again is useful
+		return false
+	}
+
+	// An officer may name another unit, for example because the first request was misdirected. That unit needs a
+	// request of its own. A unit of another district is written "district:unit".
+	named := choice.unitOf(declared.Name)
+	isAtHome := current.District == d.c.District || slices.Contains(d.view.Continues(), current.District)
+	isSameUnit := named == current.District+":"+current.Unit || (isAtHome && named == current.Unit)
+	if named != "" && !isSameUnit {
+		return false
+	}
+
+	var again journal.ChildRequest
+	d.passToChild(&again, declared)
+	isSameValue := func(a, b journal.FieldValue) bool { return a.Input() == b.Input() }
+	hasSameValues := slices.EqualFunc(again.Data, current.SentData, isSameValue)
+	return hasSameValues && slices.Equal(again.Documents, current.SentDocuments)
+}
+
+// unitsToAsk returns the units that may receive a request (a child case). Normally these are all units that have the
+// role ch.At. The result is nil if the request instead goes to a district that is named in one of the case's fields.
+//
+// The list is narrower if a unit has objected to an earlier request of the same name. Until that objection is resolved,
+// only that unit or its successors can be asked, provided that any of them still has the role.
+func (d *env) unitsToAsk(ch *procedure.Child) []string {
+	if ch.IsAtField { // the district in the field chooses its own unit
+		return nil
+	}
+
+	bound := d.view.BoundUnits(d.m.Name, ch.At)
+	objection := d.c.Objection(ch.Name)
+	if objection == nil {
+		return bound
+	}
+
+	// A unit of another district is listed as "district:unit", so write the objecting unit that way too. No prefix is
+	// needed if its district has been merged into this one.
+	objectors := append(d.view.Successors(objection.Unit), objection.Unit)
+	if objection.District != d.c.District && !slices.Contains(d.view.Continues(), objection.District) {
+		objectors = []string{objection.District + ":" + objection.Unit}
+	}
+
+	objectors = slices.DeleteFunc(objectors, func(unit string) bool { return !slices.Contains(bound, unit) })
+	if len(objectors) == 0 {
+		return bound
+	}
+	return objectors
+}
+
+// pickUnitToAsk returns the unit that is to receive a request (a child case that asks for an opinion or for work). The
+// second argument holds the unit that the officer has picked, if any.
+//
+// The same request may have been sent before, and answered with an objection. Until that objection is resolved,
+// pickUnitToAsk refuses a different unit, so that an officer cannot get round the objection by asking somebody else.
+func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, error) {
+	units := d.unitsToAsk(ch)
+	named := choice.unitOf(ch.Name)
+
+	avoidsObjector := !slices.Contains(units, named) && slices.Contains(d.view.BoundUnits(d.m.Name, ch.At), named)
+	if avoidsObjector {
+		objector := d.unitTitle(units[0])
+		reason := i18n.T("%s has objected, and only that unit can withdraw its objection; ask that unit again", objector)
+		refusal := withArg(d.refuse(casefile.CodeNameTheUnit, reason, units...), "role", ch.At)
+		return "", withFieldError(refusal, casefile.UnitPrefix+ch.Name, casefile.Invalid)
+	}
+
+	// A request may ask another office to perform steps of the procedure. If it is sent again, default to the unit that
+	// was asked last time. Other requests have no default.
+	last := ""
+	if earlier := casefile.CurrentAmong(d.c.Children, ch.Name); earlier != nil && ch.IsSteps() {
+		last = strings.TrimPrefix(earlier.District+":"+earlier.Unit, d.c.District+":")
+	}
+	return d.pickUnit(casefile.UnitPrefix+ch.Name, units, named, last, ch.At, choice)
+}
+
+// recallReplaced is called when journal entry e sends a request to another office. If an earlier request of the same
+// name is still open, recallReplaced cancels it. It does so by adding a notice to e for the child case that handles the
+// earlier request.
+func (d *env) recallReplaced(e *journal.Entry, name string) {
+	if earlier := casefile.CurrentAmong(d.c.Children, name); earlier != nil && earlier.Open() {
+		e.Notices = append(e.Notices, journal.ChildNotice{ID: earlier.ID, District: earlier.District})
+	}
+}
+
+// objectionObstacle returns why another office's objection prevents migration to a new procedure version, or a zero
+// text. An objection is resolved by asking the office again, so the new version must still declare the request that
+// drew the objection. Ad hoc (advisory) requests need no declaration, so they never prevent migration.
+func (d *env) objectionObstacle(to *procedure.Machine) i18n.Text {
+	for i := range d.c.Children {
+		ch := &d.c.Children[i]
+		if d.c.Objects(ch) && !ch.IsAdvisory() && !slices.ContainsFunc(to.States, ch.IsOpenedBy) {
+			return i18n.T("the request “%s” was answered with an objection that still applies, and the new version has no such request", ch.Name)
+		}
+	}
+	return i18n.Text{}
+}
+
+var textVoidObjection = i18n.T("the case cannot be voided, because another office has objected and a new case would lose that objection; refuse or withdraw this case instead, or ask that office to reopen its answer")

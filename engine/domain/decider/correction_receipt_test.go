@@ -1,0 +1,84 @@
+package decider
+
+import (
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+func (o *office) correctReceipt(now, stated, wantDue string, wantOverdue bool) {
+	o.tb.Helper()
+	o.must(o.correctWith(journal.EventReceivedEarlier, inMarch(stated), inMarch(now)))
+	o.due(o.tb, "legal", "2026-03-"+wantDue)
+	if got := o.isOverdue(); got != wantOverdue || o.c.HasMissedLimit() != wantOverdue {
+		o.tb.Errorf("received on %s: overdue is %t, want %t\n%s", stated, got, wantOverdue, o.story())
+	}
+}
+
+func TestCorrectingTimeOfReceiptToLaterClearsLatenessAtAnyStage(t *testing.T) {
+	for _, test := range []struct {
+		transitions []string
+		due         string
+	}{
+		{nil, "17 17:00"},
+		{[]string{"submit", "sign"}, "17 17:00"},
+		{[]string{"verify"}, "31 17:00"},
+		{[]string{"ask reason=x lacks=plan", "supplied"}, "18 17:00"},
+	} {
+		o := newDesk(t)
+		o.play("11 09:00", "open", "accept")
+		o.correctReceipt("11 09:10", "02 09:00", "09 17:00", true)
+		o.correctReceipt("11 09:20", "03 09:00", "10 17:00", true)
+		o.play("11 10:00", test.transitions...)
+		o.refuses(o.correctWith(journal.EventReceivedEarlier, inMarch("11 09:01"), inMarch("11 11:00")), casefile.CodeNeeds)
+		o.correctReceipt("11 11:00", "10 09:00", test.due, false)
+	}
+}
+
+func TestCorrectingWhenApplicantSuppliedDocumentsOrPaidRecomputesDueDate(t *testing.T) {
+	for _, test := range []struct{ ask, supply, lateDue, earlyDue string }{
+		{"ask reason=x lacks=plan", "supplied", "19 17:00", "11 17:00"}, // the timer restarts on the next day
+		{"bill", "paid", "18 17:00", "10 17:00"},                        // it resumes, and counts that day
+	} {
+		o := newDesk(t)
+		o.play("02 09:00", "open", "accept")
+		o.play("03 09:00", test.ask)
+		o.must(o.try("13 09:00", test.supply, "03 09:00"))
+		for _, outside := range []string{"03 08:59", "13 09:01"} {
+			o.refuses(o.correctWith(journal.EventReceivedEarlier, inMarch(outside), inMarch("13 10:00")), casefile.CodeNeeds)
+		}
+		o.correctReceipt("13 10:00", "12 09:00", test.lateDue, false)
+		o.correctReceipt("13 11:00", "04 09:00", test.earlyDue, true)
+	}
+}
+
+func TestTimeOfReceiptCorrectionConfirmedAfterCaseEndsSurvivesReopening(t *testing.T) {
+	o := newDesk(t, "      bill:", "      drop: {title: Bỏ | Drop, to: lapsed}\n      bill:")
+	o.play("11 09:00", "open", "accept")
+	o.correctReceipt("11 09:10", "02 09:00", "09 17:00", true)
+	o.must(o.try("11 09:20", journal.EventReceivedEarlier+" reason=x", "10 09:00"))
+	o.play("11 09:30", "drop")
+
+	now := inMarch("11 10:00")
+	o.must(o.enter(o.cmd(Confirmers(o.m, o.org, o.c, now)[0]+" "+journal.EventConfirm), now))
+	o.must(o.correctWith(journal.EventReopen, time.Time{}, now))
+	o.due(t, "legal", "2026-03-17 17:00")
+	if o.isOverdue() {
+		t.Errorf("the reopened case is overdue, want it in time\n%s", o.story())
+	}
+}
+
+func TestCorrectingTimeOfReceiptMovesDueDateOfStepLimitedToRestOfCaseTimeLimit(t *testing.T) {
+	o := newDesk(t, "within: 3 working days", "within: rest of the total")
+	o.play("11 09:00", "open", "accept")
+
+	o.correctReceipt("11 09:10", "05 09:00", "12 17:00", false)
+	o.due(t, sla.StepTimer, "2026-03-12 17:00")
+
+	// Both limits have expired by now, and the correction retracts both expiries.
+	o.correctReceipt("13 09:00", "10 09:00", "17 17:00", false)
+	o.due(t, sla.StepTimer, "2026-03-17 17:00")
+}

@@ -1,0 +1,142 @@
+package decider
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+)
+
+// This file decides when a transition can be taken back (undone).
+//
+// The person who made the last transition, or last forwarded the case, may take that back within ten minutes, provided
+// that nobody has acted since. This corrects a mistake before anybody relies on it, and needs no legal basis.
+//
+//   - The journal keeps both the transition and its taking back (law 8). The state, assignee, values, documents, counts
+//     and time limits return to what they were. Time is charged and due dates are computed as if the transition had not
+//     been made, so it does not count towards a loop.
+//   - A transition is final at once if others rely on it: if it issued a document, requested a child case or ended the
+//     case. The opening is final too, because it gave out a case number.
+//   - A transition that states when the applicant came is final at once, because taking it back would clear any
+//     lateness that it reveals.
+//   - A transition that issues only a request for documents is not final, because the applicant's notification is held
+//     back for the same ten minutes.
+//   - A transition becomes final when a time limit that it met runs out. Work that was handed over in time therefore
+//     never becomes late, and taking back never makes a case lapse.
+//   - Later Warned, Expired, TargetMissed and Flagged entries do not make a transition final, because they only record
+//     that time has passed. Any other entry does, such as a claim, a note, the end of a child case or a reorganisation.
+
+// checkTakeBack returns a refusal unless the case's last transition can be taken back (undone) at now. A transition can
+// be taken back for ten minutes, unless the case has ended, somebody has acted since, or others already rely on the
+// transition. authoriseTakeBack checks who may do it.
+func (d *env) checkTakeBack(now time.Time) error {
+	if d.c.Ended() {
+		return d.refuse(casefile.CodeClosed, textEndingIsFinal)
+	}
+	if err := d.checkExpect(); err != nil {
+		return err
+	}
+
+	last := &d.c.Fold.LastTransition
+	switch {
+	case last.Seq == 0:
+		return d.refuse(casefile.CodeFinal, textNoLastTransition)
+	case last.IsFinal:
+		return d.refuse(casefile.CodeFinal, textFinal(d.m))
+	case !d.c.MayTakeBack(now):
+		return withUntil(d.refuse(casefile.CodeFinal, textTooLate), last.At.Add(casefile.TakeBackWithin))
+	}
+
+	return d.checkRestorable(last.Before, now)
+}
+
+// checkRestorable returns a refusal if it is no longer safe to undo the last transition. The first argument is the case
+// as it was before that transition.
+//
+// Undoing is refused if a reorganisation has since removed the earlier assignee. It is also refused if a timer or an
+// automatic transition of the earlier state would have fallen due by now, because undoing could then turn punctual work
+// into late work.
+func (d *env) checkRestorable(before *casefile.Case, now time.Time) error {
+	snapshot := *d
+	snapshot.c = before
+	trial := snapshot.fork()
+
+	// Find what would have fallen due next in the earlier state. Ignore warnings about deadlines, because they make
+	// nobody late.
+	trial.setFacts(nil, "", before.At)
+	next, err := trial.nextAlarm(false)
+	trial.setView(now)
+
+	// The unit has been dissolved, or the officer has lost the role. This takes precedence over nextAlarm's error.
+	if trial.reorganisedAssignee() != before.Assignee {
+		return d.refuse(casefile.CodeFinal, textReorganised)
+	}
+	if err != nil {
+		return err
+	}
+	if next.rank == rankNone || next.at.After(now) { // nothing would have fallen due without the transition
+		return nil
+	}
+
+	ranOut := next.at.Add(-calendar.Tick) // an expiry fires one tick after the due time
+	return d.refuse(casefile.CodeFinal, textRanOut(d.cal.Local(ranOut)))
+}
+
+// authoriseTakeBack returns a refusal unless the command's actor may take back (undo) the last transition. The actor
+// must have made that transition, and neither the actor nor the person for whom they acted may have lost a role since.
+// It returns the person for whom they acted, or "" if they acted for themselves.
+func (d *env) authoriseTakeBack(time.Time) (string, error) {
+	last := &d.c.Fold.LastTransition
+	namesOtherPrincipal := d.cmd.For != "" && d.cmd.For != last.Principal
+	if d.cmd.Actor != last.Actor || namesOtherPrincipal {
+		return "", withArg(d.refuseWithNames(casefile.CodeNotYours, textNotMaker(last.Actor)), "officer", last.Actor)
+	}
+	if last.Actor != journal.Applicant && !d.view.IsServing(last.Actor) {
+		return "", withArg(d.refuseWithNames(casefile.CodeNotYours, textNotServing(last.Actor)), "officer", last.Actor)
+	}
+
+	atTransition := d.org.At(last.At)
+	if lostARole(atTransition, d.view, last.Actor) || lostARole(atTransition, d.view, last.Principal) {
+		return "", d.refuse(casefile.CodeFinal, textReorganised)
+	}
+	return last.Principal, nil
+}
+
+// lostARole reports whether person has lost a role in any unit between two versions of the organisation. An officer who
+// has lost a role since making a transition may not undo that transition.
+func lostARole(then, now *organisation.View, person string) bool {
+	for _, unit := range then.Units() {
+		isLost := func(role string) bool { return !now.HasRole(person, unit.ID, role) }
+		for _, officer := range unit.Officers {
+			if officer.ID == person && slices.ContainsFunc(officer.Roles, isLost) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// takeBack undoes the case's last transition, by completing e as a TakenBack entry and emitting it. checkTakeBack and
+// authoriseTakeBack must have passed.
+func (d *decider) takeBack(e *journal.Entry) error {
+	before := d.c.Fold.LastTransition.Before
+	e.Kind = journal.TakenBack
+	e.TakesBack = d.c.Fold.LastTransition.Seq
+	e.Wait = before.Wait
+	e.Assignee = d.withUnitDetails(before.Assignee)
+	if before.State != d.c.State {
+		e.To = before.State
+	}
+
+	// If the transition suspended the case, its child cases were suspended too, so resume them. The time that they
+	// spent suspended still counts as a pause.
+	if d.c.Suspended() {
+		if err := d.resumeRequests(e); err != nil {
+			return err
+		}
+	}
+	return d.emit(e)
+}

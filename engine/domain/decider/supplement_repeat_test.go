@@ -1,0 +1,178 @@
+package decider
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+)
+
+// kioskAskingOnce is kiosk with one request for documents. Its last step may not be done by whoever did the first.
+var kioskAskingOnce = strings.NewReplacer(
+	"needs: [reason, lacks],", "needs: [reason, lacks], at_most: 1,",
+	"sign: {title: Sign,", "sign: {title: Sign, not_by: pass,",
+).Replace(kiosk)
+
+const askForPlanAndPhoto = "han ask reason=x lacks=plan,photo"
+
+// kioskAfter returns a kiosk case that was opened on Monday at 09:00, and has had some commands at the same time.
+func kioskAfter(t *testing.T, procedure string, commands ...string) *world {
+	t.Helper()
+	w := newWorld(t, procedure)
+	w.do(t, kioskMorning, kioskOpening)
+	for _, command := range commands {
+		w.do(t, kioskMorning, command)
+	}
+	return w
+}
+
+// sendUnderEdition6 decides a command as release 0.6.0 did, and returns the code of its refusal, or "".
+func (w *world) sendUnderEdition6(t *testing.T, line string) casefile.Code {
+	t.Helper()
+	err := decide(env{edition: 6, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: w.cmd(line)}, at(kioskMorning), &w.buf)
+	w.applyEntries(t)
+	return codeOfRefusal(t, err)
+}
+
+func codeOfRefusal(t *testing.T, err error) casefile.Code {
+	t.Helper()
+	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok {
+		return refusal.Code
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ""
+}
+
+func TestDocumentRequestCanBeRepeatedOnceAndOnlyForDocumentsApplicantUploaded(t *testing.T) {
+	const (
+		uploadsBoth = "applicant supplied plan photo"
+		askForPlan  = "han ask reason=x lacks=plan"
+		askForPhoto = "han ask reason=x lacks=photo"
+	)
+	tests := []struct {
+		name    string
+		before  []string // the commands after the first request
+		request string
+		want    casefile.Code
+	}{
+		{"the same documents", []string{uploadsBoth}, askForPlanAndPhoto, ""},
+		{"one of them", []string{uploadsBoth}, askForPlan, ""},
+		{"by a colleague", []string{uploadsBoth}, "hoa ask reason=x lacks=plan", ""},
+		{"after a repeat was taken back", []string{uploadsBoth, askForPlan, "han take_back"}, askForPhoto, ""},
+		{"another document", []string{uploadsBoth}, "han ask reason=x lacks=lease", casefile.CodeAtMost},
+		{"another document too", []string{uploadsBoth}, "han ask reason=x lacks=plan,lease", casefile.CodeAtMost},
+		{"one that was sent unasked", []string{uploadsBoth + " form"}, "han ask reason=x lacks=form", casefile.CodeAtMost},
+		{"no document", []string{uploadsBoth}, "han ask reason=x", casefile.CodeNeeds},
+		{"a third request", []string{uploadsBoth, askForPlan, "applicant supplied plan"}, askForPlan, casefile.CodeAtMost},
+		{"taken in by the desk", []string{"dao supplied plan photo"}, askForPlan, casefile.CodeAtMost},
+		{"entered for the applicant", []string{"dao supplied plan photo for=applicant"}, askForPlan, casefile.CodeAtMost},
+		{"accepted by the desk", []string{"applicant bring plan photo", "dao supplied"}, askForPlan, casefile.CodeAtMost},
+		{"the desk's part", []string{"dao bring plan", "applicant supplied photo"}, askForPlan, casefile.CodeAtMost},
+		{"the applicant's part", []string{"dao bring plan", "applicant supplied photo"}, askForPhoto, ""},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			w := kioskAfter(t, kioskAskingOnce, append([]string{askForPlanAndPhoto}, test.before...)...)
+			err := w.send(t, w.cmd(test.request), at(kioskMorning))
+			if got := codeOfRefusal(t, err); got != test.want {
+				t.Errorf("%s: %v; want refusal code %q", test.request, err, test.want)
+			}
+		})
+	}
+}
+
+func TestDocumentRequestCanBeRepeatedAfterUploadAutomaticallyEndsWaitForApplicant(t *testing.T) {
+	automatic := strings.Replace(kioskAskingOnce,
+		`by: [applicant, desk], needs: ["form?", "plan?", "photo?"], to: check`, "after: supplied, to: check", 1)
+	w := kioskAfter(t, automatic, "han ask reason=x lacks=plan", "applicant bring plan")
+	w.do(t, kioskMorning, "han ask reason=x lacks=plan")
+}
+
+func TestDocumentRequestCannotBeRepeatedAfterCaseAdvancedAndWasSentBack(t *testing.T) {
+	withReturn := strings.Replace(kioskAskingOnce,
+		"      sign: {", "      back: {title: Back, sends_back: true, to: check}\n      sign: {", 1)
+	w := kioskAfter(t, withReturn, askForPlanAndPhoto, "applicant supplied plan photo", "han pass area=4", "le back")
+	w.refused(t, kioskMorning, askForPlanAndPhoto, casefile.CodeAtMost)
+}
+
+func TestUndoingDocumentRequestRestoresDueDateAndAllowsNewRequest(t *testing.T) {
+	w := kioskAfter(t, kioskAskingOnce)
+	// The timer is paused when the office closes on Tuesday, which would give the case another day.
+	w.do(t, "2026-03-03 16:55", askForPlanAndPhoto)
+	w.due(t, "legal", "")
+	w.do(t, "2026-03-03 17:05", "han take_back")
+
+	w.due(t, "legal", "2026-03-09 17:00") // five working days from Monday 2 March
+	if err := leavesNoTrace(w.journal, casefile.Apply); err != nil {
+		t.Error(err)
+	}
+	w.do(t, "2026-03-04 09:00", "han ask reason=x lacks=lease")
+	w.refused(t, "2026-03-04 09:11", "han take_back", casefile.CodeFinal)
+}
+
+func TestDocumentRequestThatAlsoIssuesNoticeCannotBeUndone(t *testing.T) {
+	withNotice := strings.Replace(kioskAskingOnce, "issues: supplement_request", "issues: [supplement_request, notice]", 1)
+	w := kioskAfter(t, withNotice, askForPlanAndPhoto)
+	w.refused(t, kioskMorning, "han take_back", casefile.CodeFinal)
+}
+
+// Hoa is both an expert and a signer.
+func TestCaseCannotBeLockedToOfficerBarredBySeparationOfDuties(t *testing.T) {
+	w := kioskAfter(t, kioskAskingOnce, "hoa pass area=4")
+	w.refused(t, kioskMorning, "hoa claim", casefile.CodeSeparation)
+	w.refused(t, kioskMorning, "le assign officer=hoa", casefile.CodeNeeds)
+
+	isClaim := func(option Option) bool { return option.Event == journal.EventClaim }
+	if slices.ContainsFunc(OptionsFor(w.m, w.org, w.c, "hoa", "", at(kioskMorning)), isClaim) {
+		t.Error("the examiner is offered the claim")
+	}
+	w.do(t, kioskMorning, "lam claim")
+}
+
+func TestSubstituteCannotClaimToBypassSeparationOfDuties(t *testing.T) {
+	for _, test := range []struct{ absent, substitute string }{{"hoa", "duc"}, {"lam", "hoa"}} {
+		w := kioskAfter(t, kioskAskingOnce, "hoa pass area=4")
+		staff := district
+		staff.Leave = append(slices.Clone(staff.Leave), leave(test.absent, "2026-03-03", "2026-03-03", test.substitute))
+		w.org = timeline(t, staff)
+		w.refused(t, "2026-03-03 08:30", test.substitute+" claim for="+test.absent, casefile.CodeSeparation)
+	}
+}
+
+func TestRulesEdition6RefusesRepeatOrUndoOfDocumentRequestButAllowsClaims(t *testing.T) {
+	tests := []struct {
+		name     string
+		commands []string
+		want     casefile.Code // of the last command
+	}{
+		{"repeat", []string{askForPlanAndPhoto, "applicant supplied plan photo", askForPlanAndPhoto}, casefile.CodeAtMost},
+		{"take back", []string{askForPlanAndPhoto, "han take_back"}, casefile.CodeFinal},
+		{"claim", []string{"hoa pass area=4", "hoa claim"}, ""},
+		{"assign", []string{"hoa pass area=4", "le assign officer=hoa"}, ""},
+	}
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			w := newWorld(t, kioskAskingOnce)
+			var got []casefile.Code
+			for _, command := range append([]string{kioskOpening}, test.commands...) {
+				got = append(got, w.sendUnderEdition6(t, command))
+			}
+			if want := append(make([]casefile.Code, len(test.commands)), test.want); !slices.Equal(got, want) {
+				t.Errorf("refusal codes = %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestDocumentsUploadedUnderRulesEdition6CanBeRequestedAgainUnderCurrentRules(t *testing.T) {
+	w := newWorld(t, kioskAskingOnce)
+	for _, command := range []string{kioskOpening, askForPlanAndPhoto, "applicant supplied plan photo"} {
+		w.sendUnderEdition6(t, command)
+	}
+	w.do(t, kioskMorning, askForPlanAndPhoto)
+}

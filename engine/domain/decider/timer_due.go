@@ -1,0 +1,175 @@
+package decider
+
+import (
+	"cmp"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// counter returns a calculator of due dates that uses the decision's calendar and the case's field values.
+func (d *decider) counter() sla.Counter { return sla.Counter{Calendar: d.cal, Fields: d} }
+
+// FieldDue implements [sla.Fields]. It returns the deadline given by the case's date field, or the zero time if the
+// field is not set.
+func (d *decider) FieldDue(field string, ending calendar.Ending) (time.Time, error) {
+	return d.valueDue(d.facts.Value(field), ending)
+}
+
+// terms returns the two limits, besides t.Limit, that are needed to calculate a timer's dates:
+//
+//   - Terms.First is the limit with which the timer started, and gives its original due date.
+//   - Terms.Target is the shorter limit that the district has set for itself, if any.
+//
+// Both are zero if the timer runs until a given date. The state's name is used only if t times a single step.
+func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
+	if t.Limit.Until != "" { // a district cannot shorten a limit that is a date
+		return sla.Terms{}
+	}
+	return sla.Terms{
+		First:  declaredLimit(d.budgetIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex),
+		Target: d.tightenedLimit(t, state),
+	}
+}
+
+// recalculate computes the due dates of t from its start, limit and pauses. To see the effect of changing one of those,
+// set it in t first. If t measures a single step of the procedure, the second argument names that step.
+func (d *decider) recalculate(t *sla.Timer, state string) (sla.Dates, error) {
+	return d.counter().Dates(t, d.terms(t, state))
+}
+
+// valueDue converts a field's value to a deadline. An instant is returned as it is. A date gives the end of that day in
+// the working calendar. The second argument says when a day ends, such as at closing time or at midnight. The result is
+// zero for any other type of value, and for a date outside the calendar.
+func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, error) {
+	switch v.Type {
+	case procedure.Instant:
+		return v.Time, nil
+	case procedure.Date:
+		date, _ := calendar.ParseDate(v.Text)
+		return sla.Counter{Calendar: d.cal}.DateDue(date, ending)
+	}
+	return time.Time{}, nil
+}
+
+// tightenedLimit returns the shorter limit that the district has set as its own target for timer t, or the zero Limit
+// if there is none. The target of a single step is looked up under the name of the given state.
+func (d *decider) tightenedLimit(t *sla.Timer, state string) sla.Limit {
+	name := t.Name
+	if name == sla.StepTimer {
+		name = state
+	}
+
+	// An opening or a migration brings new limits, which are not in the case until its entry has been applied.
+	tightened := d.c.Tightened
+	if d.draftLimits != nil {
+		tightened = *d.draftLimits
+	}
+
+	for i := range tightened {
+		if tight := &tightened[i]; tight.Name == name && tight.LimitIndex == t.LimitIndex {
+			return sla.Limit{Limit: tight.Limit}
+		}
+	}
+	return sla.Limit{}
+}
+
+// budget returns the time limits that apply to the named timer in the case's current state. See budgetIn.
+func (d *env) budget(timer string) *procedure.Budget {
+	return d.budgetIn(d.c.State, timer)
+}
+
+// budgetIn returns the alternative time limits of the named timer, each with the condition under which it applies. For
+// sla.StepTimer, it returns those of the named state. The limits come from the procedure, unless a parent case has
+// given this case a limit.
+func (d *env) budgetIn(state, timer string) *procedure.Budget {
+	if timer == sla.StepTimer {
+		return d.c.BudgetFor(&d.m.State(state).Within)
+	}
+	return d.c.BudgetFor(&d.m.Timer(timer).Within)
+}
+
+// baseLimit returns the current limit of t without its extensions, or the zero Limit if t has no limit.
+func (d *env) baseLimit(t *sla.Timer) sla.Limit {
+	return declaredLimit(d.budget(t.Name), t, t.BaseLimit, t.LimitIndex)
+}
+
+// firstLimit returns the limit with which t first started, before any correction or extension, or the zero Limit if t
+// has no limit.
+func (d *env) firstLimit(t *sla.Timer) sla.Limit {
+	return declaredLimit(d.budget(t.Name), t, t.FirstLimit, t.FirstLimitIndex)
+}
+
+// declaredLimit returns a timer's limit without extensions. For the current limit, pass t.BaseLimit and t.LimitIndex as
+// the last two arguments. For the original limit, pass t.FirstLimit and t.FirstLimitIndex.
+//
+// If the given limit is non-zero, as after an extension or a migration, it is the result. Otherwise the result is the
+// procedure's limit at the given index. If that limit is a share of the case's total time, the result is t.Limit
+// instead, which holds the share in minutes.
+func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index int) sla.Limit {
+	if index >= len(budget.Limits) || t.Limit == (sla.Limit{}) {
+		return kept
+	}
+
+	declared := budget.Limits[index].Limit
+	if declared.IsShare() {
+		return cmp.Or(kept, t.Limit)
+	}
+	return cmp.Or(kept, declared)
+}
+
+// tightenedLimits returns the shorter time limits that the district has set as its own targets for the procedure. They
+// are recorded in the journal when a case is opened or migrated to another version. The limits of timers come first and
+// then those of states, each sorted by name.
+func (d *env) tightenedLimits() []journal.TightenedLimit {
+	var list []journal.TightenedLimit
+	add := func(name string, ending calendar.Ending) {
+		for i, item := range d.view.Tightened(d.m.Name, name) {
+			item.Limit.Ending = ending
+			list = append(list, journal.TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
+		}
+	}
+
+	for _, timer := range d.m.Timers {
+		add(timer.Name, timer.Ending)
+	}
+	for _, state := range d.m.States {
+		add(state.Name, calendar.Ending{})
+	}
+	return list
+}
+
+// chooseLimit selects the time limit that applies to the case. A budget lists alternative limits, each with a
+// condition, and the first whose condition is true applies. It returns that limit and its index, or zero values if no
+// condition is true. It returns a refusal if a condition cannot be evaluated.
+func (d *decider) chooseLimit(a *procedure.Budget) (int, sla.Limit, error) {
+	for i := range a.Limits {
+		ok, err := d.evalGuard(a.Limits[i].When)
+		if err != nil {
+			return 0, sla.Limit{}, d.refuseFailedGuard(err)
+		}
+		if ok {
+			return i, a.Limits[i].Limit, nil
+		}
+	}
+	return 0, sla.Limit{}, nil
+}
+
+// LimitText formats l in the syntax of procedure files, such as "5 working days" or "until hearing_date". It returns ""
+// if l is no limit. A "same day" limit that has been extended is followed by the days added, as in "same day + 2
+// working days".
+func LimitText(l sla.Limit) string {
+	switch {
+	case l.Until != "":
+		return "until " + l.Until
+	case l.Unit == 0:
+		return ""
+	case l.Unit == calendar.SameDay && l.N > 1:
+		return l.String() + " + " + strconv.FormatInt(l.N-1, 10) + " working days"
+	}
+	return l.String()
+}

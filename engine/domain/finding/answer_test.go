@@ -1,0 +1,163 @@
+package finding_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
+)
+
+// An answer is attached to its finding, and changes no finding. The finding's ID stays valid whatever happens to the
+// case.
+func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
+	all, answered, later := machines(t), 0, 0
+	rapid.Check(t, func(r *rapid.T) {
+		w := newWalk(r, rapid.SampledFrom(all).Draw(r, "procedure"))
+		for range rapid.IntRange(2, 25).Draw(r, "steps") {
+			w.step()
+		}
+		w.decide(nil)
+		found := w.found(w.entries, w.now)
+		if len(found) == 0 {
+			return
+		}
+		i := rapid.IntRange(0, len(found)-1).Draw(r, "finding")
+		f := found[i]
+		if f.IsRoute() { // it asks for no answer
+			return
+		}
+		q := journal.Question{Indicator: f.Indicator, Evidence: f.Evidence}
+		for _, p := range f.Parties {
+			q.Parties = append(q.Parties, journal.Assignee{Unit: p.Unit, Officer: p.Officer})
+		}
+		before := len(w.entries)
+		w.decide(&decider.Command{ID: "a", Event: journal.EventAnswer, Actor: f.Parties[0].Unit + "-a", Questions: []journal.Question{q},
+			Inputs: []journal.Input{{Name: procedure.NeedReason, Commitment: journal.Commitment{1}}}})
+		if len(w.entries) != before+1 {
+			r.Fatalf("the head of %q cannot answer", f.Parties[0].Unit)
+		}
+		if diff := cmp.Diff(found, w.found(w.entries, w.now), cmpopts.EquateEmpty()); diff != "" {
+			r.Fatalf("the answer changes what is found: %s", diff)
+		}
+		answer := &w.entries[before]
+		h, err := history.Of(w.configLog, w.machine, w.entries, w.now)
+		if err != nil {
+			r.Fatal(err)
+		}
+		if got := finding.AnswersTo(found, i, finding.AnswerEntries(h)); len(got) != 1 || got[0] != answer {
+			r.Fatalf("beside %+v stand %v", f, got)
+		}
+		answered++
+		id := finding.ID(found, i)
+		for range rapid.IntRange(0, 9).Draw(r, "steps after") {
+			w.step()
+		}
+		for _, g := range w.found(w.entries, w.now) {
+			if g.Indicator == f.Indicator && slices.Equal(g.Evidence, f.Evidence) {
+				now := w.found(w.entries, w.now)
+				if at := finding.IndexByID(now, id); at < 0 || !slices.Equal(now[at].Evidence, f.Evidence) {
+					r.Fatalf("%s leads to %d of %+v", id, at, now)
+				}
+				later++
+			}
+		}
+	})
+	if (answered < 10 || later < 5) && testenv.Full { // the everyday run draws too few cases to demand this
+		t.Errorf("%d answers, %d looked at later", answered, later)
+	}
+}
+
+func TestAnswerToBuckPassingFindingAppliesOnlyToFindingsThatNameSameOfficer(t *testing.T) {
+	an, binh := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
+	given := []*journal.Entry{{Seq: 6, Questions: []journal.Question{{
+		Indicator: "passed-on", Evidence: []int64{2, 3}, Parties: []journal.Assignee{{Unit: "land", Officer: "an"}},
+	}}}}
+
+	for _, c := range []struct {
+		name, indicator     string
+		passes              []finding.Pass
+		belongs, isAnswered bool
+	}{
+		{"other entries", "passed-on", []finding.Pass{{By: an, Last: 5}}, true, true},
+		{"a later pass", "passed-on", []finding.Pass{{By: an, Last: 7}}, true, false},
+		{"only another passer", "passed-on", []finding.Pass{{By: binh, Last: 3}}, false, false},
+		{"grown into a loop", "ping-pong", []finding.Pass{{By: an, Last: 3}}, true, false},
+	} {
+		found := []finding.Finding{{Indicator: c.indicator, Family: finding.BuckPassing, Passes: c.passes}}
+		for _, pass := range c.passes {
+			found[0].Parties = append(found[0].Parties, pass.By)
+			found[0].Evidence = append(found[0].Evidence, pass.Last-1, pass.Last)
+		}
+		belongs, isAnswered := len(finding.AnswersTo(found, 0, given)) > 0, finding.IsAnswered(found, 0, given)
+		if belongs != c.belongs || isAnswered != c.isAnswered {
+			t.Errorf("%s: belongs %v, settles %v; want %v, %v", c.name, belongs, isAnswered, c.belongs, c.isAnswered)
+		}
+	}
+}
+
+// Release 0.6.0 had one finding for all passers, and stored one question that lists them all.
+func TestAnswerFromRelease06AppliesToFindingOfEachOfficerItLists(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + `
+		20/03/2026 16:00 a not_ours reason
+		23/03/2026 08:00 office place unit=b
+		23/03/2026 09:00 b forward unit=c reason
+		23/03/2026 10:00 c forward unit=b reason
+		23/03/2026 11:00 b forward unit=c reason
+		23/03/2026 14:00 c forward unit=b reason`)
+	w.wantAll("passed-on 1: a", "ping-pong 2: b", "ping-pong 2: c")
+
+	question := journal.Question{Indicator: "ping-pong", Evidence: []int64{2, 3, 4, 5, 6, 7, 8}}
+	for _, f := range w.findings() {
+		passer := f.Parties[0]
+		question.Parties = append(question.Parties, journal.Assignee{Unit: passer.Unit, Officer: passer.Officer})
+	}
+	answer := w.command("b " + journal.EventAnswer + " reason")
+	answer.Questions = []journal.Question{question}
+	if err := w.execute(answer, at("23/03/2026 15:00")); err != nil {
+		t.Fatal(err)
+	}
+
+	found, given := w.findings(), finding.AnswerEntries(w.historyNow())
+	for i := range found {
+		if !finding.IsAnswered(found, i, given) || len(finding.AnswersTo(found, i, given)) != 1 {
+			t.Errorf("the stored answer does not cover %s", finding.ID(found, i))
+		}
+	}
+	if finding.IndexByID(found, "ping-pong:2") < 0 {
+		t.Error("the id that release 0.6.0 showed leads to no finding")
+	}
+
+	// A further pass needs a new answer, but only from its own passer.
+	w.do("23/03/2026 16:00 b forward unit=c reason")
+	found = w.findings()
+	if open := finding.ToFollowUp(found, given); len(open) != 1 || found[open[0]].Parties[0].Unit != "b" {
+		t.Errorf("findings %v of %+v await an answer, want only that of unit b", open, found)
+	}
+}
+
+func TestLongRouteFindingIsStillFoundByItsIDAfterCaseIsForwardedInFullCircle(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + `
+		03/03/2026 09:00 a forward unit=b reason
+		03/03/2026 10:00 b forward unit=c reason
+		03/03/2026 11:00 c forward unit=d reason`)
+	id := finding.ID(w.findings(), 0)
+	if open := finding.ToFollowUp(w.findings(), nil); len(open) > 0 {
+		t.Errorf("the long route needs a follow-up: %v", open)
+	}
+
+	w.do("03/03/2026 14:00 d forward unit=a reason")
+	if finding.IndexByID(w.findings(), id) != 0 {
+		t.Errorf("%s no longer leads to its finding", id)
+	}
+}

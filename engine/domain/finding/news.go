@@ -1,0 +1,58 @@
+package finding
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+)
+
+// NewSince returns the indexes of the findings (detected problems) that have appeared since an earlier point in a case,
+// so that they can be announced. An existing finding also counts as new if it now reports a different kind of problem,
+// or names another party.
+//
+// After r, the arguments are the case's history, its current findings, and its journal up to the earlier point.
+// NewSince returns an error if that journal cannot be replayed, or if related cases cannot be loaded.
+func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry) (indexes []int, err error) {
+	var known []Finding
+	if len(found) > 0 && len(earlier) > 0 {
+		then, err := history.Of(r, h.Versions[0], earlier, earlier[len(earlier)-1].At, h.Versions[1:]...)
+		if err != nil {
+			return nil, err
+		}
+		if err := history.Link(h.LoadLinked, then); err != nil {
+			return nil, err
+		}
+		known = Find(r, then)
+	}
+
+	for i := range found {
+		// Match each known finding only once, because a second, new finding may cite the same entries.
+		if at := slices.IndexFunc(known, found[i].continues); at >= 0 {
+			known = slices.Delete(known, at, at+1)
+		} else {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes, nil
+}
+
+// continues reports whether f is just a later version of the given finding, and so need not be announced as new. That
+// is so if f has the same indicator, cites at least one of the same entries, and names no additional party. A finding
+// that blames nobody never continues one that blames somebody, or vice versa.
+func (f *Finding) continues(earlier Finding) bool {
+	if f.IsRoute() != earlier.IsRoute() {
+		return false
+	}
+	for _, party := range f.Parties {
+		isSame := func(p Party) bool {
+			return p.District == party.District && p.Unit == party.Unit && p.Officer == party.Officer
+		}
+		if !slices.ContainsFunc(earlier.Parties, isSame) {
+			return false
+		}
+	}
+
+	wasCited := func(seq int64) bool { return slices.Contains(earlier.Evidence, seq) }
+	return f.Indicator == earlier.Indicator && slices.ContainsFunc(f.Evidence, wasCited)
+}

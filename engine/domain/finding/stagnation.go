@@ -1,0 +1,240 @@
+package finding
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// span is the period between two entries of a case, or from an entry to the end of the case's history. The idle
+// detector checks each span to see whether the case lay untouched for too long.
+type span struct {
+	from  *history.Entry
+	to    *history.Entry // nil if the period is still ongoing
+	end   time.Time
+	state *casefile.Case // the case at the end of the span
+}
+
+// eachSpan divides the case's history into periods at the entries for which isBoundary returns true, and calls visit
+// for each period in order. If the case is still open, the last period runs from the last such entry to s.Until.
+func (s *search) eachSpan(isBoundary func(*history.Entry) bool, visit func(span)) {
+	var from *history.Entry
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		if !isBoundary(e) {
+			continue
+		}
+		if from != nil {
+			visit(span{from: from, to: e, end: e.At, state: e.Before})
+		}
+		from = e
+	}
+
+	if from != nil && !s.Case.Ended() {
+		visit(span{from: from, end: s.Until, state: s.Case})
+	}
+}
+
+// longSpan checks whether a case sat idle for too long during the given period. If so, it returns a finding and true.
+// The period must have lasted longer than the limit, and must extend at least to the time allowedUntil.
+//
+// Pauses do not count towards the limit. Nor does time for which the assignee cannot be blamed, such as a staff
+// vacancy; see [isUnusable].
+//
+// The finding is dated (Finding.At) at the entry that ended the period. If the case is still idle, the date instead
+// advances whenever the idle time doubles, so that a case neglected for months keeps appearing in reports.
+func (s *search) longSpan(
+	period span, limit calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause,
+) (Finding, bool) {
+	from := period.from.EffectiveAt()
+	allowedUntil = calendar.Later(allowedUntil, period.from.At) // never date a finding before the entry that it cites
+	// Try the cheap check first. Excluding more time only shortens the period, so if it is already too short there is
+	// no need to compute the time breakdown.
+	if !s.hasCome(allowedUntil, &period) || s.expiry(limit, from, &period, pauses).IsZero() {
+		return Finding{}, false
+	}
+
+	pauses = joinPauses(pauses, s.breakdown().Periods(from, period.end, isUnusable))
+	first, last := s.doublingExpiries(limit, from, &period, pauses)
+	if first.IsZero() { // under the limit once the unusable time is excluded
+		return Finding{}, false
+	}
+
+	renewed := calendar.Later(last, allowedUntil)
+	f := Finding{
+		Evidence: []int64{period.from.Seq},
+		At:       renewed,
+		Since:    calendar.Later(first, allowedUntil),
+		From:     from,
+		To:       renewed,
+		Parties:  []Party{s.idleParty(&period, limit, from, pauses)},
+	}
+	if period.to != nil {
+		f.Evidence = append(f.Evidence, period.to.Seq)
+		f.At = period.to.At
+		f.To = period.to.EffectiveAt()
+	}
+
+	f.Lost = s.idleTime(&f, pauses)
+	return f, true
+}
+
+// idleTime returns how much working time was lost in f, a finding that a case sat idle. It counts the time from f.From
+// to f.To in which the blamed unit or officer could have worked on the case. The given pauses do not count, and nor
+// does time such as a staff vacancy; see [isUnusable].
+func (s *search) idleTime(f *Finding, pauses []calendar.Pause) time.Duration {
+	pauses = joinPauses(pauses, s.breakdown().Periods(f.From, f.To, isUnusable))
+	// When the finding names an officer, do not count leave or the time when the case was unassigned.
+	if f.Parties[0].Officer != "" {
+		pauses = joinPauses(pauses, s.breakdown().Periods(f.From, f.To, isUnassignedOrOnLeave))
+	}
+	return runningTime(s.Calendar, f.From, f.To, pauses)
+}
+
+// doublingExpiries returns when an idle case first exceeded a time limit, and when its idle time last doubled. This
+// lets a long stall be reported again at growing intervals.
+//
+// Counting from the given start time, it computes the expiry of the limit, of twice the limit, of four times the limit,
+// and so on. It returns the first and the last of these that fall within the period. For example, a limit of 3 days and
+// a period of 14 days give the ends of days 3 and 12. Both results are zero if the limit itself does not expire within
+// the period.
+func (s *search) doublingExpiries(
+	limit calendar.Limit, from time.Time, period *span, pauses []calendar.Pause,
+) (first, last time.Time) {
+	for {
+		expires := s.expiry(limit, from, period, pauses)
+		if expires.IsZero() {
+			return first, last
+		}
+
+		if first.IsZero() {
+			first = expires
+		}
+		last = expires
+		limit.N *= 2
+	}
+}
+
+// isUnusable reports whether the given period must not count as the assignee's idle time. That is so if any of these
+// holds:
+//
+//   - Nobody was available to do the work.
+//   - A unit head has already ruled on the delay, by excusing it or blaming a unit.
+//   - The case was waiting for another office's overdue opinion.
+//   - The case was waiting for a head, who then confirmed its void.
+func isUnusable(span *attribution.Span) bool {
+	return span.IsVacant || span.Reason == attribution.Ruled || span.AwaitsLateOffice() || span.AwaitsVoid()
+}
+
+// isUnassignedOrOnLeave reports whether the case was unassigned, or its officer on leave, during the given period. Any
+// delay in such a period is blamed on the unit rather than on an officer.
+func isUnassignedOrOnLeave(span *attribution.Span) bool {
+	return span.Reason == attribution.Leave || span.Reason == attribution.Unassigned
+}
+
+// idleParty returns who is to blame for a case that sat idle for longer than the given limit. The idle time runs from
+// the given start time to the end of the period, less the pauses.
+//
+// The result always names the assigned unit, and normally also the last officer who held the case. No officer is named
+// if the limit was exceeded only because of time when the case was unassigned or its officer was on leave.
+func (s *search) idleParty(period *span, limit calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
+	a := s.breakdown()
+	party := Party{Part: Held, Unit: period.state.Assignee.Unit}
+
+	// Find the last officer who held the case. Truncate period.end because the time breakdown rounds down to whole
+	// seconds, so the next officer's time may appear to begin just before the period ends.
+	officer := ""
+	for i := range a.Spans {
+		held := &a.Spans[i]
+		if held.Reason == attribution.Held && held.To.After(since) &&
+			held.From.Before(period.end.Truncate(time.Second)) {
+			officer = held.Party.Officer
+		}
+	}
+
+	withoutOfficer := a.Periods(since, period.end, isUnassignedOrOnLeave)
+	if len(withoutOfficer) == 0 || !s.expiry(limit, since, period, joinPauses(pauses, withoutOfficer)).IsZero() {
+		party.Officer = officer
+	}
+	return party
+}
+
+// pauses returns the pauses of the step's timer, during which the assignee was not expected to work. It omits the
+// current pause if the applicant has supplied all the requested documents: the timer is then still paused, but the
+// assignee must act.
+func (x *span) pauses() []calendar.Pause {
+	pauses := x.state.StepTimer.Pauses
+	if x.state.Supplied && x.state.StepTimer.Paused() {
+		return pauses[:len(pauses)-1]
+	}
+	return pauses
+}
+
+// endsIdlePeriod reports whether e ends an idle period: an officer worked on the case, the case arrived somewhere, or
+// the applicant's documents were completed or handed back.
+func endsIdlePeriod(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
+
+// allowedUntil returns the time at which a step becomes late, or the zero time if the step has no limit. The step is
+// the one in which the case sat idle during the given period.
+//
+// The result may be later than the step timer's due date if the assignee never had the full time, for example because
+// of a staff vacancy. See [search.answerableFrom] and [search.dueAfterVacancy].
+func (s *search) allowedUntil(period *span) time.Time {
+	machine := s.Machine
+	if period.to != nil {
+		machine = period.to.Machine // the case may have migrated since
+	}
+
+	due := s.answerableFrom(machine, period.state)
+	if due.IsZero() {
+		return time.Time{}
+	}
+
+	if due.Before(period.end) {
+		due = s.dueAfterVacancy(period, due)
+	}
+	return due.Add(calendar.Tick)
+}
+
+// dueAfterVacancy postpones a step's due date if it fell at a time when the assignee could not be expected to work,
+// such as a staff vacancy; see [isUnusable]. For example, if 2 working hours were left when the vacancy began, the
+// result is 2 working hours after the vacancy ends. Any other due date is returned unchanged.
+//
+// The period identifies the step, and limits how far to look for vacancies.
+func (s *search) dueAfterVacancy(period *span, due time.Time) time.Time {
+	for _, vacancy := range s.breakdown().Periods(period.state.StepTimer.Started, period.end, isUnusable) {
+		containsDue := vacancy.From.Before(due) && !vacancy.To.Before(due)
+		if !containsDue {
+			continue
+		}
+
+		minutesLeft := int64(s.Calendar.Between(vacancy.From, due) / time.Minute)
+		left := calendar.Limit{N: max(1, minutesLeft), Unit: calendar.WorkingMinute}
+		if later, _, err := s.Calendar.Due(left, vacancy.To, nil); err == nil {
+			return later
+		}
+	}
+	return due
+}
+
+// answerableFrom returns the time after which the assignee of case c can be blamed for being late in the current step.
+// That is normally the step timer's due date, or the zero time if there is none.
+//
+// A procedure may state how long each step can take. Through no officer's fault, the timer may give less, for example
+// if the steps add up to more than the limit for the whole case. The assignee is then allowed the full stated time; see
+// [casefile.PublishedTime].
+func (s *search) answerableFrom(m *procedure.Machine, c *casefile.Case) time.Time {
+	if m == nil || c.StepTimer.Due.IsZero() {
+		return c.StepTimer.Due
+	}
+	if published, isExcused := casefile.PublishedTime(m, c); isExcused {
+		if due, _, err := s.Calendar.Due(published, c.StepTimer.Started, c.StepTimer.Pauses); err == nil {
+			return calendar.Later(due, c.StepTimer.Due)
+		}
+	}
+	return c.StepTimer.Due
+}

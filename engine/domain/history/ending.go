@@ -1,0 +1,143 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Decided returns the time at which the office issued its decision on the case, either a result or a refusal. It
+// returns zero if there is no decision yet, or if the case ended in another way, such as by withdrawal.
+//
+// Some procedures issue no document for the decision, or issue it only when the applicant collects it. Decided then
+// returns the time at which the office finished its work.
+func (h *History) Decided() (at time.Time) {
+	// A case that was withdrawn or lapsed, for example, has no decision, even if one was issued earlier.
+	if h.Case.Ended() && !isDecision(h.Case.Outcome) {
+		return time.Time{}
+	}
+
+	entries := sinceLastReissue(h.Entries)
+	for i := range entries {
+		e := &entries[i]
+		switch {
+		// Take the date only from a transition that changes the state. Ignore documents issued by one that stays in the
+		// same state or suspends the case.
+		case e.Kind.ChangesState() && e.issuesDecision():
+			at = e.EffectiveAt()
+		case e.Route.IsReturn(): // the case was sent back for more work
+			at = time.Time{}
+		case e.Settles && at.IsZero():
+			at = e.EffectiveAt()
+		}
+		if e.Settles { // stop, so that the date does not depend on when the applicant collects the result
+			break
+		}
+	}
+	return at
+}
+
+// LastReissue returns the sequence number of the last entry that withdrew an incorrect result so that it could be
+// issued again. It returns 0 if there is no such entry.
+func (h *History) LastReissue() int64 {
+	return int64(len(h.Entries) - len(sinceLastReissue(h.Entries)))
+}
+
+// sinceLastReissue returns the entries that follow the last reissue, or all entries if there was none. A reissue
+// withdraws an incorrect result so that the office can issue a new one.
+func sinceLastReissue(entries []Entry) []Entry {
+	for i := range slices.Backward(entries) {
+		if entries[i].Reissues {
+			return entries[i+1:]
+		}
+	}
+	return entries
+}
+
+// isDecision reports whether the outcome means that the application was granted or refused.
+func isDecision(outcome procedure.Outcome) bool {
+	return outcome == procedure.Done || outcome == procedure.Refused
+}
+
+// HandedOver returns the time at which the applicant received the result or the refusal, or zero if that has not
+// happened. This is the time of the transition that ended the case, provided that either:
+//
+//   - the applicant collected a decision that was waiting for them; or
+//   - the transition issued the result directly to an applicant.
+//
+// The second rule does not cover a child case, or a case without a receipt, such as an internal task. Those are assumed
+// to have no applicant.
+func (h *History) HandedOver() time.Time {
+	ending := h.FinalEntry()
+	if ending == nil || h.Case.Voided || !isDecision(ending.Outcome) {
+		return time.Time{}
+	}
+
+	// The Settles flag is set on the entry that finished the office's work. If that is not the final entry, the
+	// decision waited for collection in between.
+	wasCollected := !ending.Settles && isHandedOverBy(ending.Actor)
+
+	issuesReceipt := func(e Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
+	isApplication := h.Case.Parent.Case == "" && slices.ContainsFunc(h.Entries, issuesReceipt)
+	wasIssuedAtCounter := isApplication && slices.Contains(ending.Issued, procedure.Result)
+
+	if wasCollected || wasIssuedAtCounter {
+		return ending.EffectiveAt()
+	}
+	return time.Time{}
+}
+
+// UndoesHandOver reports whether a case was reopened only because its result had been wrongly recorded as collected.
+// The office had already finished its work, so the mistaken ending delayed nothing, and nobody is blamed for it. The
+// argument must be a Reopened entry.
+func (h *History) UndoesHandOver(reopening *Entry) bool {
+	undone := reopening.TakesBack - 1
+	if !isHandedOverBy(h.Entries[undone].Actor) {
+		return false
+	}
+	return slices.ContainsFunc(sinceLastReissue(h.Entries[:undone]), func(e Entry) bool { return e.Settles })
+}
+
+// isHandedOverBy takes the actor who ended a case, and reports whether the applicant may have been handed the result.
+// It returns false if the case was ended automatically, by a timeout or by its parent case.
+func isHandedOverBy(actor string) bool { return actor != journal.Engine && actor != journal.Parent }
+
+func (e *Entry) issuesDecision() bool {
+	return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+}
+
+// AgencyOf returns the name of the outside agency that a case is waiting for, or the zero Text if there is none. The
+// procedure may be nil, as for a case imported from another system's log.
+func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
+	if m == nil || m.State(c.State) == nil || c.Ended() {
+		return i18n.Text{}
+	}
+	if c.AtDesk != "" { // the front desk records the agency's answer, so the state itself names no agency
+		return c.Assignee.Office.Title(m)
+	}
+	return m.State(c.State).Agency
+}
+
+// SignatureOf finds the transition in which a decision was signed, given the index in h.Entries of the entry that
+// issued the result or the refusal. It returns nil if the decision was not made by a signing officer or a unit head, as
+// when the front desk declines to accept an application.
+func (h *History) SignatureOf(at int) *Entry {
+	for _, e := range slices.Backward(h.Entries[:at+1]) {
+		if e.Kind != journal.Moved {
+			continue
+		}
+
+		rank, _ := procedure.SplitRole(e.Before.Assignee.Role)
+		if rank == procedure.RankSigner || rank == procedure.RankHead {
+			return &e
+		}
+		if rank != procedure.RankClerk { // only a clerk's transitions may come between signing and issuing
+			return nil
+		}
+	}
+	return nil
+}

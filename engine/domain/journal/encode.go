@@ -1,0 +1,549 @@
+package journal
+
+import (
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// EncodeEntry appends the canonical encoding of e to dst, and returns the extended slice. These are the bytes that are
+// stored, hashed and compared, and equal entries always give equal bytes. prev is the hash of the previous entry in the
+// journal, or zero for the first entry.
+//
+// The encoding is version 1 of a tag-length-value format, with these tags:
+//
+//	 1 prev (hash)      13 assignee {}           25 notice {} *
+//	 2 seq              14 field value {} *      26 timer change {} *
+//	 3 at               15 reason (hash)         27 handover {}
+//	 4 kind (name)      16 document {} *         28 opening {}
+//	 5 event            17 lacks (text) *        29 suspension {}
+//	 6 actor            18 issued (name) *       30 deadline {}
+//	 7 for              19 branch                31 child {}
+//	 8 command          20 to                    32 evidence (seq) *
+//	 9 digest (hash)    21 outcome               33 question {} *
+//	10 rules            22 effective             34 channel
+//	11 config log       23 wait                  35 takes back (seq)
+//	12 calendar         24 child request {} *    36 correction {}
+//	                                             37 gap {}
+//	38 officer          39 answer (seq)          40 extra document {} *
+//	41 no take-back     45 service               46 reader {} *
+//	50 migration {}     51 issued file {} *      52 held by
+//	53 taken from       54 silence               55 ruling {}
+//	60 request {}       70 classes (text) *      71 place
+//	72 unchanged (text) *  73 successor             74 its district
+//	75 breaks the original due date
+//
+// {} marks a nested group of fields, and * marks a list. Numbers are uvarints, except that field values and the amounts
+// of time limits are signed. Enumerations are written by name, never by number. The methods in encode.go and
+// encode_opening.go list the fields of each group in tag order.
+func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
+	var c codec
+	c.w.Reset(dst)
+	c.entry(&prev, e)
+	return c.w.Bytes()
+}
+
+// DecodeEntry parses bytes written by [EncodeEntry]. It returns the previous entry's hash and the decoded entry, which
+// keeps no reference to b. Encoding them again always reproduces b. Input that EncodeEntry could not have written gives
+// an error, never a panic.
+func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
+	var c codec
+	c.beginReading(b)
+	c.entry(&prev, &e)
+	if !e.Kind.IsKnown() {
+		c.fail("unknown kind %q", e.Kind)
+	}
+	return prev, e, c.r[0].Done()
+}
+
+// DecodeHead is a faster form of [DecodeEntry] that parses only the fields Seq, At, Kind, Event, Actor, For, Command,
+// Digest and Rules. It reports no errors, so use it only for bytes that are known to be valid.
+func DecodeHead(b []byte) (e Entry) {
+	var c codec
+	var prev [32]byte
+	c.beginReading(b)
+	c.head(&prev, &e)
+	return e
+}
+
+// entry encodes or, if c.isReading, decodes a whole entry and prev, the hash of the entry before it. Here and in the
+// methods below, the fields must be listed in ascending order of their tags. The missing tags are not in use.
+func (c *codec) entry(prev *[32]byte, entry *Entry) {
+	c.head(prev, entry)
+	num(c, 11, &entry.ConfigLog)
+	str(c, 12, &entry.Calendar)
+	c.assignee(13, &entry.Assignee)
+
+	c.data(14, &entry.Data)
+	hash(c, 15, &entry.Reason)
+	c.documents(16, &entry.Documents)
+	strs(c, 17, &entry.Lacks)
+	strs(c, 18, &entry.Issued)
+
+	num(c, 19, &entry.Branch)
+	str(c, 20, &entry.To)
+	str(c, 21, &entry.Outcome)
+	c.instant(22, &entry.Effective)
+	str(c, 23, &entry.Wait)
+
+	for i := 0; each(c, 24, &entry.ChildRequests, i); i++ {
+		c.childRequest(&entry.ChildRequests[i])
+		c.end()
+	}
+	for i := 0; each(c, 25, &entry.Notices, i); i++ {
+		c.childNotice(&entry.Notices[i])
+		c.end()
+	}
+
+	for i := 0; each(c, 26, &entry.TimerChanges, i); i++ {
+		c.timerChange(&entry.TimerChanges[i])
+		c.end()
+	}
+	c.handover(27, &entry.Handover)
+
+	// When writing, omit the group if its pointer is nil. When reading, begin reports whether the group is present.
+	if (c.isReading || entry.Opening != nil) && c.begin(28) {
+		c.opening(&entry.Opening)
+		c.end()
+	}
+
+	c.suspension(29, &entry.Suspension)
+	c.deadline(30, &entry.Deadline)
+	c.relativeEvent(31, &entry.Child)
+	c.nums(32, &entry.Evidence)
+	for i := 0; each(c, 33, &entry.Questions, i); i++ {
+		c.question(&entry.Questions[i])
+		c.end()
+	}
+	str(c, 34, &entry.Channel)
+
+	num(c, 35, &entry.TakesBack)
+	if (c.isReading || entry.Correction != nil) && c.begin(36) {
+		if c.isReading {
+			entry.Correction = new(Correction)
+		}
+		c.correction(entry.Correction)
+		c.end()
+	}
+	c.gap(37, &entry.Gap)
+
+	str(c, 38, &entry.Officer)
+	num(c, 39, &entry.Answer)
+	c.documents(40, &entry.ExtraDocuments)
+	c.boolean(41, &entry.NoTakeBack)
+	str(c, 45, &entry.Service)
+	for i := 0; each(c, 46, &entry.Readers, i); i++ {
+		c.namedReader(&entry.Readers[i])
+		c.end()
+	}
+
+	if (c.isReading || entry.Migration != nil) && c.begin(50) {
+		c.migration(&entry.Migration)
+		c.end()
+	}
+	c.documents(51, &entry.IssuedFiles)
+	str(c, 52, &entry.HeldBy)
+	str(c, 53, &entry.TakenFrom)
+	c.boolean(54, &entry.IsSilence)
+
+	if (c.isReading || entry.Ruling != nil) && c.begin(55) {
+		if c.isReading {
+			entry.Ruling = new(Ruling)
+		}
+		c.ruling(entry.Ruling)
+		c.end()
+	}
+	c.requestChange(60, &entry.Request)
+
+	strs(c, 70, &entry.Classes)
+	str(c, 71, &entry.Place)
+	strs(c, 72, &entry.Unchanged)
+	str(c, 73, &entry.TransferredTo.Case)
+	str(c, 74, &entry.TransferredTo.District)
+	c.boolean(75, &entry.BreaksOriginalDue)
+}
+
+func (c *codec) requestChange(tag uint64, change *RequestChange) {
+	if !c.begin(tag) {
+		return
+	}
+
+	due := int64(change.Due)
+	str(c, 1, &change.Name)
+	c.signed(2, &due)
+	str(c, 3, &change.Unit)
+	if c.isReading {
+		change.Due = calendar.Date(due)
+		if int64(change.Due) != due {
+			c.fail("a date is out of range")
+		}
+	}
+	c.endOptional()
+}
+
+func (c *codec) ruling(ruling *Ruling) {
+	c.instant(1, &ruling.From)
+	c.instant(2, &ruling.To)
+	str(c, 3, &ruling.HeldBy)
+	str(c, 4, &ruling.Charge)
+	num(c, 5, &ruling.Revokes)
+}
+
+// head encodes or decodes the leading fields of an entry, depending on c.isReading. It is a separate method so that
+// [DecodeHead] can read these fields without decoding the rest.
+func (c *codec) head(prev *[32]byte, e *Entry) {
+	hash(c, 1, prev)
+	num(c, 2, &e.Seq)
+	c.instant(3, &e.At)
+	str(c, 4, &e.Kind)
+	str(c, 5, &e.Event)
+
+	str(c, 6, &e.Actor)
+	str(c, 7, &e.For)
+	str(c, 8, &e.Command)
+	hash(c, 9, &e.Digest)
+	num(c, 10, &e.Rules)
+}
+
+func (c *codec) childRequest(req *ChildRequest) {
+	str(c, 1, &req.ID)
+	str(c, 2, &req.Name)
+	str(c, 3, &req.Procedure)
+	str(c, 4, &req.District)
+	c.boolean(5, &req.InOtherDistrict)
+	str(c, 6, &req.Unit)
+
+	c.data(7, &req.Data)
+	c.documents(8, &req.Documents)
+	officerIDs(c, 9, &req.Excluded)
+	c.boolean(10, &req.IsSteps)
+	str(c, 11, &req.AtDesk)
+	officerIDs(c, 20, &req.Askers)
+	c.limit(21, &req.Limit)
+	c.instant(22, &req.Due)
+	c.balance(23, &req.Balance)
+	c.boolean(24, &req.IsBinding)
+	strs(c, 30, &req.Classes)
+}
+
+func (c *codec) childNotice(notice *ChildNotice) {
+	str(c, 1, &notice.ID)
+	str(c, 2, &notice.District)
+	c.boolean(3, &notice.Reopens)
+	str(c, 4, &notice.Change)
+	c.instant(5, &notice.Due)
+}
+
+func (c *codec) relativeEvent(tag uint64, event *RelativeEvent) {
+	if c.begin(tag) {
+		str(c, 1, &event.ID)
+		str(c, 2, &event.State)
+		str(c, 3, &event.Outcome)
+		c.instant(4, &event.EndedAt)
+		str(c, 5, &event.Event)
+		num(c, 6, &event.Seq)
+		c.boolean(7, &event.WasActedOn)
+		c.boolean(8, &event.IsDeclined)
+		c.boolean(9, &event.IsSteps)
+		num(c, 20, &event.Followed)
+		c.boolean(21, &event.IsCrossed)
+		c.endOptional()
+	}
+}
+
+func (c *codec) gap(tag uint64, gap *Gap) {
+	if c.begin(tag) {
+		c.instant(1, &gap.From)
+		c.instant(2, &gap.To)
+		c.assignee(3, &gap.Assignee)
+		str(c, 4, &gap.Wait)
+		c.endOptional()
+	}
+}
+
+// migration encodes the Migration that *field points to, which must not be nil. When decoding, it allocates a Migration
+// and stores the pointer in *field.
+func (c *codec) migration(field **Migration) {
+	if c.isReading {
+		*field = new(Migration)
+	}
+	migration := *field
+
+	num(c, 1, &migration.From)
+	num(c, 2, &migration.Version)
+	str(c, 3, &migration.RulesHash)
+	str(c, 4, &migration.TextsHash)
+	c.tightened(5, &migration.Tightened)
+	str(c, 6, &migration.By)
+	strs(c, 7, &migration.NewWarnings)
+	c.boolean(8, &migration.ForReceipt)
+
+	for i := 0; each(c, 9, (*[]StateMapping)(&migration.States), i); i++ {
+		str(c, 1, &migration.States[i].From)
+		str(c, 2, &migration.States[i].To)
+		c.end()
+	}
+	strs(c, 10, &migration.Waived)
+}
+
+func (c *codec) correction(correction *Correction) {
+	str(c, 1, &correction.Event)
+	num(c, 2, &correction.Request)
+	str(c, 3, &correction.By)
+	str(c, 4, &correction.For)
+	c.boolean(5, &correction.Alone)
+	c.instant(6, &correction.Stated)
+	str(c, 7, &correction.DuplicateOf)
+	str(c, 8, &correction.RulesHash)
+	str(c, 9, &correction.TextsHash)
+
+	for i := 0; each(c, 10, &correction.Extensions, i); i++ {
+		corrected := &correction.Extensions[i]
+		str(c, 1, &corrected.Timer)
+		num(c, 2, &corrected.Entry)
+		c.calendarLimit(3, &corrected.Old)
+		c.calendarLimit(4, &corrected.New)
+		c.end()
+	}
+	num(c, 17, &correction.Supply)
+}
+
+func (c *codec) question(q *Question) {
+	str(c, 1, &q.Indicator)
+	c.nums(2, &q.Evidence)
+	for i := 0; each(c, 3, &q.Parties, i); i++ {
+		c.assigneeFields(&q.Parties[i])
+		c.endOptional()
+	}
+}
+
+func (c *codec) timerChange(change *sla.Change) {
+	str(c, 1, &change.Timer)
+	str(c, 2, &change.Kind)
+	num(c, 3, &change.Run)
+	c.limit(4, &change.Limit)
+	num(c, 5, &change.LimitIndex)
+	c.instant(6, &change.FirstDue)
+	c.calendarLimit(7, &change.Added)
+
+	c.instant(8, &change.OldDue)
+	c.instant(9, &change.OldTarget)
+	c.instant(10, &change.Due)
+	c.instant(11, &change.Target)
+	c.boolean(12, &change.DueAhead)
+	c.instant(13, &change.Promised)
+
+	c.boolean(14, &change.Timely)
+	c.boolean(15, &change.Later)
+	c.instant(16, &change.KeptStart)
+	c.limit(17, &change.BaseLimit)
+	c.limit(18, &change.FirstLimit)
+	num(c, 19, &change.Past)
+	num(c, 20, &change.Extension)
+	c.balance(21, &change.Balance)
+	c.boolean(30, &change.IsPeriod)
+}
+
+// timer encodes or decodes the complete state of a timer. An entry contains such a state only in Predecessor.Timers,
+// when a new case inherits the timers of a case that was voided (cancelled as entered by mistake).
+func (c *codec) timer(t *sla.Timer) {
+	str(c, 1, &t.Name)
+	c.boolean(2, &t.Active)
+	num(c, 3, &t.Run)
+	c.limit(4, &t.Limit)
+	num(c, 5, &t.LimitIndex)
+	c.instant(6, &t.Started)
+	c.instant(7, &t.Stopped)
+	c.instant(8, &t.FirstStarted)
+	c.pauses(9, &t.Pauses)
+
+	c.instant(10, &t.FirstDue)
+	c.instant(11, &t.Due)
+	c.instant(12, &t.Target)
+	c.instant(13, &t.Promised)
+	c.boolean(14, &t.Expired)
+	c.boolean(15, &t.TargetMissed)
+
+	num(c, 16, &t.FirstLimitIndex)
+	c.limit(17, &t.BaseLimit)
+	c.limit(18, &t.FirstLimit)
+	c.boolean(19, &t.FromReception)
+	for i := 0; each(c, 20, &t.Past, i); i++ {
+		c.pastLimit(&t.Past[i])
+		c.end()
+	}
+	c.balance(21, &t.Balance)
+}
+
+func (c *codec) pastLimit(p *sla.PastLimit) {
+	num(c, 1, &p.Run)
+	c.limit(2, &p.Limit)
+	c.instant(3, &p.Started)
+	c.instant(4, &p.Stopped)
+	c.pauses(5, &p.Pauses)
+	c.instant(6, &p.Due)
+	str(c, 7, &p.ExtendedBy)
+	num(c, 8, &p.Seq)
+	c.calendarLimit(9, &p.Added)
+}
+
+func (c *codec) balance(tag uint64, b *sla.Balance) {
+	if (c.isReading || *b != sla.Balance{}) && c.begin(tag) {
+		c.instant(1, &b.Since)
+		c.limit(2, &b.Whole)
+		num(c, 3, &b.Allowed)
+		num(c, 4, &b.Used)
+		c.endOptional()
+	}
+}
+
+func (c *codec) visit(v *sla.StateVisit) {
+	str(c, 1, &v.Step)
+	c.calendarLimit(2, &v.Limit)
+	num(c, 3, &v.Spent)
+	c.instant(4, &v.Started)
+	c.instant(5, &v.Stopped)
+	c.pauses(6, &v.Pauses)
+	c.instant(7, &v.ExtendedTo)
+}
+
+func (c *codec) pauses(tag uint64, list *[]calendar.Pause) {
+	for i := 0; each(c, tag, list, i); i++ {
+		c.instant(1, &(*list)[i].From)
+		c.instant(2, &(*list)[i].To)
+		c.end()
+	}
+}
+
+func (c *codec) assignee(tag uint64, h *Assignee) {
+	if c.begin(tag) {
+		c.assigneeFields(h)
+		c.endOptional()
+	}
+}
+
+func (c *codec) assigneeFields(h *Assignee) {
+	str(c, 1, &h.Unit)
+	str(c, 2, &h.Division)
+	str(c, 3, &h.Level)
+	str(c, 4, &h.Role)
+	str(c, 5, &h.Officer)
+	c.boolean(6, &h.Returned)
+	c.boolean(7, &h.AutoAssigned)
+	str(c, 8, &h.Office.Name)
+	str(c, 9, &h.Office.District)
+}
+
+func (c *codec) data(tag uint64, list *[]FieldValue) {
+	for i := 0; each(c, tag, list, i); i++ {
+		d := &(*list)[i]
+		str(c, 1, &d.Name)
+		str(c, 2, &d.Value.Type)
+		str(c, 3, &d.Value.Text)
+		c.signed(4, &d.Value.Int)
+		c.instant(5, &d.Value.Time)
+		hash(c, 6, &d.Commitment)
+		c.end()
+	}
+}
+
+// documents encodes or decodes a list of documents, each with the hashes of its files.
+func (c *codec) documents(tag uint64, list *[]Document) {
+	for i := 0; each(c, tag, list, i); i++ {
+		doc := &(*list)[i]
+		str(c, 1, &doc.Name)
+		hash(c, 2, &doc.Commitment)
+
+		// doc.Files packs the hashes of all the files into one string, but each hash is encoded separately.
+		files := doc.Files.List()
+		for j := 0; each(c, 3, &files, j); j++ {
+			hash(c, 1, &files[j])
+			c.end()
+		}
+		// When reading, fill Files from the list that was just read. When writing, this changes nothing, because an
+		// empty Files has given an empty list.
+		if doc.Files == "" {
+			for _, file := range files {
+				doc.Files = doc.Files.With(file)
+			}
+		}
+		c.end()
+	}
+}
+
+func (c *codec) limit(tag uint64, l *sla.Limit) {
+	if (c.isReading || *l != sla.Limit{}) && c.begin(tag) {
+		c.calendarLimit(1, &l.Limit)
+		str(c, 2, &l.Until)
+		c.endOptional()
+	}
+}
+
+// calendarLimit encodes or decodes a length of time, such as 5 working days. The unit is stored by name, and decoding
+// fails if the name is unknown.
+func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
+	if !c.begin(tag) { // the group is absent from the input, which means the zero limit
+		return
+	}
+
+	unitName := limit.Unit.String()
+	cutOff := int64(limit.CutOff)
+	c.signed(1, &limit.N)
+	str(c, 2, &unitName)
+	c.signed(3, &cutOff)
+	c.boolean(4, &limit.Ending.AtMidnight)
+	c.boolean(5, &limit.Ending.RollsForward)
+
+	if c.isReading { // convert the decoded values back to the types of their fields
+		limit.CutOff = int(cutOff)
+
+		// Find the unit with this name. Minute is the highest unit, and 0 means no unit and has the name "".
+		limit.Unit = calendar.Minute
+		for limit.Unit > 0 && limit.Unit.String() != unitName {
+			limit.Unit--
+		}
+		if limit.Unit.String() != unitName {
+			c.fail("unknown unit %q", unitName)
+		}
+	}
+	c.endOptional()
+}
+
+func (c *codec) handover(tag uint64, h *Handover) {
+	if c.begin(tag) {
+		str(c, 1, &h.From)
+		str(c, 2, &h.To)
+		num(c, 3, &h.ReturnNumber)
+		num(c, 4, &h.Reverses)
+		c.endOptional()
+	}
+}
+
+func (c *codec) suspension(tag uint64, p *Suspension) {
+	if c.begin(tag) {
+		str(c, 1, &p.Event)
+		c.limit(2, &p.Limit)
+		c.instant(3, &p.Due)
+		c.instant(4, &p.Since)
+		strs(c, 5, &p.By)
+		c.endOptional()
+	}
+}
+
+func (c *codec) deadline(tag uint64, m *DeadlineEvent) {
+	if c.begin(tag) {
+		str(c, 1, &m.Timer)
+		num(c, 2, &m.Run)
+		c.instant(3, &m.Due)
+		num(c, 4, &m.WarningIndex)
+		str(c, 5, &m.Class)
+		str(c, 6, &m.Reason)
+		num(c, 7, &m.Retracts)
+		c.endOptional()
+	}
+}
+
+func (c *codec) namedReader(r *Reader) {
+	str(c, 1, &r.Officer)
+	str(c, 2, &r.Role)
+	str(c, 3, &r.Unit)
+}

@@ -1,0 +1,87 @@
+package loop_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/loop"
+)
+
+func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T) {
+	empty := func(kind loop.Kind, unit, step string, held, allowed time.Duration) loop.Pass {
+		by := loop.Party{Unit: unit}
+		return loop.Pass{Kind: kind, By: by, IsEmpty: true, Step: step, Held: held * time.Hour, Allowed: allowed * time.Hour}
+	}
+	prompt := func(kind loop.Kind, unit string) loop.Pass { return empty(kind, unit, "check", 1, 40) }
+	back := func(p loop.Pass) loop.Pass {
+		p.CameBack = true
+		return p
+	}
+	earlier := func(p loop.Pass) loop.Pass {
+		p.IsEarlier = true
+		return p
+	}
+
+	a, b, c := prompt(loop.Forward, "a"), prompt(loop.Forward, "b"), prompt(loop.Forward, "c")
+	brief := empty(loop.Forward, "a", "check", 12, 40)
+	slow := empty(loop.Forward, "a", "check", 21, 40)
+	inNextStep := empty(loop.Forward, "c", "sign", 1, 40)
+	worked := loop.Pass{Kind: loop.Forward, By: loop.Party{Unit: "d"}, Step: "check", CameBack: true}
+	advice, supplement := back(prompt(loop.Advice, "a")), back(prompt(loop.Supplement, "a"))
+	fromX, fromY := earlier(prompt(loop.Transfer, "x")), earlier(prompt(loop.Transfer, "y"))
+	transfer := prompt(loop.Transfer, "a")
+	transferBack := transfer
+	transferBack.GoesBack = true
+	refusal := back(prompt(loop.Refusal, "x"))
+
+	// want has the verdict, the unit that is named and the evidence of each judgement.
+	for name, test := range map[string]struct {
+		passes []loop.Pass
+		want   string
+	}{
+		"half the allowance": {[]loop.Pass{empty(loop.Forward, "a", "check", 20, 40)}, ""},
+		"within the grace":   {[]loop.Pass{empty(loop.Forward, "a", "check", 16, 8)}, ""},
+		"slow is no loop":    {[]loop.Pass{back(slow)}, "passed-on a [0]"},
+		"slow in total":      {[]loop.Pass{brief, empty(loop.Advice, "a", "check", 9, 40)}, "passed-on a [0 1]"},
+		"in two steps":       {[]loop.Pass{brief, empty(loop.Advice, "a", "sign", 9, 40)}, ""},
+		"twice and back":     {[]loop.Pass{back(brief), brief}, "ping-pong a [0 1]"},
+		"twice with work":    {[]loop.Pass{worked, worked}, ""},
+		"three with work":    {[]loop.Pass{worked, brief, worked, worked}, "ping-pong d [0 2 3]"},
+		"blocked":            {[]loop.Pass{{Kind: loop.Blocked, By: a.By, CameBack: true}}, "ping-pong a [0]"},
+
+		"advice three times":    {[]loop.Pass{advice, advice, advice}, ""},
+		"documents three times": {[]loop.Pass{supplement, supplement, supplement}, ""},
+		"refused three times":   {[]loop.Pass{refusal, refusal, refusal}, ""},
+		"two passers":           {[]loop.Pass{back(a), back(b), back(a), b}, "ping-pong a [0 2]; ping-pong b [1 3]"},
+		"only in earlier cases": {[]loop.Pass{earlier(back(transfer)), earlier(transfer)}, ""},
+		"repeats an earlier":    {[]loop.Pass{earlier(back(transfer)), transfer}, "ping-pong a [0 1]"},
+
+		"a loop":                  {[]loop.Pass{back(a), b}, "ping-pong [0 1]"},
+		"a loop with a slow unit": {[]loop.Pass{back(slow), b}, "ping-pong a [0]"},
+		"a loop, then a new step": {[]loop.Pass{back(a), b, inNextStep}, "ping-pong [0 1]"},
+
+		"two forwards":               {[]loop.Pass{a, b}, ""},
+		"three forwards":             {[]loop.Pass{a, b, c}, "passed-on [0 1 2]"},
+		"three, one of them slow":    {[]loop.Pass{slow, b, c}, "passed-on a [0]"},
+		"three with work in between": {[]loop.Pass{a, b, worked, c}, ""},
+		"three in two steps":         {[]loop.Pass{a, b, inNextStep}, ""},
+		"three transfers":            {[]loop.Pass{fromX, fromY, transfer}, "passed-on [0 1 2]"},
+		"the third goes back":        {[]loop.Pass{fromX, fromY, transferBack}, ""},
+		"transfers and a forward":    {[]loop.Pass{fromX, fromY, a}, "passed-on [0 1 2]"},
+	} {
+		var judgements []string
+		for _, judgement := range loop.Judge(test.passes) {
+			var indexes []int
+			for _, evidence := range judgement.Evidence {
+				indexes = append(indexes, evidence.Index)
+			}
+			subject := strings.TrimSpace(string(judgement.Verdict) + " " + judgement.Party.Unit)
+			judgements = append(judgements, fmt.Sprint(subject, " ", indexes))
+		}
+		if got := strings.Join(judgements, "; "); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,269 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Party describes who is responsible for a period of a case's time, such as an officer, a unit or an outside body. It
+// uses the names and titles that applied at the given time. The names are looked up in d, so for an officer or a unit,
+// call Party on the district to which they belong.
+func (d *District) Party(p attribution.Party, at time.Time) view.Party {
+	doc := view.Party{
+		Kind:     view.PartyKind(p.Kind),
+		District: orNull(p.District),
+		Unit:     orNull(p.Unit),
+		Officer:  orNull(p.Officer),
+		Agency:   orNull(p.Agency.In(d.Lang)),
+		Request:  orNull(p.Request),
+	}
+
+	switch p.Kind {
+	case attribution.OfficerParty:
+		doc.Title = d.OfficerAt(p.Officer, at) + " (" + d.UnitTitleAt(p.Unit, at) + ")"
+	case attribution.UnitParty:
+		// An empty Unit stands for the front desk of another district that received the case.
+		doc.Title = d.tr("The desk that received the case")
+		if p.Unit != "" {
+			doc.Title = d.UnitTitleAt(p.Unit, at)
+		}
+	case attribution.OutsideParty:
+		doc.Title = p.Agency.In(d.Lang)
+	case attribution.ExcusedParty:
+		doc.Title = d.tr("party::Excused")
+	case attribution.BacklogParty:
+		doc.Title = d.tr("party::Backlog on paper")
+	case attribution.LoopParty:
+		doc.Title = d.tr("party::Going back and forth")
+	case attribution.ProcedureParty:
+		doc.Title = d.tr("party::The procedure's time limits")
+	}
+	return doc
+}
+
+func seconds(d time.Duration) int64 { return int64(d / time.Second) }
+
+// Breakdown returns the case's time breakdown, which shows who had the case when, and who caused any delay. The result
+// is cached. c.History must be loaded.
+func (c *Case) Breakdown() *attribution.Breakdown {
+	if c.breakdown == nil {
+		c.breakdown = attribution.Of(c.History)
+	}
+	return c.breakdown
+}
+
+// party describes who is responsible for a period of time in the case or in a child case, using the names that applied
+// at the given time. For a party in another district, that district's title is added in parentheses.
+func (c *Case) party(p attribution.Party, at time.Time) view.Party {
+	other := c.Others[p.District]
+	if other == nil {
+		return c.Party(p, at)
+	}
+
+	doc := other.Party(p, at)
+	doc.Title += " (" + other.Title() + ")"
+	return doc
+}
+
+// breakdownWriter converts a time breakdown (who had a case when, and who caused any delay) to its display form. The
+// breakdown belongs either to the embedded Case or to one of its requests (child cases sent to other offices).
+type breakdownWriter struct {
+	*Case
+	shown *attribution.Breakdown
+	// The request whose breakdown is being converted, or nil for the case's own breakdown.
+	request *attribution.Request
+	// hidesOfficers is true if officers must not be named. Their time is then shown as their unit's.
+	hidesOfficers bool
+}
+
+// ownBreakdown returns the display form of the case's own time breakdown, which shows who had the case when, and who
+// caused any delay.
+func (c *Case) ownBreakdown() *view.TimeBreakdown {
+	doc := breakdownWriter{Case: c, shown: c.Breakdown()}.write()
+	doc.Rulings = mapSlice(c.History.Rulings, func(entry *journal.Entry) int64 { return entry.Seq })
+	return doc
+}
+
+// showsStepsOf reports whether the case's page may show the time breakdown of a request (a child case sent to another
+// office). It returns false if the request could not be read. It also returns false if the request is confidential and
+// the case is not, because the case's readers may have no right to see the request's steps.
+func (c *Case) showsStepsOf(request *attribution.Request) bool {
+	return request.Breakdown != nil && (c.Machine.Confidential || !request.IsConfidential())
+}
+
+// requestBreakdown returns the display form of the time breakdown of a request (a child case sent to another office).
+// It returns nil if the request could not be read. It also returns nil if the request is confidential and c is not,
+// because the readers of c may have no right to see it.
+func (c *Case) requestBreakdown(request *attribution.Request) *view.TimeBreakdown {
+	if !c.showsStepsOf(request) {
+		return nil
+	}
+
+	// Do not name the officers of another district, who are accountable only to that district. Nor name those of a
+	// confidential request, whose readers may differ from its parent's.
+	hidesOfficers := request.InOtherDistrict || request.IsConfidential()
+	return breakdownWriter{Case: c, shown: request.Breakdown, request: request, hidesOfficers: hidesOfficers}.write()
+}
+
+// ChildBreakdown returns the display form of the time breakdown of the child case with the given id. It returns nil if
+// the child does not exist, could not be read, or is confidential while c is not.
+func (c *Case) ChildBreakdown(id string) *view.TimeBreakdown {
+	requests := c.Breakdown().Requests
+	i := slices.IndexFunc(requests, func(r *attribution.Request) bool { return r.ID == id })
+	if i < 0 {
+		return nil
+	}
+	return c.requestBreakdown(requests[i])
+}
+
+func (w breakdownWriter) write() *view.TimeBreakdown {
+	doc := &view.TimeBreakdown{
+		Spans:       mapSlice(w.shown.Spans, func(span attribution.Span) view.Span { return w.span(&span) }),
+		Steps:       mapSlice(w.shown.Rows, w.row),
+		LateSeconds: seconds(w.shown.Lateness),
+		Shares:      w.shares(),
+		IsPending:   w.isPending(),
+	}
+	doc.Notes = w.notes()
+	return doc
+}
+
+func (w breakdownWriter) span(span *attribution.Span) view.Span {
+	doc := view.Span{
+		From:    span.From,
+		To:      span.To,
+		Seconds: seconds(span.Time),
+		Step:    orNull(span.Step()),
+		Reason:  string(span.Reason),
+		Entry:   span.Entry,
+	}
+
+	if party := w.visible(span.Party); party != (attribution.Party{}) {
+		doc.Party = new(w.party(party, span.To))
+	}
+	doc.Text = w.spanText(span, deref(doc.Party).Title)
+	if span.IsRework() {
+		doc.Text = w.tr("%s: prompt rework", doc.Text)
+	}
+	return doc
+}
+
+// row converts one row of a time breakdown to its display form. A row gives the time that the case spent in one step or
+// wait, and who is blamed for any overrun (time over budget).
+func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
+	doc := view.BreakdownRow{
+		Step:           orNull(row.Step),
+		UsedSeconds:    seconds(row.Used),
+		OverrunSeconds: seconds(row.Overrun),
+		Charges:        []view.Charge{},
+		Title:          w.rowTitle(row),
+		Note:           w.rowNote(row),
+		Spans:          mapSlice(row.Spans, w.span),
+	}
+	// Leave AllowedSeconds nil for a row without a budget, such as a wait for requests. Zero would mean that no time
+	// was allowed.
+	if row.HasBudget {
+		doc.AllowedSeconds = new(seconds(row.Allowed))
+		doc.Limit = w.declaredLimit(row)
+	}
+
+	charges := row.Charges
+	if w.hidesOfficers {
+		charges = charges.WithoutOfficers()
+	}
+	for _, charge := range charges {
+		described := w.charge(charge)
+		described.Why = w.why(row, charge)
+		doc.Charges = append(doc.Charges, described)
+	}
+
+	// Nest only one level deep. A request's own requests are shown on its own page.
+	if w.request == nil {
+		doc.Requests = mapSlice(row.Requests, func(request *attribution.Request) view.BreakdownRequest {
+			return view.BreakdownRequest{Title: w.requestTitle(request), Breakdown: w.requestBreakdown(request)}
+		})
+	}
+	return doc
+}
+
+// isPending reports whether the case has no result yet and has not ended.
+func (c *Case) isPending() bool { return c.History.Resolved.IsZero() && !c.History.Case.Ended() }
+
+// declaredLimit returns the text for [view.BreakdownRow.Limit].
+func (w breakdownWriter) declaredLimit(row *attribution.Row) string {
+	visit := row.Spans[0].Visit
+	if visit == nil || row.Allowed == 0 {
+		return ""
+	}
+	if visit.Limit == (calendar.Limit{}) || visit.Limit.Unit == calendar.WorkingMinute {
+		return ""
+	}
+	return visit.Limit.Text().In(w.Lang)
+}
+
+// shares lists how much of the case's delay each party caused, largest first. If officers must not be named
+// (w.hidesOfficers), each officer's share is added to that of the officer's unit.
+func (w breakdownWriter) shares() []view.Share {
+	shares := []view.Share{}
+	indexOf := map[attribution.Party]int{}
+	for _, share := range w.shown.Shares {
+		party := w.visible(share.Party)
+		if _, isListed := indexOf[party]; !isListed {
+			indexOf[party] = len(shares)
+			shares = append(shares, view.Share{Charge: w.charge(attribution.Charge{Party: party})})
+		}
+
+		merged := &shares[indexOf[party]]
+		merged.Seconds += seconds(share.Time)
+		merged.Percent += 100 * float64(share.Fraction) / attribution.Whole
+		merged.CausedRework = slices.ContainsFunc(w.shown.Rows, func(row *attribution.Row) bool {
+			return w.causedRework(row, party) && w.shown.CountsTowardsLateness(row)
+		})
+	}
+
+	slices.SortStableFunc(shares, func(x, y view.Share) int { return cmp.Compare(y.Seconds, x.Seconds) })
+	return shares
+}
+
+// charge returns the display form of one party's share of a delay. It uses the name that the party had at the end of
+// the period shown, so that a renamed party has the same name in every row.
+func (w breakdownWriter) charge(charge attribution.Charge) view.Charge {
+	end := w.Now
+	if spans := w.shown.Spans; len(spans) > 0 {
+		end = spans[len(spans)-1].To
+	}
+
+	party := w.party(charge.Party, end)
+	if w.TitleOf != nil && w.needsDistrictName(charge.Party) {
+		party.Title += " (" + w.TitleOf(charge.Party.District).In(w.Lang) + ")"
+	}
+	return view.Charge{Party: party, Seconds: seconds(charge.Time)}
+}
+
+// needsDistrictName reports whether a report of who delayed the case must show the district of the given party, such as
+// a unit. That is needed if the case was handled both before and after a merger of districts. The old and new districts
+// are listed separately, and their units often have the same titles.
+//
+// It returns false for a party that was involved only through a child case.
+func (w breakdownWriter) needsDistrictName(p attribution.Party) bool {
+	if w.request != nil || !w.shown.IsOwn(p) {
+		return false
+	}
+	return slices.ContainsFunc(w.shown.Spans, func(span attribution.Span) bool {
+		return w.shown.IsOwn(span.Party) && span.Party.District != p.District
+	})
+}
+
+// visible returns p, with an officer replaced by the officer's unit if officers must not be named.
+func (w breakdownWriter) visible(p attribution.Party) attribution.Party {
+	if w.hidesOfficers {
+		return p.WithoutOfficer()
+	}
+	return p
+}

@@ -1,0 +1,573 @@
+package presenter
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Case holds the data from which a case is displayed. The caller loads only the fields that it needs. [Case.Summary]
+// needs the first fields, up to and including [Case.Looping]. Other methods say what else they need.
+type Case struct {
+	*District
+	// File is the state of the case, computed from its journal.
+	File *casefile.Case
+	// Machine is the compiled procedure version that the case follows.
+	Machine *procedure.Machine
+	// Number is the case's public number.
+	Number string
+	// Head is the hash of the last entry applied to File.
+	Head [32]byte
+	// ETag identifies this version of the case, so that a later command can detect changes. If it is zero, responses
+	// have no ETag.
+	ETag record.ETag
+	// Now is the time as of which the case is shown.
+	Now time.Time
+	// Looping reports whether the case is in a loop. It need not be set if History is loaded.
+	Looping bool
+
+	// Definition is the source form of Machine, which keeps the order of the procedure's file.
+	Definition *procedure.Definition
+	// Labels holds the display titles of the procedure's states, fields and so on.
+	Labels *Labels
+	// ChildLabels holds the labels of the child cases' procedures, keyed by procedure name.
+	ChildLabels map[string]*Labels
+	// Former lists the procedure versions from which the case has migrated. Labels includes their titles.
+	Former []*procedure.Machine
+
+	// Entries is the case's journal.
+	Entries []journal.Entry
+	// History is built from Entries.
+	History *history.History
+	// Replacement says whether the case was voided and replaced by a new case.
+	Replacement finding.Replacement
+	// Others holds the other districts that appear in the time breakdown, keyed by id. Unreachable districts are
+	// omitted.
+	Others map[string]*District
+	// Places holds the titles of the districts named in field values, keyed by id. A missing district is shown by its
+	// id.
+	Places map[string]i18n.Text
+	// EarlierCases lists the cases that this case continues, after a repeated application or a transfer. It is loaded
+	// only for [Case.Detail].
+	EarlierCases []ChainCase
+
+	// Parts lists the descendant cases that need something from the applicant.
+	Parts []Part
+	// HasUnreadParts is true if Parts may be incomplete because a district is unreachable.
+	HasUnreadParts bool
+	// DescendantHasResultFile is true if a descendant case holds a file of the result. It is loaded only for
+	// [Case.Message].
+	DescendantHasResultFile bool
+	// Recipient says how the result can be sent to the applicant. It is loaded only for forms, and may be nil.
+	Recipient *decider.Recipient
+	// Root is the top-level ancestor of a child case. The applicant knows only that top-level case. Root is loaded only
+	// for printed forms.
+	Root *Case
+
+	// Private holds the personal values, which are stored outside the journal. It is empty unless IsReadable is true.
+	Private []store.PrivateValue
+	// IsReadable is false if the caller may not read personal values, or if the store is a copy made for an audit.
+	IsReadable bool
+
+	// The cached result of [Case.Found], valid once hasFound is set.
+	found    []finding.Finding
+	hasFound bool
+	// breakdown caches the result of Breakdown.
+	breakdown *attribution.Breakdown
+}
+
+var unknownDue = i18n.T("no due date yet: it falls after the calendar's last day")
+
+// applicationRef identifies the application to which the case belongs. One application can span several cases, as after
+// a transfer to another district, and the result then refers to the first of those cases. For a confidential case, the
+// result always refers to the case itself, so as not to reveal an earlier case.
+func (c *Case) applicationRef() view.ApplicationRef {
+	if c.Machine.Confidential { // the reader may have no right to know of the case that this one replaces
+		return view.ApplicationRef{District: c.File.District, Number: c.Number, Key: c.File.Key}
+	}
+	origin := c.File.Application(c.Number)
+	return view.ApplicationRef{District: origin.District, Number: origin.Number, Key: origin.Key}
+}
+
+// Summary returns the short description of the case that lists show. It gives the case's number and state and, for an
+// open case, who must act, what they must do, and by when. Summary does not need the journal.
+func (c *Case) Summary() view.Case {
+	file := c.File
+	cal := c.Calendar()
+	status := record.ListedStatus(c.Machine, file)
+	doc := view.Case{
+		Number:        c.Number,
+		ID:            file.ID,
+		Application:   c.applicationRef(),
+		Procedure:     file.Procedure,
+		Version:       file.Version,
+		Title:         c.Machine.Title.In(c.Lang),
+		District:      file.District,
+		DistrictTitle: c.Title(),
+		State:         file.State,
+		StateTitle:    status.Title.In(c.Lang),
+		Outcome:       view.Outcome(file.Outcome),
+		Suspended:     file.Suspended(),
+		Loops:         file.Path.Loops,
+		Looping:       c.isLooping(),
+		Seq:           file.Seq,
+		ETag:          c.ETag.String(),
+		At:            file.At,
+		Opened:        file.Opened,
+		Received:      timeOrNull(file.Received()),
+		Offset:        cal.Zone().OffsetAt(file.Opened),
+		Zone:          cal.Zone(),
+		Follows:       orNull(file.Follows),
+		Parent:        orNull(file.Parent.Case),
+		Caveat:        c.Caveat(),
+	}
+
+	// If another district's front desk received the case, fall back to that district's id when its title is not loaded.
+	doc.TakenInBy, _ = file.TakenInBy()
+	doc.TakenInByTitle = doc.TakenInBy
+	if c.Receiver != nil {
+		doc.TakenInByTitle = c.Receiver.Title()
+	}
+
+	for i := range file.Prompts {
+		doc.Prompts = append(doc.Prompts, c.prompt(&file.Prompts[i]))
+	}
+	// Lists must not show personal data. If the subject field is personal or unset, Value returns a zero value, which
+	// fails this test.
+	if subject := file.Value(procedure.Subject); subject.Type == procedure.String {
+		doc.Subject = subject.Text
+	}
+
+	until := c.Now
+	if file.Ended() {
+		until = file.StepTimer.Stopped
+		doc.Ended = timeOrNull(file.StepTimer.Stopped)
+	}
+	doc.AgeDays = max(0, int(cal.DateOf(until)-cal.DateOf(file.Received())))
+	doc.Result = c.resultDeadline()
+
+	// The remaining fields say who must act and by when, which does not apply to an ended case.
+	if file.Ended() {
+		return doc
+	}
+
+	doc.HasLeft = c.ConfigLog.HasLeft()
+	doc.Assignee = c.currentAssignee()
+	doc.Duty = orNull(status.Duty.In(c.Lang))
+	doc.WaitsFor = view.WaitsFor(file.Awaited())
+	doc.Task = file.Task(c.Machine) // "" unless the case waits for a program or a payment
+	if doc.Task != "" {
+		doc.TaskID = taskID(file, doc.Task)
+	}
+
+	c.addDueDates(&doc, &status)
+	return doc
+}
+
+// addDueDates fills in the due dates in the summary of an open case: the earliest due date, the due date of the current
+// step, and the rows of dates for display. It also sets whether they are overdue. doc.Result must already be set.
+func (c *Case) addDueDates(doc *view.Case, status *casefile.Status) {
+	file := c.File
+	doc.EarliestDue = timeOrNull(status.Due)
+	doc.EarliestDueOf = orNull(status.DueTimer)
+	doc.EarliestDueIsTarget = status.IsTarget
+	doc.BindingDue = timeOrNull(status.Limit)
+	doc.EarliestDueText = c.dueText(status)
+	doc.EarliestDueIsProvisional = timetext.IsProvisional(c.Calendar(), status.Due)
+	doc.BeyondCalendar = file.BeyondCalendar()
+	doc.AnyOverdue = file.IsOverdue(c.Machine)
+
+	// Show the result's due date only if EarliestDueText does not already show it.
+	if due := doc.Result.RunningDue(); due != nil && !due.Equal(status.Limit) {
+		doc.ResultDueText = c.FormatDue(*due)
+	}
+
+	step := file.StepTimer
+	step.Due = status.StepDue
+	step.Expired = step.Expired && c.Machine.State(file.State).Works() // nobody is late when a waiting state times out
+	doc.Step = c.deadlineOf(&step)
+	doc.ReturnedLate = c.isReturnedLate(status.Limit)
+	doc.Step.Promised = nil // the date promised in an apology is for the result, not the step
+	if doc.Step.Due == nil {
+		doc.Step.Target = nil
+		doc.Wait = orNull(c.waitReason(status))
+	}
+
+	doc.DueRows = c.dueRows(&step)
+	if status.Due.IsZero() {
+		reason := c.tr("unlimited::no due date")
+		if doc.Wait != nil {
+			reason = *doc.Wait
+		}
+		doc.DueRows = append(doc.DueRows, view.Value{Title: c.tr("Step due"), Value: reason})
+	}
+}
+
+// deadlineOf returns the due date of a timer's latest run, and whether that date was missed.
+func (c *Case) deadlineOf(t *sla.Timer) view.Deadline {
+	return view.Deadline{
+		Due:         timeOrNull(t.Due),
+		Running:     t.Active,
+		Overdue:     t.Active && t.Expired,
+		Missed:      t.Expired || t.EndedLate(),
+		Target:      timeOrNull(t.Target),
+		Promised:    timeOrNull(t.Promised),
+		Provisional: timetext.IsProvisional(c.Calendar(), t.Due),
+	}
+}
+
+// resultDeadline returns the date by which the applicant is due to get the result, and whether the case is late. If no
+// timer is active, the date comes from the timer that stopped last. If no timer has started, it returns the zero
+// Deadline.
+//
+// The Missed field is true if the case has missed any of the procedure's overall deadlines, as in reports. It is always
+// false for a child case, whose delay counts as a late step of its parent.
+func (c *Case) resultDeadline() view.Deadline {
+	file := c.File
+	timer := file.ResultTimer()
+	if timer == nil {
+		timer = lastStopped(file.Timers)
+	}
+	if timer == nil {
+		return view.Deadline{}
+	}
+
+	result := c.deadlineOf(timer)
+	result.Overdue = file.IsResultOverdue()
+	result.Missed = file.Parent.Case == "" && file.HasMissedLimit() && !file.ExpiredAwaitingVoid()
+	result.Promised = timeOrNull(file.Promised())
+	return result
+}
+
+// lastStopped returns the timer that stopped last, or nil if timers is empty. Ties go to the timer that started first,
+// and then to the later due date, as in [casefile.Case.ResultTimer].
+func lastStopped(timers []sla.Timer) *sla.Timer {
+	if len(timers) == 0 {
+		return nil
+	}
+	return new(slices.MaxFunc(timers, func(a, b sla.Timer) int {
+		return cmp.Or(a.Stopped.Compare(b.Stopped), b.FirstStarted.Compare(a.FirstStarted), a.Due.Compare(b.Due))
+	}))
+}
+
+// taskID returns the id of a task that the case wants an external program to carry out. The id changes whenever the
+// case enters a state again or its data changes.
+//
+// The id consists of the case's id, the number of times that the case has entered a state, and a hash of its state and
+// data. The number alone would not be enough. It can repeat after an undo or a database restore, and it does not change
+// when the data is corrected.
+func taskID(f *casefile.Case, task string) string {
+	h := sha256.New()
+	fmt.Fprintf(h, "%q %q\n", f.State, task)
+
+	for i := range f.Data {
+		in := f.Data[i].Input()
+		fmt.Fprintf(h, "value %q %q %x\n", in.Name, in.Text, in.Commitment)
+	}
+	for _, d := range f.Documents {
+		fmt.Fprintf(h, "document %q %x\n", d.Name, d.Commitment)
+	}
+
+	return fmt.Sprintf("%s_%d_%x", f.ID, f.Visits, h.Sum(nil)[:8])
+}
+
+// prompt describes a reminder or a request for an explanation that was sent about a case, with a message such as
+// "reminded by NAME on DATE".
+func (d *District) prompt(p *casefile.Prompt) view.Prompt {
+	by := d.OfficerAt(p.By, p.At)
+	day := d.Calendar().Zone().Format(p.At, "{day}")
+
+	message := i18n.T("reminded by %s on %s", by, day)
+	if p.Kind == journal.Asked {
+		message = i18n.T("%s asked %s for an explanation on %s", by, d.OfficerAt(p.Officer, p.At), day)
+	}
+
+	return view.Prompt{Seq: p.Seq, At: p.At, Kind: p.Kind, Officer: p.Officer, Message: message.In(d.Lang)}
+}
+
+// currentAssignee describes the unit, and perhaps the officer, that must act next on an open case.
+//
+// The result's Vacant field is set if nobody can do the work. That is so if the unit has no eligible officer, or if the
+// case is confidential and nobody with access to it is available.
+func (c *Case) currentAssignee() *view.Assignee {
+	assignee := c.File.Assignee
+	doc := c.Assignee(assignee)
+	// If the case waits for an outside agency that the procedure does not identify (At is empty), the agency is named
+	// after the state. Use the state's current name, because a migration may have renamed it.
+	if state := c.Machine.State(c.File.State); state.WaitsFor == procedure.WaitsForAgency && state.At == "" {
+		assignee.Office.Name = state.Name
+	}
+	doc.Office = c.office(assignee.Office, c.File.OpenStepsRequest())
+	// Look up the role's title. A request for an opinion can be assigned to the wildcard AnyRole, which has no title.
+	// Such a request's procedure has just one role, so use that role's title.
+	if role := c.Machine.Role(assignee.Role); role != nil {
+		doc.RoleTitle = role.Title.In(c.Lang)
+	}
+	if assignee.Role == organisation.AnyRole {
+		doc.RoleTitle = c.Machine.Roles[0].Title.In(c.Lang)
+	}
+
+	org := c.Organisation()
+	officers := c.File.EligibleOfficers(org)
+	// Set LacksReader only if the unit has eligible officers, because only then does giving somebody access help.
+	doc.LacksReader = c.Machine.Confidential && len(officers) > 0 && !c.hasReaderAtWork(officers)
+	doc.Vacant = len(officers) == 0 || doc.LacksReader
+	if assignee.Officer != "" { // Back stays nil unless the officer is on leave
+		doc.Back = timeOrNull(decider.BackAtWork(org, c.Calendar(), assignee.Officer, c.Now))
+	}
+	return &doc
+}
+
+// hasReaderAtWork reports whether anybody is available to act on a confidential case, given the officers who are
+// eligible to hold it. The person must have access to the case (be a reader), must not be on leave, and must be one of
+// these:
+//
+//   - an eligible officer
+//   - the substitute of an eligible officer
+//   - somebody in charge of the unit, who can reassign the case if its officer is away without a substitute
+func (c *Case) hasReaderAtWork(officers []string) bool {
+	assignee := c.File.Assignee
+	org := c.Organisation()
+	readers := c.readers()
+	// Once the case is claimed by or assigned to an officer, colleagues cannot take it.
+	if assignee.IsLocked() {
+		officers = []string{assignee.Officer}
+	}
+
+	return slices.ContainsFunc(readers, func(reader string) bool {
+		if isAway := !org.AwayUntil(reader, c.Now).IsZero(); isAway {
+			return false
+		}
+
+		canTakeFor := func(officer string) bool {
+			if officer == reader {
+				return true
+			}
+			// A substitute can take the case only on behalf of an officer who also has access.
+			return org.IsSubstitute(reader, officer, c.Now) && slices.Contains(readers, officer)
+		}
+		// Reassignment helps only if the case's officer is away with no substitute at work (not covered). For an
+		// unassigned case, nobody is away, so canAssign is false.
+		canAssign := !org.IsCovered(assignee.Officer, c.Now) && org.IsInCharge(reader, assignee.Unit, c.Now)
+		return canAssign || slices.ContainsFunc(officers, canTakeFor)
+	})
+}
+
+// readers returns the ids of the officers who may read a confidential case at c.Now. It returns nil if the case is not
+// confidential.
+func (c *Case) readers() []string {
+	return decider.Readers(c.Machine, c.ConfigLog.Timeline, c.File, c.Now)
+}
+
+// dueText formats the earliest due date among the case's running timers, or returns "" if there is none. The timer's
+// title follows in parentheses, unless the date is the current step's.
+//
+// A district can set itself an earlier date as an internal target. If the earliest date is such a target, the text also
+// gives the official due date.
+func (c *Case) dueText(status *casefile.Status) string {
+	if status.Due.IsZero() {
+		return ""
+	}
+
+	date := func(at time.Time, timer string, notes ...string) string {
+		if declared := c.Machine.Timer(timer); declared != nil {
+			notes = append(notes, cmp.Or(declared.Title.In(c.Lang), timer))
+		}
+		return c.FormatDue(at) + inParentheses(notes, ", ")
+	}
+
+	if !status.IsTarget {
+		return date(status.Due, status.DueTimer)
+	}
+	return date(status.Due, status.DueTimer, c.tr("district")) + ", " + date(status.Limit, status.LimitTimer)
+}
+
+// waitReason returns the text to show in place of a missing due date, such as "suspended". It prefers the procedure's
+// own explanation, if there is one.
+func (c *Case) waitReason(status *casefile.Status) string {
+	switch {
+	case !status.NoDueReason.IsZero():
+		return status.NoDueReason.In(c.Lang)
+	case !c.File.Suspended():
+		return unknownDue.In(c.Lang)
+	case c.File.Suspension.Due.IsZero():
+		return c.tr("suspended")
+	}
+	return c.tr("suspended until ") + c.FormatDue(c.File.Suspension.Due)
+}
+
+// emptyDetail returns a CaseDetail that holds the given summary. Its lists and maps are empty instead of nil, so that
+// they are not encoded as null in JSON.
+func emptyDetail(summary view.Case) view.CaseDetail {
+	return view.CaseDetail{
+		Case:              summary,
+		Values:            view.Values{},
+		Classes:           []string{},
+		Timers:            []view.Timer{},
+		Documents:         []view.CaseDocument{},
+		Children:          []view.Child{},
+		EarlierObjections: []view.Child{},
+		EarlierCases:      []view.EarlierCase{},
+		Followers:         []string{},
+		Numbers:           map[string]string{},
+		Next:              []view.Option{},
+		Findings:          []view.Finding{},
+		Cycles:            []view.DependencyCycle{},
+		History:           []view.Entry{},
+	}
+}
+
+// Detail returns the full description of the case for its own page. It extends [Case.Summary] with the field values,
+// journal, timers, findings and time breakdown. The caller adds the parts that need further reads, such as documents,
+// related cases and available actions.
+//
+// c.History must be loaded. Detail fails only if the calculation of a due date cannot be reproduced.
+func (c *Case) Detail() (view.CaseDetail, error) {
+	doc := emptyDetail(c.Summary())
+	doc.RulesHash = c.File.RulesHash
+	// Old releases automatically linked a case to an earlier case of the same applicant, and doc.Recognised marks such
+	// a link. The Inferred flag can be set without a link, so also check that the link exists.
+	doc.Recognised = c.File.Follows != "" && c.File.Predecessor.Inferred
+	doc.IsReadable = c.IsReadable
+	doc.Values = c.TypedValues()
+	doc.Applicant = c.Applicant()
+	doc.Fields = c.fields(c.Values())
+
+	doc.Classes = append(doc.Classes, c.File.Classes...)
+	for i := range c.File.Timers {
+		doc.Timers = append(doc.Timers, c.timer(&c.File.Timers[i]))
+	}
+	for i := range c.File.Periods {
+		period := c.timer(&c.File.Periods[i])
+		period.IsPeriod = true
+		// A period is a timer that only measures time and sets no deadline, so its expiry makes nobody late.
+		period.Overdue = false
+		period.Missed = false
+		doc.Timers = append(doc.Timers, period)
+	}
+	doc.EarlierVisits = c.earlierVisits().In(c.Lang)
+
+	doc.History = c.Journal()
+	doc.Pending = c.pending(doc.History)
+	doc.Readers = mapSlice(c.readers(), c.person)
+	doc.Findings = c.Findings(doc.History)
+	doc.FindingGroup = view.FindingGroupOf(doc.Findings)
+
+	doc.OriginalDue = c.originalDue()
+	doc.Breakdown = c.ownBreakdown()
+	for _, span := range c.Breakdown().Spans {
+		doc.WorkingMicroseconds += span.Time.Microseconds()
+	}
+
+	doc.Resolved = timeOrNull(c.History.Resolved)
+	doc.Decided = timeOrNull(c.History.Decided())
+	doc.HandedOver = timeOrNull(c.History.HandedOver())
+	doc.EarlierObjections = nonNil(c.objectionsToPredecessor())
+	doc.Timeline = c.timeline(&doc.Case)
+	doc.Stages = c.stages()
+	doc.Calendar = c.Calendar()
+	doc.ResultSummary = c.Ending()
+
+	dues, err := c.Dues("")
+	if err != nil {
+		return view.CaseDetail{}, err
+	}
+	doc.Dues = dues
+	doc.LateStepNote = c.LateStepNote()
+	return doc, nil
+}
+
+// timer converts the latest run of a timer to its display form.
+func (c *Case) timer(t *sla.Timer) view.Timer {
+	doc := view.Timer{
+		Name:     t.Name,
+		Deadline: c.deadlineOf(t),
+		Paused:   t.Paused(),
+		Run:      t.Run,
+		First:    timeOrNull(t.FirstDue),
+	}
+	if def := c.Machine.Timer(t.Name); def != nil { // nil for the step timer, which gets its title in prove
+		doc.Title = def.Title.In(c.Lang)
+	}
+
+	if !t.Active {
+		doc.Stopped = timeOrNull(t.Stopped)
+	}
+	return doc
+}
+
+// Lacking filters the given dependency cycles, keeping those that involve a document that the applicant still has to
+// supply for this case. It modifies the given slice.
+//
+// In a dependency cycle, two or more procedures each require a document that another of them issues. The applicant may
+// then be unable to get any of those documents.
+func (c *Case) Lacking(cycles []procedure.DependencyCycle) []view.DependencyCycle {
+	lacks := c.Lacks()
+	cycles = slices.DeleteFunc(cycles, func(cycle procedure.DependencyCycle) bool { return !lacks[cycle.Document] })
+	return DependencyCycles(c.Machine, cycles, c.Lang)
+}
+
+// Lacks returns the set of names of the documents that the office has requested from the applicant and not yet
+// received. c.Entries must be loaded.
+//
+// Documents listed in an entry that corrects a mistake do not count as received, unless that entry reopens the case.
+func (c *Case) Lacks() map[string]bool {
+	lacks := map[string]bool{}
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		if canSupply := !e.Kind.IsCorrection() || e.Kind == journal.Reopened; canSupply {
+			for _, document := range e.Documents {
+				delete(lacks, document.Name)
+			}
+		}
+
+		for _, name := range e.Lacks {
+			lacks[name] = true
+		}
+	}
+	return lacks
+}
+
+// DependencyCycles converts a procedure's dependency cycles to their display form. In a dependency cycle, procedures
+// each require another's result as a document, so an applicant may be unable to start any of them.
+func DependencyCycles(m *procedure.Machine, cycles []procedure.DependencyCycle, lang i18n.Lang) []view.DependencyCycle {
+	return mapSlice(cycles, func(c procedure.DependencyCycle) view.DependencyCycle {
+		return view.DependencyCycle{
+			Procedure: m.Name, ProcedureTitle: m.Title.In(lang), Document: c.Document, DocumentTitle: c.Title.In(lang),
+			Path: c.Path, Message: c.Text().In(lang),
+		}
+	})
+}
+
+// stages lists the states that the case has entered, in order, with the time of each. If the case was voided or
+// transferred, that is listed as a stage too.
+func (c *Case) stages() []view.Stage {
+	stages := []view.Stage{}
+	for i := range c.History.Entries {
+		if e := &c.History.Entries[i]; e.To != "" {
+			stages = append(stages, view.Stage{State: e.To, Title: c.titleOfTarget(e.Seq, e.To), Since: e.At})
+		} else if e.Kind == journal.Voided {
+			stages = append(stages, view.Stage{Title: casefile.VoidedTitle.In(c.Lang), Since: e.At})
+		} else if e.Kind == journal.Transferred {
+			stages = append(stages, view.Stage{Title: casefile.TransferredTitle.In(c.Lang), Since: e.At})
+		}
+	}
+	return stages
+}

@@ -1,0 +1,253 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Child describes the child case c.File.Children[i], using what the parent has recorded about it. The caller adds
+// anything that requires loading the child itself, such as the current state of an open child.
+func (c *Case) Child(i int) view.Child {
+	child := &c.File.Children[i]
+	doc := view.Child{
+		Number:          c.childNumber(i),
+		ID:              child.ID,
+		Name:            child.Name,
+		Procedure:       child.Procedure,
+		Title:           c.childTitle(child.Name, child.Procedure),
+		District:        child.District,
+		State:           orNull(child.EndState),
+		Outcome:         view.Outcome(child.Outcome),
+		StateTitle:      c.title(c.childLabels(child.Procedure).States, child.EndState),
+		Due:             timeOrNull(child.Due),
+		Required:        c.File.IsCurrent(child) && c.File.Requires(c.Machine, child.Name),
+		Replaced:        !c.File.IsCurrent(child),
+		Silent:          child.IsSilent,
+		ObjectionStands: c.File.Objects(child),
+	}
+	// Officers can ask for opinions beyond those that the procedure prescribes. Such requests all have the same title,
+	// so add the unit that was asked.
+	if child.IsAdvisory() {
+		doc.Title += " (" + c.adviserTitle(child) + ")"
+	}
+	if child.IsDeclined { // a declined child was never opened, so it has no state
+		doc.StateTitle = c.tr("timeline::Not accepted")
+	}
+	// Hide the due date, because a suspension pauses the open requests and their new dates are unknown until the case
+	// resumes.
+	if child.Open() && c.File.Suspended() {
+		doc.Due = nil
+	}
+	return doc
+}
+
+// AddObjection adds to doc, the description of child, who objected and when. It also adds the office's reason, if that
+// was copied to c and is in c.Private. doc.DistrictTitle must be set.
+func (c *Case) AddObjection(doc *view.Child, child *casefile.Child) {
+	var office string
+	switch {
+	case child.AtDesk != "": // child.Unit has only recorded the other office's answer
+		office = c.Machine.RequestTitle(child.Name).In(c.Lang)
+	case child.Unit != "" && child.District == c.File.District:
+		office = c.UnitTitleAt(child.Unit, child.EndedAt)
+	default:
+		office = cmp.Or(doc.DistrictTitle, child.District)
+	}
+
+	doc.Objection = c.tr("%s objected on %s, and the objection stands", office, c.dayOf(child.EndedAt))
+	doc.ObjectionReason = c.reasons()[child.EndedSeq]
+}
+
+// RefusalReason returns the reason for which the case was refused, or "" if c.Private holds none.
+func (c *Case) RefusalReason() string {
+	if refusal := c.refusal(); refusal != nil {
+		return c.reasons()[refusal.Seq]
+	}
+	return ""
+}
+
+// adviserTitle returns the title of the unit that is asked for its opinion in a child case. For a unit in another
+// district, it adds the district's title, as in "Fire police, Department of Public Security".
+//
+// It falls back to child.Name, which has the form "district:unit", in two situations:
+//
+//   - The other district's titles are not loaded.
+//   - The unit that asked will enter the answer itself, so child.Unit does not identify the adviser.
+func (c *Case) adviserTitle(child *casefile.Child) string {
+	if child.AtDesk != "" {
+		return child.Name
+	}
+	if child.District == c.File.District {
+		return c.UnitTitleAt(child.Unit, c.present())
+	}
+	if c.History == nil || c.History.Relatives[child.ID].History == nil {
+		return child.Name
+	}
+
+	request := c.History.Relatives[child.ID]
+	return request.UnitTitle(child.Unit).In(c.Lang) + ", " + request.DistrictTitle().In(c.Lang)
+}
+
+// childNumber returns the public number of the child case at index i. That is the parent's number, a dot, and the
+// child's position counting from 1. For example, the second child of case "A-0001" is "A-0001.2".
+//
+// A database restore can lose children, and a later child would then repeat a lost child's number. So if the parent
+// predates a restore, children that are requested after the restore get an extra tag, as in "A-0001.R482913.2".
+func (c *Case) childNumber(i int) string {
+	mark := ""
+	for _, epoch := range c.ConfigLog.Epochs() {
+		if epoch.Cause.IsLoss() && epoch.At.Before(c.File.Children[i].RequestedAt) {
+			mark = epoch.ChildMark(c.File.Opened)
+		}
+	}
+	return c.Number + "." + mark + strconv.Itoa(i+1)
+}
+
+// EarlierObjection finds an earlier objection by the office that is now being asked for its opinion. The receiver c is
+// the child case that asks for the opinion. If the parent asked the same office before and got an objection that is
+// still in force, EarlierObjection returns that earlier request. Otherwise it returns nil.
+func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
+	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
+	if at < 0 || parent.Children[at].IsDropped {
+		return nil
+	}
+
+	own := &parent.Children[at]
+	for _, earlier := range slices.Backward(parent.Children[:at]) {
+		isSameOffice := earlier.Name == own.Name && earlier.District == own.District && earlier.Unit == own.Unit
+		if isSameOffice && parent.Objects(&earlier) {
+			return &earlier
+		}
+	}
+	return nil
+}
+
+// OwnObjection returns a reminder for an office that is asked for its opinion again after objecting. The reminder says
+// that the objection is still in force, and that agreeing now lifts it. The arguments are the child case in which the
+// office objected, and that case's public number.
+func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
+	day := c.dayOf(earlier.EndedAt)
+	return view.Child{
+		ID:              earlier.ID,
+		Name:            earlier.Name,
+		Title:           c.UnitTitle(c.File.Assignee.Unit),
+		District:        earlier.District,
+		ObjectionStands: true,
+		Objection:       c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number),
+	}
+}
+
+// objectionsToPredecessor lists the objections that other offices made to an earlier case and never withdrew. The
+// earlier case is the one that c continues, as when an applicant applies again. The result is nil once c is decided or
+// has ended.
+func (c *Case) objectionsToPredecessor() []view.Child {
+	if c.File.Ended() || !c.History.Decided().IsZero() {
+		return nil
+	}
+
+	return mapSlice(c.File.Predecessor.Objections, func(objection journal.Objection) view.Child {
+		office := c.Machine.RequestTitle(objection.Name).In(c.Lang)
+		day := c.dayOf(objection.At)
+		return view.Child{
+			ID:              objection.ID,
+			Name:            objection.Name,
+			Title:           office,
+			District:        objection.District,
+			ObjectionStands: true,
+			Objection:       c.tr("%s objected to the earlier case on %s, and did not withdraw the objection.", office, day),
+		}
+	})
+}
+
+// dayOf formats the date of the given time in the district's time zone.
+func (c *Case) dayOf(at time.Time) string {
+	return c.Calendar().Zone().FormatDate(c.Calendar().DateOf(at))
+}
+
+// childTitle returns the display title of a child case, given the name under which the parent's procedure declares the
+// child. It returns "" if the child's procedure is not published.
+//
+// The title is normally that of the child's procedure. But a procedure can offer several services, with a boolean field
+// for each. If the parent selects a service by setting its field to true, that field's title is used instead.
+func (c *Case) childTitle(name, procedureName string) string {
+	labels := c.childLabels(procedureName)
+	choosesPart := func(p procedure.Pair) bool { return p.From == procedure.PassesTrue && p.To != procedure.IsPart }
+
+	for _, state := range c.Machine.States {
+		for _, child := range state.Opens {
+			if child.Name != name || child.Procedure != procedureName {
+				continue
+			}
+			if i := slices.IndexFunc(child.With, choosesPart); i >= 0 {
+				return cmp.Or(labels.Data[child.With[i].To], labels.Title).In(c.Lang)
+			}
+		}
+	}
+	return labels.Title.In(c.Lang)
+}
+
+// childLabels returns the display titles for a child case's procedure. If the procedure is not published, it returns
+// empty Labels, never nil.
+func (c *Case) childLabels(procedure string) *Labels {
+	return cmp.Or(c.ChildLabels[procedure], &Labels{})
+}
+
+// changedRequest describes an entry that makes, extends or cancels a request (a child case sent to another office). It
+// returns text to append to the entry's title, such as " → NUMBER, to be answered by DATE". NUMBER is the request's
+// case number. It is left out for a new request, which is named elsewhere in the entry's description.
+func (c *Case) changedRequest(entry *journal.Entry) string {
+	var text string
+	if entry.Child.ID != "" {
+		number, _ := c.childOf(entry)
+		text = " → " + number
+	}
+
+	due := entry.Request.Due
+	// If the entry made a request whose answer the case must heed (IsBinding), use that request's actual due date. It
+	// may be later than the date that the officer asked for.
+	if made := entry.ChildRequests; len(made) > 0 && made[0].IsBinding {
+		due = c.Calendar().DueDate(made[0].Due)
+	}
+	if due != 0 {
+		text += c.tr(", to be answered by %s", c.Calendar().Zone().FormatDate(due))
+	}
+	return text
+}
+
+// questionHelp returns help text for the reason field of an action's form. If the action can ask other offices for an
+// opinion, the text warns the officer that those offices will read the reason. Otherwise the result is "".
+func (c *Case) questionHelp(option *decider.Option) string {
+	asks := option.Event == journal.EventRequestAsk
+	if transition := option.Transition; transition != nil && !slices.Equal(option.By, []string{procedure.ByApplicant}) {
+		asks = slices.ContainsFunc(transition.Branches, c.opensOpinion)
+	}
+	return textIf(asks, c.tr("Each office that is asked for its opinion will read this as your question."))
+}
+
+// opensOpinion reports whether a branch of a transition leads to a state that can ask another office for its opinion.
+func (c *Case) opensOpinion(branch procedure.Branch) bool {
+	to := c.Machine.State(branch.To)
+	return to != nil && slices.ContainsFunc(to.Opens, func(child procedure.Child) bool { return child.IsOpinion() })
+}
+
+// followingAction describes an entry in a child case that records a change made by its parent. The parent was
+// suspended, has resumed, or has extended the child's time to answer.
+func (c *Case) followingAction(entry *journal.Entry) string {
+	switch entry.Change() {
+	case journal.NoticeSuspends:
+		return c.tr("the parent case is suspended")
+	case journal.NoticeResumes:
+		return c.tr("the parent case has resumed")
+	}
+
+	day := c.Calendar().Zone().FormatDate(entry.Request.Due)
+	return c.tr("the parent case has extended the time to answer until %s", day)
+}

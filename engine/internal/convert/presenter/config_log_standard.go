@@ -1,0 +1,57 @@
+package presenter
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// adoptions describes a change to the list of adoptions for one procedure, or for calendars. An adoption is a decision
+// to use a version from a given date. Only new and changed adoptions are described, as in "Building permit, version 2:
+// adopted". The key is the name of the procedure, and is not used for calendars.
+func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) string {
+	changed := slices.DeleteFunc(deref(now), func(a configlog.Adoption) bool {
+		return slices.ContainsFunc(deref(old), func(before configlog.Adoption) bool {
+			return reflect.DeepEqual(a, before)
+		})
+	})
+
+	return joinMapped(changed, "; ", func(a configlog.Adoption) string {
+		what := titleOf(r.procedures, key) + ", " + r.version(&a.Version)
+		if a.Calendar != nil {
+			what = a.Calendar.Title.In(r.Lang) + r.Tr(", edition ") + a.Calendar.Edition
+		}
+		if a.Districts != nil {
+			what += " (" + r.titleList(&a.Districts, r.units) + ")"
+		}
+
+		switch {
+		case !a.Until.IsZero():
+			return r.Tr("%s: withdrawn as of %s", what, view.FormatTime(a.Until, r.zone))
+		case a.From.After(r.at):
+			return r.Tr("%s: adopted as of %s", what, view.FormatTime(a.From, r.zone))
+		default:
+			return r.Tr("%s: adopted", what)
+		}
+	})
+}
+
+// wards describes the organisation that a province prescribes for all its wards (local districts). The text lists the
+// units that each ward must have, followed by each role and the units that perform it. The result is "" if the argument
+// is nil.
+func (r *changeDescriber) wards(wards *organisation.Wards) string {
+	var parts []string
+	titles := map[string]string{}
+	for _, unit := range deref(wards).Units {
+		titles[unit.ID] = unit.Title.In(r.Lang)
+		parts = append(parts, titles[unit.ID])
+	}
+	for _, binding := range deref(wards).Roles {
+		parts = append(parts, r.role(binding.Role)+" ("+r.titleList(&binding.Units, titles)+")")
+	}
+	return strings.Join(parts, ", ")
+}

@@ -1,0 +1,59 @@
+package presenter
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Queue returns the kind of work that the case needs at the front desk, such as accepting the application or handing
+// over the result. It returns "" if the case needs none.
+func (c *Case) Queue() view.Queue {
+	return view.Queue(record.QueueOf(c.Machine, c.File))
+}
+
+// PreviewDue returns the due date that the applicant's receipt would show if the case were opened and accepted now. It
+// lets a form show the date while it is being filled in, so the command that opens the case may be incomplete. Nothing
+// is stored.
+//
+// PreviewDue returns nil if there would be no due date, or if the procedure would refuse the command.
+func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
+	// Skip the check for missing inputs, because the form may be incomplete. Skip the check of roles, because the
+	// preview has the same person open the case and accept it.
+	const waived = decider.WaiveNeeds | decider.WaiveBy
+	try := func(before *casefile.Case, cmd *decider.Command) (*casefile.Case, error) {
+		var decision decider.Decision
+		err := decider.DecideWaiving(c.Machine, c.Calendar(), c.ConfigLog.Timeline, before, cmd, now, waived, &decision)
+		if err != nil {
+			return nil, err
+		}
+		return decision.After(), nil
+	}
+
+	// Ignore errors, because an incomplete form may well be refused. There is then no date to show.
+	opening.Event = journal.EventOpen
+	file, err := try(c.File, &opening)
+	if err != nil {
+		return nil
+	}
+
+	// If the opening issues no receipt, also try the transition that accepts the application and issues one, if there
+	// is any.
+	transitions := c.Machine.State(file.State).Transitions
+	accept := slices.IndexFunc(transitions, (*procedure.Transition).IssuesReceipt)
+	if accept >= 0 && !c.Machine.Open.IssuesReceipt() {
+		file, err = try(file, &decider.Command{ID: opening.ID, Event: transitions[accept].Event, Actor: opening.Actor})
+		if err != nil {
+			return nil
+		}
+	}
+
+	due, _ := promisedDue(file.Timers)
+	return timeOrNull(due)
+}

@@ -1,0 +1,265 @@
+package presenter
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Dues returns the case's due dates, each with an explanation of how it was calculated. They are sorted by date,
+// soonest first. If the district has set itself an earlier target for a timer, that timer is sorted by the target.
+//
+// The argument selects the timers:
+//
+//   - A timer's name selects that timer, if it has ever run.
+//   - [sla.StepTimer] selects the timer of an open case's current step.
+//   - "" selects all active timers. For an ended case, it selects the last run of each of the procedure's timers.
+func (c *Case) Dues(name string) ([]view.CaseDue, error) {
+	timers := c.selectTimers(name)
+	earliest := func(t *sla.Timer) time.Time {
+		if !t.Target.IsZero() && t.Target.Before(t.Due) {
+			return t.Target
+		}
+		return t.Due
+	}
+	slices.SortStableFunc(timers, func(a, b *sla.Timer) int { return CompareTimes(earliest(a), earliest(b)) })
+
+	dues := make([]view.CaseDue, len(timers))
+	for i, timer := range timers {
+		dues[i] = view.CaseDue{Timer: c.timer(timer), Basis: []string{}, Changes: c.dueChanges(timer)}
+		if err := c.prove(&dues[i], timer); err != nil {
+			return nil, err
+		}
+	}
+	return dues, nil
+}
+
+// selectTimers returns the timer with the given name, if the case has it. If the name is empty, it returns all active
+// timers, including the current step's. For an ended case, an empty name selects the stopped timers instead.
+func (c *Case) selectTimers(name string) []*sla.Timer {
+	file := c.File
+	var timers []*sla.Timer
+
+	// The step timer is active for as long as the case is open, even during a pause.
+	wantsStep := name == "" || name == sla.StepTimer
+	if wantsStep && file.StepTimer.Active {
+		timers = append(timers, file.Timer(sla.StepTimer))
+	}
+
+	for i := range file.Timers {
+		timer := &file.Timers[i]
+		// No timer runs in an ended case, so show its stopped timers, which say whether the case was on time.
+		isShownByDefault := timer.Active || file.Ended()
+		if timer.Name == name || (name == "" && isShownByDefault) {
+			timers = append(timers, timer)
+		}
+	}
+	return timers
+}
+
+// CompareTimes is like [time.Time.Compare], except that the zero time sorts last.
+func CompareTimes(a, b time.Time) int {
+	if a.IsZero() != b.IsZero() {
+		return b.Compare(a)
+	}
+	return a.Compare(b)
+}
+
+// prove adds to doc an explanation of how the timer's due date was calculated. For a limit such as "5 working days", it
+// sets doc.Proof, which counts off the limit day by day in the calendar. Some limits cannot be counted, such as a fixed
+// date, and prove then sets doc.Until or doc.Explanation instead.
+//
+// If the district has set itself a shorter limit as a target, prove explains that date too, in doc.District.
+func (c *Case) prove(doc *view.CaseDue, timer *sla.Timer) error {
+	// Find where the procedure declares the limit: in a named timer or, for a step's limit, in the current state.
+	state := c.Machine.State(c.File.State)
+	within := &state.Within
+	name := state.Name
+	if def := c.Machine.Timer(timer.Name); def != nil {
+		doc.Basis = nonNil(def.Basis)
+		within = &def.Within
+		name = timer.Name
+	} else {
+		doc.Title = c.tr("Time limit of step “") + state.Title.In(c.Lang) + "”"
+	}
+
+	// A step can have less time than a reader might expect, for two reasons, so add a note if either applies. Earlier
+	// visits to the step may have used some of its time (Balance.Used). Or the step's limit may be a share of the
+	// case's total time, which can differ from the time that the procedure publishes.
+	published, _ := casefile.PublishedTime(c.Machine, c.File)
+	if timer.Balance.Used > 0 {
+		doc.Published = new(c.earlierVisits().In(c.Lang))
+	} else if timer.Name == sla.StepTimer && published.N > 0 {
+		// Use the limit without extensions (BaseLimit) if it is set. Otherwise fall back to Limit, which includes any
+		// extension.
+		allowed := cmp.Or(timer.BaseLimit, timer.Limit).Limit
+		doc.Published = new(publishedTime(within.Limits[timer.LimitIndex].Limit, published, allowed).In(c.Lang))
+	}
+	// The due time itself is still on time, so the limit expires one tick later. Due is nil if there is no due date, as
+	// during a pause.
+	if doc.Due != nil {
+		doc.Expires = new(doc.Due.Add(calendar.Tick))
+	}
+
+	// There is nothing to count if the limit lasts until the date in a field, or is stated only in words.
+	doc.Until = orNull(timer.Limit.Until)
+	if doc.Until != nil {
+		return nil
+	}
+	if timer.Limit.N == 0 && timer.Limit.Unit == 0 {
+		doc.Explanation = orNull(within.Reason.In(c.Lang))
+		return nil
+	}
+
+	pauses := timer.CountedPauses()
+	count := func(limit calendar.Limit) (calendar.Proof, error) {
+		// Ask the calendar to count off the limit. The Running flag makes it accept what real timers can have: a pause
+		// from the very start, or a "same day" limit that was extended.
+		question := calendar.Question{Limit: limit, Start: timer.Started, Pauses: pauses, Running: true}
+		return c.calendarOf(timer).Proof(question)
+	}
+
+	proof, err := count(timer.Limit.Limit)
+	// A due date beyond the last year of the calendar is not known yet, which is not an error.
+	if _, isBeyondCalendar := errors.AsType[*calendar.RangeError](err); isBeyondCalendar {
+		doc.Explanation = new(unknownDue.In(c.Lang))
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if proof.Due != nil && proof.Due.After(timer.Due) && c.hasKeptDueAtReceipt(timer) {
+		doc.Explanation = new(c.tr("The work had ended before the calendar was corrected, so this due date stands."))
+		return nil
+	}
+	doc.Proof = &proof
+
+	// Also explain the district's own shorter limit, if there is one. A timer or state can have several limits for
+	// different conditions. The district shortens one particular limit, so check that this timer uses it.
+	for _, tightened := range c.File.Tightened {
+		if tightened.Name != name || tightened.LimitIndex != timer.LimitIndex {
+			continue
+		}
+		// Unlike above, no RangeError is expected, because the district's target is no later than the due date.
+		left := sla.Counter{Calendar: c.calendarOf(timer)}.LeftOf(sla.Limit{Limit: tightened.Limit}, timer.Balance)
+		target, err := count(left.Limit)
+		if err != nil {
+			return err
+		}
+		doc.District = new(view.NewDue(target))
+	}
+	return nil
+}
+
+// hasKeptDueAtReceipt reports whether a stopped timer kept its due date when the case's time of receipt was corrected.
+//
+// If days off have been added to the calendar since the timer stopped, recalculating can give a later date than t.Due.
+// The timer keeps t.Due anyway, because backdating a receipt never postpones a due date. The caller uses the result to
+// explain this mismatch.
+func (c *Case) hasKeptDueAtReceipt(t *sla.Timer) bool {
+	keepsDue := func(change sla.Change) bool {
+		return change.Timer == t.Name && change.Kind == sla.Backdate && change.OldDue.Equal(t.Due)
+	}
+	hasSuchChange := func(e journal.Entry) bool { return slices.ContainsFunc(e.TimerChanges, keepsDue) }
+	return !t.Active && slices.ContainsFunc(c.Entries, hasSuchChange)
+}
+
+// calendarOf returns the version of the calendar from which a timer's due date was calculated. For an active timer,
+// this is the case's current calendar. For a stopped timer, it is the calendar in use when the timer stopped, or when a
+// later correction last recalculated the due date.
+func (c *Case) calendarOf(t *sla.Timer) *calendar.Calendar {
+	if t.Active { // active timers are recomputed whenever the calendar is corrected
+		return c.ConfigLog.Calendar(c.File.Calendar)
+	}
+
+	// Look for the latest change that stopped the timer or produced its present due date. A timer can run several
+	// times, so a correction may concern an earlier run instead. Migrations are ignored, because they keep the limit
+	// and due date of a stopped timer.
+	setsDue := func(change sla.Change) bool {
+		if change.Timer != t.Name {
+			return false
+		}
+		switch change.Kind {
+		case sla.Stop:
+			return true
+		// The time of receipt was corrected. For a restarted timer, this counts only if the due date moved.
+		case sla.Backdate:
+			isCounted := t.Run == 1 || !change.Due.Equal(change.OldDue)
+			return isCounted && change.Due.Equal(t.Due)
+		case sla.Recalculate:
+			return change.Run == t.Run && change.Due.Equal(t.Due)
+		}
+		return false
+	}
+
+	for i := len(c.Entries) - 1; i >= 0; i-- {
+		if e := &c.Entries[i]; slices.ContainsFunc(e.TimerChanges, setsDue) {
+			return c.ConfigLog.Calendar(e.Calendar)
+		}
+	}
+	// No entry stopped the timer. For example, it may have been copied, already stopped, from a case that this case
+	// replaces. The case's current calendar is then the best guess.
+	return c.ConfigLog.Calendar(c.File.Calendar)
+}
+
+// publishedTime returns a sentence that compares two amounts of time for a step: the time that the procedure publishes,
+// and the time that this case allows. The case may allow less, because steps shrink in proportion if they do not fit in
+// the case's total time.
+//
+// The first argument is the step's limit as the procedure declares it. If that limit is simply "whatever time remains",
+// the sentence says that no time is published.
+func publishedTime(share sla.Limit, published, allowed calendar.Limit) i18n.Text {
+	switch {
+	case share.IsRest:
+		return i18n.T("The procedure publishes no time limit for this step; in this case, the step has %s.", hoursAndMinutes(allowed))
+	case allowed.N >= published.N:
+		return i18n.T("Published time limit: %s; in this case, the step has all of that time.", hoursAndMinutes(published))
+	}
+	return i18n.T("Published time limit: %s. In this case the step has only %s, because the steps' published limits add up to more office hours than the whole case is allowed.", hoursAndMinutes(published), hoursAndMinutes(allowed))
+}
+
+// earlierVisits returns a note for a case that has come back to a step, saying how much of the step's time was used on
+// earlier visits. If another office carries out the step in a child case, that child gets the note too. The result is
+// the zero Text if no time was used before, or if the case has ended.
+func (c *Case) earlierVisits() i18n.Text {
+	balance := cmp.Or(c.File.StepTimer.Balance, c.File.Balance)
+	if balance.Used == 0 || c.File.Ended() {
+		return i18n.Text{}
+	}
+
+	used := hoursAndMinutes(calendar.Limit{N: balance.Used, Unit: calendar.WorkingMinute})
+	allowed := hoursAndMinutes(calendar.Limit{N: balance.Allowed, Unit: calendar.WorkingMinute})
+	return i18n.T("Earlier visits to this step used %s of the %s allowed. Returning to a step does not reset its time limit.", used, allowed)
+}
+
+// hoursAndMinutes formats a time limit like [calendar.Limit.Text], except that more than 60 working minutes are split
+// into hours and minutes. For example, 90 working minutes are shown as 1 hour and 30 minutes.
+func hoursAndMinutes(l calendar.Limit) i18n.Text {
+	if l.Unit != calendar.WorkingMinute || l.N < 60 || l.N%60 == 0 {
+		return l.Text()
+	}
+	return i18n.T("%s of working time", calendar.DurationText(time.Duration(l.N)*time.Minute))
+}
+
+// DueChangeText formats a change of due date as "TITLE: OLD → NEW". An empty title stands for the time limit of the
+// current step, and a zero time is shown as "no due date".
+func (d *District) DueChangeText(title i18n.Text, from, to time.Time) string {
+	limit := cmp.Or(title.In(d.Lang), d.tr("Step time limit"))
+	return limit + ": " + d.formatDueOrNone(from) + " → " + d.formatDueOrNone(to)
+}
+
+// formatDueOrNone is like [District.FormatDue], but returns "no due date" for the zero time.
+func (d *District) formatDueOrNone(due time.Time) string {
+	if due.IsZero() {
+		return d.tr("no due date")
+	}
+	return d.FormatDue(due)
+}

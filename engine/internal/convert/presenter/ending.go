@@ -1,0 +1,194 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Ending summarises the result of a case for display. For a decided case, it says whether the application was refused,
+// and how the decision is to be handed to the applicant. Before the decision, it lists the files of the draft result,
+// if the caller may read them. c.History must be loaded.
+//
+// An office can withdraw a wrong result in order to issue a new one. The summary then says whether the signed document
+// and the official number are still those of the withdrawn result.
+func (c *Case) Ending() view.ResultSummary {
+	var hasDraft, isRefusal bool
+	isDraft := func(d journal.Document) bool { return d.Name == procedure.Draft }
+	for i := range c.History.Entries {
+		e := &c.History.Entries[i]
+		if slices.ContainsFunc(e.Documents, isDraft) {
+			hasDraft = true
+		} else if e.Route.IsReturn() { // a draft that was sent back must not appear to be awaiting approval
+			hasDraft = false
+		}
+
+		// A case may issue more than one decision, and the latest applies.
+		if slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal) {
+			isRefusal = slices.Contains(e.Issued, procedure.Refusal)
+		}
+	}
+
+	doc := view.ResultSummary{
+		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),
+		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
+	}
+
+	// Omit the draft once there is a decision, because the draft could be mistaken for it.
+	if isDecided := !c.History.Decided().IsZero(); isDecided {
+		doc.IsRefusal = isRefusal
+		c.addHandOver(&doc)
+		return doc
+	}
+
+	if !hasDraft || !c.IsReadable {
+		return doc
+	}
+
+	for _, document := range c.File.Documents {
+		if isDraft(document) {
+			for i := range document.Files.List() {
+				doc.Draft = append(doc.Draft, FileRef(document.Name, i))
+			}
+		}
+	}
+	return doc
+}
+
+// addHandOver adds to doc what the front desk needs to give the decision to the applicant: the method of delivery, any
+// postal address, the fee and the amount paid.
+func (c *Case) addHandOver(doc *view.ResultSummary) {
+	values := c.Values()
+	switch {
+	case c.WantsResultOnline():
+		doc.ResultBy = procedure.ResultOnline
+		doc.IsOnline = c.isDeliveredOnline()
+	case values[procedure.ResultBy] == procedure.ResultByPost:
+		doc.ResultBy = procedure.ResultByPost
+		doc.Address = values[procedure.Address]
+	case c.IsReadable: // without the personal values, the applicant's choice is unknown
+		doc.ResultBy = "desk"
+	}
+
+	if !doc.IsRefusal {
+		doc.Fee = c.Fee()
+	}
+	if paid := values[procedure.FeePaid]; paid != "" {
+		doc.FeePaid = c.written(procedure.FeePaid, paid)
+	}
+}
+
+// signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee (a
+// local government). Nghị định 30/2020/NĐ-CP, art. 13 requires this title. The given entry records the signing.
+//
+// The result is the Vietnamese for "CHAIR" if the signer heads the topmost unit, and for "FOR THE CHAIR" otherwise. It
+// is "" outside Viet Nam, or if the step was not assigned to the signer role.
+func (c *Case) signerTitle(e *history.Entry) string {
+	if e.Before.Assignee.Role != procedure.RankSigner || !c.Calendar().Zone().IsVietnam() {
+		return ""
+	}
+
+	org := c.ConfigLog.Timeline.At(e.At)
+	chair := ""
+	for unit := org.Unit(e.Before.Assignee.Unit); unit != nil; unit = org.Unit(unit.Parent) {
+		chair = unit.Head
+	}
+
+	if e.Actor != chair {
+		return i18n.T("prescribed::FOR THE CHAIR").In(i18n.VI)
+	}
+	return i18n.T("prescribed::CHAIR").In(i18n.VI)
+}
+
+// proposedReason returns the reason that an officer gave for a decision, such as a refusal, so that the step that
+// issues the decision can reuse it. It returns "" if there is no such reason, or if the reason is not loaded in
+// c.Private.
+//
+// One officer proposes the decision, and another may then sign it. So proposedReason searches the last two transitions
+// in the given entries, latest first. It gives up at a transition that was not made by an officer, or that asked the
+// applicant for missing documents.
+func (c *Case) proposedReason(entries []journal.Entry) string {
+	transitions := slices.DeleteFunc(journal.WithoutTakenBack(entries), func(e journal.Entry) bool {
+		return e.Kind != journal.Moved
+	})
+
+	lastTwo := transitions[max(0, len(transitions)-2):] // the proposal, and the signature if there is one
+	for _, e := range slices.Backward(lastTwo) {
+		if !e.ByOfficer() || len(e.Lacks) > 0 {
+			break
+		}
+		if !e.Reason.IsZero() {
+			return c.reasons()[e.Seq]
+		}
+	}
+	return ""
+}
+
+// reasonForApplicant returns the reason to show the applicant for an entry. That is the reason that the officer entered
+// with it, with two exceptions:
+//
+//   - A refusal may be signed by a leader and then issued by a clerk. The applicant gets the reason that was signed,
+//     not the clerk's.
+//   - The reason for a transfer is meant for the receiving office, so the result is "".
+func (c *Case) reasonForApplicant(e *journal.Entry) string {
+	if e.Kind == journal.Transferred || e.OpensSuccessor() { // the entry that sends or receives a transfer
+		return ""
+	}
+
+	entered := c.reasons()[e.Seq]
+	at := slices.IndexFunc(c.History.Entries, func(other history.Entry) bool { return other.Seq == e.Seq })
+	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) {
+		return entered
+	}
+
+	isByClerk := c.History.Entries[at].Before.Assignee.Role == procedure.RankClerk
+	if !isByClerk || c.History.SignatureOf(at) == nil {
+		return entered
+	}
+	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), entered)
+}
+
+// refusalReasonHelp returns help text for the reason field of a form, if the form's transition is part of refusing an
+// application. Otherwise it returns "".
+//
+// A refusal is proposed, perhaps signed, and then issued by a clerk. The applicant reads only one of the reasons
+// entered in those steps; see [Case.reasonForApplicant]. The text tells the officer whether the applicant will read
+// this one.
+func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
+	// A branch has no target state if it stays in its state or rejects the transition.
+	leadsTo := func(transition *procedure.Transition, isWanted func(*procedure.State) bool) bool {
+		return slices.ContainsFunc(transition.Branches, func(branch procedure.Branch) bool {
+			return branch.To != "" && isWanted(c.Machine.State(branch.To))
+		})
+	}
+	// Ignore a signing transition that requires its own reason, because the applicant then reads that reason and not
+	// the proposer's.
+	signsRefusal := func(state *procedure.State) bool {
+		return slices.ContainsFunc(state.Transitions, func(next *procedure.Transition) bool {
+			hasOwnReason := slices.Contains(next.Needs, procedure.Need{Name: procedure.NeedReason})
+			return !hasOwnReason && leadsTo(next, clerkIssuesRefusal)
+		})
+	}
+
+	switch {
+	// The transition leads to the step in which a clerk issues the refusal, directly or after a signature.
+	case leadsTo(transition, clerkIssuesRefusal), leadsTo(transition, signsRefusal):
+		return c.tr("The applicant will read this in the refusal, word for word.")
+	// The transition is the clerk's issuing of the refusal. Check Started first, because a case that is being opened
+	// has no state yet.
+	case c.File.Started() && issuesRefusal(transition) && clerkIssuesRefusal(c.Machine.State(c.File.State)):
+		return c.tr("Enter the reason from the signed refusal. The applicant sees the signed reason, whatever you enter here.")
+	default:
+		return ""
+	}
+}
+
+// clerkIssuesRefusal reports whether a state is one in which a clerk stamps and issues the refusal of an application.
+func clerkIssuesRefusal(state *procedure.State) bool {
+	return state.Owner == procedure.RankClerk && slices.ContainsFunc(state.Transitions, issuesRefusal)
+}

@@ -1,0 +1,553 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// message describes journal entry e in one line for display. The line usually begins with the person who acted, as in
+// "Alice: Validate → Review; held by Land office".
+func (c *Case) message(e *journal.Entry) string {
+	if namesActor(e) {
+		return c.actor(e) + ": " + c.messageWithoutActor(e)
+	}
+	return c.messageWithoutActor(e)
+}
+
+// messageWithoutActor describes journal entry e in one line, without saying who made it. The action comes first,
+// followed by details such as the new assignee and due dates, separated by semicolons.
+func (c *Case) messageWithoutActor(e *journal.Entry) string {
+	parts := []string{c.action(e)}
+	if channel := c.channelClause(e); channel != "" {
+		parts = append(parts, channel)
+	}
+	parts = append(parts, c.handoverClauses(e)...)
+
+	for i := range e.TimerChanges {
+		if clause := c.timerChange(&e.TimerChanges[i]); clause != "" {
+			parts = append(parts, clause)
+		}
+	}
+
+	parts = append(parts, c.contentClauses(e)...)
+	if clause := c.forOfficeClause(e); clause != "" {
+		parts = append(parts, clause)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// channelClause returns a phrase that says how the command behind entry e was submitted, such as "from the command
+// line". It returns "" if the channel is not worth mentioning.
+func (c *Case) channelClause(e *journal.Entry) string {
+	switch e.Channel {
+	case journal.ChannelToken:
+		return c.tr("via a program")
+	case journal.ChannelService:
+		return c.tr("via the service ") + e.Service
+	case journal.ChannelReceipt:
+		return c.tr("with the code on the receipt")
+	case journal.ChannelCommandLine:
+		return c.tr("from the command line")
+	}
+	return ""
+}
+
+// handoverClauses returns phrases that say who has the case after entry e and how they got it, such as "held by Land
+// office" and "assigned to Alice". They become part of the entry's one-line description.
+func (c *Case) handoverClauses(e *journal.Entry) []string {
+	var clauses []string
+	if e.Kind.ChangesState() && e.Outcome == "" { // a case that the entry has ended has no assignee
+		clauses = append(clauses, c.tr("held by ")+c.PartyTitleAt(e.Assignee.Party(), e.At))
+	}
+	if e.TakenFrom != "" {
+		clauses = append(clauses, c.tr("taken over from %s", c.OfficerAt(e.TakenFrom, e.At)))
+	}
+	if e.Assigns() && e.Kind != journal.Assigned { // the text of an Assigned entry already names the officer
+		clauses = append(clauses, c.tr("assigned to %s", c.OfficerAt(e.Assignee.Officer, e.At)))
+	}
+
+	// The Returned and AutoAssigned flags stay set for as long as the assignee is unchanged. Mention them only in the
+	// entry that handed the case over.
+	bringsCase := e.Kind.ChangesState() || e.Kind == journal.Forwarded
+	if bringsCase && e.Assignee.Returned {
+		clauses = append(clauses, c.tr("returns to %s", c.OfficerAt(e.Assignee.Officer, e.At)))
+	}
+	if bringsCase && e.Assignee.AutoAssigned {
+		clauses = append(clauses, c.tr("assigned automatically to %s", c.OfficerAt(e.Assignee.Officer, e.At)))
+	}
+
+	// An officer can record a visit by the applicant after the fact. Show the time of the visit, because timers may
+	// count from it.
+	if came := e.StatedSupply(); !came.IsZero() {
+		clauses = append(clauses, c.tr("the applicant came at %s", view.FormatTime(came, c.Calendar().Zone())))
+	}
+	if number := e.Handover.ReturnNumber; number > 0 {
+		clauses = append(clauses, c.tr("return no. ")+strconv.Itoa(number))
+	}
+	return clauses
+}
+
+// contentClauses returns phrases for the one-line description of a journal entry. They list the missing documents that
+// the entry asks for, the values that it records, the documents that it issues, and the child cases that it opens.
+func (c *Case) contentClauses(entry *journal.Entry) []string {
+	var clauses []string
+	if len(entry.Lacks) > 0 {
+		clauses = append(clauses, c.lacking(entry.Lacks))
+	}
+
+	// Omit the values of the opening entry, which are the whole application form. Omit those of a correction, which its
+	// action text already lists. Skip personal values, because the entry has only their hashes.
+	if entry.Kind != journal.Opened && entry.Correction == nil {
+		for i := range entry.Data {
+			if fieldValue := &entry.Data[i]; fieldValue.Commitment.IsZero() {
+				clauses = append(clauses, c.title(c.Labels.Data, fieldValue.Name)+": "+c.value(fieldValue))
+			}
+		}
+	}
+	// A child case has answered, but the answer has no effect. Either a newer request has replaced the child, or this
+	// case has already acted on an earlier answer from it.
+	if entry.Kind == journal.ChildEnded && entry.Child.WasActedOn {
+		clauses = append(clauses, c.tr("this answer is used only if the case goes back to waiting for this request"))
+	}
+
+	// If another office does not answer in time, its silence can count as an answer. Here it does not, because this
+	// case had meanwhile been suspended or had extended the time to answer.
+	if entry.Child.IsCrossed {
+		clauses = append(clauses, c.tr("the other office's silence does not count as an answer, because the case had already been suspended or the time to answer had been extended"))
+	}
+
+	for _, issued := range entry.Issued {
+		clauses = append(clauses, issuedTitles[issued].In(c.Lang))
+	}
+	for _, document := range entry.IssuedFiles {
+		clauses = append(clauses, c.tr("documents::issues: ")+c.DocumentTitle(document.Name))
+	}
+	for _, request := range entry.ChildRequests {
+		// There is no title if the child's procedure is not published.
+		title := cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
+		// All of a case's requests for advice have the same title, so add the unit to tell them apart.
+		if child := c.File.Child(request.ID); child != nil && child.IsAdvisory() {
+			title += " (" + c.adviserTitle(child) + ")"
+		}
+		clauses = append(clauses, c.tr("opens child case: ")+title)
+	}
+	return clauses
+}
+
+var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
+	procedure.Receipt:           i18n.T("receipt"),
+	procedure.SupplementRequest: i18n.T("supplement request"),
+	procedure.Refusal:           i18n.T("refusal"),
+	procedure.Apology:           i18n.T("apology"),
+	procedure.Notice:            i18n.T("notice"),
+	procedure.Result:            i18n.T("result"),
+}
+
+// erasedTitle returns the display title for a named item of personal data. It is used to list what an erasure removed,
+// and to label the values in an exported journal (an audit proof).
+//
+// The item is usually a field or a document. There are also special names, such as those for officers' notes and for
+// the applicant's identity.
+func (c *Case) erasedTitle(name string) string {
+	if seq := record.EntryOfText(name); seq != 0 {
+		return c.tr("the text of entry %d", seq)
+	}
+	if title, isExtra := journal.ExtraDocumentTitle(strings.TrimPrefix(name, "@")); isExtra {
+		return title.In(c.Lang)
+	}
+
+	switch title := c.title(c.Labels.Data, name); {
+	case name == procedure.NeedReason:
+		return c.tr("reasons and notes")
+	case strings.HasPrefix(name, "@"):
+		return c.tr("the applicant's identity")
+	case title != name:
+		return title
+	}
+	return c.DocumentTitle(name)
+}
+
+// DocumentTitle returns the display title of the named document.
+//
+// An officer can ask for an "extra" document, which the procedure does not declare, by describing it in free text. That
+// text is then the title if it is loaded in c.Private. Otherwise the extra document gets a generic title.
+func (c *Case) DocumentTitle(name string) string {
+	title, isExtra := journal.ExtraDocumentTitle(name)
+	if !isExtra {
+		return c.title(c.Labels.Documents, name)
+	}
+
+	// Search backwards, because an undone request may have used the same name.
+	for _, p := range slices.Backward(c.Private) {
+		if p.Name == record.ExtraDocumentWords(name) && len(p.Value) > 0 {
+			return string(p.Value)
+		}
+	}
+	return title.In(c.Lang)
+}
+
+// lacking returns a phrase that lists the named documents as missing, such as "missing: Site plan, ID card".
+func (c *Case) lacking(documents []string) string {
+	return c.tr("missing: ") + joinMapped(documents, ", ", func(name string) string { return c.DocumentTitle(name) })
+}
+
+// value formats a field's value for display. The value must not be personal data, because the journal has only a hash
+// of such data.
+func (c *Case) value(d *journal.FieldValue) string { return c.written(d.Name, d.Input().Text) }
+
+// written formats a value of the named field for display in the reader's language. The text parameter is the value in
+// the form that commands use. For example, "true" becomes "yes", and an amount of money gets thousands separators.
+func (c *Case) written(field, text string) string {
+	f := c.Machine.Field(field)
+	// A procedure that was rebuilt from an audit proof may lack the field, so its type is unknown.
+	if f == nil {
+		return text
+	}
+
+	switch f.Type {
+	case procedure.District:
+		return c.title(c.Places, text)
+	case procedure.Money:
+		return c.Money(text)
+	case procedure.Decimal:
+		return i18n.Number(text).In(c.Lang)
+	case procedure.Integer:
+		if len(text) > len("2026") { // a shorter number may be a year, which takes no thousands separator
+			return i18n.Number(text).In(c.Lang)
+		}
+	case procedure.Boolean:
+		if text == "true" {
+			return c.tr("yes")
+		}
+		return c.tr("no")
+	case procedure.Date:
+		if day, ok := calendar.ParseDate(text); ok {
+			return c.Calendar().Zone().FormatDate(day)
+		}
+	case procedure.Instant:
+		if at, ok := calendar.ParseInstant(text, calendar.Zone{}); ok {
+			return view.FormatTime(at, c.Calendar().Zone())
+		}
+	}
+	// Show the title of an enumeration's value. Any other text has no title, and is returned unchanged.
+	return c.title(c.Labels.Choices[field], text)
+}
+
+// namesActor reports whether the description of entry e should begin with who made it, as in "Alice: ...". It is false
+// for entries that record an occurrence rather than a person's action, such as an expired timer.
+func namesActor(e *journal.Entry) bool {
+	switch e.Kind {
+	case journal.Supplied, journal.ChildEnded, journal.ChildReopened, journal.Notified, journal.NotTaken,
+		journal.Recomputed, journal.Reorganised, journal.Retracted, journal.Flagged,
+		journal.Expired, journal.Warned, journal.TargetMissed:
+		return e.Correction != nil
+	}
+	return !e.IsFromParent()
+}
+
+// action returns the main phrase in the description of a journal entry, which says what happened. Examples are
+// "Validate → Review" and "child case reopened: " followed by the child's number. The caller adds the actor and the
+// details.
+func (c *Case) action(entry *journal.Entry) string {
+	switch {
+	case entry.UndoesTransfer():
+		return c.tr("the other district could not open the case, so it has come back") + c.heldBy(entry)
+	case entry.OpensSuccessor():
+		number := entry.Opening.Predecessor.Previous().Number
+		return c.tr("received by transfer of case %s", number) + " → " + c.titleOfTarget(entry.Seq, entry.To)
+	}
+
+	// The event's title would not say what was corrected.
+	if entry.Correction != nil {
+		return c.correctionAction(entry)
+	}
+
+	// A procedure can require the opinion of another office, and the engine can send that request automatically. No
+	// officer has then given a reason, so the text must explain why.
+	if entry.Event == journal.EventRequestAsk && entry.Actor == journal.Engine {
+		if entry.Kind == journal.Moved { // the engine moved the case to a state that waits for opinions
+			return c.tr("the case must wait for a required opinion") + " → " + c.titleOfTarget(entry.Seq, entry.To)
+		}
+		// A field of the application can determine which district is asked. If the entry cancels an earlier request or
+		// hands the case to a new office, that field has changed. Otherwise an opinion was simply missing.
+		if len(entry.Notices) > 0 || entry.Handover.To != "" {
+			return c.tr("the place in the application has changed, so a different office is asked")
+		}
+		return c.tr("a required opinion is missing")
+	}
+
+	if entry.IsFromParent() {
+		return c.followingAction(entry)
+	}
+
+	event := c.title(c.Labels.Events, entry.Event)
+	childNumber, childLabels := c.childOf(entry)
+	switch entry.Kind {
+	case journal.Opened, journal.Moved:
+		return event + " → " + c.titleOfTarget(entry.Seq, entry.To)
+	case journal.Assigned:
+		return event + " → " + c.OfficerAt(entry.Assignee.Officer, entry.At)
+	case journal.Reminded, journal.Asked, journal.Admitted, journal.Excluded:
+		// An entry that names no officer, such as a reminder about an unclaimed case, is addressed to the assigned
+		// unit.
+		return event + " → " + cmp.Or(c.OfficerAt(entry.Officer, entry.At), c.assigneeTitle(entry))
+	case journal.AnswerAccepted, journal.AnswerReturned:
+		return event + " (" + finding.Citations([]int64{entry.Answer}).In(c.Lang) + ")"
+	case journal.Ruled:
+		return c.rulingAction(entry)
+	case journal.RequestChanged:
+		return event + c.changedRequest(entry)
+	case journal.Forwarded:
+		return event + " → " + c.assigneeTitle(entry)
+	case journal.Suspended:
+		return event + c.tr("of_case:: (suspended)")
+	case journal.Supplied: // its event is the transition that the assignee must make next
+		return c.tr("all requested documents received; next: ") + event
+
+	case journal.ChildEnded:
+		// Fall back on the outcome if the titles of the child's states are not loaded.
+		state := childLabels.States[entry.Child.State].In(c.Lang)
+		outcome := procedure.Keyword(string(entry.Child.Outcome)).In(c.Lang)
+		return c.tr("child case ended: ") + childNumber + ", " + cmp.Or(state, outcome)
+	case journal.ChildReopened:
+		return c.tr("child case reopened: ") + childNumber
+	case journal.Notified:
+		// The first two events tell a child case what became of its parent. Any other event is a child's reply,
+		// recorded in the parent.
+		switch entry.Event {
+		case journal.EventParentEnded:
+			return c.tr("the parent case has ended, or no longer needs this answer")
+		case journal.EventParentReopened:
+			return c.tr("parent case reopened")
+		}
+		return c.tr("child case notified: ") + childNumber + ", " + c.title(childLabels.Events, entry.Child.Event)
+
+	case journal.NotTaken:
+		return event + c.tr(" did not happen: ") + notTakenTexts[entry.Deadline.Reason].In(c.Lang)
+	case journal.RefusedByPolicy:
+		return event + c.tr(" refused: the case has been sent back too many times")
+	case journal.Recomputed:
+		return c.tr("due dates recalculated with calendar ") + entry.Calendar + c.heldBy(entry)
+	case journal.Migrated:
+		migration := entry.Migration
+		versions := i18n.T("migrated from version %d to version %d of the procedure", migration.From, migration.Version)
+		why := textIf(migration.ForReceipt, c.tr(", which was in force when the case was received"))
+		return versions.In(c.Lang) + c.waivedSteps(migration) + why
+	case journal.Reorganised:
+		return c.tr("the organisation changed") + c.heldBy(entry)
+	case journal.Erased:
+		return event + ": " + joinMapped(slices.Compact(documentNames(entry)), ", ", c.erasedTitle)
+	case journal.Answered:
+		return event + " (" + finding.Citations(questionEvidence(entry)).In(c.Lang) + ")"
+	case journal.TakenBack:
+		return event + " (" + finding.Citations([]int64{entry.TakesBack}).In(c.Lang) + ")" + c.heldBy(entry)
+
+	case journal.Flagged:
+		return c.tr("flagged for review")
+	case journal.Retracted:
+		return c.tr("retracts entry ") + strconv.FormatInt(entry.Deadline.Retracts, 10)
+	case journal.Expired, journal.Warned, journal.TargetMissed:
+		return c.deadline(entry) + c.noTimeNote(entry)
+	}
+	return event // the event's title is enough for the other kinds, such as a claim or a note
+}
+
+// actor returns the display name of whoever made entry e, such as "Alice" or "automatic". If they acted on somebody's
+// behalf, the result says so, as in "Alice (for Bob)".
+func (c *Case) actor(e *journal.Entry) string {
+	// The engine is the actor of a migration entry, so name the person who ordered the migration instead.
+	if e.Migration != nil {
+		return c.migrator(e)
+	}
+
+	who := c.OfficerAt(e.Actor, e.At)
+	switch e.Actor {
+	case journal.Engine:
+		return c.tr("automatic")
+	case journal.Applicant:
+		who = c.tr("applicant")
+	case journal.Parent:
+		who = c.tr("parent case")
+	case journal.Program:
+		who = c.tr("program")
+	}
+
+	// An officer can act on behalf of the applicant, or of a colleague on leave.
+	switch e.For {
+	case "":
+		return who
+	case journal.Applicant:
+		return who + c.tr(" (for the applicant)")
+	}
+	return who + c.tr(" (for ") + c.OfficerAt(e.For, e.At) + ")"
+}
+
+// heldBy returns a suffix that names who has the case after entry e, such as "; held by Alice, Land office". It returns
+// "" if the entry has no assignee.
+func (c *Case) heldBy(e *journal.Entry) string {
+	if e.Assignee.IsZero() {
+		return ""
+	}
+	return c.tr("; held by ") +
+		textIf(e.Assignee.Officer != "", c.OfficerAt(e.Assignee.Officer, e.At)+", ") + c.assigneeTitle(e)
+}
+
+// deadline returns the text for a journal entry that records a missed time limit or warns of one, as in "STEP LATE,
+// <due date>: Land office".
+func (c *Case) deadline(e *journal.Entry) string {
+	what := c.limitTitle(e.Deadline.Timer)
+	due := c.FormatDue(e.Deadline.Due)
+	assignee := c.assigneeTitle(e)
+	isStep := c.File.IsStepTimer(e.Deadline.Timer)
+	isReminder := e.Kind == journal.Warned && e.Deadline.Class == journal.Reminder
+
+	// Use capitals when an office first becomes late, so that the entry stands out from warnings, later reminders and
+	// the district's internal targets. A step is called "late"; "overdue" is reserved for case timers.
+	switch {
+	case e.Deadline.Class == journal.PromiseAhead, e.Deadline.Class == journal.PromiseBroken:
+		return c.promiseDeadline(&e.Deadline) + ": " + assignee
+	case e.Kind == journal.TargetMissed:
+		return c.tr("district's own time limit missed (") + what + ", " + due + "): " + assignee
+	case isReminder && isStep:
+		return c.tr("step still late") + ", " + due + ": " + assignee
+	case isReminder:
+		return c.tr("still overdue: ") + what + ", " + due + ": " + assignee
+	case e.Kind == journal.Warned:
+		return c.tr("before_title::due soon: ") + what + ", " + due + ": " + assignee
+	case e.Deadline.Class == journal.WaitOver && e.Deadline.Timer != sla.StepTimer:
+		return c.tr("period ended: %s, %s", what, due)
+	case e.Deadline.Class == journal.WaitOver: // nobody is late when a wait runs out, so name no assignee
+		return c.tr("waiting period ended, ") + due
+	case isStep:
+		return c.tr("STEP LATE") + ", " + due + ": " + assignee
+	}
+	return c.tr("OVERDUE ") + what + ", " + due + ": " + assignee
+}
+
+// noTimeNote returns a suffix for the text of an entry that reports a late step. The suffix says that the step's time
+// had already run out when the assignee got the case, so that readers do not blame the assignee. The result is "" if
+// that does not apply, or if c.History is not loaded.
+func (c *Case) noTimeNote(e *journal.Entry) string {
+	isMissed := e.Deadline.Class == journal.Overdue || e.Deadline.Class == journal.Reminder
+	// In a child case that does a step of its parent, the case's time limit is also a step's limit.
+	isOfStep := e.Deadline.Timer == sla.StepTimer || !c.File.Balance.IsZero()
+	isInHistory := c.History != nil && e.Seq <= int64(len(c.History.Entries))
+	if isMissed && isOfStep && isInHistory && c.History.HadNoTimeLeft(e.Seq) {
+		return "; " + c.tr("the step had no time left when its assignee received the case")
+	}
+	return ""
+}
+
+// LateStepNote returns a note that tells readers not to blame the current assignee for a late step. The note says that
+// the step's time had already run out when the assignee got the case. The result is "" if that does not apply, or if
+// c.History is not loaded.
+//
+// The note can also apply to an overdue child case that carries out a step of its parent, and got only what remained of
+// that step's time.
+func (c *Case) LateStepNote() string {
+	isLate := c.File.IsOverdue(c.Machine) && (c.File.StepTimer.Expired || !c.File.Balance.IsZero())
+	if isLate && c.History != nil && c.History.HadNoTimeLeft(int64(len(c.History.Entries))) {
+		return c.tr("the step had no time left when its assignee received the case")
+	}
+	return ""
+}
+
+// promiseDeadline returns the text for an entry that says that a promised date is near or was missed. An office
+// promises the applicant such a date when it apologises for a delay.
+func (c *Case) promiseDeadline(deadline *journal.DeadlineEvent) string {
+	what := c.tr("Date promised in the apology is near")
+	if deadline.Class == journal.PromiseBroken {
+		what = c.tr("Promised date missed")
+	}
+	return i18n.Uncapitalise(what) + ", " + c.FormatDue(deadline.Due)
+}
+
+func (c *Case) limitTitle(timer string) string {
+	if timer == sla.StepTimer {
+		return c.tr("this step")
+	}
+	return c.title(c.Labels.Timers, timer)
+}
+
+// timerChange returns a phrase that says how a journal entry changed a timer, such as "this step paused" or "this step
+// until <due date>". It returns "" if the change is not worth mentioning.
+func (c *Case) timerChange(change *sla.Change) string {
+	what := c.limitTitle(change.Timer)
+	due := func() string { return c.formatDueOrNone(change.Due) }
+
+	switch change.Kind {
+	case sla.Start, sla.Resume:
+		// There is no date to give if, for example, the limit is stated only in words or ends beyond the calendar.
+		if change.Due.IsZero() {
+			return ""
+		}
+		return what + c.tr(" until ") + due()
+	case sla.Pause:
+		return what + c.tr(" paused")
+	case sla.Inherit:
+		wasRunning := slices.ContainsFunc(c.File.Predecessor.Timers, func(t sla.Timer) bool {
+			return t.Name == change.Timer && t.Active
+		})
+		if !wasRunning {
+			return "" // the timer had stopped, so nothing is due
+		}
+		return c.tr("%s taken over from the voided case: %s", what, due())
+	case sla.Recalculate:
+		// A correction of the calendar or of a time of receipt has moved the due date of a limit that had already
+		// ended. If the limit was a past step's, or has since been replaced, say so. Readers would otherwise take the
+		// date for the current due date.
+		if change.Timer == sla.StepTimer {
+			return c.tr("the due date of an earlier step that ended late is now %s", due())
+		}
+		if change.Past > 0 {
+			return c.tr("the earlier due date of %s is now %s", what, due())
+		}
+		return what + c.tr(" moved to ") + due()
+	case sla.Extend, sla.Follow:
+		if change.Due.IsZero() { // a paused timer gets its date when it resumes
+			return what + c.tr(" extended")
+		}
+		return what + c.tr(" extended until ") + due()
+	case sla.Move, sla.Recompute, sla.Correct, sla.CorrectExtension,
+		sla.Backdate, sla.Migrate:
+		// A migration, for example, lists a timer even if its due date is unchanged.
+		if change.Due.Equal(change.OldDue) {
+			return ""
+		}
+		return what + c.tr(" moved to ") + due()
+	case sla.Promise:
+		return what + c.tr(" promised for ") + c.FormatDue(change.Promised)
+	}
+	return "" // stopping a timer sets no date to mention
+}
+
+// notTakenTexts has the display text for each reason why the engine may skip an automatic transition.
+var notTakenTexts = map[journal.NotTakenReason]i18n.Text{
+	journal.GuardFalse:  i18n.T("its condition was not met"),
+	journal.GuardFailed: i18n.T("its condition could not be evaluated"),
+	journal.Unbound:     i18n.T("no unit could take the case"),
+	journal.Unasked:     i18n.T("the other office's district had not accepted the request"),
+	journal.Vacant:      i18n.T("nobody was available to answer"),
+}
+
+// childOf returns the number of the child case that entry e refers to, and the display titles of the child's procedure.
+// If the case has no such child, it returns the child's ID and empty labels.
+func (c *Case) childOf(e *journal.Entry) (number string, labels *Labels) {
+	for i := range c.File.Children {
+		if child := &c.File.Children[i]; child.ID == e.Child.ID {
+			return c.Child(i).Number, c.childLabels(child.Procedure)
+		}
+	}
+	return e.Child.ID, &Labels{}
+}

@@ -1,0 +1,213 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// NewMigration returns an empty report for migrating cases from one version of a procedure to another. Add each case
+// with [Case.AddMigration], and then call [SortMigration].
+func NewMigration(from, to *procedure.Machine, lang i18n.Lang) view.Migration {
+	return view.Migration{
+		Procedure: to.Name, Title: to.Title.In(lang), From: from.Version, To: to.Version,
+		Waived: []view.WaivedStep{}, Reasons: []view.MigrationReason{}, Cases: []view.MigrationCase{},
+	}
+}
+
+// MigrationResult is the outcome of trying to migrate one case to another version of its procedure. On success, it
+// holds the migration's journal entry and the migrated case. Otherwise only Refusal is set.
+type MigrationResult struct {
+	Entry   *journal.Entry
+	After   *casefile.Case
+	Refusal *casefile.Refusal
+}
+
+// AddMigration adds a case to the report on migrating cases to a new version of their procedure. The receiver must be
+// the case as it was before the migration. The machine that is passed in is the new version.
+//
+// The case is always counted, but it is listed in doc.Cases only if isShown is true. Pass false for a user who may
+// migrate cases but may not see their numbers.
+func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result MigrationResult, isShown bool) {
+	summary := c.Summary()
+	row := view.MigrationCase{
+		ID:            summary.ID,
+		Number:        summary.Number,
+		District:      summary.District,
+		State:         summary.State,
+		StateTitle:    summary.StateTitle,
+		Assignee:      summary.Assignee,
+		AnyOverdue:    summary.AnyOverdue,
+		ResultOverdue: summary.Result.Overdue,
+		Migrated:      result.Refusal == nil,
+		DueBefore:     summary.BindingDue,
+		DueAfter:      summary.BindingDue,
+	}
+
+	if row.Migrated {
+		row.DueAfter = timeOrNull(casefile.StatusOf(to, result.After).Limit)
+		row.Dues = c.movedDues(result.Entry)
+		c.countMigrated(doc, result.Entry)
+	} else {
+		// All refusals that are specific to migration share one code, so report the "obstacle" argument that tells them
+		// apart. Other refusals have no such argument.
+		row.Code = cmp.Or(result.Refusal.Args["obstacle"], string(result.Refusal.Code))
+		row.Reason = new(result.Refusal.Reason.In(c.Lang))
+		c.countNotMigrated(doc, row.Code, *row.Reason)
+	}
+
+	// If no time limit changes, show the due date that the case keeps.
+	if row.Dues == nil {
+		row.Dues = []string{cmp.Or(summary.EarliestDueText, c.tr("no due date"))}
+	}
+	if isShown {
+		doc.Cases = append(doc.Cases, row)
+	}
+}
+
+// countMigrated adds a successfully migrated case to the totals in doc, a report on migrating cases to another
+// procedure version. The entry e records the migration, including any steps that the case was allowed to skip (waived).
+func (c *Case) countMigrated(doc *view.Migration, e *journal.Entry) {
+	doc.Migrated++
+	if e.AllowsMoreTime() {
+		doc.Later++
+	}
+
+	for _, name := range e.Migration.Waived {
+		i := indexOrLen(doc.Waived, func(w view.WaivedStep) bool { return w.State == name })
+		if i == len(doc.Waived) {
+			doc.Waived = append(doc.Waived, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
+		}
+		doc.Waived[i].Cases++
+	}
+}
+
+// countNotMigrated adds a case that could not be migrated to the totals in doc, the migration's report. Cases with the
+// same reason text are counted together in doc.Reasons.
+func (c *Case) countNotMigrated(doc *view.Migration, code, reason string) {
+	doc.Stayed++
+	doc.Advice = adviceOnStaying.In(c.Lang)
+
+	i := indexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
+	if i == len(doc.Reasons) {
+		doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: code, Reason: reason})
+	}
+	doc.Reasons[i].Cases++
+}
+
+var adviceOnStaying = i18n.T("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its assignee now.\nIf a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map that step to an empty name.")
+
+// movedDues returns a line for each due date that migration entry e changes, in the form "title: old → new". If a
+// timer's limit changes but its due date does not, as for a paused timer, the line shows the two limits instead. The
+// receiver must be the case as it was before the migration.
+func (c *Case) movedDues(e *journal.Entry) []string {
+	var dues []string
+	for i := range e.TimerChanges {
+		change := &e.TimerChanges[i]
+		title := i18n.T("Step time limit")
+		if timer := c.Machine.Timer(change.Timer); timer != nil {
+			title = timer.Title
+		}
+
+		old := c.File.Timer(change.Timer)
+		if !change.Due.Equal(change.OldDue) {
+			dues = append(dues, c.DueChangeText(title, change.OldDue, change.Due))
+		} else if change.Limit != old.Limit {
+			dues = append(dues, i18n.T("%s: %s → %s", title, old.Limit.Text(), change.Limit.Text()).In(c.Lang))
+		}
+	}
+	return dues
+}
+
+// SortMigration sorts the lists in a migration's report: cases by district and number, waived steps by state name, and
+// reasons for not migrating by frequency.
+func SortMigration(doc *view.Migration) {
+	slices.SortFunc(doc.Cases, func(a, b view.MigrationCase) int {
+		return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Number, b.Number))
+	})
+
+	slices.SortFunc(doc.Waived, func(a, b view.WaivedStep) int { return cmp.Compare(a.State, b.State) })
+
+	// The most frequent reason comes first.
+	slices.SortFunc(doc.Reasons, func(a, b view.MigrationReason) int {
+		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.Reason, b.Reason))
+	})
+}
+
+// versionChange converts the details of a case's migration to another procedure version into the form that API
+// responses use.
+func versionChange(migration *journal.Migration) *view.VersionChange {
+	doc := &view.VersionChange{
+		From:      migration.From,
+		To:        migration.Version,
+		RulesHash: migration.RulesHash,
+		By:        migration.By,
+		Waived:    migration.Waived,
+	}
+
+	if len(migration.States) > 0 {
+		doc.States = map[string]string{}
+	}
+	for _, state := range migration.States {
+		doc.States[state.From] = state.To
+	}
+	return doc
+}
+
+// titleOfTarget returns the display title of the named state, which the case entered at journal entry seq.
+//
+// A later migration to another procedure version may have renamed states, so that the name now means something else.
+// The title is then taken from the version before that migration.
+func (c *Case) titleOfTarget(seq int64, state string) string {
+	for i := range c.Entries {
+		e := &c.Entries[i]
+		mapsStates := e.Migration != nil && len(e.Migration.States) > 0
+		if mapsStates && e.Seq > seq {
+			return c.formerTitle(e.Migration, state)
+		}
+	}
+
+	return c.title(c.Labels.States, state)
+}
+
+// formerTitle returns the title that a state had in the procedure version that the case ran before the given migration.
+// It falls back on c.Labels if that version is not loaded or lacks the state.
+func (c *Case) formerTitle(migration *journal.Migration, state string) string {
+	i := slices.IndexFunc(c.Former, func(m *procedure.Machine) bool { return m.Version == migration.From })
+	if i >= 0 {
+		if former := c.Former[i].State(state); former != nil {
+			return former.Title.In(c.Lang)
+		}
+	}
+	return c.title(c.Labels.States, state)
+}
+
+// waivedSteps returns a suffix that lists the steps that a migration allowed the case to skip, such as "; waives: Site
+// visit". It returns "" if there are none.
+func (c *Case) waivedSteps(migration *journal.Migration) string {
+	if len(migration.Waived) == 0 {
+		return ""
+	}
+	title := func(state string) string { return c.formerTitle(migration, state) }
+	return c.tr("; waives: ") + joinMapped(migration.Waived, ", ", title)
+}
+
+// migrator returns the display name of whoever ordered the migration that entry e records. That is an administrator or,
+// if the entry names nobody, the server's operator.
+func (c *Case) migrator(e *journal.Entry) string {
+	by := e.Migration.By
+	if by == "" {
+		return c.tr("operator")
+	}
+
+	if strings.Contains(by, ":") { // "district:id" names an administrator of another district
+		return by
+	}
+	return c.OfficerAt(by, e.At)
+}

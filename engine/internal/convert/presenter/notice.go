@@ -1,0 +1,139 @@
+package presenter
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Notice returns a warning to show to the user whose command has just created entry e, or nil if there is none. For
+// example, it warns that a requested correction has no effect until a unit head confirms it.
+func (c *Case) Notice(e *journal.Entry) *string {
+	switch e.Kind {
+	case journal.CorrectionRequested:
+		if heads := c.confirmers(e.At); heads != "" {
+			return new(c.tr("Nothing changes until %s confirms the correction", heads))
+		}
+	case journal.Opened:
+		return c.withReceiptNotice(c.openingNotice())
+	}
+	return nil
+}
+
+// ErasureNotice returns the warning to show after a case's personal data has been erased. It says which other copies of
+// the data are erased too, and which remain, such as those in backups.
+//
+// A transferred or replaced case leaves copies in other cases. The titles of the districts that hold such copies are in
+// districts.
+func (c *Case) ErasureNotice(erasure *journal.Entry, districts []string) string {
+	var text string
+	if c.File.Parent.Case != "" {
+		text += c.tr("The parent case is not changed. ")
+	}
+	if len(c.File.Children) > 0 {
+		text += c.tr("The data is also erased in this case's requests and child cases, unless they are in another database. ")
+	}
+	if c.File.Follows != "" && !record.ErasesOneText(erasure) {
+		text += c.tr("The earlier case that is linked to this one has its own copy of the data; erase that copy too. ")
+	}
+	if len(districts) > 0 {
+		text += c.tr("The case was transferred or replaced, so a copy of its data remains at %s; ask that office to erase the copy too. ", strings.Join(districts, ", "))
+	}
+	return text + c.tr("Earlier backups still contain this data; delete or replace them too")
+}
+
+// openingNotice returns a warning for the officer who has just opened the case, or nil if there is none. It warns in
+// these situations:
+//
+//   - The officer stated an earlier time of receipt, which a head has yet to confirm.
+//   - The case replaces a voided case, and takes over its time limits.
+//   - The procedure version has expired.
+//   - The application arrived before the district adopted the procedure, so work on it began on paper.
+func (c *Case) openingNotice() *string {
+	zone := c.Calendar().Zone()
+	if pending := c.File.Pending; pending != nil {
+		from := view.FormatTime(pending.Stated, zone)
+		return new(c.tr("The time limits will count from %s once %s confirms", from, c.confirmers(c.Now)))
+	}
+
+	voided := &c.File.Predecessor
+	if len(voided.Timers) > 0 {
+		return new(c.tr("This case replaces a voided one, and takes over its time limits as they stood"))
+	}
+	if voided.TakesOver(c.Calendar(), c.File.Opened) {
+		from := view.FormatTime(voided.ReceivedAt, zone)
+		return new(c.tr("This case replaces a voided one, so its time limits count from %s", from))
+	}
+
+	notice := orNull(procedure.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
+	adoptedAtReceipt := c.ConfigLog.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
+	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
+	if precedesAdoption {
+		notice = extendNotice(notice, c.tr("Work that was done on paper does not pause the time limits. If the applicant was asked for documents and has brought them, correct the time of receipt to when the documents arrived. If the documents have not arrived yet, correct the time of receipt to when this case was entered, and record the request for documents today. If a public notice was already posted, void this case and finish it on paper, because the notice would have to be posted again"))
+	}
+	return notice
+}
+
+// withReceiptNotice adds advice for an officer who has just opened c after an earlier case was cancelled. The advice
+// says whether the applicant can still use the earlier case's receipt. It also warns if that case's time limits do not
+// carry over.
+//
+// The argument is the message to append to, and may be nil. It is returned unchanged if c does not follow a cancelled
+// case.
+func (c *Case) withReceiptNotice(notice *string) *string {
+	if c.File.Predecessor.Outcome != procedure.Cancelled {
+		return notice
+	}
+	if c.File.Predecessor.ReceivedAt.IsZero() {
+		notice = extendNotice(notice, c.tr("This case does not take over the time limits of the earlier one"))
+	}
+	if c.File.Origin.Case != "" {
+		return extendNotice(notice, c.tr("The applicant keeps the first receipt, whose number and code still work"))
+	}
+	return extendNotice(notice, c.tr("Give the applicant the new receipt: the earlier receipt cannot be used to look up this case"))
+}
+
+// WithCalendarNotice adds a sentence to the warning that is shown after a command, if the district's working calendar
+// is too short for one of the case's time limits. Such a limit has no due date until an administrator loads a longer
+// calendar.
+//
+// Otherwise it returns its argument unchanged. A nil notice means that there is no warning yet.
+func (c *Case) WithCalendarNotice(notice *string) *string {
+	if len(c.File.BeyondCalendar()) == 0 {
+		return notice
+	}
+
+	last := c.Calendar().Zone().FormatDate(c.Calendar().Data().To)
+	text := c.tr("A time limit has no due date yet, because the calendar ends on %s; ask an administrator to load a longer one", last)
+	return extendNotice(notice, text)
+}
+
+// WithVoidedNotice adds a sentence to the warning for a retried command, saying that the case has since been voided
+// (cancelled). The response to a retry shows the case as the first attempt left it, so the user would not otherwise
+// know. A nil notice means that there is no warning yet.
+//
+// Set isFollowed if a later case is already linked to the voided case. Otherwise the sentence also explains how to
+// enter the case again.
+func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
+	if isFollowed {
+		return extendNotice(notice, c.tr("This case has since been voided, and another case has replaced it"))
+	}
+
+	name := cmp.Or(c.File.Key, c.Number)
+	text := i18n.T("This case has since been voided; to enter the application again, open a new case and link it to “%s” as the earlier case", name)
+	return extendNotice(notice, text.In(c.Lang))
+}
+
+// extendNotice appends a sentence to a warning, which may be nil, and returns the combined text. It does not modify
+// *notice.
+func extendNotice(notice *string, sentence string) *string {
+	if notice == nil {
+		return &sentence
+	}
+	return new(*notice + ". " + sentence)
+}

@@ -1,0 +1,131 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Overdue describes a case for a list of overdue cases: which time limit it missed, how late it is, and who caused the
+// delay. If several running timers have expired, including that of the current step, it reports the due date that
+// passed first. c.History must be loaded.
+func (c *Case) Overdue() view.OverdueCase {
+	timers := c.File.Timers
+	if c.Machine.State(c.File.State).Works() { // nobody is late when a wait runs out
+		timers = append([]sla.Timer{c.File.StepTimer}, timers...)
+	}
+
+	var first sla.Miss // CompareTimes sorts the zero Due last, so any real date replaces it
+	for _, timer := range timers {
+		// Missed lists the due dates that the timer missed. Add its current due date, because in old journals (before
+		// edition 6 of the engine's rules) a corrected timer can be marked as expired without having missed any.
+		present := sla.Miss{Timer: timer.Name, Run: timer.Run, Due: timer.Due}
+		for _, miss := range append(timer.Missed(c.History.Until), present) {
+			if timer.Expired && timer.IsInRun(miss.Run) && CompareTimes(miss.Due, first.Due) < 0 {
+				first = miss
+			}
+		}
+	}
+
+	title := i18n.T("this step")
+	if declared := c.Machine.Timer(first.Timer); declared != nil {
+		title = declared.Title
+	}
+
+	cal := c.Calendar()
+	return view.OverdueCase{
+		Case:        c.Summary(),
+		Limit:       first.Timer,
+		LimitTitle:  title.In(c.Lang),
+		PassedAt:    first.Due,
+		LateMinutes: int64(cal.Between(first.Due, c.ConfigLog.KnownUntil(c.Now)) / time.Minute),
+		Shares:      c.Shares(),
+		Awaited:     c.AwaitedOffices(),
+		Since:       c.StepBegan(),
+		Calendar:    cal,
+	}
+}
+
+// StepBegan returns the day on which the current step of an open case began.
+func (c *Case) StepBegan() calendar.Date { return c.Calendar().DateOf(c.File.StepTimer.Started) }
+
+// AwaitedOffices returns the names of the offices whose answers the case is waiting for, without duplicates. It returns
+// nil unless the case is waiting for child cases (requests to other offices).
+func (c *Case) AwaitedOffices() (offices []string) {
+	if c.File.Awaited() != procedure.WaitsForChild {
+		return nil
+	}
+
+	for _, request := range c.Breakdown().Requests {
+		child := c.File.Child(request.ID) // nil if the request was made by a voided case that this case replaces
+		isAwaited := child != nil && child.Open() && c.File.IsCurrent(child) && !child.IsMereAdvice()
+		if !isAwaited {
+			continue
+		}
+
+		// Name the unit that handles the request, if its details can be read. The exception is a request with AtDesk
+		// set: its unit is a front desk that only types in another office's answer.
+		office := c.Machine.RequestTitle(request.Name).In(c.Lang)
+		if request.AtDesk == "" && request.Breakdown != nil {
+			office = c.askedOffice(request)
+		}
+		if !slices.Contains(offices, office) {
+			offices = append(offices, office)
+		}
+	}
+	return offices
+}
+
+// Shares returns how much of the case's lateness each party (such as an officer or a unit) caused, largest first.
+// c.History must be loaded.
+func (c *Case) Shares() []view.Share { return breakdownWriter{Case: c, shown: c.Breakdown()}.shares() }
+
+// MostTimeLostBy returns the title of the unit or other party that is charged with the largest part of an open case's
+// overrun so far. Officers count under their units. It returns "" if there is no overrun, or if no party is charged
+// with more than the unit that is working on the case now. c.History and c.Others must be loaded.
+func (c *Case) MostTimeLostBy() string {
+	charges := chargesByUnit(c.Breakdown())
+	if len(charges) == 0 {
+		return ""
+	}
+
+	largest := slices.MaxFunc(charges, func(a, b attribution.Charge) int { return cmp.Compare(a.Time, b.Time) })
+	for _, charge := range charges {
+		isHere := charge.Party.District == c.File.District || charge.Party.District == c.History.DistrictAt(c.Now)
+		hasCase := isHere && charge.Party.Unit == c.File.Assignee.Unit && c.File.Awaited() == ""
+		if hasCase && charge.Time == largest.Time {
+			return ""
+		}
+	}
+	return c.party(largest.Party, c.Now).Title
+}
+
+// chargesByUnit sums the shares of a late case by unit. A case that is not late has no shares, so the overruns of its
+// steps are summed instead.
+func chargesByUnit(times *attribution.Breakdown) (charges attribution.Charges) {
+	add := func(party attribution.Party, lost time.Duration) {
+		party.Request = ""
+		charges.Add(party.WithoutOfficer(), lost)
+	}
+
+	for _, share := range times.Shares {
+		add(share.Party, share.Time)
+	}
+	if len(charges) > 0 {
+		return charges
+	}
+
+	for _, row := range times.Rows {
+		for _, charge := range row.Charges {
+			add(charge.Party, charge.Time)
+		}
+	}
+	return charges
+}

@@ -1,0 +1,235 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Progress is the status of a case from the applicant's point of view.
+type Progress struct {
+	// CountsFrom is when the application was received, as stated on the applicant's receipt.
+	CountsFrom time.Time
+	// Promised is when the result is due: the legal due date, or a later date given in an apology. It is nil if there
+	// is no such date at present, as while the time limit is paused.
+	Promised *time.Time
+	// PromisedBefore is the due date on the latest receipt, if Promised is set and differs from it. Otherwise it is
+	// nil.
+	PromisedBefore *time.Time
+	// OriginalDue is the earliest due date that the applicant was given, which officers and auditors also see. It is
+	// nil if there is none.
+	OriginalDue *time.Time
+	// IsLate reports whether Promised has passed. If Promised is nil, it reports whether an office has missed a time
+	// limit.
+	IsLate bool
+	// IsWaiting reports whether the case, or one of its descendants, is waiting for the applicant; see
+	// [Case.FirstWaiting].
+	IsWaiting bool
+	// IsReady reports whether the case is still open although no office has any work left, as when the result awaits
+	// collection.
+	IsReady bool
+	// IsVoided reports whether the case was cancelled because it was entered by mistake or twice. That is not a
+	// decision on the application.
+	IsVoided bool
+	// Desk is the office that the applicant should visit or call.
+	Desk view.Desk
+}
+
+// Progress returns the status of the case from the applicant's point of view. c.History and c.Parts must be loaded.
+func (c *Case) Progress() Progress {
+	doc := Progress{CountsFrom: c.File.CountsFrom(), Desk: c.desk()}
+
+	if promise := c.History.OriginalDue(); promise != nil {
+		doc.OriginalDue = &promise.Due
+	}
+
+	// A case that has ended has no due date and waits for nothing.
+	if c.File.Ended() {
+		doc.IsVoided = c.File.Voided
+		return doc
+	}
+
+	doc.IsReady = !c.History.Resolved.IsZero()
+	doc.IsWaiting = c.FirstWaiting().File.Wait == procedure.WaitsForApplicant
+	c.addPromise(&doc)
+	return doc
+}
+
+// addPromise adds due dates to the status that an applicant sees for an open case. It sets doc.Promised to when the
+// result is due, and doc.PromisedBefore to the date on the receipt if that differs. It also sets doc.IsLate.
+func (c *Case) addPromise(doc *Progress) {
+	// Check for an active timer first, because promisedDue would otherwise fall back on a stopped timer, whose date no
+	// longer applies.
+	if slices.ContainsFunc(c.File.Timers, func(t sla.Timer) bool { return t.Active }) {
+		due, _ := promisedDue(c.File.Timers)
+		doc.Promised = timeOrNull(due)
+	}
+
+	// If the latest receipt showed a different due date, report that date too.
+	printed := c.printedDues()
+	if doc.Promised != nil && len(printed) > 0 {
+		if latest := printed[len(printed)-1]; !latest.Equal(*doc.Promised) {
+			doc.PromisedBefore = &latest
+		}
+	}
+
+	// If the applicant has a due date, only that date counts. A late step alone does not make the case late for them.
+	if doc.Promised != nil {
+		doc.IsLate = doc.Promised.Before(c.ConfigLog.KnownUntil(c.Now))
+	} else {
+		doc.IsLate = c.Summary().AnyOverdue
+	}
+}
+
+// AwaitedDocuments returns the titles of the documents that the applicant still has to supply. The result is empty if
+// the case has ended, and is never nil.
+func (c *Case) AwaitedDocuments() []string {
+	titles := []string{}
+	if c.File.Ended() {
+		return titles
+	}
+
+	for _, name := range c.File.Lacks {
+		titles = append(titles, c.DocumentTitle(name))
+	}
+	return titles
+}
+
+// collectFrom returns the title of the unit from which the applicant collects the result. That is the unit that has the
+// case, with one exception.
+//
+// An applicant can apply at another district's front desk. If such a case is now assigned to a front desk (a role that
+// may open cases), the applicant collects the result at the desk where they applied.
+func (c *Case) collectFrom() string {
+	if c.unitOfReceiver() != "" && slices.Contains(c.Machine.Open.By, c.File.Assignee.Role) {
+		return c.desk().Title
+	}
+	return c.Summary().Assignee.UnitTitle
+}
+
+// refusal returns the journal entry that gives the reason for refusing the application, or nil if the application is
+// not currently refused.
+//
+// It prefers the entry that issued the written refusal, because the case may end only later, when the applicant
+// collects that refusal. If no written refusal was issued, it returns the entry that ended the case as refused.
+func (c *Case) refusal() (ending *journal.Entry) {
+	for _, e := range slices.Backward(c.entriesSinceReissue()) {
+		switch {
+		case slices.Contains(e.Issued, procedure.Refusal):
+			return &e
+		case e.Outcome == procedure.Refused:
+			ending = &e
+		case e.Outcome != "", len(e.Issued) > 0: // this entry supersedes any earlier refusal
+			return ending
+		}
+	}
+	return ending
+}
+
+// entriesSinceReissue returns the journal entries that matter for the case's current decision, omitting entries that
+// were undone.
+//
+// An office can withdraw a wrong decision in order to issue a new one (a reissue). The result then starts at the last
+// reissue, because refusals and apologies from before it no longer apply.
+func (c *Case) entriesSinceReissue() []journal.Entry {
+	reissue := c.History.LastReissue()
+	isEarlier := func(e journal.Entry) bool { return e.Seq < reissue }
+	return slices.DeleteFunc(journal.WithoutTakenBack(c.Entries), isEarlier)
+}
+
+// printedDues returns the due dates that were printed on the case's receipts, in the order in which the receipts were
+// issued.
+func (c *Case) printedDues() (dues []time.Time) {
+	for i := range c.History.Entries {
+		e := &c.History.Entries[i]
+		if !slices.Contains(e.Issued, procedure.Receipt) {
+			continue
+		}
+
+		if due := c.PromisedAfter(e.Seq); !due.IsZero() { // a receipt may be issued before any timer starts
+			dues = append(dues, due)
+		}
+	}
+	return dues
+}
+
+// PromisedAfter returns the date by which the result was promised to the applicant, as of just after journal entry seq.
+// It returns the zero time if there was no such date. The entry must exist in c.History.
+func (c *Case) PromisedAfter(seq int64) time.Time {
+	after := c.History.Case
+	if seq < int64(len(c.History.Entries)) {
+		after = c.History.Entries[seq].Before
+	}
+	due, _ := promisedDue(after.Timers)
+	return due
+}
+
+// receivingUnit returns the ID of the unit whose front desk received the application. If no desk did, as for an online
+// application, it returns the first unit that the case was assigned to.
+func (c *Case) receivingUnit() string {
+	return cmp.Or(casefile.ReceivingUnit(c.Machine, c.ConfigLog.Timeline, c.File), c.Entries[0].Assignee.Unit)
+}
+
+// desk returns the contact details of the front desk that the applicant should visit or call. That is the unit that
+// received the application, which may be in another district, or the successor of that unit.
+func (c *Case) desk() view.Desk {
+	if unit := c.unitOfReceiver(); unit != "" {
+		desk := c.Receiver.deskOf(unit)
+		desk.Title += " (" + c.Receiver.Title() + ")"
+		return desk
+	}
+	return c.deskOf(c.receivingUnit())
+}
+
+// unitOfReceiver returns the ID of the unit that took in the application, if the applicant applied in another district
+// (c.Receiver). Districts in one province can accept applications for each other.
+//
+// If several units there may open such a case, it prefers the receiving officer's unit. It returns "" if none may, or
+// if the two districts are no longer in the same province.
+func (c *Case) unitOfReceiver() string {
+	if c.Receiver == nil { // no other district received the application, or that district cannot be read
+		return ""
+	}
+	org := c.Receiver.Organisation()
+	// Districts accept applications for each other only within one province, so a district without a province accepts
+	// none.
+	if org.Province() == "" || org.Province() != c.Organisation().Province() {
+		return ""
+	}
+
+	// The officer may since have left or changed posts. The applicant still needs a desk, so fall back on the first
+	// unit.
+	_, officer := c.File.TakenInBy()
+	var first string
+	for _, role := range c.Machine.Open.By {
+		for _, unit := range org.BoundUnits(c.Machine.Name, role) {
+			if org.HasRole(officer, unit, role) {
+				return unit
+			}
+			first = cmp.Or(first, unit)
+		}
+	}
+	return first
+}
+
+// deskOf returns the title and contact details of a unit, for display to applicants. If the unit was dissolved, its
+// successor is used. A missing phone number, address or email address is taken from the nearest unit above that has
+// one.
+func (d *District) deskOf(unit string) view.Desk {
+	org := d.Organisation()
+	id := cmp.Or(org.CurrentUnit(unit), unit)
+
+	desk := view.Desk{Title: d.UnitTitle(id)}
+	for u := org.Unit(id); u != nil; u = org.Unit(u.Parent) {
+		desk.Phone = cmp.Or(desk.Phone, u.Phone)
+		desk.Address = cmp.Or(desk.Address, u.Address)
+		desk.Email = cmp.Or(desk.Email, u.Email)
+	}
+	return desk
+}

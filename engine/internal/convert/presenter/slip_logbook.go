@@ -1,0 +1,70 @@
+package presenter
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// LogbookSlip returns an empty logbook, the official printed list of the cases that a district has received. It uses
+// the form that was in force on the given date. The caller adds a [Case.LogbookRow] for each case.
+func (d *District) LogbookSlip(on calendar.Date) view.Slip {
+	form, _ := d.formOf(view.SlipLogbook, on)
+	return view.Slip{SlipForm: form, DistrictTitle: d.Title()}
+}
+
+// LogbookRow returns the case's row in the logbook, the official printed list of the cases that a district has
+// received. c.History must be loaded.
+func (c *Case) LogbookRow() view.SlipCase {
+	cal := c.Calendar()
+	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
+	address, phone, resultBy := c.contact()
+	row := view.SlipCase{
+		Number:     c.Number,
+		Procedure:  c.Machine.Title.In(c.Lang),
+		Received:   cal.Zone().FormatDate(cal.DateOf(c.File.CountsFrom())),
+		Applicant:  c.Applicant(),
+		Contact:    address + textIf(address != "" && phone != "", ", ") + phone,
+		ResultBy:   resultBy,
+		Decided:    day(c.History.Decided()),
+		HandedOver: day(c.History.HandedOver()),
+	}
+
+	// No date is promised if, for example, the procedure has no case timer or states its limit only in words.
+	if due, _ := promisedDue(c.File.Timers); !due.IsZero() {
+		note := timetext.ProvisionalNote(timetext.IsProvisional(cal, due)).In(c.Lang)
+		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
+	}
+
+	if c.File.Ended() {
+		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
+		// A case that was withdrawn or has lapsed has no decision date, so say in the note when it ended.
+		if row.Decided == "" {
+			ending += ", " + day(c.File.StepTimer.Stopped)
+		}
+		row.Notes = []string{ending}
+	} else if c.Ending().IsRefusal {
+		// The case stays open until the refusal is collected. Without this note, the decision date would suggest that
+		// the application was granted.
+		row.Notes = []string{c.tr("Refused")}
+	}
+
+	// Of the remaining values, the logbook records only the result's number, and how it was handed over and paid for.
+	for _, field := range c.fields(c.Values()) {
+		switch field.Name {
+		case procedure.CollectedBy:
+			row.Recipient = field.Value
+		case procedure.ResultNumber:
+			if !c.hasWithdrawnNumber() {
+				row.Notes = append(row.Notes, field.Title+": "+field.Value)
+			}
+		case procedure.PostalCode, procedure.FeePaid:
+			row.Notes = append(row.Notes, field.Title+": "+field.Value)
+		}
+	}
+	return row
+}

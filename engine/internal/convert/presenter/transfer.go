@@ -1,0 +1,76 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Arrival returns a note for the officers who have just received a case by transfer from another district. The note
+// gives the reason for the transfer, and the earliest due date that the applicant was given. Arrival returns "" if the
+// case did not come by transfer, has left its first step, or has ended. c.History must be set.
+func (c *Case) Arrival() string {
+	if !c.File.CameByTransfer() || c.File.Visits > 1 || c.File.Ended() {
+		return ""
+	}
+
+	text := c.tr("Transferred here")
+	if reason := c.PrivateValue(procedure.NeedReason, c.Entries[0].Reason); len(reason) > 0 {
+		text += ": “" + string(reason) + "”"
+	}
+	if promise := c.History.OriginalDue(); promise != nil {
+		text += ". " + c.tr("Original due date: %s", c.FormatDue(promise.Due))
+	}
+	return text
+}
+
+// TransferWarning returns the message shown to an officer who has just transferred a case to another district. It names
+// the new case, and reminds the officer to print the notice for the applicant.
+func (c *Case) TransferWarning(to view.LinkedCase) string {
+	number := cmp.Or(to.Number, c.tr("its number is not known yet"))
+	return c.tr("Transferred to %s, %s. This is final; print the slip “%s” for the applicant",
+		to.DistrictTitle, number, string(view.SlipTransfer))
+}
+
+// TransferSlip fills in the printed notice that tells the applicant to which district their case was transferred. The
+// argument describes the new case in that district.
+//
+// The notice omits the reason for the transfer, which is written for the receiving district. It also omits the
+// applicant's secret tracking code, which would give the sending district access to the new case.
+func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
+	cal := c.History.Calendar
+	transfer := c.lastTransfer()
+
+	form, _ := c.formOf(view.SlipTransfer, cal.DateOf(c.File.Opened))
+	form.Title = c.tr("Notice of transfer")
+
+	slip := view.Slip{
+		SlipForm:      form,
+		Case:          c.applicationRef().Number,
+		DistrictTitle: c.Title(),
+		Procedure:     c.Machine.Title.In(c.Lang),
+		Applicant:     c.Applicant(),
+		Received:      c.slipTime(cal, c.firstReceived()),
+		Day:           c.slipDay(cal.DateOf(transfer.At)),
+		TransferredTo: to.DistrictTitle + textIf(to.Number != "", ", "+to.Number),
+	}
+	if promise := c.History.OriginalDue(); promise != nil {
+		slip.Before = c.slipDue(cal, promise.Due)
+	}
+	c.addIssuer(&slip, transfer)
+	return slip
+}
+
+// lastTransfer returns the latest entry that transferred the case, or nil.
+func (c *Case) lastTransfer() *history.Entry {
+	for i, e := range slices.Backward(c.History.Entries) {
+		if e.Kind == journal.Transferred {
+			return &c.History.Entries[i]
+		}
+	}
+	return nil
+}

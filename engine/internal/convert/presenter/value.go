@@ -1,0 +1,156 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Values returns the current values of the case's fields, keyed by field name. They are in the text format that
+// commands accept, and are not localised. A personal value is omitted if it is not in c.Private, for example because it
+// was erased or the caller may not read it.
+func (c *Case) Values() map[string]string {
+	values := map[string]string{}
+	for i := range c.File.Data {
+		fieldValue := &c.File.Data[i]
+		if text, isKnown := c.textOfFieldValue(fieldValue); isKnown {
+			values[fieldValue.Name] = text
+		}
+	}
+	return values
+}
+
+// TypedValues is like [Case.Values], but gives numbers and booleans their Go types. The result is never nil.
+func (c *Case) TypedValues() view.Values {
+	values := view.Values{}
+	for i := range c.File.Data {
+		fieldValue := &c.File.Data[i]
+		text, isKnown := c.textOfFieldValue(fieldValue)
+		if !isKnown {
+			continue
+		}
+
+		// The journal does not record the type of a personal value.
+		fieldType := fieldValue.Value.Type
+		if field := c.Machine.Field(fieldValue.Name); fieldType == "" && field != nil {
+			fieldType = field.Type
+		}
+		values[fieldValue.Name] = typedValue(fieldType, text)
+	}
+	return values
+}
+
+func typedValue(fieldType procedure.Type, text string) any {
+	switch fieldType {
+	case procedure.Integer, procedure.Money:
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return n
+		}
+	case procedure.Boolean:
+		if b, err := strconv.ParseBool(text); err == nil {
+			return b
+		}
+	}
+	return text
+}
+
+// textOfFieldValue returns a field's value in the text format that commands accept. A personal value is stored outside
+// the journal, so it is looked up in c.Private. isKnown is false if it is not there.
+func (c *Case) textOfFieldValue(fieldValue *journal.FieldValue) (text string, isKnown bool) {
+	if fieldValue.Commitment.IsZero() {
+		return fieldValue.Input().Text, true
+	}
+	value := c.PrivateValue(fieldValue.Name, fieldValue.Commitment)
+	return string(value), value != nil
+}
+
+// PrivateValue returns the personal value in c.Private that has the given name and matches a commitment. A commitment
+// is the salted hash that the journal stores in place of the value. The result is nil if the value was erased or has
+// not been loaded.
+func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
+	for _, p := range c.Private {
+		if p.Name == name && len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == commitment {
+			return p.Value
+		}
+	}
+	return nil
+}
+
+// fields prepares field values for display, by adding their titles and formatting them in the reader's language. The
+// values parameter maps field names to text, as [Case.Values] does. The fields of the application form come first, in
+// the form's order.
+func (c *Case) fields(values map[string]string) []view.Value {
+	var list []view.Value
+	for i := range c.File.Data {
+		fieldValue := &c.File.Data[i]
+		value, ok := values[fieldValue.Name]
+		if !ok { // not requested, or a personal value that was erased or not loaded
+			continue
+		}
+
+		list = append(list, view.Value{
+			Name:       fieldValue.Name,
+			Title:      c.title(c.Labels.Data, fieldValue.Name),
+			Value:      c.written(fieldValue.Name, value),
+			IsPersonal: !fieldValue.Commitment.IsZero(),
+		})
+	}
+
+	needs := c.openingNeeds()
+	position := func(v view.Value) int {
+		return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == v.Name })
+	}
+	slices.SortStableFunc(list, func(a, b view.Value) int { return cmp.Compare(position(a), position(b)) })
+	return list
+}
+
+// ListedValues returns the current values of the case's fields, formatted for a list of cases. A personal value that is
+// missing from c.Private has no text. It is marked as erased if the caller may read personal data, and as hidden
+// otherwise.
+func (c *Case) ListedValues() []view.ListedValue {
+	applicantField := c.ApplicantField()
+	list := make([]view.ListedValue, len(c.File.Data))
+	for i := range c.File.Data {
+		fieldValue := &c.File.Data[i]
+		text, isKnown := c.textOfFieldValue(fieldValue)
+		list[i] = view.ListedValue{
+			Name:        fieldValue.Name,
+			Title:       c.title(c.Labels.Data, fieldValue.Name),
+			IsApplicant: fieldValue.Name == applicantField,
+			IsHidden:    !isKnown && !c.IsReadable,
+			IsErased:    !isKnown && c.IsReadable,
+		}
+		if isKnown {
+			list[i].Text = c.written(fieldValue.Name, text)
+		}
+	}
+	return list
+}
+
+// ApplicantField returns the name of the field that holds the applicant's name, or "" if there is no such field. By
+// convention, this is the first personal text field on the procedure's application form.
+func (c *Case) ApplicantField() string {
+	return record.FirstPersonal(c.Definition, c.Machine, procedure.String)
+}
+
+// ApplicantNumberField returns the name of the field that holds the applicant's personal identification number, or ""
+// if there is no such field. By convention, this is the first field on the application form that has the type
+// [procedure.PersonalNumber] and is marked as personal data.
+func (c *Case) ApplicantNumberField() string {
+	return record.FirstPersonal(c.Definition, c.Machine, procedure.PersonalNumber)
+}
+
+// Applicant returns the applicant's name. It returns "" if the case has no such name, or if the name was erased or has
+// not been loaded into c.Private.
+func (c *Case) Applicant() string {
+	field := c.ApplicantField()
+	if i := slices.IndexFunc(c.File.Data, func(d journal.FieldValue) bool { return d.Name == field }); i >= 0 {
+		return string(c.PrivateValue(field, c.File.Data[i].Commitment))
+	}
+	return ""
+}

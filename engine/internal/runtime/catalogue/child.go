@@ -1,0 +1,42 @@
+package catalogue
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// CanOpen reports whether a case of the parent procedure can open a child case under the given version of the child
+// procedure. The two are published separately, so their versions may be incompatible. The result is cached.
+//
+// They are compatible if they agree on the values passed between them, and the child has every outcome that the
+// parent's conditions mention. A confidential parent also needs a confidential child.
+func (m *Machines) CanOpen(parent, child Published) bool {
+	cache := m.cache.Load()
+	key := [2]string{parent.RulesHash, child.RulesHash}
+	if fits, isKnown := cache.fits.Load(key); isKnown {
+		return fits.(bool)
+	}
+
+	_, diags := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
+		if name == child.Name {
+			return child.Definition
+		}
+		return nil
+	})
+	// Compiling the parent against this child reveals any mismatch. Diagnostic C34 means that the two disagree about
+	// the values passed between them. C22 means that a condition tests for an impossible value, such as an outcome that
+	// the child lacks. The parent has compiled before, so only this child can be the cause of a C22.
+	fits := !slices.ContainsFunc(diags, func(f procedure.Diagnostic) bool {
+		// This diagnostic means that only one of the two procedures is confidential. A confidential child is harmless,
+		// but a non-confidential child would reveal a confidential parent.
+		if f.Cause == "confidential" {
+			return parent.Confidential
+		}
+		passesOtherValues := f.Code == "C34" && slices.Contains(f.Args, child.Name)
+		namesUnknownEnding := f.Code == "C22"
+		return passesOtherValues || namesUnknownEnding
+	})
+	cache.fits.Store(key, fits)
+	return fits
+}

@@ -1,0 +1,247 @@
+// Package attachment protects the storage that holds uploaded files (attachments), and detects the media type of a file
+// from its content. The engine uses it to upload, erase and back up attachments.
+//
+// All engines that share a database must keep their attachments in the same folder or bucket. To enforce this, the
+// first engine writes a marker, a small file with a random name, to the attachment storage and records that name in the
+// database. An engine that cannot find the marker is using another folder or bucket, or its folder is no longer
+// mounted. Such an engine must not store, erase or back up any attachment.
+package attachment
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"sync/atomic"
+	"time"
+
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// marksTimeout limits how long [Marked.check] spends reading the names of marker files from the database. A marker file
+// shows that an attachment folder or bucket belongs to this database. The timeout applies only if there are cached
+// names to fall back on.
+const marksTimeout = time.Second
+
+// Marked wraps an attachment storage (a folder or bucket), and refuses to store or remove files if that storage does
+// not belong to the database. This protects against a misconfigured server, or a shared folder that is no longer
+// mounted. The right storage has a marker file, and [Marked.Mark] records that file's name in the database.
+//
+// Marked is safe for concurrent use.
+type Marked struct {
+	store.Attachments
+	// Items is the database's key-value store, which holds the names of the marker files.
+	Items store.Items
+	known atomic.Pointer[[]string] // the latest non-empty list of marker names that was read, or nil
+}
+
+// Mark ties the attachment storage (a folder or bucket) to the database, so that a server with the wrong storage can be
+// detected. It writes a marker file with a random name to the storage, and records that name in the database.
+//
+// If the database already names a marker, Mark only checks that the storage has it, and returns ErrInvalid if not. The
+// replace flag records a new marker instead, for example after the original attachments were lost.
+func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error {
+	marks, err := m.readMarks(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	if len(marks) > 0 && !replace {
+		return m.find(ctx, marks)
+	}
+
+	own, err := m.putMark(ctx, random)
+	if err != nil {
+		return err
+	}
+	items := []store.Item{kv.AttachmentMark.Item(own, []byte{1})}
+	for _, old := range marks {
+		items = append(items, kv.AttachmentMark.Deletion(old))
+	}
+	if err := kv.Write(ctx, m.Items, kv.WholeStore, items...); err != nil {
+		return errmap.Wrap(err)
+	}
+
+	// Read the database again, because another server may have recorded a marker at the same time. At least one of the
+	// two servers will see both markers. If our storage lacks the other marker or cannot be read, remove our marker
+	// from the database.
+	marks, err = m.readMarks(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	if err := m.find(ctx, marks); err != nil {
+		// Keep our marker if it replaced the old ones and is the only one left. With no marker recorded, any storage
+		// would be accepted.
+		if replace && len(marks) == 1 {
+			return err
+		}
+		withdrawErr := kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)
+		return errors.Join(err, errmap.Wrap(withdrawErr))
+	}
+	return nil
+}
+
+// Probe is a health check for the attachment storage. It returns ErrUnavailable if the storage cannot be read. It
+// returns ErrInvalid if the storage lacks the marker file that ties it to the database. It writes nothing.
+func (m *Marked) Probe(ctx context.Context) error {
+	// Look up an arbitrary name, to test that the storage responds even if no marker has been recorded.
+	anyName := hex.EncodeToString(make([]byte, sha256.Size))
+	if _, err := m.has(ctx, anyName); err != nil {
+		return err
+	}
+	return m.check(ctx)
+}
+
+// Put stores a file, after checking that the folder or bucket belongs to this database. If it does not, Put stores
+// nothing and returns ErrUnavailable. It implements [store.Attachments].
+func (m *Marked) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
+	if err := m.check(ctx); err != nil {
+		return unusable(err)
+	}
+	return m.Attachments.Put(ctx, write)
+}
+
+// Remove deletes a file, after checking that the folder or bucket belongs to this database. If it does not, Remove
+// deletes nothing and returns ErrUnavailable. It implements [store.Attachments].
+func (m *Marked) Remove(ctx context.Context, name string) error {
+	if err := m.check(ctx); err != nil {
+		return unusable(err)
+	}
+	return m.Attachments.Remove(ctx, name)
+}
+
+// CheckForCopy verifies, before a backup, that the attachment storage belongs to the database. The storage is
+// identified by marker files, whose names are recorded in the database. CheckForCopy returns ErrUnavailable if a marker
+// file is missing. It always reads the names afresh, and fails if it cannot.
+func (m *Marked) CheckForCopy(ctx context.Context) error {
+	marks, err := m.readMarks(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	return unusable(m.find(ctx, marks))
+}
+
+// Wrap converts an error from the attachment storage into an ErrUnavailable with a message for the user. If err is nil
+// or already contains an [errs.Error], Wrap returns it unchanged.
+func Wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	if _, isWrapped := errors.AsType[*errs.Error](err); isWrapped {
+		return err
+	}
+	return errs.New(errs.ErrUnavailable, "the attachment storage cannot be read or written").
+		WithHint("check the disk or the bucket that holds the attachments").About(errs.NounDocument).WithCause(err)
+}
+
+// check verifies that the attachment storage belongs to the database. The database keeps a list of marker files, and
+// the storage must contain all of them. The list is read on each call, because another engine may have changed it.
+//
+// An outage of the database server that holds the list must not stop uploads in every district. If the read fails,
+// check therefore uses the last list that it read, or succeeds if it has none.
+func (m *Marked) check(ctx context.Context) error {
+	known := m.known.Load()
+	if known == nil {
+		marks, _ := m.readMarks(ctx)
+		return m.find(ctx, marks)
+	}
+
+	readCtx, cancel := context.WithTimeout(ctx, marksTimeout)
+	defer cancel()
+	marks, err := m.readMarks(readCtx)
+	if err != nil {
+		marks = *known
+	}
+	return m.find(ctx, marks)
+}
+
+// readMarks reads from the database the names of the marker files that identify its attachment storage, and caches them
+// in m.known. On an error it caches nothing, but still returns the names that it had read so far.
+func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
+	items, err := kv.AttachmentMark.Items(ctx, m.Items, kv.WholeStore)
+	for _, item := range items {
+		marks = append(marks, item.Name)
+	}
+	if err != nil {
+		return marks, err
+	}
+
+	if len(marks) > 0 {
+		m.known.Store(&marks)
+	}
+	return marks, nil
+}
+
+// find checks that the attachment storage (a folder or bucket) belongs to this database. The right storage contains
+// marker files, and the argument lists their names as the database has recorded them. It returns ErrInvalid if one is
+// missing.
+func (m *Marked) find(ctx context.Context, marks []string) error {
+	for _, mark := range marks {
+		has, err := m.has(ctx, mark)
+		if err != nil {
+			return err
+		}
+		if !has {
+			return errs.New(errs.ErrInvalid, "the attachments of this database are not in this folder or bucket").
+				WithHint("all servers of one database must use the same folder or bucket for attachments").
+				About(errs.NounDocument)
+		}
+	}
+	return nil
+}
+
+// has reports whether the attachment storage contains a file with the given name.
+func (m *Marked) has(ctx context.Context, name string) (bool, error) {
+	attachment, err := m.Open(ctx, name)
+	if errors.Is(err, store.ErrNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, Wrap(err)
+	}
+
+	if err := attachment.Close(); err != nil {
+		return false, Wrap(err)
+	}
+	return true, nil
+}
+
+// putMark writes a new marker file, by which the database will recognise its attachment storage, and returns the file's
+// random name. It flags the file as attached, so that the cleanup of unused uploads does not remove it.
+func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) {
+	id := make([]byte, sha256.Size)
+	if _, err := io.ReadFull(random, id); err != nil {
+		return "", fmt.Errorf("cannot generate a name: %w", err)
+	}
+	name := hex.EncodeToString(id)
+
+	// Bypass Marked.Put, which requires the old markers. They may have been lost together with the attachments.
+	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
+		//i18n:keep stored
+		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
+			"By this file, motcua recognises the attachments of a database.")
+		return name, err
+	})
+	if err != nil {
+		return "", Wrap(err)
+	}
+
+	if err := m.Attach(ctx, name); err != nil {
+		return "", Wrap(err)
+	}
+	return name, nil
+}
+
+// unusable changes the kind of an [errs.Error] to ErrUnavailable, in place, and returns err. It is used when a request
+// finds that the server is using the wrong folder or bucket for attachments. The original kind, ErrInvalid, would blame
+// the person who sent the request.
+func unusable(err error) error {
+	if e, ok := errors.AsType[*errs.Error](err); ok {
+		e.Kind = errs.ErrUnavailable
+	}
+	return err
+}

@@ -1,0 +1,16 @@
+package districtconfig
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/errs"
+)
+
+func TestUnreadableCalendarOverridesAreReportedAsDamageNotOutage(t *testing.T) {
+	_, err := overridesOf(new(configlog.State)) // its overrides are an empty text, which is not JSON
+	if !errors.Is(err, errs.ErrCorrupt) {
+		t.Errorf("got %v, want an ErrCorrupt", err)
+	}
+}

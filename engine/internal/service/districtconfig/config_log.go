@@ -1,0 +1,192 @@
+package districtconfig
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/lib/concurrent"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/runtime/logtree"
+	"github.com/motcua/motcua/engine/internal/service/storecopy"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// ConfigLog returns the current state of a district's configuration log (the history of its staff, calendar and
+// procedure versions). It returns ErrNotFound for an unknown district.
+//
+// The result may come from a short-lived cache; see [directory.WithConfigLogCache]. Use it for queries, but do not base
+// a change on it.
+func (svc *Service) ConfigLog(ctx context.Context, district string) (*configlog.State, error) {
+	state, err := svc.Node.ConfigLogs.Recent(ctx, district)
+	if err != nil {
+		return nil, errmap.NotFound(err, errmap.NoDistrict(district))
+	}
+	return state, nil
+}
+
+// AppendToConfigLog appends records to a district's configuration log, and creates the district if it is new. The
+// callback receives the log's current state and the timestamp to use, and returns the records to append, if any.
+//
+// If another writer appends first, the callback is called again with the new state. After [concurrent.Retries] retries,
+// AppendToConfigLog returns ErrConflict.
+//
+// A record is in force only after its timestamp, so a virtual (simulated) clock is advanced to just after the new
+// records.
+func (svc *Service) AppendToConfigLog(
+	ctx context.Context, district string, changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+) (configLogUpdate, error) {
+	now, err := svc.Now(ctx)
+	if err != nil {
+		return configLogUpdate{}, err
+	}
+	if now.IsZero() { // a virtual clock has not started
+		now = VirtualEpoch
+	}
+	return svc.AppendAt(ctx, district, now, changes)
+}
+
+// AppendAt is like [Service.AppendToConfigLog], but stamps the records with the given time. It uses a later time if the
+// log or the store requires that.
+//
+// Plugins are notified after the records are stored, so an error does not always mean that the log is unchanged.
+func (svc *Service) AppendAt(
+	ctx context.Context, district string, now time.Time,
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+) (configLogUpdate, error) {
+	for range 1 + concurrent.Retries {
+		state, err := svc.configLogToChange(ctx, district)
+		if err != nil {
+			return configLogUpdate{}, err
+		}
+
+		now = calendar.Later(now, state.At) // no record may be older than the one before it
+		records, err := changes(state, now)
+		if err != nil {
+			return configLogUpdate{}, errmap.Wrap(err)
+		}
+		if len(records) == 0 {
+			return configLogUpdate{District: district, Position: state.Position}, nil
+		}
+
+		next, err := svc.Node.ConfigLogs.Append(ctx, state, records)
+		// The store rejects a record that is dated too far back. Retry with the earliest time that it accepts.
+		if past, isTooEarly := errors.AsType[*store.PastError](err); isTooEarly {
+			now = past.NotBefore
+			continue
+		}
+		if errors.Is(err, store.ErrConflict) { // somebody else has appended first
+			continue
+		}
+		if err != nil {
+			return configLogUpdate{}, errmap.Wrap(err)
+		}
+
+		// The records are already stored, so notify the plugins even if the clock cannot be advanced.
+		clockErr := svc.advancePast(ctx, next.ChangedAt)
+		hookErr := svc.config.Hooks.Appended(ctx, state, next, records[0].By)
+		if err := errors.Join(clockErr, hookErr); err != nil {
+			return configLogUpdate{}, err
+		}
+		return configLogUpdate{District: district, Records: len(records), Position: next.Position}, nil
+	}
+
+	return configLogUpdate{}, errs.New(errs.ErrConflict, "too many people are changing the configuration of “%s” at once", district).
+		WithHint("try again")
+}
+
+// AppendEvidence appends audit records to a district's configuration log, attributed to the given author. Such records
+// note an event, such as the issue of a token, without changing the district's organisation.
+//
+// The callback creates the records from the log's current state. It is called again if another writer appends first.
+func (svc *Service) AppendEvidence(
+	ctx context.Context, district, by string, build func(*configlog.State) ([]configlog.Record, error),
+) error {
+	_, err := svc.AppendToConfigLog(ctx, district, func(
+		state *configlog.State, now time.Time,
+	) ([]configlog.Record, error) {
+		records, err := build(state)
+		if err != nil {
+			return nil, err
+		}
+		return state.RecordsForEvidence(records, by, now)
+	})
+	return err
+}
+
+// Trees returns the current Merkle trees of a district's two logs: the log of case entries and the configuration log.
+// Auditors' checkpoints and proofs are built from these trees. isAuditCopy is true if the store is a read-only copy
+// made for auditors. Trees returns ErrNotFound for an unknown district.
+func (svc *Service) Trees(ctx context.Context, district string) (trees *logtree.Trees, isAuditCopy bool, err error) {
+	if store.CheckItems(district, nil) != nil { // not a valid district name in any store
+		return nil, false, errmap.NoDistrict(district)
+	}
+	found, err := svc.Store.Districts(ctx, district)
+	if err != nil {
+		return nil, false, errmap.Wrap(err)
+	}
+	if len(found) == 0 {
+		return nil, false, errmap.NoDistrict(district)
+	}
+
+	info, err := storecopy.CopyInfo(ctx, svc.Store)
+	if err != nil {
+		return nil, false, errmap.Wrap(err)
+	}
+	trees, err = logtree.ReadTrees(ctx, svc.Store, found[0])
+	if err != nil {
+		return nil, false, errmap.Wrap(err)
+	}
+	return trees, info.ForAudit, nil
+}
+
+// ConfigLogChanges returns the full history of a district's configuration, oldest change first.
+func (svc *Service) ConfigLogChanges(ctx context.Context, district string) ([]configlog.Change, error) {
+	records, err := svc.Node.ConfigLogs.Records(ctx, district, 0)
+	return configlog.Changes(records), errmap.Wrap(err)
+}
+
+// configLogUpdate describes the result of appending to one district's configuration log.
+type configLogUpdate struct {
+	District string
+	// Records is the number of records appended, or 0 if nothing changed. Position is the number of the log's last
+	// record afterwards.
+	Records  int
+	Position int64
+}
+
+// configLogToChange returns the latest state of a district's configuration log, checked against the store so that a
+// change can be based on it. For a district that does not exist yet, it returns an empty log instead of an error.
+func (svc *Service) configLogToChange(ctx context.Context, district string) (*configlog.State, error) {
+	state, err := svc.Node.ConfigLogs.Refresh(ctx, district)
+	if errors.Is(err, directory.ErrNoDistrict) {
+		empty := svc.Node.ConfigLogs.Empty(district)
+		empty.Virtual = svc.IsVirtual
+		return empty, nil
+	}
+	return state, errmap.Wrap(err)
+}
+
+// RetryConflicts calls the change function, and retries while it returns ErrConflict. It makes at most
+// [concurrent.Retries] attempts, and returns the result of the last attempt. The function must read its input again on
+// each attempt.
+func RetryConflicts(change func() error) (err error) {
+	for range concurrent.Retries {
+		err = change()
+		if !errors.Is(err, errs.ErrConflict) {
+			break
+		}
+	}
+	return err
+}
+
+// jsonOf returns v as JSON. It ignores errors, so v must be plain data that can always be encoded.
+func jsonOf(v any) string {
+	b, _ := json.Marshal(v)
+	return string(b)
+}

@@ -1,0 +1,274 @@
+package districtconfig
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/service/plugin"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/outbound"
+)
+
+// namesTTL is how long officers' names and districts' titles are cached. A change or erasure made by another engine
+// becomes visible within this time.
+const namesTTL = 10 * time.Second
+
+// DisplayNames returns a district's title and the names of its officers. The result is cached, so a change made by
+// another engine can take ten seconds to appear. It is shared and must not be modified.
+func (svc *Service) DisplayNames(ctx context.Context, district string) (*presenter.Names, error) {
+	// Use this machine's clock, so that the cache expires even if a virtual clock stands still.
+	now := svc.Node.LocalNow()
+	if cached, ok := svc.names.Get(district); ok && now.Sub(cached.readAt) < namesTTL {
+		return &cached.Names, nil
+	}
+
+	items, err := kv.Name.Items(ctx, svc.Store, district)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	title, err := svc.recordedTitle(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+
+	// A district without a configuration log has no title, so show its id.
+	fresh := &cachedNames{readAt: now, Names: presenter.Names{
+		District:  cmp.Or(title, i18n.Verbatim(district)),
+		Officers:  map[string]organisation.Person{},
+		Histories: map[string]configlog.NameHistory{},
+	}}
+	for _, item := range items {
+		name, err := kv.Decode[configlog.Name](item)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		fresh.Officers[item.Name] = name.Person
+		fresh.Histories[item.Name] = name.History()
+	}
+
+	svc.names.Put(district, fresh)
+	return &fresh.Names, nil
+}
+
+// AppendWithNames is like [Service.AppendToConfigLog], but also sets officers' names. The people map gives the names by
+// officer id, and a zero Person erases the name. The by parameter is the author.
+//
+// Names are stored outside the log so that they can be erased, and the log records only their salted hashes. The hashes
+// are written first. If storing the names then fails, audits report a mismatch until the call is repeated.
+func (svc *Service) AppendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+) (configLogUpdate, error) {
+	return svc.appendWithNames(ctx, district, people, by, changes, *svc.config.Hooks)
+}
+
+// appendWithNames implements [Service.AppendWithNames]. It appends records to a district's configuration log, together
+// with salted hashes of the given officers' names. It then stores the names themselves outside the log.
+//
+// The hooks parameter lists the plugins to notify of changed names, and may be nil. A plugin can return further items
+// to store with the names, such as a security alert.
+func (svc *Service) appendWithNames(
+	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
+) (configLogUpdate, error) {
+	// The append may be retried. Each attempt overwrites these items, so they match the hashes that end up in the log.
+	var nameItems, hookItems []store.Item
+	changesWithNames := func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
+		records, err := changes(state, now)
+		if err != nil {
+			return nil, err
+		}
+
+		var commitments configlog.Names
+		commitments, nameItems, err = svc.nameChanges(ctx, state, people)
+		if err != nil {
+			return nil, err
+		}
+		hookItems, err = hooks.Renaming(ctx, state, nameItems, by, now)
+		if err != nil {
+			return nil, err
+		}
+		return state.WithNames(records, commitments, by, now)
+	}
+
+	update, err := svc.AppendToConfigLog(ctx, district, changesWithNames)
+	if err != nil {
+		return configLogUpdate{}, err
+	}
+
+	// Store the plugins' items together with the names, and wake the plugins only after that write.
+	if len(hookItems) > 0 {
+		defer hooks.Wake(district)
+	}
+	if err := svc.putNames(ctx, district, append(nameItems, hookItems...)); err != nil {
+		return configLogUpdate{}, err
+	}
+	return update, nil
+}
+
+// EraseOfficer erases an officer's names, login and other personal data. It covers the district, the districts merged
+// into it, and any district files that are scheduled to be loaded later. The last argument is recorded in the
+// configuration logs as the author of the erasure.
+//
+// It returns ErrNotFound if no name is stored for the officer, and no scheduled file or unsent alert had anything to
+// erase.
+func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by string) error {
+	// Names are stored under the officer's id, so there is nothing to erase if the id is empty or is not a valid
+	// storage key.
+	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
+	if !isStorable {
+		return svc.errNoName(ctx, district, officer)
+	}
+
+	logs, err := svc.Logs(ctx, district)
+	if err != nil {
+		return err
+	}
+	if err := svc.config.Hooks.BeforeEraseOfficer(ctx, district, officer, by); err != nil {
+		return err
+	}
+
+	erased, err := kv.EraseOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
+		kv.Plan:  func() (bool, error) { return svc.eraseFromPlans(ctx, district, logs, officer, by) },
+		kv.Alert: func() (bool, error) { return svc.forgetAlerts(ctx, logs, officer) },
+	})
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	// Erase the names last, because the steps above need them if an interrupted erasure is repeated. Pass no hooks,
+	// because the plugins were already notified above.
+	nameless := map[string]organisation.Person{officer: {}}
+	nothingElse := func(*configlog.State, time.Time) ([]configlog.Record, error) { return nil, nil }
+	for _, log := range logs {
+		if _, err := svc.appendWithNames(ctx, log, nameless, by, nothingElse, nil); err != nil {
+			return err
+		}
+	}
+
+	// Return "not found" only now. Even if the name was already gone, the configuration log may still have held its
+	// hash, and the loop above had to record the erasure.
+	if !erased {
+		return svc.errNoName(ctx, district, officer)
+	}
+	return nil
+}
+
+// forgetAlerts deletes the unsent security alerts addressed to an officer, as part of erasing their personal data. The
+// slice holds the ids of the districts to search. The result is true if any alert was deleted.
+func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
+	for _, log := range logs {
+		alerts, err := kv.All[struct{ To outbound.Recipient }](ctx, svc.Store, kv.Alert, log)
+		if err != nil {
+			return false, err
+		}
+
+		for _, alert := range alerts {
+			if alert.Value.To.Officer != officer {
+				continue
+			}
+			if err := kv.Alert.Delete(ctx, svc.Store, log, alert.Name); err != nil {
+				return false, err
+			}
+			found = true
+		}
+	}
+	return found, nil
+}
+
+// cachedNames is a cache entry for [Service.DisplayNames].
+type cachedNames struct {
+	presenter.Names
+	readAt time.Time
+}
+
+// nameChanges computes the writes that would set officers' names, without performing them. The given map holds the new
+// names by officer id, and a zero Person erases a name. Unchanged names are skipped.
+//
+// Names are stored outside the configuration log so that they can be erased. The first result holds their salted
+// hashes, to record in the log. The second holds the names to store or delete.
+func (svc *Service) nameChanges(
+	ctx context.Context, state *configlog.State, people map[string]organisation.Person,
+) (commitments configlog.Names, items []store.Item, err error) {
+	storedItems, err := kv.Name.Items(ctx, svc.Store, state.District)
+	if err != nil {
+		return nil, nil, err
+	}
+	stored := kv.Values(storedItems)
+
+	commitments = configlog.Names{}
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		person := people[id]
+		recorded := state.Names()[id]
+		var old configlog.Name
+		_ = json.Unmarshal(stored[id], &old) // an unreadable name is simply replaced
+
+		var item store.Item
+		switch {
+		case person == organisation.Person{}: // an erasure
+			if recorded != "" { // otherwise the log has no name to erase, and needs no record
+				commitments[id] = ""
+			}
+			item = kv.Name.Deletion(id)
+		case old.Person == person && old.Commitment() == recorded: // the name is stored and recorded already
+			continue
+		default: // the name is new or changed, or the stored name does not match the log
+			name := configlog.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
+			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
+				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
+			}
+			commitments[id] = name.Commitment()
+			item = kv.Name.JSON(id, name)
+		}
+
+		if !bytes.Equal(item.Value, stored[id]) { // deleting a name that is not stored needs no write
+			items = append(items, item)
+		}
+	}
+	return commitments, items, nil
+}
+
+// putNames writes officers' names and related items to the store, and invalidates the district's cached names.
+func (svc *Service) putNames(ctx context.Context, district string, items []store.Item) error {
+	if len(items) == 0 {
+		return nil
+	}
+	defer svc.names.Delete(district)
+	return errmap.Wrap(kv.Write(ctx, svc.Store, district, items...))
+}
+
+func (svc *Service) errNoName(ctx context.Context, district, officer string) error {
+	message := i18n.T("no name is stored for “%s” in %v", officer, svc.DistrictTitle(ctx, district))
+	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
+}
+
+// remember saves district titles, keyed by district id, so that they can still be shown when a district is unreachable.
+func (m *titleMemory) remember(titles map[string]i18n.Text) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.byDistrict == nil {
+		m.byDistrict = map[string]i18n.Text{}
+	}
+	maps.Copy(m.byDistrict, titles)
+}
+
+// recall returns the last title that was saved for a district, or the district's id if there is none.
+func (m *titleMemory) recall(district string) i18n.Text {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return cmp.Or(m.byDistrict[district], i18n.Verbatim(district))
+}

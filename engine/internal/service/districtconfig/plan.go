@@ -1,0 +1,195 @@
+package districtconfig
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Plan is a district file (the YAML description of a whole district) that is scheduled to be applied on a future date.
+// It is stored as JSON in the table kv.Plan. The configuration log records the plan's digest, so that nobody can alter
+// a change that will be applied in its author's name.
+type Plan struct {
+	// At is the start of the scheduled date in the district's time zone.
+	At time.Time `json:"at"`
+	// By is the author to record in the configuration log.
+	By string `json:"by"`
+	// Name is the name of the district file.
+	Name string `json:"name"`
+	// File is the text of the district file.
+	File []byte `json:"file"`
+	// Beside holds the files that the district file refers to, such as procedures, by name.
+	Beside map[string][]byte `json:"beside,omitempty"`
+	// Base is the district's configuration at the time of scheduling, as a district file. Only the differences between
+	// Base and File are applied. Base is nil if the district did not exist.
+	Base []byte `json:"base,omitempty"`
+	// Changes describes those differences for display.
+	Changes []i18n.Text `json:"changes,omitempty"`
+	// Overrides lists the conflicts that the author was warned about. A conflict is a setting that is changed both by
+	// this plan and by a plan for an earlier date. This plan's values win, unless a further conflict has arisen by the
+	// time it is due.
+	Overrides []i18n.Text `json:"overrides,omitempty"`
+	// Author identifies the officer in By and their home district.
+	Author planAuthor `json:"author,omitzero"`
+	// Rights lists the affected districts that the author administered at the time of scheduling. The plan is discarded
+	// if the author no longer administers all of them.
+	Rights []string `json:"rights,omitempty"`
+	// IsAlone means that the author is only a local administrator, rather than the operator or an administrator of all
+	// districts. Such an author may not change certain settings.
+	IsAlone bool `json:"alone,omitempty"`
+	// Salt is random data that is hashed with the plan. Without it, the digest could be used to guess an officer's name
+	// after the name has been erased.
+	Salt []byte `json:"salt,omitempty"`
+	// Adoption is a scheduled change of procedure version or calendar, found only in plans stored by release 0.4.0. Of
+	// the fields above, such a plan has only At and By.
+	Adoption *oldAdoption `json:"adoption,omitempty"`
+
+	// District and ID form the plan's key in the store, and are set when the plan is read. ID begins with the date, as
+	// YYYY-MM-DD.
+	District, ID string `json:"-"`
+
+	digest string // hash of the stored JSON from which the plan was read
+}
+
+// planAuthor identifies the officer who scheduled a district file.
+type planAuthor struct {
+	District, Officer string
+}
+
+func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
+
+// putFile stores a plan (a district file scheduled for a later date), replacing any plan with the same District and ID.
+// The last argument is recorded as the author of this change. The plan gets a random salt, so that its digest in the
+// configuration log cannot reveal the names in the file.
+func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
+	plan.Salt = make([]byte, 32)
+	if _, err := io.ReadFull(svc.config.Random, plan.Salt); err != nil {
+		return fmt.Errorf("cannot generate a salt: %w", err)
+	}
+
+	stored, err := svc.Plans(ctx, plan.District)
+	if err != nil {
+		return err
+	}
+	replaced := slices.DeleteFunc(stored, func(other Plan) bool { return other.ID != plan.ID })
+	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, by)
+}
+
+// ReplacePlans removes the first list of plans (district files scheduled for a later date) and stores the second. Plans
+// are keyed by District and ID. The last argument is recorded as the author.
+//
+// The change is not atomic. A digest of each plan is first recorded in a configuration log, to detect tampering. The
+// plans are then written in one transaction per district. After an error, the stored plans may not match their digests
+// until the call is repeated.
+func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) error {
+	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
+		return err
+	}
+
+	// Queue the writes before the deletions, for two reasons:
+	//
+	//   - Only the first operation on a key is kept, so a plan that is overwritten is not also deleted.
+	//   - After an interruption, a leftover old plan is harmless, but a missing new plan cannot be applied.
+	var districts []string
+	items := map[string][]store.Item{}
+	add := func(plan Plan, item store.Item) {
+		if items[plan.District] == nil {
+			districts = append(districts, plan.District)
+		}
+		hasSameKey := func(other store.Item) bool { return other.Name == plan.ID }
+		if !slices.ContainsFunc(items[plan.District], hasSameKey) {
+			items[plan.District] = append(items[plan.District], item)
+		}
+	}
+	for _, plan := range plans {
+		add(plan, plan.item())
+	}
+	for _, plan := range old {
+		add(plan, kv.Plan.Deletion(plan.ID))
+	}
+
+	// A new plan may be due before the next check for plans, so check again soon. A removal never makes anything due
+	// sooner.
+	if len(plans) > 0 {
+		defer svc.plans.recheck() // also after an error, because some plans may have been stored
+	}
+	for _, district := range districts {
+		if err := kv.Write(ctx, svc.Store, district, items[district]...); err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	return nil
+}
+
+// recheck discards the cached list of scheduled changes, so that the next call of [Service.ApplyPlans] reads them from
+// the store.
+func (s *planSchedule) recheck() {
+	s.isOutdated.Store(true) // set first, so that the request survives if ApplyPlans is running now
+	s.known.Store(nil)
+	s.next.Store(math.MinInt64)
+}
+
+// Date returns the date on which a stored plan takes effect.
+func (p *Plan) Date() calendar.Date { return configlog.PlanDate(p.ID) }
+
+// DropPlan cancels a scheduled change that was returned by [Service.Plans]. The by parameter is recorded in the
+// configuration log as the author of the cancellation.
+func (svc *Service) DropPlan(ctx context.Context, p *Plan, by string) error {
+	return svc.ReplacePlans(ctx, []Plan{*p}, nil, by)
+}
+
+// PlannedDates returns the dates for which district files are scheduled, in ascending order and without duplicates. If
+// district is "", it covers all districts.
+func (svc *Service) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
+	plans, err := svc.Plans(ctx, district)
+	dates := []calendar.Date{}
+	for _, p := range plans {
+		if p.Adoption == nil && !slices.Contains(dates, p.Date()) {
+			dates = append(dates, p.Date())
+		}
+	}
+	return dates, errmap.Wrap(err)
+}
+
+// Plans returns the changes that are scheduled for a district, sorted by date. If district is "", it covers all
+// districts. It omits any plan that does not match the digest in the configuration log, because that plan may have been
+// tampered with.
+func (svc *Service) Plans(ctx context.Context, district string) ([]Plan, error) {
+	plans, err := svc.UncheckedPlans(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	return svc.genuinePlans(ctx, plans)
+}
+
+// UncheckedPlans returns the changes that are scheduled for a district, sorted by date. If district is "", it covers
+// all districts. Unlike [Service.Plans], it does not verify the plans against their digests in the configuration log,
+// so a plan must be verified before it is applied.
+//
+// If some districts are unreachable, it returns the plans of the others together with a *directory.MissingError.
+func (svc *Service) UncheckedPlans(ctx context.Context, district string) ([]Plan, error) {
+	items, readErr := svc.Items(ctx, kv.Plan, district)
+	if _, err := directory.Missing(readErr); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	var plans []Plan
+	for _, item := range items {
+		if plan, err := decodePlan(item); err == nil { // skip unreadable plans; an audit reports them
+			plans = append(plans, plan)
+		}
+	}
+	slices.SortStableFunc(plans, func(a, b Plan) int { return a.At.Compare(b.At) })
+	return plans, readErr
+}

@@ -1,0 +1,165 @@
+package record
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// WorklistRow holds the facts that are needed to count and sort an open case in officers' lists of pending work,
+// without loading the case. It is stored as JSON in the case's summary. It depends only on the journal and the
+// procedure, so neither the passing of time nor a change of staff makes it stale.
+//
+//   - Role is the role that must act next.
+//   - Queue is the front desk queue that has the case.
+//   - Askers is set if the case is a request for an opinion. It lists the officers who asked, who may not answer their
+//     own request.
+//   - IsOverdue means that the due date given to the applicant was missed.
+type WorklistRow struct {
+	Role       string    `json:"role,omitzero"`
+	IsUnlocked bool      `json:"unlocked,omitzero"` // colleagues may take over from the assigned officer
+	Askers     []string  `json:"askers,omitempty"`
+	Queue      string    `json:"queue,omitzero"`
+	Since      time.Time `json:"since,omitzero"` // when the current step began
+
+	IsSuspended bool               `json:"suspended,omitzero"`
+	WaitsFor    procedure.WaitsFor `json:"waits,omitzero"`
+	WaitsUntil  time.Time          `json:"until,omitzero"` // set only while the case waits for a date
+
+	Limit     time.Time `json:"limit,omitzero"`  // the soonest due date under the procedure
+	Target    time.Time `json:"target,omitzero"` // the district's internal target, if earlier than Limit
+	IsLate    bool      `json:"late,omitzero"`   // an office has missed the due date of the step or of a timer
+	IsOverdue bool      `json:"overdue,omitzero"`
+	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
+}
+
+// WorklistRowOf decodes the [WorklistRow] in a case's summary. The row is used to count and sort pending cases without
+// loading them. WorklistRowOf returns false if the row is missing or malformed, or if the summary's version is too old
+// to trust. The caller must then load the case itself.
+func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
+	outline := new(WorklistRow)
+	err := json.Unmarshal([]byte(summary.WorklistRow), outline)
+	return outline, err == nil && summary.Edition >= LowestSummaryEdition
+}
+
+// encodeWorklistRow returns a case's [WorklistRow] as JSON. The text is stored in the case's summary, so that lists of
+// pending work can count and sort the case without loading it. Times are in UTC, because an audit recomputes the text
+// and compares it.
+//
+// For a confidential case, the result only lists the officers who were given access; see [NamesReader]. For any other
+// case that has ended, it is "".
+func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string, error) {
+	if machine.Confidential {
+		return strings.Join(file.GrantedOfficers(), " "), nil
+	}
+	if file.Ended() {
+		return "", nil
+	}
+
+	status := ListedStatus(machine, file)
+	outline := WorklistRow{
+		Role:        file.Assignee.Role,
+		IsUnlocked:  file.Assignee.Returned || file.Assignee.AutoAssigned,
+		Askers:      file.Askers,
+		Queue:       QueueOf(machine, file),
+		Since:       file.StepTimer.Started.UTC(),
+		IsSuspended: file.Suspended(),
+		WaitsFor:    file.Awaited(),
+		Limit:       status.Limit.UTC(),
+		IsLate:      file.IsOverdue(machine),
+	}
+	if outline.WaitsFor == procedure.WaitsForDate {
+		outline.WaitsUntil = status.StepDue.UTC()
+	}
+	if status.IsTarget {
+		outline.Target = status.Due.UTC()
+	}
+	if file.IsResultOverdue() {
+		outline.IsOverdue = true
+		outline.ResultDue = file.ResultTimer().Due.UTC()
+	}
+
+	text, err := json.Marshal(outline)
+	return string(text), err
+}
+
+// NamesReader reports whether the summary of a confidential case says that officer was given access, and was not
+// excluded. That is no permission to read the case, because the officer may since have lost their role. A summary that
+// was written before release 0.8.0 names nobody.
+func NamesReader(summary *store.Summary, officer string) bool {
+	return slices.Contains(strings.Fields(summary.WorklistRow), officer)
+}
+
+// ListedStatus returns a case's status, including its due dates, for officers' lists of pending work.
+//
+// It differs from [casefile.StatusOf] only when a wait has just ended, as when the awaited documents have arrived. The
+// step's timer measured the wait and not the officer's work, so the due date of the whole case is used instead.
+func ListedStatus(machine *procedure.Machine, file *casefile.Case) casefile.Status {
+	// The case was waiting for a date, and that date has arrived. The step timer has expired, but nobody could act
+	// earlier, so no deadline was missed. Ignore the step timer, and take the due date from the case's other timers.
+	if file.Wait == procedure.WaitsForDate && file.StepTimer.Expired {
+		afterWait := *file
+		afterWait.StepTimer.Active = false
+		file = &afterWait
+	}
+	status := casefile.StatusOf(machine, file)
+
+	// The requested documents have arrived, so the assignee must act next. The step timer measured the wait for the
+	// applicant and is paused, so use the earliest date of the case timers instead.
+	if file.Supplied {
+		status.StepDue = status.Due
+	}
+	return status
+}
+
+// These constants name the front desk's queues of cases; see [QueueOf]. They repeat the values of view.Queue, because
+// this package may not import package view.
+const (
+	queueApplications = "applications"
+	queueResults      = "results"
+	queueSupplements  = "supplements"
+)
+
+// QueueOf returns the front desk queue in which a case belongs, or "" if it belongs in no queue:
+//
+//   - "applications" if a new application is waiting to be accepted
+//   - "supplements" if the applicant must bring something or pay
+//   - "results" if the applicant can collect the result or refusal
+func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
+	// The desk cannot act on a suspended case until it is resumed.
+	if file.Ended() || file.Suspended() {
+		return ""
+	}
+
+	state := machine.State(file.State)
+	if state.WaitsFor != procedure.WaitsForApplicant {
+		// An application is waiting to be accepted while it is in a first step that can issue the receipt.
+		isFirst := slices.ContainsFunc(machine.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
+		if isFirst && slices.ContainsFunc(state.Transitions, (*procedure.Transition).IssuesReceipt) {
+			return queueApplications
+		}
+		return ""
+	}
+
+	if state.IsPayment() { // even if paying completes the case, there is nothing to hand over yet
+		return queueSupplements
+	}
+
+	// The applicant must either bring something or collect a result or refusal. Assume the former if some transition
+	// leads to another open state, and none ends the case as Done.
+	continues := func(transition *procedure.Transition) bool { return machine.NextOpenState(transition) != nil }
+	completes := func(transition *procedure.Transition) bool {
+		return slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool {
+			return b.To != "" && machine.State(b.To).Outcome == procedure.Done
+		})
+	}
+	if slices.ContainsFunc(state.Transitions, continues) && !slices.ContainsFunc(state.Transitions, completes) {
+		return queueSupplements
+	}
+	return queueResults
+}

@@ -1,0 +1,64 @@
+package command
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// allowOutsideSenders widens who may send a command with the given event. It returns a copy of scope that accepts two
+// kinds of caller that most API calls reject:
+//
+//   - external programs that act for no officer ("outsiders")
+//   - the front desks of other districts
+//
+// Desks are not accepted for [journal.EventAdmit], which gives a person access to a confidential case. Later checks
+// would mistake the desk for an auditor, and skip the usual restrictions on desks.
+func allowOutsideSenders(scope snapshot.Scope, event string) snapshot.Scope {
+	if event == journal.EventAdmit {
+		return scope.WithOutsiders()
+	}
+	return scope.WithOutsiders().WithDesks()
+}
+
+// mayBeAuditorsAdmission reports whether sub gives a person access to a confidential case, and might come from an
+// auditor. Auditors have no general right to change cases, so such a command needs a different permission check. The
+// result is false for the server's operator, who has every right anyway, and for a service (an external program), which
+// is never an auditor.
+func (x executor) mayBeAuditorsAdmission(sub *submission) bool {
+	return sub.cmd.Event == journal.EventAdmit && !x.IsOperator && x.Who.Service == nil
+}
+
+// findCaseToAdmitTo looks up a confidential case to which the caller wants to give somebody access. It also returns the
+// caller's id, in the form "district:id" if the caller belongs to another district.
+//
+// Auditors may grant access although they cannot otherwise change cases. The caller therefore needs only the right to
+// see the case, and the decider makes the remaining checks.
+func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.Key, actor string, err error) {
+	key, err = x.Find.Case(ctx, ref, auth.OpCaseShow)
+	if err != nil {
+		return store.Key{}, "", err
+	}
+
+	actor, err = x.Rights.AuthorIn(ctx, key.District)
+	if err != nil {
+		return store.Key{}, "", err
+	}
+	return key, actor, nil
+}
+
+// excludeFromChildren is called after an officer has been excluded from a confidential case. It excludes the officer
+// from the child cases immediately, because the officer could otherwise act in them until background work passes the
+// exclusion on. A failure is only logged, since the background work will still do that.
+func (x executor) excludeFromChildren(ctx context.Context, key store.Key, exclusion *journal.Entry) {
+	limited, cancel := x.Node.Cases.LimitCommand(context.WithoutCancel(ctx))
+	defer cancel()
+
+	if _, err := x.Node.Relay.PassExclusion(limited, key, exclusion); err != nil {
+		x.Config.Log.WarnContext(ctx, "an exclusion has not reached every child case yet",
+			"district", key.District, "case", key.Case.String(), "error", err)
+	}
+}

@@ -1,0 +1,125 @@
+package command
+
+import (
+	"context"
+	"strings"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// findOriginal handles a command that voids (cancels) a case as a duplicate of another case, the original. It looks up
+// the original, and sets sub.duplicateOf and sub.hasOtherApplicant. It does nothing if the command names no original.
+//
+// It returns a refusal if the two cases cannot be duplicates. Only the later case may be voided, so that the applicant
+// keeps the earlier due date.
+func (x executor) findOriginal(ctx context.Context, sub *submission) error {
+	ref := strings.TrimSpace(sub.input.Text(casefile.DuplicateOfName))
+	if ref == "" {
+		return nil
+	}
+
+	// Look for the original only in the duplicate's district, even if the caller can see several districts.
+	inDistrict := x.With(x.ConfinedTo(sub.key.District))
+	originalKey, err := inDistrict.Find.Case(ctx, ref, auth.OpCaseShow)
+	if err != nil {
+		return err
+	}
+	original, err := x.LoadCase(ctx, originalKey)
+	if err != nil {
+		return err
+	}
+	duplicate, err := x.LoadCase(ctx, sub.key)
+	if err != nil {
+		return err
+	}
+
+	// Find out when the office finished its work on the original. That can be before the case ended, because a case
+	// stays open until its result is collected.
+	described, err := x.Read.Case(ctx, originalKey)
+	if err != nil {
+		return err
+	}
+	settled := described.History.Resolved
+	wasSettledBefore := !settled.IsZero() && settled.Before(duplicate.Opened)
+
+	// Compare confidentiality too, since it can differ between versions of a procedure. The duplicate's journal will
+	// name the original, and an ordinary case must not reveal a confidential one.
+	isSameProcedure := original.Procedure == duplicate.Procedure &&
+		original.Machine.Confidential == duplicate.Machine.Confidential
+
+	// A voided case cannot be the original, because the applicant would be left with no case. Nor can a case that was
+	// resolved before the duplicate was opened, because the applicant has then applied again.
+	var why i18n.Text
+	switch number := original.Number; {
+	case originalKey == sub.key, original.Opened.After(duplicate.Opened):
+		why = i18n.T("case %s was not opened before this one; of two duplicate cases, void the one that was opened later", number)
+	case !isSameProcedure || original.Voided || wasSettledBefore:
+		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was resolved before this one was opened", number)
+	default:
+		sub.duplicateOf = number
+		sub.hasOtherApplicant, err = x.applicants().hasOtherApplicant(ctx, duplicate, original)
+		return err
+	}
+	return x.refusalError(ctx, sub, duplicate.Machine, &casefile.Refusal{
+		Code:   casefile.CodeNeeds,
+		Event:  journal.EventVoid,
+		State:  duplicate.State,
+		Names:  []string{casefile.DuplicateOfName},
+		Fields: []casefile.FieldError{{Key: casefile.DuplicateOfName, Problem: casefile.Invalid, Reason: why}},
+		Reason: why,
+	})
+}
+
+// loadCorrectionInputs looks up the facts that the decider needs to correct a case, as by reopening, voiding or
+// backdating it. For example, it finds out whether a later case already continues an ended case. The decider may not
+// read other cases or procedure versions itself, so the facts are stored in sub.
+func (x executor) loadCorrectionInputs(ctx context.Context, sub *submission, current *casefile.Case) (err error) {
+	// An ended case cannot be reopened while a later case continues it, unless the later case was voided. A transferred
+	// case cannot be erased until it has arrived in the receiving district.
+	if current.Ended() {
+		sub.isInTransit, err = x.isInTransit(ctx, current)
+		if err != nil {
+			return err
+		}
+		sub.isFollowed, err = x.IsFollowed(ctx, sub.key)
+		return err
+	}
+
+	// A pending request to void the case as a duplicate is handled below. Otherwise only backdating needs a lookup,
+	// because another version of the procedure may have applied on the earlier date.
+	awaitsVoidAsDuplicate := current.Pending != nil && current.Pending.DuplicateOf != ""
+	if !awaitsVoidAsDuplicate {
+		return x.findReceiptVersions(ctx, sub, current)
+	}
+
+	// A unit head has been asked to void this case as a duplicate of another, the original. Check whether the original
+	// has itself been voided since, because the applicant would be left with no case.
+	//
+	// The head may not be allowed to see the original, so look it up with full rights. This reveals nothing, since the
+	// request already names it.
+	operator := x.With(x.Operator().ConfinedTo(sub.key.District))
+	operator.Rights.ActAs("") // the copy made by With is still limited to what the acting officer may see
+	originalKey, err := operator.Find.Case(ctx, current.Pending.DuplicateOf, auth.OpCaseShow)
+	if err != nil {
+		return err
+	}
+	original, err := x.LoadCase(ctx, originalKey)
+	if err != nil {
+		return err
+	}
+
+	sub.isOriginalVoided = original.Voided
+
+	// A case that has missed a due date can be voided as a duplicate only if both cases have the same applicant.
+	// Otherwise an office could hide any late case. Compare the applicants again, because a due date may have passed
+	// since the request.
+	duplicate, err := x.LoadCase(ctx, sub.key)
+	if err != nil {
+		return err
+	}
+	sub.hasOtherApplicant, err = x.applicants().hasOtherApplicant(ctx, duplicate, original)
+	return err
+}

@@ -1,0 +1,283 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/namematch"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// erase executes a command that erases personal data from a case. It first records the erasure in the journal, and then
+// deletes the stored values.
+func (x executor) erase(ctx context.Context, sub *submission) (Result, error) {
+	current, err := x.LoadCase(ctx, sub.key)
+	if err != nil {
+		return Result{}, err
+	}
+	sub.isInTransit, err = x.isInTransit(ctx, current.Case)
+	if err != nil {
+		return Result{}, err
+	}
+	described, err := x.Read.DescribeFully(ctx, current)
+	if err != nil {
+		return Result{}, err
+	}
+	erasable, err := x.selectErased(ctx, sub, described)
+	if err != nil {
+		return Result{}, err
+	}
+
+	result, err := x.execute(ctx, sub)
+	if err != nil {
+		if refused, isRefusal := errors.AsType[*errs.RefusedError](err); isRefusal && len(sub.erase) == 0 {
+			sub.explainNothingErased(refused, erasable)
+		}
+		return result, err
+	}
+
+	// If this is interrupted, background work finishes the deletion when it processes the entry.
+	err = x.Node.Cases.Erase(ctx, sub.key, &result.RawEntry)
+	return result, errmap.Wrap(err)
+}
+
+// isInTransit reports whether c has been transferred to another district, but the new case there is not known to exist
+// yet. Until then c has the only copy of the applicant's values and files, so they must not be erased.
+func (x executor) isInTransit(ctx context.Context, c *casefile.Case) (bool, error) {
+	if !c.IsTransferred() {
+		return false, nil
+	}
+
+	// The sending district records the arrival of each transfer. Check that record first, so that erasure works while
+	// the receiving district is down.
+	hasArrived, err := kv.Successor.Has(ctx, x.Store, c.District, c.ID)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	if hasArrived {
+		return false, nil
+	}
+
+	to := c.TransferredTo
+	if !x.Answers(ctx, to.District) {
+		return true, nil
+	}
+	// If the receiving district is not in this database, it has moved to another. A district moves only after its
+	// transfers are delivered, so the case has arrived.
+	if _, err := x.Node.ConfigLogs.Get(ctx, to.District); errors.Is(err, directory.ErrNoDistrict) {
+		return false, nil
+	}
+	rows, err := x.Node.Cases.Rows(ctx, []store.Key{record.CaseKey(to.District, to.Case)})
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	return rows[0].Seq == 0, nil
+}
+
+// explainNothingErased improves the error for an erase command that matched no stored value. It appends the list of
+// values that can still be erased. If the command did not say what to erase, it also changes the field error from
+// "invalid" to "missing".
+//
+// It modifies the error in place, and does nothing if the command was refused for another reason.
+func (s *submission) explainNothingErased(refused *errs.RefusedError, erasable namematch.Candidates) {
+	refusal, ok := errors.AsType[*casefile.Refusal](refused)
+	if !ok {
+		return
+	}
+	i := slices.IndexFunc(refusal.Fields, func(bad casefile.FieldError) bool { return bad.Key == casefile.FieldName })
+	if i < 0 {
+		return
+	}
+
+	if !s.input.Has(casefile.FieldName) {
+		refusal.Fields[i].Problem = casefile.Missing
+		refused.Fields[i].Code = casefile.Missing
+	}
+	refusal.Allowed = nil // no other event would erase anything
+
+	seq, isEntry := s.entryToErase()
+	switch {
+	case isEntry && len(erasable) > 0:
+		numbers := make([]string, len(erasable))
+		for i, entry := range erasable {
+			numbers[i] = entry.ID
+		}
+		refusal.Reason = i18n.T("entry %d has no note or reason that can be erased; entries that have one: %s",
+			seq, strings.Join(numbers, ", "))
+	case isEntry:
+		refusal.Reason = i18n.T("entry %d has no note or reason that can be erased", seq)
+	case len(erasable) > 0:
+		refusal.Reason = i18n.T("%v; remaining: %v", refusal.Reason, erasable.List(len(erasable)))
+	default:
+		return
+	}
+	refused.Detail.Reason = refusal.Reason.In(s.lang)
+}
+
+// selectErased finds the stored personal values that an erase command asks to remove, and puts them in sub.erase. A
+// command can erase one field, one document, the applicant's identity, all notes and reasons, or those of one entry.
+//
+// The result lists everything that could be erased in the case, for use in forms and error messages.
+func (x executor) selectErased(
+	ctx context.Context, sub *submission, described *presenter.Case,
+) (namematch.Candidates, error) {
+	private, err := store.PrivateOf(ctx, x.Store, sub.key.District, sub.key.Case)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	sub.erase = []journal.Document{} // non-nil marks the command as an erasure
+	if seq, ok := sub.entryToErase(); ok {
+		caseJournal, err := x.Node.Cases.ReadJournal(ctx, sub.key)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		return sub.selectEntryText(seq, caseJournal.Entries, private), nil
+	}
+
+	nameField := described.ApplicantField()
+	erasable := erasableValues(described.Machine, private, nameField)
+
+	// Accept a title in place of a name. If nothing matches, the decider refuses the command.
+	field := sub.input.Text(casefile.FieldName)
+	if name, err := erasable.Find("", field); err == nil {
+		field = name
+	}
+	_, isExtraDocument := journal.ExtraDocumentTitle(field)
+
+	// Values whose names start with "@" are internal, and cannot be erased by name. One example is the reason given for
+	// an erasure.
+	if strings.HasPrefix(field, "@") {
+		return erasable, nil
+	}
+
+	for _, value := range private {
+		// An extra document is one that the procedure does not list. Its description is stored separately, but is
+		// erased with it. Erasing the applicant removes the applicant's id, name and telephone number.
+		isItsDescription := isExtraDocument && value.Name == record.ExtraDocumentWords(field)
+		isPartOfApplicant := field == journal.Applicant && identifiesApplicant(value.Name, nameField)
+		isSelected := value.Name == field || isItsDescription || isPartOfApplicant
+		// A stored value may be empty, which leaves nothing to erase.
+		if isSelected && len(value.Value) > 0 {
+			sub.erase = append(sub.erase, erasedValue(described.Machine, value))
+		}
+	}
+	return erasable, nil
+}
+
+// entryToErase returns the entry number that an erase command gives in place of the name of a value.
+func (s *submission) entryToErase() (seq int64, ok bool) {
+	seq, err := strconv.ParseInt(s.input[casefile.FieldName].TextAs(procedure.Integer), 10, 64)
+	if err != nil {
+		return 0, false
+	}
+	return seq, true
+}
+
+// selectEntryText puts the note or reason of entry seq in s.erase, and returns it as the only choice for a form. If
+// that entry has no erasable text, it returns the texts that can be erased instead.
+func (s *submission) selectEntryText(
+	seq int64, entries []journal.Entry, private []store.PrivateValue,
+) (erasable namematch.Candidates) {
+	for i := range entries {
+		entry := &entries[i]
+		if entry.Kind == journal.Erased || entry.Reason.IsZero() || len(record.Find(private, entry.Reason)) == 0 {
+			continue
+		}
+
+		text := namematch.Candidate{ID: strconv.FormatInt(entry.Seq, 10), Title: i18n.T("the text of entry %d", entry.Seq)}
+		if entry.Seq == seq {
+			s.erase = append(s.erase, record.EntryText(seq, entry.Reason))
+			return namematch.Candidates{text}
+		}
+		erasable = append(erasable, text)
+	}
+	return erasable
+}
+
+// offerErasable fills in the form for erasing personal data, by adding the erasable values as choices. It adds nothing
+// if the actor is not allowed to erase.
+func offerErasable(option *decider.Option, erasable namematch.Candidates) {
+	i := slices.IndexFunc(option.Fields, func(field decider.Field) bool { return field.Key() == casefile.FieldName })
+	if i < 0 || (option.Refusal != nil && option.Refusal.Code == casefile.CodeNotYours) {
+		return
+	}
+
+	field := &option.Fields[i]
+	for _, candidate := range erasable {
+		field.Choices = append(field.Choices, decider.Choice{Value: candidate.ID, Title: candidate.Title})
+	}
+}
+
+// identifiesApplicant reports whether the named personal value is the applicant's id, name or telephone number. A
+// command to erase the applicant removes all three. nameField is the procedure's field for the applicant's name.
+func identifiesApplicant(name, nameField string) bool {
+	return name == record.ApplicantName || name == nameField || name == procedure.Phone
+}
+
+// erasedValue returns what the journal records about a personal value when it is erased: the value's name and its
+// salted hash. For a document, the record also identifies the document's files.
+func erasedValue(m *procedure.Machine, value store.PrivateValue) journal.Document {
+	erased := journal.Document{Name: value.Name, Commitment: record.Commitment(value.Salt, value.Value)}
+
+	_, isExtraDocument := journal.ExtraDocumentTitle(value.Name)
+	if isExtraDocument || m.Document(value.Name) != nil {
+		_, erased.Files, _ = record.DecodeFiles(value.Value)
+	}
+	return erased
+}
+
+// erasableValues lists what can still be erased from a case, given its stored personal values. The list can include the
+// applicant's identity, personal fields, documents, and the reasons given with commands. nameField is the field for the
+// applicant's name.
+//
+// The reason for an earlier erasure is not listed, so that the case can always say why its data was erased.
+func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) namematch.Candidates {
+	var erasable namematch.Candidates
+	addOnce := func(id string, title i18n.Text) {
+		if !slices.ContainsFunc(erasable, func(c namematch.Candidate) bool { return c.ID == id }) {
+			erasable.Add(id, false, title)
+		}
+	}
+
+	for _, value := range private {
+		if len(value.Value) == 0 { // the store allows a salt without a value, which leaves nothing to erase
+			continue
+		}
+		if identifiesApplicant(value.Name, nameField) {
+			addOnce(journal.Applicant, i18n.T("Applicant"))
+		}
+
+		// An extra document (one that the procedure does not list) has a description, stored under "@" plus the
+		// document's name. List the two as one item.
+		extraName := strings.TrimPrefix(value.Name, "@")
+		extraTitle, isExtraDocument := journal.ExtraDocumentTitle(extraName)
+		field := m.Field(value.Name)
+		document := m.Document(value.Name)
+		switch {
+		case field != nil:
+			addOnce(value.Name, field.Title)
+		case document != nil:
+			addOnce(value.Name, document.Title)
+		case isExtraDocument:
+			addOnce(extraName, extraTitle)
+		case value.Name == procedure.NeedReason:
+			addOnce(procedure.NeedReason, i18n.T("Reason"))
+		}
+	}
+	return erasable
+}

@@ -1,0 +1,110 @@
+package command
+
+import (
+	"context"
+	"errors"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+)
+
+// requestOfLacks builds the command that asks the applicant for missing documents ("lacks"), straight after s has
+// opened a case with an incomplete application. The command takes the list of documents and the reason from the input
+// of s.
+//
+// The firstState parameter is the state in which the case starts. The result is nil if that state has no transition for
+// requesting documents.
+func (s *submission) requestOfLacks(machine *procedure.Machine, firstState string) *submission {
+	transition := decider.SupplementRequest(machine, machine.State(firstState))
+	if transition == nil {
+		return nil
+	}
+
+	return s.followUp(procedure.NeedLacks, transition.Event, s.input.Only(procedure.NeedLacks, procedure.NeedReason))
+}
+
+// tryRequestOfLacks checks an application that lacks some documents, before its case is opened. The input named "lacks"
+// lists those documents. Such an application needs two commands: one opens the case, and the other asks the applicant
+// for the documents. tryRequestOfLacks tries both in memory, and returns an error if the second would be refused, so
+// that no case is opened without its request.
+//
+// It returns nil if no documents are missing, or if s is a retry. It also returns nil if the opening itself would be
+// refused, because the real opening reports that.
+func (s *submission) tryRequestOfLacks(ctx context.Context, exec executor) error {
+	if !s.input.Has(procedure.NeedLacks) {
+		return nil
+	}
+
+	empty, err := exec.Node.Cases.Peek(ctx, s.target())
+	if err != nil {
+		return exec.explainError(ctx, s, err)
+	}
+	// No second command follows if the procedure does not allow incomplete applications, or if its opening uses the
+	// input "lacks" for a purpose of its own.
+	if !decider.MayOpenIncomplete(empty.Machine) {
+		return nil
+	}
+	state, err := exec.Districts.ConfigLog(ctx, s.key.District)
+	if err != nil {
+		return err
+	}
+	// Like the real opening, the trial needs facts about the districts that the input names.
+	if err := s.readDistricts(ctx, exec, empty.Machine, empty.Case); err != nil {
+		return err
+	}
+
+	opened, err := s.tryInNewCase(empty, state, empty.Case)
+	if err != nil {
+		return nil // the real opening will report the error
+	}
+
+	// The opening was accepted, so the case's first state has a transition for requesting documents, and requestOfLacks
+	// cannot return nil. The request can still be refused, as when an automatic transition leaves that state at once.
+	next := s.requestOfLacks(empty.Machine, opened.Entries[0].To)
+	_, err = next.tryInNewCase(empty, state, opened.After())
+	if refusal, isRefusal := errors.AsType[*casefile.Refusal](err); isRefusal {
+		return exec.unlessRetry(ctx, s, exec.refusalError(ctx, s, empty.Machine, refusal))
+	}
+	return errmap.Wrap(err)
+}
+
+// requestLacks asks the applicant for the missing documents, if s has just opened a case with an incomplete
+// application. The opening's entry lists those documents in Lacks. requestLacks takes the result of the opening, and
+// returns that result updated with the case's new state.
+//
+// If the request fails, the case stays open, and a retry of the opening attempts the request again.
+func (s *submission) requestLacks(ctx context.Context, exec executor, opened Result) (Result, error) {
+	opening := opened.RawEntry.Opening
+	if opening == nil || len(opening.Lacks) == 0 {
+		return opened, nil
+	}
+
+	current, err := exec.LoadCase(ctx, s.key)
+	if err != nil {
+		return Result{}, err
+	}
+	next := s.requestOfLacks(current.Machine, opened.RawEntry.To)
+	if next == nil { // this is a retry, and the case has since migrated to another version
+		return opened, nil
+	}
+
+	requested, err := exec.execute(ctx, next)
+	if err != nil {
+		return Result{}, err
+	}
+	return opened.followedBy(requested), nil
+}
+
+// followedBy is used when a second command immediately follows the opening of a case. It returns a copy of the
+// opening's result r, in which the state of the case is taken from the second command's result. RawEntry remains the
+// entry of the opening.
+func (r Result) followedBy(next Result) Result {
+	if next.After != nil { // nil if the second command was a retry
+		r.After = next.After
+		r.Head = next.Head
+		r.Machine = next.Machine
+	}
+	return r
+}

@@ -1,0 +1,476 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/casereader"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/namematch"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/runtime/directory"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Options returns the actions that the caller can take on the case that ref names, each with its form and any reason
+// why it would be refused. If cmd names an event, only that action is returned, checked against the input in cmd.
+// Options writes nothing. It implements engine.Client.Options.
+func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command) (doc view.Options, err error) {
+	ctx, exec, err := begin(ctx, scope.WithOutsiders().WithDesks(), apicall.Query)
+	if err != nil {
+		return doc, err
+	}
+	sub, err := exec.trialSubmission(ctx, cmd)
+	if err != nil {
+		return doc, err
+	}
+	subject, err := exec.FindAndRead(ctx, ref, auth.OpCaseShow)
+	if err != nil {
+		return doc, err
+	}
+
+	// Officers can ask for extra documents that the procedure does not list. The forms need their descriptions as
+	// labels, and those are stored as personal values.
+	if subject.File.ExtraDocuments > 0 {
+		if err := exec.Read.AddPrivate(ctx, subject); err != nil {
+			return doc, err
+		}
+	}
+	doc, err = exec.optionsResponse(ctx, sub, subject)
+	if err != nil {
+		return doc, err
+	}
+
+	// A ruling decides who, if anyone, is to blame for a delay. Preview how it would change the case's figures.
+	if decider.IsRuling(subject.Machine, subject.File, cmd.Event) {
+		addRulingPreview(sub, subject, doc.Options)
+	}
+
+	doc.Case = subject.File.ID
+	doc.ETag = subject.ETag.String()
+	doc.IsEnded = subject.File.Ended()
+	// The caveat warns that the case's state may be unreliable, and can name unit heads and child cases. Withhold it
+	// from an external program that acts for no officer.
+	if !exec.Who.IsOutsider() {
+		doc.Caveat = subject.Caveat()
+	}
+
+	doc.AsOf, err = exec.Read.AsOf(ctx, subject.File.District)
+	return doc, err
+}
+
+// OpeningOptions returns the form for opening a case, with any reason why the opening would be refused and a preview of
+// the due date. It writes nothing. It implements engine.Client.OpeningOptions.
+func OpeningOptions(ctx context.Context, scope snapshot.Scope, opening Opening) (doc view.Options, err error) {
+	ctx, exec, err := begin(ctx, scope.WithOutsiders().WithDesks(), apicall.Query)
+	if err != nil {
+		return doc, err
+	}
+	sub, err := exec.trialSubmission(ctx, opening.Command)
+	if err != nil {
+		return doc, err
+	}
+	empty, err := exec.caseToOpen(ctx, sub, &opening)
+	if err != nil {
+		return doc, err
+	}
+
+	doc, err = exec.optionsResponse(ctx, sub, empty)
+	if err != nil {
+		return doc, err
+	}
+	if err := exec.addOpeningPreview(ctx, sub, empty, &doc); err != nil {
+		return doc, err
+	}
+
+	doc.AsOf, err = exec.Read.AsOf(ctx, empty.File.District)
+	return doc, err
+}
+
+// trialSubmission validates cmd for a dry run, such as listing the actions available on a case. The returned submission
+// has no command id, and uses the call's time rather than Command.At.
+func (x executor) trialSubmission(ctx context.Context, cmd Command) (*submission, error) {
+	sub, err := x.draftSubmission(cmd)
+	if err != nil {
+		return nil, err
+	}
+	sub.now, err = x.commandTime(ctx, time.Time{})
+	return sub, err
+}
+
+// optionsResponse builds the part of the response that [Options] and [OpeningOptions] share: the available actions with
+// their forms, the time zone and the procedure version.
+func (x executor) optionsResponse(
+	ctx context.Context, sub *submission, subject *presenter.Case,
+) (doc view.Options, err error) {
+	doc.Options, err = x.options(ctx, sub, subject)
+	if err != nil {
+		return doc, err
+	}
+	err = x.Districts.AddDistrictChoices(ctx, subject.File.District, subject.Machine, x.Lang, doc.Options)
+	if err != nil {
+		return doc, err
+	}
+	if err := x.Districts.AddTransferChoices(ctx, subject.File, x.Lang, doc.Options); err != nil {
+		return doc, err
+	}
+
+	doc.Zone = subject.Calendar().Zone()
+	doc.Version = subject.Machine.Version
+	return doc, nil
+}
+
+// addOpeningPreview adds to doc a preview of opening the given case, which has no journal entries yet. Normally it sets
+// doc.ResultDue to the due date that the case would get. If the opening is backdated (Opening.Received), it previews
+// the effects of the backdating instead.
+func (x executor) addOpeningPreview(
+	ctx context.Context, sub *submission, empty *presenter.Case, doc *view.Options,
+) error {
+	if sub.opening.Received != "" {
+		option := &doc.Options[0]
+		if !option.Possible {
+			return nil
+		}
+		return x.addReceiptPreview(ctx, sub, option)
+	}
+
+	opening, err := sub.prepare(empty.File, empty.Machine, empty.Calendar())
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	doc.ResultDue = empty.PreviewDue(*opening, directory.AfterLastRecord(empty.ConfigLog, sub.now))
+	return nil
+}
+
+// caseToOpen returns the case that an opening would create, still without any journal entries. It is used for previews,
+// so it stores nothing. It checks the caller's rights and chooses the procedure version as a real opening would.
+func (x executor) caseToOpen(ctx context.Context, sub *submission, opening *Opening) (*presenter.Case, error) {
+	if _, err := x.beginOpening(ctx, sub, opening); err != nil {
+		return nil, err
+	}
+	if err := x.previewPredecessor(ctx, sub); err != nil {
+		return nil, err
+	}
+	if err := x.chooseVersion(ctx, sub); err != nil {
+		return nil, err
+	}
+
+	empty, err := x.Node.Cases.Peek(ctx, sub.target())
+	if err != nil {
+		return nil, x.explainError(ctx, sub, err)
+	}
+	// A service may be limited to some procedures, which beginOpening does not check.
+	if err := x.Rights.CheckOpening(empty.Machine.Name, empty.Machine.Confidential); err != nil {
+		return nil, err
+	}
+	return x.Read.DescribeFully(ctx, txn.StoredCase{Case: empty.Case, Machine: empty.Machine})
+}
+
+// NextTransitions returns the actions that the caller can take on a case, each with an empty form. Queries use it to
+// show those actions alongside the case. The trailing arguments name built-in events to leave out.
+func NextTransitions(
+	ctx context.Context, call *apicall.Call, subject *presenter.Case, omitted ...string,
+) ([]view.Option, error) {
+	exec := executor{call}
+	sub, err := exec.draftSubmission(Command{})
+	if err != nil {
+		return nil, err
+	}
+	sub.disabled = slices.Concat(sub.disabled, omitted)
+	return exec.options(ctx, sub, subject)
+}
+
+var noPartInCases = i18n.T("your post does not allow you to work on cases in this district")
+
+// options returns the actions that an actor can take on a case, each with its form. The submission identifies the
+// actor. If it also names an event, only that action is returned. An action that is not allowed may still be returned,
+// with its Refusal set.
+func (x executor) options(ctx context.Context, sub *submission, subject *presenter.Case) ([]view.Option, error) {
+	sub.key = record.CaseKey(subject.File.District, subject.File.ID)
+
+	// tookIn is true if the caller works at another district's front desk, and that desk received this case. Identify
+	// such a caller as "district:id", because the plain id may name somebody else here.
+	tookIn, err := x.Rights.TookIn(ctx, subject.Machine, subject.File)
+	if err != nil {
+		return nil, err
+	}
+	if tookIn {
+		if err := x.qualifyActor(ctx, sub, sub.key.District); err != nil {
+			return nil, err
+		}
+	}
+
+	// Another district's desk gets a restricted list of actions. Besides tookIn, look for an actor of the form
+	// "district:id", because tookIn is false before the case is opened, and when the server's operator acts for the
+	// desk.
+	//
+	// In a confidential case, "district:id" may be an auditor. It cannot be a desk, because no other district can
+	// receive such a case.
+	if tookIn || (sub.isFromOtherDesk() && !subject.Machine.Confidential) {
+		return x.otherDesksOptions(ctx, sub, subject)
+	}
+
+	mayAct, err := x.chooseActorOfForms(ctx, sub, subject)
+	if err != nil {
+		return nil, err
+	}
+	options, err := x.loadForms(ctx, sub, subject)
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range options {
+		// For an unknown event, decider.Forms returns a refused option with no title.
+		option := &options[i]
+		isUnknownEvent := option.Title.IsZero() && option.Refusal != nil
+		if isUnknownEvent {
+			return nil, x.refusalError(ctx, sub, subject.Machine, option.Refusal)
+		}
+		// Refuse every action to a caller who may only read the case. An action that is used up (IsSpent), such as a
+		// transition already made as often as allowed, keeps the refusal that says so.
+		if !mayAct && !option.IsSpent {
+			option.Refusal = &casefile.Refusal{Code: casefile.CodeNotYours, Event: option.Event, Reason: noPartInCases}
+		}
+		if option.Refusal != nil {
+			x.useDisplayNames(ctx, sub, option.Refusal)
+		}
+	}
+	return subject.Options(options), nil
+}
+
+// chooseActorOfForms decides whose actions to list for a case, and reports whether the caller may act on the case at
+// all.
+//
+// If the caller has the right to change cases, the actor of sub is unchanged and the result is true. If the caller may
+// do nothing but read the case, the actor becomes the engine itself, so that the list shows what anybody could do next.
+// The result is then false.
+func (x executor) chooseActorOfForms(ctx context.Context, sub *submission, subject *presenter.Case) (bool, error) {
+	reach, err := x.Rights.Reach(ctx, auth.OpCaseDo, sub.key.District)
+	if err != nil {
+		return false, err
+	}
+	if reach != auth.ReachNothing {
+		return true, nil
+	}
+
+	// Use the engine as the actor, because a caller from another district could have the same id as an officer of this
+	// one. executor.options later marks the listed actions as refused.
+	sub.cmd.Actor = journal.Engine
+	sub.cmd.For = ""
+
+	// Auditors cannot change cases, but may be allowed to give a person access to a confidential case. Such an auditor
+	// counts as able to act.
+	auditor, err := x.Rights.AuthorIn(ctx, sub.key.District)
+	if err != nil {
+		return false, err
+	}
+	if !decider.MayAdmit(subject.Machine, subject.ConfigLog.Timeline, subject.File, auditor, sub.now) {
+		return false, nil
+	}
+	sub.cmd.Actor = auditor
+	return true, nil
+}
+
+// loadForms returns the actions available on a case, each with its form. If sub names an event, it returns only that
+// action. It first makes the same lookups as a real command, so that the forms predict whether the command would be
+// refused.
+func (x executor) loadForms(ctx context.Context, sub *submission, subject *presenter.Case) ([]decider.Option, error) {
+	event := sub.cmd.Event
+
+	// Skip some lookups for an outsider (an external program that acts on its own), because their results or errors
+	// would reveal details of the case. A case that is not yet opened has nothing to look up.
+	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
+	var erasable namematch.Candidates
+	if mayLookUp && event == journal.EventErase {
+		var err error
+		if erasable, err = x.selectErased(ctx, sub, subject); err != nil {
+			return nil, err
+		}
+	}
+	if mayLookUp && event == journal.EventVoid { // the input may name the case that this case duplicates
+		if err := x.findOriginal(ctx, sub); err != nil {
+			return nil, err
+		}
+	}
+	// Load the facts needed for reopening, voiding or backdating the case. They are also needed when all actions are
+	// listed.
+	if err := x.loadCorrectionInputs(ctx, sub, subject.File); err != nil {
+		return nil, err
+	}
+
+	if err := x.findNumberHolder(ctx, sub, subject.Machine, subject.File); err != nil {
+		return nil, err
+	}
+	if err := sub.readDistricts(ctx, x, subject.Machine, subject.File); err != nil {
+		return nil, err
+	}
+
+	if err := x.findRecipientForForm(ctx, sub, subject); err != nil {
+		return nil, err
+	}
+	subject.Recipient = sub.recipient
+
+	options, err := sub.forms(subject)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	// Offer the personal values that can still be erased, which the decider cannot see. Only one event was asked for,
+	// so options has one element.
+	if event == journal.EventErase {
+		offerErasable(&options[0], erasable)
+	}
+	// An attempt to erase a value that does not exist looks to the decider like an unfinished form, which it does not
+	// refuse. The real command would be refused, so refuse the option here too.
+	namesValueToErase := event == journal.EventErase && sub.input.Text(casefile.FieldName) != ""
+	erasesNothing := mayLookUp && namesValueToErase && len(sub.erase) == 0
+	if erasesNothing && options[0].Refusal == nil {
+		reason := i18n.T("there is no personal data with that name")
+		options[0].Refusal = &casefile.Refusal{Code: casefile.CodeNeeds, Event: journal.EventErase, Reason: reason}
+	}
+
+	// The form for answering a finding (a suspected irregularity) needs the case's findings, so build it separately.
+	// Skip it if the engine's configuration disables answers.
+	wantsAnswerOption := event == "" || event == journal.EventAnswer
+	if mayLookUp && wantsAnswerOption && !slices.Contains(sub.disabled, journal.EventAnswer) {
+		options, err = sub.addAnswerOption(subject, x.Read.OpenQuestions(subject), options)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+	}
+	return options, nil
+}
+
+// forms returns the actions available on the given case, each with its form, based on the input that s has so far. If s
+// names an event, it returns only that action. It writes nothing to the store.
+func (s *submission) forms(subject *presenter.Case) ([]decider.Option, error) {
+	state := subject.ConfigLog
+	// Parse the input with the calendar that produced the case's due dates. A case that is not yet opened has none, so
+	// use the calendar in force.
+	cal := cmp.Or(state.Calendar(subject.File.Calendar), subject.Calendar())
+	cmd, err := s.prepare(subject.File, subject.Machine, cal)
+	if err != nil {
+		return nil, err
+	}
+
+	// A ruling is a unit head's decision on who, if anybody, is to blame for a delay. Which head may decide depends on
+	// whose time is affected. Package decider does not know that, so check here and pass the result in.
+	if ruling := cmd.Ruling; ruling != nil {
+		ruling.Refusal = subject.Breakdown().CheckRuling(cmd.Actor, &ruling.Ruling)
+	}
+
+	// As for a real command, include a configuration change that was recorded at this exact instant.
+	now := directory.AfterLastRecord(state, s.now)
+	options, err := decider.Forms(subject.Machine, state, state.Timeline, subject.File, cmd, now)
+	if err != nil {
+		return nil, err
+	}
+
+	// If the actor may not make the ruling, have the refusal say which unit head can.
+	for i := range options {
+		nameWhoMayRule(cmd, options[i].Refusal)
+	}
+	return options, nil
+}
+
+// addAnswerOption adds the action "answer a finding" to a case's available actions. A finding is a suspected
+// irregularity in the case. Each of the given questions asks for an explanation of one finding, and is still
+// unanswered.
+//
+// The action is added only if the actor may answer one of those questions, or if the command names a finding. When it
+// is added, the event of s is changed to [journal.EventAnswer].
+func (s *submission) addAnswerOption(
+	subject *presenter.Case, open []journal.Question, options []decider.Option,
+) ([]decider.Option, error) {
+	s.questions = s.questionsIn(subject, open)
+	// If the command names a finding, always add the option, so that the caller sees either the form or the refusal.
+	if s.cmd.Finding == "" {
+		mayAnswer := casereader.MayAnswer(subject, s.cmd.Actor, s.cmd.For, s.now)
+		if !slices.ContainsFunc(s.questions, mayAnswer) {
+			return options, nil
+		}
+	}
+
+	s.cmd.Event = journal.EventAnswer
+	answer, err := s.forms(subject)
+	if err != nil {
+		return nil, err
+	}
+	// Record who may take the action: the people whom the finding concerns. The decider leaves this field empty,
+	// because it does not list this action itself.
+	answer[0].By = []string{decider.ByRespondent}
+
+	// If the command named this event, options already has a version that was built without the findings. Replace it.
+	isAnswer := func(option decider.Option) bool { return option.Event == journal.EventAnswer }
+	options = slices.DeleteFunc(options, isAnswer)
+	return append(options, answer...), nil
+}
+
+// questionsIn lists the questions that a command may answer. Officers are asked to explain findings (suspected
+// irregularities in a case), with one question for each finding. questionsIn takes the case's unanswered questions, and
+// may modify that slice.
+//
+// The decider checks the actor's rights against the first question in the result. That is the question about
+// Command.Finding or, if that field is empty, one that the actor may answer. The other unanswered questions follow,
+// because one explanation answers all those that concern the same person.
+//
+// If Command.Finding names no existing finding, the result is nil. The decider then refuses a new command, while a
+// retry still gets its original result.
+func (s *submission) questionsIn(subject *presenter.Case, open []journal.Question) []journal.Question {
+	var first journal.Question
+	if s.cmd.Finding != "" {
+		// Search all findings, not just the unanswered ones, because a finding can be answered again.
+		i := s.indexOfNamedFinding(subject)
+		if i < 0 {
+			return nil
+		}
+		first = casereader.QuestionOf(&subject.Found()[i])
+	} else {
+		i := slices.IndexFunc(open, casereader.MayAnswer(subject, s.cmd.Actor, s.cmd.For, s.now))
+		if i < 0 { // the actor may answer none of them, so the decider will refuse the command
+			return open
+		}
+		first = open[i]
+	}
+
+	// Do not list the first question twice. Questions have no id, so compare their contents.
+	others := slices.DeleteFunc(open, func(q journal.Question) bool {
+		return q.Indicator == first.Indicator && slices.Equal(q.Evidence, first.Evidence) &&
+			slices.Equal(q.Parties, first.Parties)
+	})
+	return slices.Insert(others, 0, first)
+}
+
+// indexOfNamedFinding returns the index in subject.Found() of the finding (suspected irregularity) that Command.Finding
+// names, or -1 if there is none.
+//
+// Ids from release 0.6.0 can be ambiguous. If several parties needlessly passed the case on, each gets a finding (see
+// NamesPasser) whose id ends in "@party". The old ids lack that suffix. For such an id, the first of these findings
+// that the actor may answer is preferred.
+func (s *submission) indexOfNamedFinding(subject *presenter.Case) int {
+	found := subject.Found()
+	named := finding.IndexByID(found, s.cmd.Finding)
+	if named < 0 || !found[named].NamesPasser() || strings.Contains(s.cmd.Finding, "@") {
+		return named
+	}
+
+	mayAnswer := casereader.MayAnswer(subject, s.cmd.Actor, s.cmd.For, s.now)
+	for i := range found {
+		if found[i].NamesPasser() && mayAnswer(casereader.QuestionOf(&found[i])) {
+			return i
+		}
+	}
+	return named
+}

@@ -1,0 +1,121 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// findNumberHolder checks whether the reference number that an officer enters for a result, such as a permit, is
+// already in use. If another case of the same procedure used it this year, findNumberHolder records which case in
+// sub.numberTakenBy. The decider then refuses the command unless the officer gives a reason.
+//
+// The search covers the district and any districts merged with it, but not cases that are hidden from the caller. It is
+// meant to catch typing mistakes and takes no lock, so two concurrent commands can use the same number.
+func (x executor) findNumberHolder(
+	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
+) error {
+	sub.numberTakenBy = "" // an earlier attempt to commit may have set it
+
+	number := record.NormalResultNumber(sub.input.Text(procedure.ResultNumber))
+	// A correction of the number may be waiting for a unit head to confirm it. Check the corrected number then, so that
+	// the head is warned too. Event is empty when the caller lists all available actions.
+	mayConfirm := file.Pending != nil && (sub.cmd.Event == journal.EventConfirm || sub.cmd.Event == "")
+	if number == "" && mayConfirm {
+		number = resultNumberIn(file.Pending.Data)
+	}
+
+	// A reissued result may keep its number, even if another case shares that number.
+	keepsNumber := number == resultNumberIn(file.Data)
+	// Skip programs, which could not respond to the refusal, and applicants, who must not learn of other cases.
+	isExempt := sub.cmd.Actor == journal.Program || sub.cmd.Actor == journal.Applicant
+	if number == "" || keepsNumber || isExempt {
+		return nil
+	}
+
+	logs, err := x.Districts.LineageLogs(ctx, sub.key.District)
+	if err != nil {
+		return err
+	}
+
+	for _, log := range logs {
+		sub.numberTakenBy, err = x.numberHolderIn(ctx, log, machine.Name, number, sub.now)
+		if err != nil {
+			return err
+		}
+		if sub.numberTakenBy != "" {
+			break
+		}
+	}
+	return nil
+}
+
+// numberHolderIn searches one district for a result, such as a permit, that got the given reference number this year.
+// It returns the case number of the case that issued the result, or "" if the caller can see no such case.
+//
+// The district's ID is passed as "log". The reference number must be normalised by [record.NormalResultNumber].
+func (x executor) numberHolderIn(
+	ctx context.Context, log, procedureName, number string, now time.Time,
+) (string, error) {
+	// The index covers all years. An office uses each number about once a year, so the search still finds few cases.
+	text := record.ResultNumberSearchText(procedureName, number)
+	ids, err := x.Store.Search(ctx, log, text, math.MaxInt32)
+	if err != nil {
+		return "", errmap.Wrap(err)
+	}
+
+	for _, id := range ids {
+		other, err := x.Read.Case(ctx, store.Key{District: log, Case: id})
+		// If the caller is viewing a past time, a case opened since then is not found, so skip it. Skip a damaged case
+		// too, so that it does not block commands on other cases.
+		if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
+			continue
+		}
+		if err != nil {
+			return "", err
+		}
+
+		// Skip a case that is hidden from the user, because the returned case number is shown in an error message.
+		isHidden, err := x.Rights.IsHidden(ctx, other.Machine, other.File)
+		if err != nil {
+			return "", err
+		}
+		if !isHidden && gotNumberInYearOf(other.History, number, now) {
+			return other.Number, nil
+		}
+	}
+	return "", nil
+}
+
+// gotNumberInYearOf reports whether the case's result, such as a permit, has the given reference number and got it in
+// the same calendar year as now. A number that has since been corrected does not count. The number must be normalised
+// by [record.NormalResultNumber].
+func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
+	year := h.Calendar.Local(now).Year()
+	givesNumber := func(e history.Entry) bool {
+		return resultNumberIn(e.Data) == number && h.Calendar.Local(e.At).Year() == year
+	}
+	return resultNumberIn(h.Case.Data) == number && slices.ContainsFunc(h.Entries, givesNumber)
+}
+
+// resultNumberIn returns the reference number of a result, such as a permit number, from a list of field values. The
+// number is normalised for comparison. It is "" if the field is missing, or holds personal data and so is not in the
+// journal.
+func resultNumberIn(data []journal.FieldValue) string {
+	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.ResultNumber })
+	if i < 0 {
+		return ""
+	}
+	return record.NormalResultNumber(data[i].Input().Text)
+}

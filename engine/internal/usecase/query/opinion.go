@@ -1,0 +1,269 @@
+package query
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/internal/usecase/upload"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// An opinion is a child case that asks another office to agree or object. The officers of the opinion may have no
+// access to the parent case, and vice versa. This file lets each side read one thing from the other: the parent's
+// question, and the files of the answer. Neither is copied, so erasing the original removes it for both sides.
+//
+// These reads are exceptions to law 5 (see package engine), and are allowed only for display. Stored statistics must
+// not depend on the question or the files.
+
+var (
+	textQuestionUnreachable = i18n.T("The request cannot be shown, because the district that sent it cannot be reached. Try again later.")
+	textQuestionLost        = i18n.T("The request's question cannot be read from the parent case. Contact the office that sent the request.")
+	textQuestionPersonal    = i18n.T("The question is shown only to those who may read the documents of this request.")
+	textQuestionErased      = i18n.T("The request's question was erased from the parent case.")
+)
+
+// question returns the question that an officer wrote when asking another office for its opinion. The request parameter
+// is the child case in which that office answers. The text is read from the parent case.
+//
+// If the question cannot be shown, whyNot explains why to the user. Both results are empty if the case is not a request
+// for an opinion, or if no question was written.
+func (c reader) question(ctx context.Context, request *presenter.Case) (text string, whyNot i18n.Text, err error) {
+	if !request.Machine.IsOpinion() {
+		return "", i18n.Text{}, nil
+	}
+	parent := record.CaseKey(request.File.Parent.District, request.File.Parent.Case)
+	if !c.Answers(ctx, parent.District) {
+		return "", textQuestionUnreachable, nil
+	}
+
+	journal, err := c.Node.Cases.ReadJournal(ctx, parent)
+	if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNotFound) {
+		return "", textQuestionLost, nil
+	}
+	if err != nil {
+		return "", i18n.Text{}, errmap.Wrap(err)
+	}
+
+	asking := askingEntry(journal.Entries, request.File)
+	switch {
+	case asking == nil: // the entry was lost in a database restore
+		return "", textQuestionLost, nil
+	case !putsQuestion(asking):
+		return "", i18n.Text{}, nil
+	case !request.IsReadable:
+		return "", textQuestionPersonal, nil
+	}
+
+	private, err := store.PrivateOf(ctx, c.Store, parent.District, parent.Case)
+	if err != nil {
+		return "", i18n.Text{}, errmap.Wrap(err)
+	}
+	reason := record.Find(private, asking.Reason)
+	if reason == nil {
+		return "", textQuestionErased, nil
+	}
+	return string(reason), i18n.Text{}, nil
+}
+
+// askingEntry returns the entry in which a parent case asked another office for its opinion, or nil if there is none.
+// It takes the parent's journal, and the child case (request) in which the office answers.
+//
+// The engine can redirect a request automatically, for example after a district declines it. askingEntry then returns
+// the entry of the original request, which holds the officer's question.
+func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry {
+	byName := map[string]*journal.Entry{}
+	for i := range entries {
+		entry := &entries[i]
+		isSentAgain := entry.Kind == journal.ChildEnded ||
+			(entry.Event == journal.EventRequestAsk && !entry.ByOfficer())
+
+		for _, made := range entry.ChildRequests {
+			if !isSentAgain || byName[made.Name] == nil {
+				byName[made.Name] = entry
+			}
+			// Compare the district too, because after a restore the same id may have been reused for a request to
+			// another district.
+			if made.ID == request.ID && made.District == request.District {
+				return byName[made.Name]
+			}
+		}
+	}
+	return nil
+}
+
+// putsQuestion reports whether a journal entry that requests another office's opinion includes a question to show to
+// that office. The officer writes the question in the entry's Reason.
+//
+// Entries from before edition 6 of the engine's rules are excluded. The forms of that time did not warn officers that
+// another office would read the text.
+func putsQuestion(entry *journal.Entry) bool {
+	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
+}
+
+// addAnswer adds to doc, the description of child, the files of the other office's answer and any standing objection.
+func (c reader) addAnswer(
+	ctx context.Context, doc *view.Child, parent *presenter.Case, child *casefile.Child,
+) (err error) {
+	doc.AnswerFiles, err = c.answerFiles(ctx, parent, child)
+	if err != nil {
+		return err
+	}
+	if !doc.ObjectionStands {
+		return nil
+	}
+	parent.AddObjection(doc, child)
+
+	// The reason for an opinion is copied to the parent. A child with a procedure of its own keeps its reason, which is
+	// then shown only to officers who may read both cases.
+	_, request := procedure.SplitRequest(child.Procedure)
+	isOfficer := c.Who.Service == nil && !c.Applicant.IsSet()
+	if request != "" || !isOfficer || !doc.IsVisible || !parent.IsReadable {
+		return nil
+	}
+
+	refused, err := c.Read.Case(ctx, record.CaseKey(child.District, child.ID))
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) { // the parent must stay readable
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := c.Read.AddPrivate(ctx, refused); err != nil {
+		return err
+	}
+	doc.ObjectionReason = refused.RefusalReason()
+	return nil
+}
+
+// answerFiles lists the files that another office attached when it gave its opinion on a case. The office answers in
+// the given child case.
+//
+// The result is nil if the child has given no opinion, or if the caller may not open the files. It is also nil if the
+// child cannot be read, so that the parent can still be shown.
+func (c reader) answerFiles(
+	ctx context.Context, parent *presenter.Case, child *casefile.Child,
+) (listed []view.CaseFile, err error) {
+	if !c.mayOpenAnswer(parent, child) || !c.Answers(ctx, child.District) {
+		return nil, nil
+	}
+	answer, err := c.writtenAnswer(ctx, child)
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) { // the parent must stay readable
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	for _, document := range answer.documents {
+		files, _, _ := record.DecodeFiles(record.Find(answer.private, document.Commitment))
+		for i, file := range files {
+			ref := presenter.FileRef(document.Name, i) + "@" + strconv.FormatInt(child.EndedSeq, 10)
+			shown, err := c.describeFile(ctx, file, ref, parent.IsReadable)
+			if err != nil {
+				return nil, err
+			}
+			listed = append(listed, shown)
+		}
+	}
+	return listed, nil
+}
+
+// mayOpenAnswer reports whether the caller may open the files that another office attached to its opinion on a case. It
+// returns false unless the given child case is a request for an opinion, and has been answered.
+//
+// The files are for staff who may read the parent case's personal data. Applicants may not open them. Nor may an
+// external program, unless it acts for an officer.
+func (c reader) mayOpenAnswer(parent *presenter.Case, child *casefile.Child) bool {
+	_, request := procedure.SplitRequest(child.Procedure)
+	isOpinion := request != "" && !child.IsSteps
+	isOfOffice := parent.IsReadable && !c.Who.IsOutsider() && !c.Applicant.IsSet()
+	return isOpinion && isAnswer(child.Outcome) && isOfOffice
+}
+
+// isAnswer reports whether a request for an opinion ended with an answer. Done means that the office agreed, and
+// Refused that it objected.
+func isAnswer(outcome procedure.Outcome) bool {
+	return outcome == procedure.Done || outcome == procedure.Refused
+}
+
+// opinionAnsweredIn returns the child case in which another office gave an opinion, given the parent's journal entry
+// that recorded the answer. The last argument is that entry's sequence number as text, such as the "5" in the file name
+// "report@5".
+//
+// The result is nil if that entry records no opinion, or if the caller may not open the opinion's files.
+func (c reader) opinionAnsweredIn(parent *presenter.Case, entry string) *casefile.Child {
+	for i := range parent.File.Children {
+		child := &parent.File.Children[i]
+		if strconv.FormatInt(child.EndedSeq, 10) == entry && c.mayOpenAnswer(parent, child) {
+			return child
+		}
+	}
+	return nil
+}
+
+// openAnswerFile opens a file that another office attached when it gave its opinion on a case. The office answers in a
+// child case, which the caller passes in. For a document named "report", fileRef is "report" for the first file and
+// "report.2" for the second.
+func (c reader) openAnswerFile(
+	ctx context.Context, child *casefile.Child, fileRef string,
+) (*upload.AttachmentFile, error) {
+	if !c.Answers(ctx, child.District) {
+		return nil, errs.New(errs.ErrUnavailable, "the district that keeps this answer cannot be reached; try again later")
+	}
+	answer, err := c.writtenAnswer(ctx, child)
+	if err != nil {
+		return nil, err
+	}
+	return c.openDocumentFile(ctx, answer, fileRef)
+}
+
+// writtenAnswer loads the documents that another office attached to its opinion, including any later corrections. The
+// office answers in the given child case. The result is empty if the office has withdrawn its answer, even if the
+// parent case has not yet recorded that.
+func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (documentSet, error) {
+	key := record.CaseKey(child.District, child.ID)
+	opinion, err := c.LoadCase(ctx, key)
+	if err != nil {
+		return documentSet{}, err
+	}
+
+	answer := documentSet{owner: opinion}
+	for _, document := range opinion.Documents {
+		if isAnswer(opinion.Outcome) && isTransitionInput(opinion.Machine, document.Name) {
+			answer.documents = append(answer.documents, document)
+		}
+	}
+	if len(answer.documents) == 0 {
+		return answer, nil
+	}
+
+	answer.private, err = store.PrivateOf(ctx, c.Store, key.District, key.Case)
+	return answer, errmap.Wrap(err)
+}
+
+// isTransitionInput reports whether the named document can be submitted with some transition of a procedure, other than
+// the opening.
+//
+// It identifies the documents that an office attaches to its opinion. Asking for an opinion opens a case at that
+// office. The asker's documents arrive with the opening, and the office's own with a later transition.
+func isTransitionInput(m *procedure.Machine, document string) bool {
+	for _, state := range m.States {
+		for _, transition := range state.Transitions {
+			if slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == document }) {
+				return true
+			}
+		}
+	}
+	return false
+}

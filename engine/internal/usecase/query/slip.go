@@ -1,0 +1,225 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/listing"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// SlipQuery selects the printed form that [Slip] fills in. Kind is the kind of form. Case identifies the case, and
+// Entry is the journal entry that issued the form, or 0 for the latest.
+//
+// The other fields apply only to the logbook, which lists the cases received in a period. From is the period's first
+// day, and Until is the day after its last. After and Limit select a page.
+//
+// The fields must match those of engine.SlipQuery, which is converted to this type.
+type SlipQuery struct {
+	Kind        view.SlipKind
+	Case        string
+	Entry       int64
+	From, Until calendar.Date
+	After       string
+	Limit       int
+}
+
+// Slip fills in a printed form, such as the applicant's receipt for a case, or a page of the district's register of
+// received applications. It returns ErrNotFound if the case has no form of the requested kind.
+func Slip(ctx context.Context, scope snapshot.Scope, sq SlipQuery) (s view.Slip, err error) {
+	if sq.Kind == view.SlipLogbook {
+		return logbookSlip(ctx, scope, &sq)
+	}
+
+	// Allow a front desk that received the case on behalf of another district.
+	ctx, call, err := begin(ctx, scope.WithDesks(), apicall.Query)
+	if err != nil {
+		return view.Slip{}, err
+	}
+	found, err := call.Find.Case(ctx, sq.Case, auth.OpCaseShow)
+	if err != nil {
+		return view.Slip{}, err
+	}
+	if err := call.useLanguageOfForms(ctx, found.District); err != nil {
+		return view.Slip{}, err
+	}
+
+	slip, exists, err := call.caseSlip(ctx, found, &sq)
+	if err != nil {
+		return slip, err
+	}
+	if !exists {
+		return slip, errs.New(errs.ErrNotFound, "the requested slip does not exist for this case")
+	}
+	return slip, nil
+}
+
+// caseSlip fills in a slip (a printed form, such as a receipt) for one case. The query says which kind of slip is
+// wanted. ok is false if the case has no such slip.
+func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (slip view.Slip, ok bool, err error) {
+	subject, err := c.Read.Case(ctx, key)
+	if err != nil {
+		return slip, false, err
+	}
+	if query.Kind != view.SlipControl { // all other slips name the applicant
+		if err := c.Read.RequirePrivate(ctx, subject); err != nil {
+			return slip, false, err
+		}
+	}
+
+	// Two kinds of slip are not for the applicant: the control sheet (an internal log of handovers), and any slip of a
+	// request between offices.
+	isForApplicant := query.Kind != view.SlipControl && !subject.Machine.IsRequest()
+	// The receipt carries the applicant's secret code for following the case online. So does a request for missing
+	// documents, which may be issued before any receipt.
+	carriesCode := query.Kind == view.SlipReceipt || query.Kind == view.SlipSupplement
+	if carriesCode && isForApplicant {
+		if err := c.addRoot(ctx, subject); err != nil {
+			return slip, false, err
+		}
+	}
+	// A child's slip shows the applicant and values of its top-level case. If the caller may not read those, the slip
+	// keeps the child's own applicant.
+	if subject.Root != nil {
+		if err := c.Read.AddPrivate(ctx, subject.Root); err != nil {
+			return slip, false, err
+		}
+	}
+
+	if query.Kind == view.SlipTransfer && subject.File.IsTransferred() {
+		slip = subject.TransferSlip(c.linkToSuccessor(ctx, subject.File))
+		ok = true
+	} else {
+		slip, ok = subject.Slip(query.Kind, query.Entry)
+	}
+	if !ok || !isForApplicant {
+		return slip, ok, nil
+	}
+
+	receipt, err := c.receiptForCaller(ctx, cmp.Or(subject.Root, subject))
+	if err != nil {
+		return view.Slip{}, false, err
+	}
+	slip.Case = receipt.Number
+	if carriesCode {
+		slip.Code = receipt.Code
+	}
+	return slip, true, nil
+}
+
+// addRoot sets subject.Root to the top-level ancestor of a child case. The applicant holds the receipt for that
+// ancestor, so the child's printed forms must refer to it.
+//
+// Root stays nil if the case has no parent. It also stays nil if the case is confidential and its parent is not,
+// because the parent's receipt gives no access to such a case.
+func (c reader) addRoot(ctx context.Context, subject *presenter.Case) error {
+	own := record.CaseKey(subject.File.District, subject.File.ID)
+	root, err := c.Read.RootOf(ctx, own)
+	if err != nil {
+		return err
+	}
+	if root == own {
+		return nil
+	}
+
+	subject.Root, err = c.Read.Case(ctx, root)
+	return err
+}
+
+// useLanguageOfForms switches the rest of the API call to Vietnamese if the district is in Viet Nam, where the wording
+// of printed forms is prescribed. For other districts, it keeps the caller's language.
+func (c reader) useLanguageOfForms(ctx context.Context, district string) error {
+	zone, err := c.Zone(ctx, district)
+	if err != nil {
+		return err
+	}
+	if zone.IsVietnam() {
+		c.UseLanguage(i18n.VI)
+	}
+	return nil
+}
+
+// logbookSlip fills in one page of a district's printed register of applications. The register lists the cases that
+// were received on or after query.From and before query.Until. It also totals the fees that were paid in that period.
+func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (slip view.Slip, err error) {
+	// WithDesks lets the page include cases that this district received on behalf of other districts.
+	ctx, call, err := begin(ctx, scope.WithDesks(), apicall.Query)
+	if err != nil {
+		return slip, err
+	}
+	name, err := call.Rights.DistrictFor(ctx, auth.OpCaseList)
+	if err != nil {
+		return slip, err
+	}
+
+	if err := call.useLanguageOfForms(ctx, name); err != nil {
+		return slip, err
+	}
+	district, err := call.District(ctx, name)
+	if err != nil {
+		return slip, err
+	}
+
+	cal := district.Calendar()
+	days := view.TimeRange{From: cal.Midnight(query.From), Until: cal.Midnight(query.Until)}
+	received := &view.Query{
+		// Opened is when a case was entered, which for a paper application may be days after it was received. So set no
+		// upper bound here. PageWithTakenIn filters by the time of receipt.
+		Opened:     view.TimeRange{From: days.From},
+		After:      query.After,
+		Limit:      query.Limit,
+		Applicants: true,
+	}
+	page, next, err := call.List.PageWithTakenIn(ctx, name, received, days)
+	if err != nil {
+		return slip, err
+	}
+	if err := call.completePage(ctx, received, page); err != nil {
+		return slip, err
+	}
+
+	// Skip child cases, which are not applications. Skip confidential cases even if the caller may read them, because
+	// others may see the printed page. A page can therefore have fewer rows than its limit.
+	slip = district.LogbookSlip(query.From)
+	for _, item := range page {
+		if item.View.Parent != nil || item.Case.Machine.Confidential {
+			continue
+		}
+		if err := call.Read.AddJournal(ctx, item.Case); err != nil {
+			return slip, err
+		}
+		slip.Cases = append(slip.Cases, item.Case.LogbookRow())
+	}
+
+	// Count each fee on the day when it was paid, so that the total matches the cash taken. The case may have been
+	// received earlier and have no row, so list each payment separately.
+	var total int64
+	period := listing.Activity{First: query.From, Last: query.Until - 1}
+	err = call.List.EachActive(ctx, name, period, func(c *presenter.Case) {
+		if amount, at := c.Payment(); amount != 0 && days.Contains(at) {
+			total += amount
+			paid := district.Money(strconv.FormatInt(amount, 10))
+			slip.Values = append(slip.Values, view.Value{Title: c.Number, Value: paid})
+		}
+	})
+	if err != nil {
+		return slip, err
+	}
+	slip.Fee = district.Money(strconv.FormatInt(total, 10))
+	slices.SortFunc(slip.Values, func(a, b view.Value) int { return cmp.Compare(a.Title, b.Title) })
+
+	slip.Next = next
+	slip.Damaged, _ = call.DamagedCases() // the error only gives the causes of the damage, which an audit reports
+	return slip, nil
+}

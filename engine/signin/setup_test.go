@@ -1,0 +1,107 @@
+package signin_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// setupOf returns the set-up of a ward with one administrator.
+func setupOf(link, district string) signin.Setup {
+	text := fmt.Sprintf("{language: 1, district: %s, calendar: vietnam, roles: {}, units: {ubnd: {title: UBND, officers: {an: [administrator]}}}}", district)
+	return signin.Setup{
+		Link: link, Attempt: "the attempt of " + district, File: source.File{Name: "setup", Text: []byte(text)},
+		Administrator: view.Identity{District: district, Officer: "an"},
+	}
+}
+
+func (o *office) newSetupLink() string {
+	o.Helper()
+	link, err := o.NewSetupLink(o.Context())
+	must(o, err)
+	return link
+}
+
+func (o *office) wantSetup(s signin.Setup, want error) (invitation string) {
+	o.Helper()
+	invitation, err := o.SetUp(o.Context(), s)
+	if !errors.Is(err, want) {
+		o.Fatalf("the set-up of %s: %v, want %v", s.Administrator.District, err, want)
+	}
+	return invitation
+}
+
+func TestASetupLinkWorksOnce(t *testing.T) {
+	st := memory.New(memory.Config{Virtual: true})
+	o, otherNode := officeOver(t, engine.Config{Store: st}), officeOver(t, engine.Config{Store: st})
+	must(t, o.engine.Advance(t.Context(), monday))
+	expired := o.newSetupLink()
+	must(t, o.engine.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	o.wantSetup(setupOf(expired, "xa-a"), errs.ErrUnauthenticated)
+	replaced, link := otherNode.newSetupLink(), o.newSetupLink()
+	o.wantSetup(setupOf(replaced, "xa-a"), errs.ErrUnauthenticated)
+	o.wantSetup(setupOf("", "xa-a"), errs.ErrUnauthenticated)
+	o.wantSetup(setupOf(link+"A", "xa-a"), errs.ErrUnauthenticated)
+	faulty := setupOf(link, "xa-a")
+	faulty.File.Text = []byte("district: xa-a")
+	o.wantSetup(faulty, errs.ErrInvalid)
+
+	invitation := otherNode.wantSetup(setupOf(link, "xa-a"), nil)
+	if again := otherNode.wantSetup(setupOf(link, "xa-a"), nil); again != invitation {
+		t.Error("a double click loses the invitation")
+	}
+	otherTab := setupOf(link, "xa-a")
+	otherTab.Attempt = "the attempt of another tab"
+	for _, s := range []signin.Setup{otherTab, setupOf(link, "xa-b")} {
+		o.wantSetup(s, errs.ErrUnauthenticated)
+	}
+	if link := o.newSetupLink(); link != "" {
+		t.Error("a database with a district has a set-up link")
+	}
+	if got, err := o.Invitation(t.Context(), invitation, ""); err != nil || got.Officer != "an" || !got.NeedsFactor {
+		t.Errorf("the invitation: %+v, %v", got, err)
+	}
+}
+
+func TestLoadingDistrictInvalidatesSetupLink(t *testing.T) {
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{})})
+	link := o.newSetupLink()
+	o.load(province)
+	o.wantSetup(setupOf(link, "xa-a"), errs.ErrUnauthenticated)
+}
+
+// pausingStore calls a function before the first record of a district is written.
+type pausingStore struct {
+	store.Store
+	pause func()
+}
+
+func (s pausingStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+	s.pause()
+	return s.Store.Append(ctx, district, expect, records)
+}
+
+// One node has found the database empty and is about to write, when another is asked to finish.
+func TestOnlyOneOfTwoConcurrentInitialSetupsCreatesDistrict(t *testing.T) {
+	st := memory.New(memory.Config{Virtual: true})
+	otherNode := officeOver(t, engine.Config{Store: st})
+	must(t, otherNode.engine.Advance(t.Context(), monday.Add(time.Hour)))
+	link := otherNode.newSetupLink()
+	pause := sync.OnceFunc(func() { otherNode.wantSetup(setupOf(link, "xa-b"), errs.ErrConflict) })
+	officeOver(t, engine.Config{Store: pausingStore{st, pause}}).wantSetup(setupOf(link, "xa-a"), nil)
+	otherNode.wantSetup(setupOf(link, "xa-b"), errs.ErrUnauthenticated)
+	if all, err := st.Districts(t.Context()); err != nil || len(all) != 1 {
+		t.Errorf("the districts are %v, %v", all, err)
+	}
+}
