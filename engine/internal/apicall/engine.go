@@ -92,17 +92,17 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*
 	return open, err
 }
 
-// describeHistory turns changes to a district's configuration into a readable history, in the language d.Lang. The last
-// argument lists the district's procedures, so that the history can show their titles. It implements
+// describeHistory turns changes to a district's configuration into a readable history, in the language d.Lang.
+// procedures lists the district's procedures, so that the history can show their titles. It implements
 // [districtconfig.Callbacks].History.
 func (e *Engine) describeHistory(
-	ctx context.Context, d *presenter.District, changes []configlog.Change, runs []*source.Summary,
+	ctx context.Context, d *presenter.District, changes []configlog.Change, procedures []*source.Summary,
 ) (adminview.ConfigLogHistory, error) {
 	ctx, call, err := Begin(ctx, e.Operator().In(d.Lang), Present)
 	if err != nil {
 		return adminview.ConfigLogHistory{}, err
 	}
-	return call.History(ctx, d, changes, runs)
+	return call.History(ctx, d, changes, procedures)
 }
 
 // findOfficer returns the id of one of a district's officers, given a name or id that a user entered. It implements

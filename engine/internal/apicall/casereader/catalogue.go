@@ -172,8 +172,8 @@ func addAdoptions(
 // effect. That happens if each of its districts will run a higher version for the adoption's whole period. The other
 // adoptions are read from standardOwner, usually a province's configuration.
 //
-// An adoption with nil Districts applies to the province's wards (local districts), but not to its departments. The
-// last argument is used to tell the two apart.
+// An adoption with nil Districts applies to the province's wards (local districts), but not to its departments. titled
+// is used to tell the two apart.
 func isReplaced(
 	standardOwner *configlog.State, procedure string, scheduled configlog.Adoption, titled []districtconfig.TitledDistrict,
 ) bool {

@@ -36,8 +36,7 @@ func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 }
 
 // addPartsFrom searches a child case and its descendants for cases that need something from the applicant, and appends
-// them to root.Parts. Each is labelled with the last argument, which says through which of the root's direct children
-// it was reached.
+// them to root.Parts. Each is labelled with via, which says through which of the root's direct children it was reached.
 func (r *Reader) addPartsFrom(
 	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
 ) error {

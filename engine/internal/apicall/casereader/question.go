@@ -114,13 +114,13 @@ func answersToRewrite(h *finding.History) (returned []*journal.Entry) {
 }
 
 // MayAnswer returns a function that reports whether a person may answer a question, which is a request to explain a
-// delay or buck-passing in the case. If the person is a substitute, the parameter "whom" names the officer they stand
-// in for. If no person is named (journal.Engine), the function accepts every question.
-func MayAnswer(c *presenter.Case, person, whom string, now time.Time) func(journal.Question) bool {
+// delay or buck-passing in the case. If the person is a substitute, absentee names the officer they stand in for. If no
+// person is named (journal.Engine), the function accepts every question.
+func MayAnswer(c *presenter.Case, person, absentee string, now time.Time) func(journal.Question) bool {
 	if person == journal.Engine {
 		return func(journal.Question) bool { return true }
 	}
-	return decider.MayAnswer(c.Machine, c.ConfigLog.Timeline, c.File, person, whom, now)
+	return decider.MayAnswer(c.Machine, c.ConfigLog.Timeline, c.File, person, absentee, now)
 }
 
 // QuestionOf converts a finding (a detected delay or buck-passing) into a request for an explanation, addressed to the

@@ -192,9 +192,8 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 	}
 }
 
-// checkOfficerIsListed returns ErrNotFound unless the officer named by Query.Mine exists in one of the given districts.
-// The last argument lists their IDs. A failure to read a district is returned only if no other district has the
-// officer.
+// checkOfficerIsListed returns ErrNotFound unless the officer named by Query.Mine exists in one of the districts in
+// logs. A failure to read a district is returned only if no other district has the officer.
 func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error {
 	isListed, err := b.Districts.ListsOfficer(ctx, logs, b.query.Mine)
 	if isListed {

@@ -27,9 +27,8 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 	return b.collectProjected(ctx, district, ids)
 }
 
-// takenInIDs returns the ids of the cases that other districts' front desks received on behalf of one district. The
-// parameter "log" is the id of the district that owns the cases, and "receivers" lists the districts whose desks
-// received them.
+// takenInIDs returns the ids of the cases that other districts' front desks received on behalf of one district. log is
+// the id of the district that owns the cases, and receivers lists the districts whose desks received them.
 //
 // If the query asks only for open cases, or for a range of opening times, takenInIDs drops the cases that cannot match.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
@@ -82,8 +81,8 @@ func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, f
 }
 
 // asksForTakenIn reports whether a list should include the cases that a district's front desk received on behalf of
-// other districts. A plain list omits them, but a search or a worklist, for example, includes them. The argument lists
-// the desk's district and the districts that were merged into it.
+// other districts. A plain list omits them, but a search or a worklist, for example, includes them. logs lists the
+// desk's district and the districts that were merged into it.
 func (b *builder) asksForTakenIn(logs []string) bool {
 	query := b.query
 	// These filters select one officer's work. Do not apply them to other districts, where the caller has no right to
@@ -112,8 +111,7 @@ func (b *builder) asksForTakenIn(logs []string) bool {
 // are stored in those other districts, so the ordinary search misses them. It does nothing unless the query covers such
 // cases; see asksForTakenIn.
 //
-// An empty district means the caller's own. The last argument names the districts to skip because they were already
-// searched.
+// An empty district means the caller's own. listed names the districts to skip because they were already searched.
 func (b *builder) collectElsewhere(ctx context.Context, district string, listed []string) error {
 	home := cmp.Or(district, b.Who.District)
 	if home == "" { // the operator is listing all districts, and has no desk

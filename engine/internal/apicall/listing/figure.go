@@ -61,9 +61,9 @@ func (p period) admits(day calendar.Date) bool {
 	return p == period{} || (day != 0 && p.first <= day && day <= p.last)
 }
 
-// mayAdmit reports whether a case may belong in a report on period p, without loading the case. The argument is the
-// week to which the case's stored summary assigns it ([store.Summary.CountsIn]). The exact day must be checked after
-// loading the case. The zero period admits every case.
+// mayAdmit reports whether a case may belong in a report on period p, without loading the case. countsIn is the week to
+// which the case's stored summary assigns it ([store.Summary.CountsIn]). The exact day must be checked after loading
+// the case. The zero period admits every case.
 func (p period) mayAdmit(countsIn string) bool {
 	return p == period{} || store.MonthRange{First: p.first.String(), Last: p.last.String()}.Contains(countsIn)
 }

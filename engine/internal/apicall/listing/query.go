@@ -170,8 +170,8 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 	return officersDistrict, l.rights.Check(ctx, auth.OpWorkLog, officersDistrict, officer)
 }
 
-// resolveOfficerIn returns the district and the id of an officer, given an id or a name that a user has typed. The
-// first string argument is the district to search. If it is empty, the officer's district is looked up too.
+// resolveOfficerIn returns the district and the id of an officer, given an id or a name that a user has typed. listed
+// is the district to search. If it is empty, the officer's district is looked up too.
 func (l *Lister) resolveOfficerIn(ctx context.Context, listed, typed string) (district, officer string, err error) {
 	if listed == "" {
 		return l.find.ResolveOfficer(ctx, typed)

@@ -309,9 +309,9 @@ const endedCaseLifetime = 90 * 24 * time.Hour
 //   - true if a head has asked the officer for an explanation;
 //   - false if it only has a correction that somebody must confirm.
 //
-// It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. The last argument
-// lists the cases for which the index is out of date. Such a case is included only if its journal shows that the
-// officer owes an explanation.
+// It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. changed lists the
+// cases for which the index is out of date. Such a case is included only if its journal shows that the officer owes an
+// explanation.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {

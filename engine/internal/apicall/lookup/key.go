@@ -93,9 +93,9 @@ func inheritsKey(voided, follower *casefile.Case) bool {
 	return snapshot.HasOrigin(voided, follower)
 }
 
-// casesByKey looks up ref as a key, the identifier that a client chose when opening a case. The last argument lists the
-// districts to search; those that the caller may not see are skipped. If a later case has inherited the key, for
-// example by replacing a voided case, the later case is returned.
+// casesByKey looks up ref as a key, the identifier that a client chose when opening a case. logs lists the districts to
+// search; those that the caller may not see are skipped. If a later case has inherited the key, for example by
+// replacing a voided case, the later case is returned.
 func (f *Finder) casesByKey(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if !IsKey(ref) {
 		return nil, nil

@@ -24,8 +24,7 @@ import (
 //   - If district is "", it replaces each case with the latest case of the same application, among the districts that
 //     the caller may see.
 //
-// The last argument lists the districts being searched. If the caller is an applicant, the cases are returned
-// unchanged.
+// logs lists the districts being searched. If the caller is an applicant, the cases are returned unchanged.
 func (f *Finder) followTransfers(
 	ctx context.Context, district, key string, opened []store.Key, logs logLister,
 ) ([]store.Key, error) {

@@ -22,9 +22,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// casesByNumber returns the cases with the given full number, such as "H29.12-261201-0001". The last argument supplies
-// the districts to search. The number is tried as typed, then in upper case, and then in lower case, until a case is
-// found.
+// casesByNumber returns the cases with the given full number, such as "H29.12-261201-0001". logs supplies the districts
+// to search. The number is tried as typed, then in upper case, and then in lower case, until a case is found.
 func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }

@@ -69,9 +69,9 @@ func ParsePrintedNumber(typed string) (office string, end store.Number) {
 
 // FitsOffice reports whether a case number that a user typed may belong to the office with the given code.
 //
-// A printed case number starts with its office's code. The first argument is what the user typed for that part, as
-// normalised by [ParsePrintedNumber]. It may be only the end of the code, or start with a label such as "so"
-// (Vietnamese for "number"). For example, "soh2912", "12" and "" all fit "H29.12".
+// A printed case number starts with its office's code. office is what the user typed for that part, as normalised by
+// [ParsePrintedNumber]. It may be only the end of the code, or start with a label such as "so" (Vietnamese for
+// "number"). For example, "soh2912", "12" and "" all fit "H29.12".
 func FitsOffice(office, code string) bool {
 	return slices.ContainsFunc(numberLabels, func(label string) bool {
 		return strings.HasSuffix(i18n.Fold(code), strings.TrimPrefix(office, label))

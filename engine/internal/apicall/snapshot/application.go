@@ -86,8 +86,8 @@ func (s *Snapshot) ApplicationAt(ctx context.Context, key store.Key) (Applicatio
 // voided case, and [Snapshot.Onward] uses a Replacement to choose among them.
 type Replacement func(voided, follower *casefile.Case) bool
 
-// HasOrigin reports whether its second argument is a case that continues an earlier case's application. If so, the
-// applicant's original receipt and login also give access to that case. HasOrigin is the usual [Replacement] function.
+// HasOrigin reports whether follower continues an earlier case's application. If so, the applicant's original receipt
+// and login also give access to that case. HasOrigin is the usual [Replacement] function.
 func HasOrigin(_, follower *casefile.Case) bool { return follower.Origin.Case != "" }
 
 // Onward returns the given case, followed by the later cases that continue it, in order. It follows transfers to other

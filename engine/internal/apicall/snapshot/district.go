@@ -209,10 +209,10 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 	return described.UnitTitle(unit) + " (" + districtTitle + ")", nil
 }
 
-// History describes changes to a district's configuration for display, with titles in place of ids. The last argument
-// lists the district's procedures, which supply some of the titles.
+// History describes changes to a district's configuration for display, with titles in place of ids. The district's
+// procedures supply some of the titles.
 func (s *Snapshot) History(
-	ctx context.Context, district *presenter.District, changes []configlog.Change, runs []*source.Summary,
+	ctx context.Context, district *presenter.District, changes []configlog.Change, procedures []*source.Summary,
 ) (adminview.ConfigLogHistory, error) {
 	otherDistricts, otherUnits, err := presenter.Elsewhere(changes)
 	if err != nil {
@@ -234,7 +234,7 @@ func (s *Snapshot) History(
 		published[versions[i].Name] = versions[i].Title.In(district.Lang)
 	}
 
-	doc, err := district.ConfigLogHistory(changes, runs, published, titles)
+	doc, err := district.ConfigLogHistory(changes, procedures, published, titles)
 	return doc, errmap.Unreadable(err)
 }
 
@@ -253,23 +253,23 @@ type cachedDistrict struct {
 	runs      []*source.Summary
 }
 
-// CachedResponse returns the part of a district's description that is the same for all callers. The last argument lists
-// the district's procedures.
+// CachedResponse returns the part of a district's description that is the same for all callers. procedures are those
+// that the district runs.
 //
 // Every web page needs this description, and it grows with the number of procedures. It is therefore cached until the
 // district's configuration log, display names or procedures change.
 func (s *Source) CachedResponse(
-	ctx context.Context, district *presenter.District, runs []*source.Summary,
+	ctx context.Context, district *presenter.District, procedures []*source.Summary,
 ) (view.District, error) {
 	key := districtKey{district: district.ConfigLog.District, lang: district.Lang}
 	if cached, ok := s.districtCache.Get(key); ok {
 		hasSameDistrict := cached.configLog == district.ConfigLog && cached.names == district.Names
-		if hasSameDistrict && slices.Equal(cached.runs, runs) {
+		if hasSameDistrict && slices.Equal(cached.runs, procedures) {
 			return cached.doc, nil
 		}
 	}
 
-	doc := district.Document(runs)
+	doc := district.Document(procedures)
 	if err := s.addFormerRoles(ctx, district, &doc); err != nil {
 		return view.District{}, err
 	}
@@ -282,7 +282,7 @@ func (s *Source) CachedResponse(
 	s.lastProcedures.Put(district.Lang, doc.Procedures)
 
 	s.districtCache.Put(key, &cachedDistrict{
-		doc: doc, configLog: district.ConfigLog, names: district.Names, runs: runs,
+		doc: doc, configLog: district.ConfigLog, names: district.Names, runs: procedures,
 	})
 	return doc, nil
 }

@@ -27,9 +27,9 @@ func NoDistrict(name string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no district “%s”", name).About(errs.NounDistrict)
 }
 
-// Denied returns the ErrDenied for a user who lacks an access right. The argument is the title of that right.
-func Denied(what i18n.Text) *errs.Error {
-	return errs.New(errs.ErrDenied, "you do not have this permission here: %s", what).
+// Denied returns the ErrDenied for a user who lacks an access right. right is its title.
+func Denied(right i18n.Text) *errs.Error {
+	return errs.New(errs.ErrDenied, "you do not have this permission here: %s", right).
 		WithHint("permissions depend on your post; ask an administrator")
 }
 

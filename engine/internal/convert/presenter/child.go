@@ -131,8 +131,8 @@ func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
 }
 
 // OwnObjection returns a reminder for an office that is asked for its opinion again after objecting. The reminder says
-// that the objection is still in force, and that agreeing now lifts it. The arguments are the child case in which the
-// office objected, and that case's public number.
+// that the objection is still in force, and that agreeing now lifts it. earlier is the child case in which the office
+// objected, and number is that case's public number.
 func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 	day := c.dayOf(earlier.EndedAt)
 	return view.Child{

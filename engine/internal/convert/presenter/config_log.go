@@ -22,15 +22,15 @@ import (
 )
 
 // ConfigLogHistory describes the changes to a district's configuration for administrators, with titles in place of ids.
-// The changes must be in log order. The remaining arguments supply the titles. They are, in order:
+// The changes must be in log order. The titles come from:
 //
-//   - the procedures that the district runs
-//   - the titles of other procedures, by name
-//   - the titles of other districts and their units, by id; see [Elsewhere]
+//   - procedures: those that the district runs
+//   - published: the titles of other procedures, by name
+//   - elsewhere: the titles of other districts and their units, by id; see [Elsewhere]
 //
 // Both maps must be non-nil, and are modified.
 func (d *District) ConfigLogHistory(
-	changes []configlog.Change, runs []*source.Summary, published, elsewhere map[string]string,
+	changes []configlog.Change, procedures []*source.Summary, published, elsewhere map[string]string,
 ) (adminview.ConfigLogHistory, error) {
 	doc := adminview.ConfigLogHistory{
 		District: d.ConfigLog.District,
@@ -39,7 +39,7 @@ func (d *District) ConfigLogHistory(
 		Zone:     d.Calendar().Zone(),
 	}
 
-	describer, err := d.newChangeDescriber(changes, runs, published, elsewhere)
+	describer, err := d.newChangeDescriber(changes, procedures, published, elsewhere)
 	if err != nil {
 		return adminview.ConfigLogHistory{}, err
 	}
@@ -142,13 +142,13 @@ func (r *changeDescriber) officer(id string) string {
 // newChangeDescriber returns a describer for the given configuration changes. The describer needs titles to show in
 // place of ids, and the other parameters supply them:
 //
-//   - runs: the procedures that the district runs;
+//   - procedures: those that the district runs;
 //   - published: the titles of other procedures, by name;
 //   - elsewhere: the titles of other districts and their units, by id.
 //
 // The describer keeps both maps, and adds the district's own procedures and units to them.
 func (d *District) newChangeDescriber(
-	changes []configlog.Change, runs []*source.Summary, published, elsewhere map[string]string,
+	changes []configlog.Change, procedures []*source.Summary, published, elsewhere map[string]string,
 ) (*changeDescriber, error) {
 	records := mapSlice(changes, func(change configlog.Change) configlog.Record { return change.Record })
 	describer := &changeDescriber{
@@ -156,12 +156,12 @@ func (d *District) newChangeDescriber(
 		district:   d,
 		zone:       d.Calendar().Zone(),
 		units:      elsewhere,
-		roles:      d.RoleTitles(runs),
+		roles:      d.RoleTitles(procedures),
 		procedures: published,
 		names:      configlog.NameChanges(records),
 	}
 
-	for _, m := range runs {
+	for _, m := range procedures {
 		describer.procedures[m.Name] = m.Title.In(d.Lang)
 	}
 
@@ -327,15 +327,15 @@ func (r *changeDescriber) list(_ string, old, now *configlog.List) string {
 }
 
 // credential describes the issue of an API token or a password link, saying who got it and when it expires. The
-// recipient is a service if the record names one, and otherwise an officer. The first argument is the display name of
-// the token or link.
-func (r *changeDescriber) credential(what string, credential *configlog.Credential) string {
+// recipient is a service if the record names one, and otherwise an officer. label is the display name of the token or
+// link.
+func (r *changeDescriber) credential(label string, credential *configlog.Credential) string {
 	whom := r.officer(credential.Officer)
 	var service view.Service
 	if err := json.Unmarshal(credential.Service, &service); err == nil {
 		whom = r.Tr("the service ") + service.Name + " (" + service.Describe(r.Lang) + ")"
 	}
-	return r.Tr("%s issued for %s, until %s", what, whom, view.FormatTime(credential.Until, r.zone))
+	return r.Tr("%s issued for %s, until %s", label, whom, view.FormatTime(credential.Until, r.zone))
 }
 
 func (r *changeDescriber) webhook(id string, _, webhook *configlog.Webhook) string {
@@ -475,9 +475,9 @@ func (r *changeDescriber) adoption(key string, _, a *configlog.Adoption) string 
 }
 
 // tightening describes how one of a district's own time limits has changed. A district may set itself a shorter limit
-// than the procedure requires. The key is "PROCEDURE/NAME", where NAME is a timer or state. The other arguments are the
-// limits before and after the change; nil means that the procedure's limit applies.
-func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
+// than the procedure requires. The key is "PROCEDURE/NAME", where NAME is a timer or state. before and after are the
+// old and new limits; nil means that the procedure's limit applies.
+func (r *changeDescriber) tightening(key string, before, after *[]organisation.TightenedLimit) string {
 	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
 			return r.Tr("as in the procedure")
@@ -487,7 +487,7 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 
 	procedure, name, _ := strings.Cut(key, "/")
 	what := r.Tr("limit “") + name + r.Tr("” of ") + titleOf(r.procedures, procedure)
-	return r.nowAndBefore(what, limits(old), limits(now))
+	return r.nowAndBefore(what, limits(before), limits(after))
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
@@ -579,8 +579,8 @@ func Renamed(before, after *Names, officers []string) []i18n.Text {
 // schedule returns the display text for a log record in which configuration changes were scheduled, or removed from the
 // schedule. It gives only their dates, as in "a change is scheduled for DATE".
 //
-// The last argument is a map with one entry per change. The date is read from the part of the key after the slash. An
-// empty Digest means that the change is no longer pending.
+// changes has one entry per change. The date is read from the part of the key after the slash. An empty Digest means
+// that the change is no longer pending.
 func (r *changeDescriber) schedule(_ string, _, changes *configlog.Schedule) string {
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(*changes)) {

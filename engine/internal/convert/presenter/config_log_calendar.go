@@ -11,30 +11,30 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// calendar describes a change to the district's calendar: its edition, office hours and days off. The arguments are the
-// previous calendar and the new one. For the district's first calendar, the previous one is nil.
+// calendar describes a change to the district's calendar: its edition, office hours and days off. previous is nil if
+// current is the district's first calendar.
 //
 // The message for any later calendar can have several parts. These are also saved in r.calendarParts, so that they can
 // be shown on separate lines.
-func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
+func (r *changeDescriber) calendar(_ string, previous, current *calendar.Data) string {
 	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Tr(", edition ") + d.Edition }
 	what := r.Tr("calendar")
-	if old == nil {
-		return r.nowAndBefore(what, "", edition(now))
+	if previous == nil {
+		return r.nowAndBefore(what, "", edition(current))
 	}
 
 	var parts []string
-	if edition(old) != edition(now) {
-		parts = append(parts, edition(now)+r.Tr("; before: ")+edition(old))
+	if edition(previous) != edition(current) {
+		parts = append(parts, edition(current)+r.Tr("; before: ")+edition(previous))
 	}
-	if !configlog.HasSameHours(*old, *now) {
-		parts = append(parts, r.changedHours(old, now))
+	if !configlog.HasSameHours(*previous, *current) {
+		parts = append(parts, r.changedHours(previous, current))
 	}
-	if was, is := r.hours(old.Counter), r.hours(now.Counter); was != is {
+	if was, is := r.hours(previous.Counter), r.hours(current.Counter); was != is {
 		parts = append(parts, r.nowAndBefore(r.Tr("extra opening hours of the desk"), was, is))
 	}
 
-	parts = append(parts, r.changedDays(old, now)...)
+	parts = append(parts, r.changedDays(previous, current)...)
 	if len(parts) == 0 { // the difference is in something not compared here, such as a closure's legal basis
 		parts = append(parts, r.Tr("calendar details corrected; the days off are unchanged"))
 	}
@@ -96,9 +96,9 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 }
 
 // closures describes a list of office closures, such as holidays. Consecutive days with the same title and hours are
-// merged into one text, as in "closed from 16 to 20 February 2026 (Tết)". The first argument is the prefix of each
-// text, which is "closed " in this example.
-func (r *changeDescriber) closures(what string, list []calendar.Closure) []string {
+// merged into one text, as in "closed from 16 to 20 February 2026 (Tết)". Each text starts with prefix, which is
+// "closed " in this example.
+func (r *changeDescriber) closures(prefix string, list []calendar.Closure) []string {
 	var parts []string
 	for len(list) > 0 {
 		first := list[0]
@@ -113,7 +113,7 @@ func (r *changeDescriber) closures(what string, list []calendar.Closure) []strin
 
 		when := r.dateRange(first.Date, list[days-1].Date) + timetext.FormatSessions(first.Hours)
 		why := textIf(!first.Title.IsZero(), " ("+first.Title.In(r.Lang)+")")
-		parts = append(parts, what+when+why)
+		parts = append(parts, prefix+when+why)
 		list = list[days:]
 	}
 	return parts
@@ -136,9 +136,9 @@ func (r *changeDescriber) weekdays(days calendar.Weekdays) string {
 	return strings.NewReplacer(words...).Replace(days.String())
 }
 
-// closuresNotIn returns the closures (such as holidays) from the first list that do not appear in the second. Two
-// closures match if they have the same date and hours, and the same title in at least one language. A closure therefore
-// still matches if only its translation has changed.
+// closuresNotIn returns the closures (such as holidays) that do not appear in others. Two closures match if they have
+// the same date and hours, and the same title in at least one language. A closure therefore still matches if only its
+// translation has changed.
 func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
 	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(others, func(o calendar.Closure) bool {
@@ -147,8 +147,8 @@ func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
 	})
 }
 
-// workedNotIn returns the days from the first list whose dates do not appear in the second. Each is a weekly day off on
-// which offices open, such as a Saturday that is worked in exchange for an extra holiday.
+// workedNotIn returns the days in worked whose dates do not appear in others. Each is a weekly day off on which offices
+// open, such as a Saturday that is worked in exchange for an extra holiday.
 func workedNotIn(worked, others []calendar.WorkedDay) []calendar.WorkedDay {
 	return slices.DeleteFunc(slices.Clone(worked), func(w calendar.WorkedDay) bool {
 		return slices.ContainsFunc(others, func(o calendar.WorkedDay) bool { return o.Date == w.Date })

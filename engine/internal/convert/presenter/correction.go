@@ -158,8 +158,8 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 	return what
 }
 
-// pending describes the correction that is waiting for a unit head's confirmation, or returns nil if there is none. The
-// argument must be the result of [Case.Journal].
+// pending describes the correction that is waiting for a unit head's confirmation, or returns nil if there is none.
+// journal must be the result of [Case.Journal].
 func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 	pending := c.File.Pending
 	if pending == nil {

@@ -113,9 +113,9 @@ func (d *District) Assignee(h journal.Assignee) view.Assignee {
 	return d.assigneeAt(h, d.present())
 }
 
-// Document returns the display form of the district: its units, officers, leave and procedures. The argument lists the
-// procedures that the district runs. The caller fills in some remaining fields, such as [view.District.Planned].
-func (d *District) Document(runs []*source.Summary) view.District {
+// Document returns the display form of the district: its units, officers, leave and procedures. procedures are those
+// that the district runs. The caller fills in some remaining fields, such as [view.District.Planned].
+func (d *District) Document(procedures []*source.Summary) view.District {
 	org := d.Organisation()
 	doc := view.District{
 		District:    d.ConfigLog.District,
@@ -132,7 +132,7 @@ func (d *District) Document(runs []*source.Summary) view.District {
 		Units:       []view.Unit{},
 		Leave:       []view.Leave{},
 		Names:       map[string]string{},
-		Roles:       d.RoleTitles(runs),
+		Roles:       d.RoleTitles(procedures),
 	}
 
 	for _, binding := range org.File(doc.District, nil).Roles {
@@ -180,7 +180,7 @@ func (d *District) Document(runs []*source.Summary) view.District {
 	}
 
 	// Add the procedures last, because that marks vacant roles in doc.Units.
-	d.addProcedures(&doc, runs)
+	d.addProcedures(&doc, procedures)
 	return doc
 }
 

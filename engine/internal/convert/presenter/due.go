@@ -17,7 +17,7 @@ import (
 // Dues returns the case's due dates, each with an explanation of how it was calculated. They are sorted by date,
 // soonest first. If the district has set itself an earlier target for a timer, that timer is sorted by the target.
 //
-// The argument selects the timers:
+// name selects the timers:
 //
 //   - A timer's name selects that timer, if it has ever run.
 //   - [sla.StepTimer] selects the timer of an open case's current step.
@@ -214,8 +214,8 @@ func (c *Case) calendarOf(t *sla.Timer) *calendar.Calendar {
 // and the time that this case allows. The case may allow less, because steps shrink in proportion if they do not fit in
 // the case's total time.
 //
-// The first argument is the step's limit as the procedure declares it. If that limit is simply "whatever time remains",
-// the sentence says that no time is published.
+// share is the step's limit as the procedure declares it. If that limit is simply "whatever time remains", the sentence
+// says that no time is published.
 func publishedTime(share sla.Limit, published, allowed calendar.Limit) i18n.Text {
 	switch {
 	case share.IsRest:

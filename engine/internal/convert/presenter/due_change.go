@@ -135,7 +135,7 @@ func (c *Case) restartCauses(e *journal.Entry, change *sla.Change, t *sla.Timer)
 // stepCause explains why the current step started with more time than the procedure declares. That happens when the
 // case's overall time limit had already been extended. The result is "" if no such explanation applies.
 //
-// The first argument must record the start of t, the step's timer.
+// change must record the start of t, the step's timer.
 func (c *Case) stepCause(change *sla.Change, t *sla.Timer) string {
 	limits := c.Machine.State(c.File.State).Within.Limits
 	hasMigrated := len(c.File.Former) > 0

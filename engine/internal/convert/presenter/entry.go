@@ -221,8 +221,8 @@ func (c *Case) Event(e *journal.Entry, position int64) view.Event {
 }
 
 // EpochEvent returns the event that tells subscribers that the district has begun a new epoch. An epoch is one
-// generation of the database; for example, a restore from a backup begins a new one. The argument must be one of the
-// epochs in d.ConfigLog.
+// generation of the database; for example, a restore from a backup begins a new one. epoch must be one of the epochs in
+// d.ConfigLog.
 func (d *District) EpochEvent(epoch configlog.Epoch) view.Event {
 	district := d.ConfigLog.District
 	doc := &view.NewEpoch{

@@ -111,8 +111,8 @@ func (c *Case) OwnFinding(f *finding.Finding) view.Finding {
 // questionEvidence returns the sequence numbers of the journal entries that an officer's explanation is about, sorted
 // and without duplicates.
 //
-// The argument is the entry that records the explanation. It answers one or more findings (suspicious patterns), and
-// each finding cites earlier entries as evidence.
+// e is the entry that records the explanation. It answers one or more findings (suspicious patterns), and each finding
+// cites earlier entries as evidence.
 func questionEvidence(e *journal.Entry) (evidence []int64) {
 	for _, q := range e.Questions {
 		evidence = append(evidence, q.Evidence...)

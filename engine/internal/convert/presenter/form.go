@@ -18,7 +18,7 @@ import (
 )
 
 // form builds the input form for an action (option) that a user can perform on the case, with titles and help texts.
-// The second argument only sets the order of the fields. Fields that it does not list come last.
+// needs only sets the order of the fields. Fields that it does not list come last.
 func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	position := func(field decider.Field) int {
 		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
@@ -73,9 +73,9 @@ func (c *Case) requireAddressForPost(form view.Form) {
 
 // requestFields returns the form fields that an officer uses to ask the applicant for missing documents.
 //
-// The argument is a field for choosing among the documents that the procedure declares. The result normally holds that
-// field, and a free-text field for other documents. If there is nothing to choose from, it holds only the free-text
-// field. The form for opening an incomplete case gets no free-text field.
+// lacks is a field for choosing among the documents that the procedure declares. The result normally holds that field,
+// and a free-text field for other documents. If there is nothing to choose from, it holds only the free-text field. The
+// form for opening an incomplete case gets no free-text field.
 func (c *Case) requestFields(lacks view.FormField) []view.FormField {
 	// When opening a case, an officer may mark only declared documents as missing.
 	if !c.File.Started() && decider.MayOpenIncomplete(c.Machine) {
@@ -178,8 +178,8 @@ func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	return title
 }
 
-// describeValue sets the JSON type, help text and limits of a form field, based on field.ValueType. The second argument
-// is the procedure's declaration of the field, or nil for a value that the engine itself asks for.
+// describeValue sets the JSON type, help text and limits of a form field, based on field.ValueType. declared is the
+// procedure's declaration of the field, or nil for a value that the engine itself asks for.
 func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 	if declared != nil {
 		field.Help = declared.Help.In(c.Lang)
@@ -329,8 +329,8 @@ func FileTypeNames(document *procedure.Document) i18n.Text {
 // describeExtension adds hints to a form field in which an officer enters how much to extend a time limit. One hint
 // states the longest extension allowed (field.Max).
 //
-// If the form corrects an earlier extension, pass the length of that extension as the second argument, so that it is
-// shown too. Otherwise pass zero.
+// If the form corrects an earlier extension, pass the length of that extension as granted, so that it is shown too.
+// Otherwise pass zero.
 func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) {
 	if granted != (calendar.Limit{}) {
 		field.Granted = granted.Text().In(c.Lang)

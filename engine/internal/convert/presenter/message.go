@@ -268,7 +268,7 @@ func (c *Case) withDeadline(message string, waiting *Case) string {
 }
 
 // expiryMessage tells the applicant what happens if they do not respond in time, such as "Otherwise the case will be
-// closed." The argument is the case that needs the response, which is either c or one of its descendants.
+// closed." waiting is the case that needs the response, which is either c or one of its descendants.
 //
 // The result is "" if that case stays in its state when the time runs out, or if a condition decides whether it ends.
 func (c *Case) expiryMessage(waiting *Case) string {

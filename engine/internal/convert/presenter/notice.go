@@ -83,8 +83,7 @@ func (c *Case) openingNotice() *string {
 // says whether the applicant can still use the earlier case's receipt. It also warns if that case's time limits do not
 // carry over.
 //
-// The argument is the message to append to, and may be nil. It is returned unchanged if c does not follow a cancelled
-// case.
+// notice is the message to append to, and may be nil. It is returned unchanged if c does not follow a cancelled case.
 func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Predecessor.Outcome != procedure.Cancelled {
 		return notice
@@ -102,7 +101,7 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 // is too short for one of the case's time limits. Such a limit has no due date until an administrator loads a longer
 // calendar.
 //
-// Otherwise it returns its argument unchanged. A nil notice means that there is no warning yet.
+// Otherwise it returns notice unchanged. A nil notice means that there is no warning yet.
 func (c *Case) WithCalendarNotice(notice *string) *string {
 	if len(c.File.BeyondCalendar()) == 0 {
 		return notice

@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// office returns the API form of an outside office that is doing a step of the case, or nil for the zero Office. The
-// second argument is the child case that was sent to the office for that work, or nil if there is none. The result
-// links to that child.
+// office returns the API form of an outside office that is doing a step of the case, or nil for the zero Office.
+// request is the child case that was sent to the office for that work, or nil if there is none. The result links to
+// that child.
 func (c *Case) office(at journal.Office, request *casefile.Child) *view.Office {
 	if at.IsZero() {
 		return nil

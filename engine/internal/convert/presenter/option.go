@@ -81,7 +81,7 @@ func withBranchNeeds(needs []procedure.Need, trans *procedure.TransitionDef) []p
 }
 
 // option prepares one action on the case for display. The result has the action's input form and, if the action is not
-// possible, the reason. The form's fields are sorted in the order of the second argument.
+// possible, the reason. The form's fields are sorted in the order of needs.
 func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	doc := view.Option{
 		Event:    o.Event,

@@ -176,14 +176,13 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 }
 
 // inheritedPostponement explains a postponement that happened before this case was opened. That is possible because an
-// application gets a new case each time it is transferred or filed again. The argument is the due date after the
-// postponement.
+// application gets a new case each time it is transferred or filed again. due is the due date after the postponement.
 //
 // If one of the earlier cases started with that due date, the cause is the transfer or refiling that opened it.
 // Otherwise the cause is unknown, and the result gives a generic reason.
-func (c *Case) inheritedPostponement(to time.Time) postponement {
+func (c *Case) inheritedPostponement(due time.Time) postponement {
 	for i := 1; i < len(c.EarlierCases); i++ {
-		if slices.ContainsFunc(c.EarlierCases[i].FirstDues, to.Equal) {
+		if slices.ContainsFunc(c.EarlierCases[i].FirstDues, due.Equal) {
 			return postponementAfter(c.EarlierCases[i-1], c.EarlierCases[i].Received)
 		}
 	}
@@ -191,20 +190,22 @@ func (c *Case) inheritedPostponement(to time.Time) postponement {
 }
 
 // postponementAfter describes how a due date was postponed when a case was transferred or its application was filed
-// again. Either action opens a new case, whose time limit can start afresh. The arguments are the old case and the time
-// at which the new case began.
-func postponementAfter(earlier ChainCase, at time.Time) postponement {
+// again. Either action opens a new case, whose time limit can start afresh. earlier is the old case, and began is the
+// time at which the new case began.
+func postponementAfter(earlier ChainCase, began time.Time) postponement {
 	if earlier.Outcome == procedure.Transferred {
-		return postponement{at, i18n.T("Transfer from %s", earlier.DistrictTitle), i18n.T("the case was transferred")}
+		return postponement{
+			began, i18n.T("Transfer from %s", earlier.DistrictTitle), i18n.T("the case was transferred"),
+		}
 	}
-	return postponement{at, i18n.T("New application"), i18n.T("the application was filed again")}
+	return postponement{began, i18n.T("New application"), i18n.T("the application was filed again")}
 }
 
 // causeOfPostponement returns display texts that explain why entry e postponed the case's due date. The title is a
 // label for a list, and the reason is a clause to follow "because".
 //
-// A due date often moves because the case had to wait, for example for the applicant. The second argument says what the
-// case waited for, or is "" if there was no wait.
+// A due date often moves because the case had to wait, for example for the applicant. wait says what the case waited
+// for, or is "" if there was no wait.
 func causeOfPostponement(e *history.Entry, wait procedure.WaitsFor) (title, reason i18n.Text) {
 	isSuspension := e.Kind == journal.Suspended || e.Kind == journal.Resumed
 

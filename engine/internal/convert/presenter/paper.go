@@ -178,8 +178,8 @@ func replaceCorrected(issued []Paper, correction *journal.Entry, current map[str
 	}
 }
 
-// paperTitle returns the title that the applicant sees for an issued document. The second argument lists the documents
-// that were issued after this one, so that an old draft can be marked as replaced.
+// paperTitle returns the title that the applicant sees for an issued document. later lists the documents that were
+// issued after this one, so that an old draft can be marked as replaced.
 func (c *Case) paperTitle(document Paper, later []Paper) string {
 	isDraft := func(paper Paper) bool { return paper.Document.Name == procedure.Draft }
 	title := c.DocumentTitle(document.Document.Name)

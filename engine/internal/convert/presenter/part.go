@@ -67,7 +67,7 @@ func (c *Case) FirstWaiting() *Case {
 // addressToRoot rewrites a slip (printed form) of a child case so that it appears to come from c.Root, the top-level
 // case. The applicant knows only the top-level case and its number.
 //
-// The slip keeps its signer and its list of documents. The last argument is the time at which the slip was issued.
+// The slip keeps its signer and its list of documents. issued is the time at which the slip was issued.
 func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	root := c.Root
 	slip.Case = root.Number

@@ -70,9 +70,9 @@ func (c *Case) preview(option *decider.Option) *view.Preview {
 // previewDues adds a line to doc, the preview of a correction, for each due date that would change. A paused timer has
 // no due date, so its line shows the change in the time limit instead.
 //
-// The event parameter is the kind of correction. The last argument is the case as the correction would leave it.
-func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case) {
-	for _, timer := range append(slices.Clip(after.Timers), after.StepTimer) {
+// event is the kind of correction. corrected is the case as the correction would leave it.
+func (c *Case) previewDues(doc *view.Preview, event string, corrected *casefile.Case) {
+	for _, timer := range append(slices.Clip(corrected.Timers), corrected.StepTimer) {
 		old := c.File.Timer(timer.Name)
 		if old == nil { // the correction would start this timer, so there is no date to compare with
 			continue
@@ -80,7 +80,7 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 
 		// A correction of values (EventCorrect) can send the case back to an earlier step, to wait for another office.
 		// The step timer then belongs to a different step, so skip it; previewRequests describes that change.
-		beginsStep := timer.Name == sla.StepTimer && after.Visits > c.File.Visits
+		beginsStep := timer.Name == sla.StepTimer && corrected.Visits > c.File.Visits
 		if beginsStep && event == journal.EventCorrect {
 			continue
 		}
@@ -99,7 +99,7 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 		}
 		// Warn if the limit would count as missed. A stopped timer can be late although Expired is not set.
 		if timer.Expired || timer.EndedLate() {
-			newText += c.missedNote(!after.IsStepTimer(timer.Name))
+			newText += c.missedNote(!corrected.IsStepTimer(timer.Name))
 		}
 
 		moved := view.MovedDue{Timer: timer.Name, Old: timeOrNull(old.Due), New: timeOrNull(timer.Due)}
@@ -109,11 +109,11 @@ func (c *Case) previewDues(doc *view.Preview, event string, after *casefile.Case
 }
 
 // previewPromise adds a line to the preview of a correction if it changes the promised date. That is the new date that
-// the office gave the applicant when it apologised for a delay. The second argument is the case as it would be after
-// the correction.
-func (c *Case) previewPromise(doc *view.Preview, after *casefile.Case) {
-	for i := range after.Timers {
-		timer := &after.Timers[i]
+// the office gave the applicant when it apologised for a delay. corrected is the case as it would be after the
+// correction.
+func (c *Case) previewPromise(doc *view.Preview, corrected *casefile.Case) {
+	for i := range corrected.Timers {
+		timer := &corrected.Timers[i]
 		if old := c.File.DeclaredTimer(timer.Name); old != nil && !old.Promised.Equal(timer.Promised) {
 			addEffect(doc, c.tr("Apology for a delay"), c.tr("New promised date: %s", c.FormatDue(timer.Promised)),
 				c.tr("print it again for the applicant"))
@@ -166,9 +166,9 @@ func (c *Case) previewOutcome(doc *view.Preview, preview *decider.Preview) {
 }
 
 // changesValueOnReceipt reports whether a correction changes the applicant's name or contact details. The receipt shows
-// those values, and so would have to be printed again. The argument is the case as the correction would leave it.
-func (c *Case) changesValueOnReceipt(after *casefile.Case) bool {
-	return slices.ContainsFunc(after.Data, func(d journal.FieldValue) bool {
+// those values, and so would have to be printed again. corrected is the case as the correction would leave it.
+func (c *Case) changesValueOnReceipt(corrected *casefile.Case) bool {
+	return slices.ContainsFunc(corrected.Data, func(d journal.FieldValue) bool {
 		isContact := slices.Contains(c.Machine.Open.Contact, procedure.Need{Name: d.Name, Optional: true})
 		isOnReceipt := d.Name == c.ApplicantField() || isContact
 		return isOnReceipt && !slices.Contains(c.File.Data, d)
@@ -253,18 +253,18 @@ func (c *Case) versionEffect(option *decider.Option) (outcome, aside i18n.Text) 
 
 // previewCorrectedValues describes how correcting the case's values would affect related cases, and adds this to the
 // preview. It lists any new requests to other offices, and says whether the parent and child cases get the corrected
-// values. The after parameter is the case as it would be after the correction.
-func (c *Case) previewCorrectedValues(doc *view.Preview, after *casefile.Case) {
+// values. corrected is the case as it would be after the correction.
+func (c *Case) previewCorrectedValues(doc *view.Preview, corrected *casefile.Case) {
 	// Build a substitute for the entry that the correction would write, with only the changed values and documents.
-	changed := journal.Entry{Seq: after.Seq, Rules: journal.RulesEdition}
-	changed.Data = slices.DeleteFunc(slices.Clone(after.Data), func(d journal.FieldValue) bool {
+	changed := journal.Entry{Seq: corrected.Seq, Rules: journal.RulesEdition}
+	changed.Data = slices.DeleteFunc(slices.Clone(corrected.Data), func(d journal.FieldValue) bool {
 		return slices.Contains(c.File.Data, d)
 	})
-	changed.Documents = slices.DeleteFunc(slices.Clone(after.Documents), func(d journal.Document) bool {
+	changed.Documents = slices.DeleteFunc(slices.Clone(corrected.Documents), func(d journal.Document) bool {
 		return slices.Contains(c.File.Documents, d)
 	})
 
-	c.previewRequests(doc, after)
+	c.previewRequests(doc, corrected)
 
 	isChanged := func(need procedure.Need) bool {
 		return slices.ContainsFunc(changed.Data, func(d journal.FieldValue) bool { return d.Name == need.Name })
@@ -276,7 +276,7 @@ func (c *Case) previewCorrectedValues(doc *view.Preview, after *casefile.Case) {
 		addEffect(doc, c.tr("Parent case"), c.tr("It keeps the old value"), aside)
 	}
 
-	for _, passed := range decider.PassOn(c.Machine, after, &changed) {
+	for _, passed := range decider.PassOn(c.Machine, corrected, &changed) {
 		i := slices.IndexFunc(c.File.Children, func(ch casefile.Child) bool { return ch.ID == passed.To.Case })
 		if i < 0 { // this message is for the parent; only children are listed here
 			continue
@@ -292,10 +292,10 @@ func (c *Case) previewCorrectedValues(doc *view.Preview, after *casefile.Case) {
 }
 
 // previewRequests extends the preview of a correction with a line for each new request that the case would send to
-// another office. It also says whether the case would go back to an earlier step to wait for the answers. The second
-// argument is the case as it would be once corrected.
-func (c *Case) previewRequests(doc *view.Preview, after *casefile.Case) {
-	for _, request := range after.Children[len(c.File.Children):] {
+// another office. It also says whether the case would go back to an earlier step to wait for the answers. corrected is
+// the case as it would be after the correction.
+func (c *Case) previewRequests(doc *view.Preview, corrected *casefile.Case) {
+	for _, request := range corrected.Children[len(c.File.Children):] {
 		var due string
 		if !request.Due.IsZero() {
 			due = c.tr("its answer is due %s", c.FormatDue(request.Due))
@@ -303,8 +303,8 @@ func (c *Case) previewRequests(doc *view.Preview, after *casefile.Case) {
 		addEffect(doc, c.Machine.RequestTitle(request.Name).In(c.Lang), c.tr("Will be asked"), due)
 	}
 
-	if after.Visits > c.File.Visits {
-		step := casefile.StatusOf(c.Machine, after).Title.In(c.Lang)
+	if corrected.Visits > c.File.Visits {
+		step := casefile.StatusOf(c.Machine, corrected).Title.In(c.Lang)
 		addEffect(doc, c.tr("label::Case"), c.tr("Goes back to “%s”", step), c.tr("the steps after it are repeated"))
 	}
 }
@@ -345,8 +345,8 @@ func (c *Case) reopening(preview *decider.Preview) (outcome, aside string) {
 }
 
 // previewRelatives describes what reopening a case would do to its parent and child cases, and adds those lines to doc.
-// The second argument is the case as it would be after reopening.
-func (c *Case) previewRelatives(doc *view.Preview, after *casefile.Case) {
+// reopened is the case as it would be after reopening.
+func (c *Case) previewRelatives(doc *view.Preview, reopened *casefile.Case) {
 	if c.File.Parent.Case != "" && c.File.Ended() {
 		aside := c.tr("if the parent case has already moved on, the head of its current (or last) unit decides whether the parent case goes back to wait for this case")
 		addEffect(doc, c.tr("Parent case"), c.tr("Will wait for this case again"), aside)
@@ -354,7 +354,7 @@ func (c *Case) previewRelatives(doc *view.Preview, after *casefile.Case) {
 
 	for i := range c.File.Children {
 		was := &c.File.Children[i]
-		is := &after.Children[i]
+		is := &reopened.Children[i]
 		switch {
 		case is.IsDropped && !was.IsDropped:
 			outcome, aside := c.twoClauses(c.tr("Its outcome no longer counts"), c.tr("the child case is recalled if it is still open"))

@@ -158,7 +158,7 @@ func (t provedTexts) list(path string) (all []string) {
 }
 
 // machine builds a partial procedure for displaying an exported journal (an audit proof). The result has titles and
-// field types, but no rules. The argument is the procedure's definition as JSON, and the receiver supplies the titles.
+// field types, but no rules. canonical is the procedure's definition as JSON, and the receiver supplies the titles.
 //
 // If the title of a field, role or other element is missing, its name is generally used instead.
 func (t provedTexts) machine(canonical string) *procedure.Machine {

@@ -60,7 +60,7 @@ func (c *Case) RulingPreview(ruling *journal.Ruling) *view.Preview {
 }
 
 // RulingEffects lists how a recorded ruling changed each unit's or officer's share of the blame for delay. In a ruling,
-// a unit's head decides that nobody is to blame for a delay, or that a particular unit is. The argument is the ruling's
+// a unit's head decides that nobody is to blame for a delay, or that a particular unit is. entry is the ruling's
 // journal entry. c.History must be loaded.
 //
 // For a ruling that is only proposed, use [Case.RulingPreview].
@@ -68,8 +68,8 @@ func (c *Case) RulingEffects(entry *journal.Entry) []view.Effect {
 	return c.changeOfCharges(chargesOf(c.Breakdown().Without(entry)), chargesOf(c.Breakdown())).Effects
 }
 
-// changeOfCharges previews a ruling, in which a unit head decides who is to blame for a delay. The arguments give each
-// party's share of the delay before and after the ruling. The result has an "old → new" line for each share that
+// changeOfCharges previews a ruling, in which a unit head decides who is to blame for a delay. before and after give
+// each party's share of the delay without and with the ruling. The result has an "old → new" line for each share that
 // changes, or a single line saying that none does.
 func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview {
 	doc := &view.Preview{Dues: []view.MovedDue{}, Confirmers: []view.Person{}}

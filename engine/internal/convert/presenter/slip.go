@@ -290,24 +290,23 @@ func (c *Case) countsFromStatedReceipt() bool {
 }
 
 // receivedAt returns the "received at" time to print on a receipt that was issued after the case was opened, as when
-// the applicant brings more documents. The argument is the index in c.History.Entries of the entry that issued the
-// receipt.
+// the applicant brings more documents. index is the position in c.History.Entries of the entry that issued the receipt.
 //
 // The result is the time at which the applicant came, if an officer stated it, or else the entry's own time. If no
 // earlier entry issued a receipt, there are two exceptions:
 //
 //   - A case that came by transfer shows its time of arrival, if a timer still counts from then.
 //   - A case that replaces a voided case shows when the voided case was received, unless an officer stated a time.
-func (c *Case) receivedAt(at int) time.Time {
-	entry := &c.History.Entries[at]
+func (c *Case) receivedAt(index int) time.Time {
+	entry := &c.History.Entries[index]
 	came := cmp.Or(c.History.CorrectedSupply(entry), entry.StatedSupply())
 	issuesReceipt := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
-	if slices.ContainsFunc(c.History.Entries[:at], issuesReceipt) {
+	if slices.ContainsFunc(c.History.Entries[:index], issuesReceipt) {
 		return cmp.Or(came, entry.At)
 	}
 
 	countsFromArrival := func(t sla.Timer) bool { return t.Active && t.Started.Equal(c.File.Arrived) }
-	if c.File.CameByTransfer() && slices.ContainsFunc(c.caseAfter(at).Timers, countsFromArrival) {
+	if c.File.CameByTransfer() && slices.ContainsFunc(c.caseAfter(index).Timers, countsFromArrival) {
 		return c.File.Arrived
 	}
 	return cmp.Or(came, c.File.Predecessor.ReceivedAt, entry.At)
@@ -317,13 +316,13 @@ func (c *Case) receivedAt(at int) time.Time {
 // system. Once a head has confirmed the time of arrival, the time limits count from then, so the due date that the case
 // had when the receipt was issued is wrong.
 //
-// The argument is the index in c.History.Entries of the entry that issued the receipt. The result is zero if no timer
-// gives a date.
-func (c *Case) backdatedDue(at int) time.Time {
+// index is the position in c.History.Entries of the entry that issued the receipt. The result is zero if no timer gives
+// a date.
+func (c *Case) backdatedDue(index int) time.Time {
 	// An officer may also have corrected the length of the time limit. If so, find the last entry that issued the
 	// receipt, corrected the limit or changed the time of arrival. Use the due date that the case had just after that
 	// entry.
-	last := at
+	last := index
 	isLimitCorrected := false
 	for i := range c.History.Entries {
 		e := &c.History.Entries[i]

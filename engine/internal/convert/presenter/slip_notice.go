@@ -51,8 +51,8 @@ func (c *Case) issuedNotices(entries []journal.Entry) []Paper {
 }
 
 // hasMovedOn reports whether the case has moved on since entry e, in which case a notice from that entry may be
-// outdated. A case moves on when it changes state, ends, or resumes after a suspension. The last argument holds the
-// journal entries that follow e.
+// outdated. A case moves on when it changes state, ends, or resumes after a suspension. later holds the journal entries
+// that follow e.
 func (c *Case) hasMovedOn(e *journal.Entry, later []journal.Entry) bool {
 	then := c.caseAfter(int(e.Seq - 1))
 	return slices.ContainsFunc(later, func(next journal.Entry) bool {

@@ -17,47 +17,47 @@ import (
 // timeliness says whether a unit passed the case on in time, for the printed log of handovers. It returns "Early", "On
 // time" (on the due day itself) or "Late", translated. It returns "" if the unit had no due date to meet.
 //
-// The first argument is the period for which the sending unit had the case. The second is the receiving unit's period,
-// which begins with the handover at to.At.
-func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
+// sender is the period for which the sending unit had the case. receiver is the receiving unit's period, which begins
+// with the handover at receiver.At.
+func (c *Case) timeliness(sender, receiver *history.HoldingPeriod) string {
 	hist := c.History
-	handed := c.caseAtSeq(to.Seq - 1)
+	handed := c.caseAtSeq(receiver.Seq - 1)
 	due := hist.DueOf(&handed.StepTimer)
 	// The step's due date may have been corrected or extended since the handover. Use the new date, unless the handover
 	// met both dates: a later extension must not turn "On time" into "Early".
-	if corrected := c.correctedStepDue(to.Seq - 1); isPast(due, to.At) || isPast(corrected, to.At) {
+	if corrected := c.correctedStepDue(receiver.Seq - 1); isPast(due, receiver.At) || isPast(corrected, receiver.At) {
 		due = corrected
 	}
 
 	// Do not blame the unit for a due date that had passed before it got the case.
-	isReceivedOverdue := c.wasReceivedOverdue(from)
+	isReceivedOverdue := c.wasReceivedOverdue(sender)
 	hasMissed := func(due time.Time) bool {
-		isInherited := isReceivedOverdue && due.Before(from.At)
-		return isPast(due, to.At) && !isInherited
+		isInherited := isReceivedOverdue && due.Before(sender.At)
+		return isPast(due, receiver.At) && !isInherited
 	}
 
 	// Also look for an entry that recorded a late step during the unit's period. If a reopening of the case has since
 	// undone that step, this entry is the only sign that it was late.
-	hasLateStep := slices.ContainsFunc(hist.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
+	hasLateStep := slices.ContainsFunc(hist.Entries[sender.Seq-1:receiver.Seq], func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Timer == sla.StepTimer && hasMissed(hist.Expiry(&e).Deadline.Due)
 	})
 	isPastDue := hasMissed(due)
 
 	switch {
-	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondBudget(from, to):
+	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondBudget(sender, receiver):
 		return c.tr("prescribed::Late")
 	// There was no due date, or it passed while the case was waiting for somebody else.
 	case due.IsZero(), isPastDue:
 		return ""
-	case isReceivedOverdue, hist.Calendar.DueDate(due) == hist.Calendar.DateOf(to.At):
+	case isReceivedOverdue, hist.Calendar.DueDate(due) == hist.Calendar.DateOf(receiver.At):
 		return c.tr("On time")
 	}
 	return c.tr("Early")
 }
 
-// wasReceivedOverdue reports whether the case's step was already late when a unit got the case from another unit. The
-// argument is the period for which the receiving unit had the case. The result is false for the first unit's period,
-// which began with the opening of the case.
+// wasReceivedOverdue reports whether the case's step was already late when a unit got the case from another unit.
+// period is the time for which the receiving unit had the case. The result is false for the first unit's period, which
+// began with the opening of the case.
 func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 	isOpening := period.Seq == 1
 	return !isOpening && isAtWork(c.caseAtSeq(period.Seq)) && isPast(c.correctedStepDue(period.Seq), period.At)
@@ -67,9 +67,9 @@ func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 // reached it. The unit is allowed the step's full time limit again, counted from the case's arrival. If that limit is a
 // date, the unit is allowed the working time from the step's start to that date.
 //
-// The first argument is the period for which this unit had the case, and the second is the next unit's period.
-func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
-	last := c.lastOfVisit(from.Seq, to.Seq-1)
+// held is the period for which this unit had the case, and next is the next unit's period.
+func (c *Case) keptBeyondBudget(held, next *history.HoldingPeriod) bool {
+	last := c.lastOfVisit(held.Seq, next.Seq-1)
 	step := &c.caseAtSeq(last).StepTimer
 	left := cmp.Or(step.Stopped, c.History.Entries[last].EffectiveAt())
 	if !isPast(c.correctedStepDue(last), left) { // the step was extended, and the unit met the new due date
@@ -83,11 +83,11 @@ func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
 		budget = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}}
 	}
 
-	pauses := slices.Clone(sla.PausesAfter(step.Pauses, from.At))
+	pauses := slices.Clone(sla.PausesAfter(step.Pauses, held.At))
 	if len(pauses) > 0 {
-		pauses[0].From = calendar.Later(pauses[0].From, from.At)
+		pauses[0].From = calendar.Later(pauses[0].From, held.At)
 	}
-	due, _ := counter.LimitDue(budget, from.At, pauses) // due is zero after an error, so the unit is not blamed
+	due, _ := counter.LimitDue(budget, held.At, pauses) // due is zero after an error, so the unit is not blamed
 	return isPast(due, left)
 }
 
@@ -106,7 +106,7 @@ func (c *Case) correctedStepDue(seq int64) time.Time {
 }
 
 // lastOfVisit finds where a visit (one stay of the case in a state) ends. Starting at journal entry seq, it returns the
-// sequence number of the last entry before the case left that state. The second argument caps the result.
+// sequence number of the last entry before the case left that state. latest caps the result.
 //
 // The step timer starts afresh in each visit, so its Run number identifies the visit.
 func (c *Case) lastOfVisit(seq, latest int64) int64 {

@@ -301,8 +301,8 @@ func segmentKind(span *attribution.Span) view.SegmentKind {
 }
 
 // isReturn reports whether the case was sent back between two consecutive intervals of its time, so that the swimlane
-// chart can mark the second interval as a return. The last argument is the index of the lane (chart row) in which the
-// second interval is drawn.
+// chart can mark the second interval as a return. lane is the index of the lane (chart row) in which the second
+// interval is drawn.
 func (b *timelineBuilder) isReturn(before, span *attribution.Span, lane int) bool {
 	if span.Visit == nil || span.Entry <= before.Entry {
 		return false

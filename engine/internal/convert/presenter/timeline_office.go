@@ -7,11 +7,11 @@ import (
 )
 
 // addStayAtOffice draws a stay in the timeline chart. A stay is a period during which another office was doing steps of
-// the case. The first argument is the period that was drawn last, or nil.
+// the case. previous is the period that was drawn last, or nil.
 //
 // If the reader may see that office's steps, each step is drawn in the lane (chart row) of the unit that did it.
 // Otherwise the stay is a single bar in a lane for the whole office.
-func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
+func (b *timelineBuilder) addStayAtOffice(previous, stay *attribution.Span) {
 	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {
 		// Each request is a child case in which the office worked. Draw its steps only if the reader may see them. If
@@ -27,21 +27,21 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 	}
 
 	// If the case was sent back to this office, mark the first segment, where the case arrives.
-	segments[0].Returned = before != nil && b.isReturn(before, stay, segments[0].Lane)
+	segments[0].Returned = previous != nil && b.isReturn(previous, stay, segments[0].Lane)
 	for i, segment := range segments {
 		segment.Entry = stay.Entry
 		b.Lanes[segment.Lane].Used += b.c.History.Calendar.Between(segment.From, segment.To)
 
 		// Let appendSegment merge this segment into the previous one, unless the case entered a state in between (a new
 		// visit). That can happen only before the first segment.
-		isSameVisit := i > 0 || (before != nil && before.Visit == stay.Visit)
+		isSameVisit := i > 0 || (previous != nil && previous.Visit == stay.Visit)
 		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
 	}
 }
 
-// officeSteps returns timeline bars for the steps that another office did for the case. The first argument is the child
-// case in which that office worked, and its Breakdown must not be nil. The second is the period to draw, and the bars
-// are clipped to it.
+// officeSteps returns timeline bars for the steps that another office did for the case. request is the child case in
+// which that office worked, and its Breakdown must not be nil. stay is the period to draw, and the bars are clipped to
+// it.
 func (b *timelineBuilder) officeSteps(
 	request *attribution.Request, stay *attribution.Span,
 ) (segments []view.TimelineSegment) {

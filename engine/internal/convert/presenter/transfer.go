@@ -36,12 +36,12 @@ func (c *Case) TransferWarning(to view.LinkedCase) string {
 		to.DistrictTitle, number, string(view.SlipTransfer))
 }
 
-// TransferSlip fills in the printed notice that tells the applicant to which district their case was transferred. The
-// argument describes the new case in that district.
+// TransferSlip fills in the printed notice that tells the applicant to which district their case was transferred.
+// successor describes the new case in that district.
 //
 // The notice omits the reason for the transfer, which is written for the receiving district. It also omits the
 // applicant's secret tracking code, which would give the sending district access to the new case.
-func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
+func (c *Case) TransferSlip(successor view.LinkedCase) view.Slip {
 	cal := c.History.Calendar
 	transfer := c.lastTransfer()
 
@@ -56,7 +56,7 @@ func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
 		Applicant:     c.Applicant(),
 		Received:      c.slipTime(cal, c.firstReceived()),
 		Day:           c.slipDay(cal.DateOf(transfer.At)),
-		TransferredTo: to.DistrictTitle + textIf(to.Number != "", ", "+to.Number),
+		TransferredTo: successor.DistrictTitle + textIf(successor.Number != "", ", "+successor.Number),
 	}
 	if promise := c.History.OriginalDue(); promise != nil {
 		slip.Before = c.slipDue(cal, promise.Due)

@@ -11,7 +11,7 @@ import (
 )
 
 // IsMeasuredIn reports whether the case is included in the process map for a period. A process map is a report of how
-// long cases spend in each step of a procedure. The arguments are the period's first and last days, inclusive.
+// long cases spend in each step of a procedure. The period runs from first to last, inclusive.
 //
 // Each case is counted on one day, such as the day of its result; see [Case.CountsOn]. The case is included if the
 // period contains that day. An open case is also included if the period contains today. c.History and c.Replacement

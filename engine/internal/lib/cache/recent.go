@@ -17,11 +17,11 @@ type Recent[K comparable, V any] struct {
 	weight     int // the total weight of young
 }
 
-// NewRecent returns an empty size-limited cache that does not belong to any [Group]. The argument is the cache's
-// capacity, in the same unit as the weights (sizes) passed to [Recent.Put]. The cache keeps at least that much of the
-// newest data, and may hold about twice as much.
-func NewRecent[K comparable, V any](generation int) *Recent[K, V] {
-	return &Recent[K, V]{generation: generation}
+// NewRecent returns an empty size-limited cache that does not belong to any [Group]. capacity is in the same unit as
+// the weights (sizes) passed to [Recent.Put]. The cache keeps at least that much of the newest data, and may hold about
+// twice as much.
+func NewRecent[K comparable, V any](capacity int) *Recent[K, V] {
+	return &Recent[K, V]{generation: capacity}
 }
 
 // Get returns the value cached for key, or the zero value and false if there is none. Reading a value does not delay

@@ -101,7 +101,7 @@ func (m *Machines) Prepare(
 }
 
 // Check compiles a procedure file in order to lint it, and stores nothing. The procedures of its child cases are looked
-// up in the store, and then with the given Lookup, which supplies the built-in procedures.
+// up in the store, and then with shipped, which supplies the built-in procedures.
 //
 // Problems in the file are returned in the result's Warnings, not as an error. If the file does not compile, the
 // result's Machine is nil.

@@ -56,8 +56,8 @@ func (m *Machines) ToTransfer(
 	return wanted, nil
 }
 
-// markChildren adds a procedure's child procedures to isNeeded, the set of versions to copy to another store. The last
-// argument holds the definitions that were published before the parent. Every version of a child among them is added.
+// markChildren adds a procedure's child procedures to isNeeded, the set of versions to copy to another store. earlier
+// holds the definitions that were published before the parent. Every version of a child among them is added.
 func markChildren(isNeeded map[Version]bool, machine *procedure.Machine, earlier []store.Definition) {
 	for _, child := range childProcedures(machine) {
 		for _, def := range earlier {

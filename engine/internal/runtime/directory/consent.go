@@ -42,7 +42,7 @@ func (read ConfigLogReader) ConsentedFrom(
 }
 
 // AskersOf returns the ids of the officers who requested a review, and so must not carry it out themselves. The review
-// is done in a child case, described by req. The string argument is the district of the parent case.
+// is done in a child case, described by req. parent is the district of the parent case.
 //
 // Officer ids are local to a district, so the result includes only officers of the reviewing district, and of any
 // districts merged with it by the given time.

@@ -12,13 +12,12 @@ import (
 )
 
 // ReadRestoreItem is used to find out whether db is a backup that has not been put into use yet. It returns the marker
-// that [WriteRestoreItem] left in db, or store.ErrNotFound if there is none. The last argument is the timeout for the
-// read.
+// that [WriteRestoreItem] left in db, or store.ErrNotFound if there is none. timeout limits the read.
 //
 // Switching to a backup breaks the history of its districts, and the marker describes the break that they must record.
 // Its Cause field is [configlog.Left] if the backup was made in order to relocate districts to another database.
-func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (configlog.Epoch, error) {
-	ctx, cancel := context.WithTimeout(ctx, wait)
+func ReadRestoreItem(ctx context.Context, db store.Store, timeout time.Duration) (configlog.Epoch, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	epoch, found, err := kv.Get[configlog.Epoch](ctx, db, kv.Restore, kv.WholeStore, "")

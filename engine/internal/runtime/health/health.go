@@ -110,9 +110,9 @@ func (m *Monitor) Status() (s Status) {
 	return s
 }
 
-// RecordRound saves the result of the scheduler's latest check of all districts, for [Monitor.Status]. The slice lists
-// the districts that could not be read. The map gives the time of the earliest due timer in each district that has one.
-// The caller must not modify either argument afterwards.
+// RecordRound saves the result of the scheduler's latest check of all districts, for [Monitor.Status]. missing lists
+// the districts that could not be read. timers gives the time of the earliest due timer in each district that has one.
+// The caller must not modify either afterwards.
 func (m *Monitor) RecordRound(missing []string, timers map[string]time.Time) {
 	m.planned.Store(&Status{Missing: missing, Timers: timers})
 }

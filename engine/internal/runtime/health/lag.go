@@ -36,7 +36,7 @@ func (m *Monitor) AwaitReaders(district string, reached, end int64) {
 func (m *Monitor) EndReadersLag(district string) { m.awaited.Delete(district) }
 
 // AwaitCall records that a background job has started, so that [Monitor.Lags] can report the job if it runs for too
-// long. The argument is the error to show in that report. Call the returned function when the job returns.
+// long. unfinished is the error to show in that report. Call the returned function when the job returns.
 func (m *Monitor) AwaitCall(unfinished error) (end func()) {
 	call := &awaited{began: time.Now(), err: unfinished}
 	m.awaited.Store(call, call)

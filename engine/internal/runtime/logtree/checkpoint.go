@@ -132,8 +132,8 @@ func (t *Trees) checkpointOfOriginal(ctx context.Context) (checkpoint.Signed, er
 }
 
 // ProveSince returns consistency proofs, which show that the district's two logs have only been appended to since an
-// earlier checkpoint. The parameters are the sizes of the logs in that checkpoint: the number of journal entries, and
-// the number of configuration records.
+// earlier checkpoint. entries and records are the sizes of the logs in that checkpoint: the number of journal entries,
+// and the number of configuration records.
 //
 // The proof for a log is empty if its earlier size is less than 1, or greater than its size in t.
 func (t *Trees) ProveSince(entries, records int64) (checkpoint.Consistency, error) {

@@ -138,8 +138,8 @@ func (s *Overlay) pinHeads(ctx context.Context, names ...string) error {
 	return nil
 }
 
-// pin remembers the log positions of the named districts for the rest of the query. The second argument is what the
-// store returned for those names. If the store did not find a district, pin remembers the zero District for that name.
+// pin remembers the log positions of the named districts for the rest of the query. found is what the store returned
+// for those names. If the store did not find a district, pin remembers the zero District for that name.
 func (s *Overlay) pin(names []string, found []store.District) {
 	byName := make(map[string]store.District, len(found))
 	for _, district := range found {
@@ -191,7 +191,7 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 // commit applies one validated change to a case in memory. The outcome is Replayed if the overlay has already applied
 // the same command, and Conflict if the case has changed since the change was prepared.
 //
-// The second argument is the case before the change. It is ignored if the overlay already has its own copy of the case.
+// current is the case before the change. It is ignored if the overlay already has its own copy of the case.
 func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()

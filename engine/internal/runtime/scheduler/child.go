@@ -387,7 +387,7 @@ func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
 }
 
 // childEndOf builds the result that an ended child case reports to its parent, including its outcome, data and
-// documents. The second argument is the journal entry that ended the child.
+// documents. ending is the journal entry that ended the child.
 //
 // In the result, IsSilent means that a timeout ended the child. Event is set only if the parent itself triggered the
 // child's final transition, and names that transition's event.

@@ -337,8 +337,8 @@ func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Mes
 }
 
 // redeliver sends a child case the messages from its parent that it missed while it was waiting to be opened. These are
-// notices, data corrections, and exclusions that bar an officer from the case. The given Message holds the parent's
-// entry that asked for the child.
+// notices, data corrections, and exclusions that bar an officer from the case. msg holds the parent's entry that asked
+// for the child.
 //
 // Call redeliver after opening the child, so that any later message reaches the child in the normal way. Erasures need
 // no redelivery, because the child copies its personal data from the parent, where the erased values are already gone.

@@ -120,8 +120,8 @@ type coverage struct {
 }
 
 // add records that the given case summaries have been stored, so that the current pass over the log need not build them
-// again for the same entries. It leaves out the cases that must be retried: those with a damaged journal, and the
-// failed cases listed in the second argument.
+// again for the same entries. It leaves out the cases that must be retried: those with a damaged journal, and those in
+// failed.
 func (c *coverage) add(rows []store.Summary, failed []uuid.UUID) {
 	for _, row := range rows {
 		if row.Edition != record.ProvisionalEdition {

@@ -55,8 +55,8 @@ type writtenChild struct {
 }
 
 // newWrittenChild collects what is needed to open a child case whose procedure was written separately, rather than
-// generated from the parent's procedure. msg holds the journal entry in which the parent case requested the child. The
-// last argument identifies the child.
+// generated from the parent's procedure. msg holds the journal entry in which the parent case requested the child. key
+// identifies the child.
 func (co *Relay) newWrittenChild(
 	ctx context.Context, msg *Message, req *journal.ChildRequest, key store.Key,
 ) (*writtenChild, error) {

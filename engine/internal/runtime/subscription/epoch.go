@@ -36,8 +36,8 @@ func (s *subscriber) observeLoss(at time.Time) {
 }
 
 // noteEpochCursor keeps track of which data losses, such as a restore from backup, already have a notice queued for the
-// subscription's handler. The argument is the time up to which all losses are covered. It is in Unix microseconds, and
-// comes from a cursor in the store.
+// subscription's handler. value is the time up to which all losses are covered. It is in Unix microseconds, and comes
+// from a cursor in the store.
 func (s *subscriber) noteEpochCursor(value int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

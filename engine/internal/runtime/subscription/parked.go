@@ -56,9 +56,9 @@ type Parked struct {
 // unavailable. It is false if the next message is simply not due yet.
 func (p *Parked) HasFailed() bool { return p.Error != "" || p.Attempts > 0 }
 
-// parkedName returns the storage key for a [Parked] record, which notes that a delivery for a case must be retried. The
-// last argument uniquely identifies the writer, usually a session, so that different writers never overwrite each
-// other's records.
+// parkedName returns the storage key for a [Parked] record, which notes that a delivery for a case must be retried.
+// writer uniquely identifies the writer, usually a session, so that different writers never overwrite each other's
+// records.
 func parkedName(subscription string, id uuid.UUID, writer string) string {
 	return subscription + " " + id.String() + " " + writer
 }
@@ -364,8 +364,8 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 // unpark resumes normal delivery of a case's entries to a subscriber. The case was parked (set aside) when a delivery
 // failed or was postponed, and a retry has now succeeded. unpark also deletes the stored [Parked] record.
 //
-// The last argument is the log position of the last entry that the retry read. The session will skip the case's entries
-// up to that position, so that they are not delivered twice.
+// position is the log position of the last entry that the retry read. The session will skip the case's entries up to
+// that position, so that they are not delivered twice.
 func (s *session) unpark(ctx context.Context, row Parked, position int64) error {
 	if err := kv.Write(ctx, s.dispatcher.store, s.district, row.deletions("")...); err != nil {
 		return err

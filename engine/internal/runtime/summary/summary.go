@@ -33,8 +33,8 @@ const RenewalInterval = 15 * time.Minute
 
 // EditionUpTo returns the highest edition (version number) that this release can give a district's case summaries. An
 // edition combines the version of the summary format with a position in the district's configuration log; see
-// [record.SummaryEdition]. The argument is the length of that log.
-func EditionUpTo(configLog int64) int64 { return record.LowestSummaryEdition | configLog }
+// [record.SummaryEdition]. logLength is the length of that log.
+func EditionUpTo(logLength int64) int64 { return record.LowestSummaryEdition | logLength }
 
 // Summariser builds and counts case summaries, the stored rows that lists and reports read instead of journals. It is
 // safe for concurrent use.

@@ -120,15 +120,15 @@ func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []j
 	}
 }
 
-// isAttached reports whether an uploaded file has been submitted to a case in any district. The last argument is the id
-// of one case to ignore, or uuid.Nil to ignore none.
-func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, except uuid.UUID) (bool, error) {
+// isAttached reports whether an uploaded file has been submitted to a case in any district. ignored is the id of one
+// case to skip, or uuid.Nil to skip none.
+func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, ignored uuid.UUID) (bool, error) {
 	districts, err := cs.store.Districts(ctx)
 	if err != nil {
 		return false, err
 	}
 
-	isOther := func(id uuid.UUID) bool { return id != except }
+	isOther := func(id uuid.UUID) bool { return id != ignored }
 	for _, district := range districts {
 		// Two results are enough, because at most one of them is the ignored case.
 		cases, err := cs.store.Search(ctx, district.Name, record.FileSearchText(attachment), 2)

@@ -58,9 +58,9 @@ func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.
 	return cs.EraseOwn(ctx, key, entry)
 }
 
-// eraseInChildren applies an erasure of personal data to all descendants of the parent case. The last argument lists
-// the fields and documents to erase, as the parent names them. A failure in one child does not stop the others, and the
-// errors are joined.
+// eraseInChildren applies an erasure of personal data to all descendants of the parent case. names lists the fields and
+// documents to erase, as the parent names them. A failure in one child does not stop the others, and the errors are
+// joined.
 func (cs *Cases) eraseInChildren(
 	ctx context.Context, parent *LoadedCase, erasure *journal.Entry, names []string,
 ) error {
@@ -72,7 +72,7 @@ func (cs *Cases) eraseInChildren(
 }
 
 // eraseInChild applies an erasure of personal data to one child of the parent case, and then to the child's
-// descendants. The last argument lists the fields and documents to erase, as the parent names them.
+// descendants. names lists the fields and documents to erase, as the parent names them.
 func (cs *Cases) eraseInChild(
 	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *journal.Entry, names []string,
 ) error {

@@ -19,8 +19,7 @@ import (
 // Execute commits only what is due from timers and from changes to the district's configuration.
 //
 // Personal values are stored outside the journal, separately for each case. If cmd comes from another case, the caller
-// passes that case's personal values as the last argument. Execute stores a copy of each value that the new entry
-// refers to.
+// passes that case's personal values in inherited. Execute stores a copy of each value that the new entry refers to.
 func (cs *Cases) Execute(
 	ctx context.Context, target Target, cmd *decider.Command, inherited []store.PrivateValue,
 ) (Result, error) {
@@ -54,8 +53,8 @@ func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Re
 }
 
 // Send delivers a command from one case to a related case, for example to tell a parent that its child has ended. The
-// command takes effect no earlier than sentAt. The last argument holds the sending case's personal values. The
-// recipient gets a copy of each value that its new entry refers to.
+// command takes effect no earlier than sentAt. inherited holds the sending case's personal values. The recipient gets a
+// copy of each value that its new entry refers to.
 //
 // The recipient may refuse the command, for example because the command no longer applies. Send then returns nil,
 // because the sender could do nothing about it.

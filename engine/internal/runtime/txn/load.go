@@ -105,8 +105,8 @@ func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedC
 }
 
 // newCase prepares a case that is about to be opened. It returns a copy of the empty case in target.Open, with its
-// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version. The last
-// argument is the district's configuration as last read.
+// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version. reg is
+// the district's configuration as last read.
 //
 // Case numbering can change after a database restore, so that the numbers of lost cases are not reused. If target.At is
 // before the latest restore, newCase may therefore move it to just after the restore.

@@ -204,8 +204,8 @@ func (tx *Txn) hasDueEntry(etag record.ETag) (bool, error) {
 	return record.NewETag(seq, head) == etag, nil
 }
 
-// Commit stores the entries from the last call to [Txn.Decide], completes tx.Result and closes the transaction. The
-// last argument holds the command's personal values, which are stored outside the journal.
+// Commit stores the entries from the last call to [Txn.Decide], completes tx.Result and closes the transaction. private
+// holds the command's personal values, which are stored outside the journal.
 //
 // If the decision may have used a stale case or configuration, Commit reloads the case and returns false instead. The
 // caller must then call Decide and Commit again.

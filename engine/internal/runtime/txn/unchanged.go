@@ -13,7 +13,7 @@ import (
 
 // MarkUnchanged finds the documents in a command that are merely being submitted again, and lists their names in
 // cmd.Unchanged. A document is unchanged if all its files are already in the case, or in the earlier case that it
-// continues. The last argument holds the personal values sent with the command, which describe the files.
+// continues. given holds the personal values sent with the command, which describe the files.
 //
 // Call MarkUnchanged before [Txn.Decide]. Decide cannot compare files itself, because the journal has only salted
 // hashes. If cmd is nil or has no documents, MarkUnchanged does nothing.

@@ -177,8 +177,7 @@ func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 }
 
 // find checks that the attachment storage (a folder or bucket) belongs to this database. The right storage contains
-// marker files, and the argument lists their names as the database has recorded them. It returns ErrInvalid if one is
-// missing.
+// marker files, and marks lists their names as the database has recorded them. It returns ErrInvalid if one is missing.
 func (m *Marked) find(ctx context.Context, marks []string) error {
 	for _, mark := range marks {
 		has, err := m.has(ctx, mark)

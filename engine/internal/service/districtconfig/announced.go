@@ -24,7 +24,7 @@ const fixedHolidayYears = 4
 // warning, so that an abolished holiday can be removed. A holiday that seems to have moved also causes a warning.
 // Warnings are added to file.warnings.
 //
-// The last two arguments are passed to baseCalendar, which finds the shared calendar.
+// local and adopted are passed to baseCalendar, which finds the shared calendar.
 func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopted *calendar.Data) error {
 	if len(file.Announced) == 0 {
 		return nil

@@ -85,13 +85,13 @@ func (o *organisations) updateBindings(file *organisation.File) {
 	}
 }
 
-// redirectOthers updates the configuration of other districts when a district file records a merger. The last argument
-// is recorded as the author of the updates.
+// redirectOthers updates the configuration of other districts when a district file records a merger. The updates are
+// recorded in author's name.
 //
 // A district may assign (bind) a role to another district's unit. For example, district A may bind a role to the unit
 // "B:land". If B is merged into C, redirectOthers binds the role to that unit's successor, such as "C:land", so that A
 // need not edit its own file.
-func (o *organisations) redirectOthers(file *organisation.File, by string) error {
+func (o *organisations) redirectOthers(file *organisation.File, author string) error {
 	if len(file.Continues) == 0 {
 		return nil
 	}
@@ -102,8 +102,8 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 
 	// Qualify the author's id, because in another district's configuration log a plain id would mean one of that
 	// district's officers. The operator belongs to no district, and "district:id" is already qualified.
-	if by != configlog.CommandLine && !strings.Contains(by, ":") {
-		by = file.District + ":" + by
+	if author != configlog.CommandLine && !strings.Contains(author, ":") {
+		author = file.District + ":" + author
 	}
 
 	for _, other := range lineages {
@@ -123,7 +123,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 				return nil, nil
 			}
 
-			return state.RecordsForFacts(changes, by, now)
+			return state.RecordsForFacts(changes, author, now)
 		}
 		if _, err := o.service.AppendToConfigLog(o.ctx, other.District, rebind); err != nil {
 			return err
@@ -136,7 +136,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 // A binding assigns a role to units, which may be in other districts. If a binding names a unit of an absorbed
 // district, the result has a new binding with the unit's current name.
 //
-// The arguments are the district's current configuration, its id, and the ids of the absorbed districts.
+// facts is the district's current configuration, and continued holds the ids of the absorbed districts.
 func (o *organisations) redirectedBindings(
 	facts []organisation.Fact, district string, continued []string,
 ) (changes []organisation.Fact, err error) {

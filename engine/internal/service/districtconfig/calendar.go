@@ -111,11 +111,11 @@ func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, e
 // hoursChange returns the first day on which a calendar's new office hours apply. For an immediate change, that is the
 // first day that has not begun yet. For example, a change at 10:00 on Monday applies from Tuesday.
 //
-// For a change that was scheduled in advance, pass its date as the second argument, which is otherwise 0. The hours
-// then apply from that date, even if the change is recorded after that day has begun.
-func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) configlog.HoursChange {
-	if on != 0 {
-		return configlog.HoursChange{From: on}
+// For a change that was scheduled in advance, pass its date as plannedFor, which is otherwise 0. The hours then apply
+// from that date, even if the change is recorded after that day has begun.
+func hoursChange(cal *calendar.Calendar, plannedFor calendar.Date, now time.Time) configlog.HoursChange {
+	if plannedFor != 0 {
+		return configlog.HoursChange{From: plannedFor}
 	}
 	// A change at exactly midnight applies from the day that begins then.
 	return configlog.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1}
@@ -210,9 +210,9 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Di
 // loadCalendar builds a district's calendar from its configuration file, by applying the file's office hours and
 // closures to a base calendar. The second result records the base and these overrides.
 //
-// If the district has adopted a base calendar without editing its file, pass that calendar as the last argument.
-// Otherwise pass nil, and the base is the calendar that the file names; see findBaseCalendar. The given Lookup reads
-// any calendar file that was supplied with the configuration.
+// If the district has adopted a base calendar without editing its file, pass that calendar as adopted. Otherwise pass
+// nil, and the base is the calendar that the file names; see findBaseCalendar. local reads any calendar file that was
+// supplied with the configuration.
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
@@ -240,10 +240,10 @@ func (svc *Service) loadCalendar(
 // these that applies:
 //
 //   - the province's calendar, if the district follows its province's configuration;
-//   - the last argument, if not nil, which is a calendar that the district adopted without editing its file;
+//   - adopted, if not nil, which is a calendar that the district adopted without editing its file;
 //   - the calendar that the file names.
 //
-// The given Lookup reads the files that came with the district file.
+// local reads the files that came with the district file.
 func (svc *Service) baseCalendar(
 	file *checkedFile, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Data, error) {
@@ -263,7 +263,7 @@ func (svc *Service) baseCalendar(
 
 // findBaseCalendar returns the shared calendar that a district file names as its base. It tries, in order:
 //
-//   - the files that came with the district file, which the given Lookup reads;
+//   - the files that came with the district file, which local reads;
 //   - a calendar that came with an earlier district file;
 //   - Config.Calendars.
 //
@@ -329,8 +329,8 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 }
 
 // overruledCalendar warns the author of a district file that the file's calendar will be ignored. A district can adopt
-// a calendar from the catalogue, and that choice takes precedence over the file. The last argument is the adopted
-// calendar, or nil if there is none. The given Lookup reads the files that came with the district file.
+// a calendar from the catalogue, and that choice takes precedence over the file. base is the adopted calendar, or nil
+// if there is none. local reads the files that came with the district file.
 //
 // There is a warning if the file names another calendar, or comes with a modified or newer copy of the adopted one.
 func overruledCalendar(

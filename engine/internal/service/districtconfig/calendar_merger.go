@@ -14,8 +14,8 @@ import (
 // from the merger on, but keeps its own earlier closures and extra working days. For example, a day on which a storm
 // closed only that district stays closed, so that its cases' due dates do not move.
 //
-// The first argument is the absorbed district's configuration. If withOwnPast is called for f.District itself, it
-// returns f.calendar unchanged.
+// state is the absorbed district's configuration. If withOwnPast is called for f.District itself, it returns f.calendar
+// unchanged.
 //
 // The second result records how the calendar was built. It lists the preserved dates in Overrides.Fixed, so that later
 // loads preserve the same ones.
@@ -58,8 +58,8 @@ func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calen
 }
 
 // withOwn combines two lists of calendar days, such as closures, in a new slice. It removes the days that satisfy isOwn
-// from the first list, and adds those that satisfy it from the second. This lets a district keep some of its own days
-// when it takes on another district's calendar in a merger.
+// from shared, and adds those that satisfy it from own. This lets a district keep some of its own days when it takes on
+// another district's calendar in a merger.
 func withOwn[T any](shared, own []T, isOwn func(T) bool) []T {
 	days := slices.DeleteFunc(slices.Clone(shared), isOwn)
 	for _, day := range own {

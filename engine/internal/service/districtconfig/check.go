@@ -292,7 +292,7 @@ func (o *organisations) resolveOfficer(district, typed string) (id string, found
 
 // loadRules chooses the calendar and the indicator set (the rules that detect problems in cases) for a district file
 // that is being loaded, and saves them in file. A member of a province builds on the province's calendar. For any other
-// district, the last two arguments are passed to loadCalendar, which chooses the calendar.
+// district, local and adopted are passed to loadCalendar, which chooses the calendar.
 //
 // With the option KeepsRules, an existing district keeps its current calendar and indicator set. That option is ignored
 // when the district joins a province, because it must then use the province's calendar.
@@ -371,11 +371,11 @@ func errOlderFile(revision, inForce int) error {
 }
 
 // checkPosition returns ErrConflict if a district's configuration has changed since the caller read it. The arguments
-// are record numbers in the district's configuration log. In order, they are:
+// are record numbers in the district's configuration log:
 //
-//   - the last record that the caller saw, or 0 to skip the check;
-//   - the last record that changed the configuration;
-//   - the end of the log, which may be later because some records only note an event.
+//   - position is the last record that the caller saw, or 0 to skip the check;
+//   - changed is the last record that changed the configuration;
+//   - last is the end of the log, which may be later because some records only note an event.
 //
 // It is also a conflict if the caller's record lies beyond the end of the log.
 func checkPosition(position, changed, last int64) error {
@@ -388,10 +388,10 @@ func checkPosition(position, changed, last int64) error {
 }
 
 // checkAuthorStaysAdministrator stops administrators from locking themselves out. It returns ErrInvalid if the author
-// of a district file administers the district now, but would no longer do so once the file is loaded. The last argument
-// identifies the author. The file must already be validated.
-func (o *organisations) checkAuthorStaysAdministrator(file *organisation.File, by string) error {
-	home, officer := o.author(file, by)
+// of a district file administers the district now, but would no longer do so once the file is loaded. The file must
+// already be validated.
+func (o *organisations) checkAuthorStaysAdministrator(file *organisation.File, author string) error {
+	home, officer := o.author(file, author)
 	// Skip the check if the author does not administer the district now, or if the file creates the district, even by a
 	// merger.
 	if o.find(file.District) == nil || !o.administers(home, officer, file.District) {
@@ -430,8 +430,8 @@ func (o *organisations) checkAuthorStaysAdministrator(file *organisation.File, b
 // strandedCaseWarnings warns about open cases that nobody could work on after a district file is loaded. Open cases
 // keep their procedure version, and a step of that version may need a role that the file gives to nobody.
 //
-// The last argument lists the versions to check: those that open cases may still use, including versions of procedures
-// that the file drops.
+// older lists the versions to check: those that open cases may still use, including versions of procedures that the
+// file drops.
 func (o *organisations) strandedCaseWarnings(
 	fileName string, file *organisation.File, older []*procedure.Machine,
 ) (source.Diagnostics, error) {

@@ -120,7 +120,7 @@ func delegates(
 // delegating returns the ids of the other districts that one district's units audit or administer. Pass the id of the
 // overseeing district, and the ids of any districts that were merged into it.
 //
-// The callback is called for each overseen district, and returns true to include it. Its argument maps a role, such as
+// match is called for each overseen district, and returns true to include it. Its argument maps a role, such as
 // auditor, to the overseeing units that have the role there.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	lineages, err := o.service.AllMetadata(o.ctx)
@@ -136,9 +136,9 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 // let a unit of another district audit or administer it, so changing that unit's officers changes who has access.
 //
 // It returns ErrDenied if a validated district file makes such a change, unless the author also administers every
-// affected district. The by parameter identifies the author.
-func (o *organisations) checkDelegation(file *organisation.File, by string) error {
-	if by == configlog.CommandLine { // the operator administers every district
+// affected district.
+func (o *organisations) checkDelegation(file *organisation.File, author string) error {
+	if author == configlog.CommandLine { // the operator administers every district
 		return nil
 	}
 	concerned, err := o.concernedBy(file)
@@ -146,7 +146,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 		return err
 	}
 
-	home, officer := o.author(file, by)
+	home, officer := o.author(file, author)
 	for _, district := range concerned {
 		if o.administers(home, officer, district) {
 			continue
@@ -210,7 +210,7 @@ type grant struct {
 }
 
 // grantsOf returns the delegations in a district file. A delegation gives the auditor or administrator role to a unit
-// of another district. The last argument lists the districts to treat as one: the file's own, and those merged into it.
+// of another district. lineage lists the districts to treat as one: the file's own, and those merged into it.
 //
 // The first result lists the delegations that the file makes. The second lists those that the district has copied from
 // its province.
@@ -281,8 +281,8 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 // permission for a unit to audit or administer it. Finding the actual delegations means reading the other districts,
 // which the caller can skip if a change of organisation affects nothing in this list.
 //
-// The parameters are the district's organisation before and after the change. The result has one map for each current
-// or former unit, such as {Administrator: {"land"}, Auditor: {"land"}}.
+// before and after are the district's old and new organisation. The result has one map for each current or former unit,
+// such as {Administrator: {"land"}, Auditor: {"land"}}.
 func possibleDelegations(before, after *organisation.View) (all []map[string][]string) {
 	for _, unit := range slices.Concat(before.Units(), after.Units()) {
 		for _, id := range append([]string{unit.ID}, unit.Succeeds...) {
@@ -292,24 +292,24 @@ func possibleDelegations(before, after *organisation.View) (all []map[string][]s
 	return all
 }
 
-// author returns the home district and the officer id of a district file's author. The second argument names the
-// author, either as "district:officer" or as a plain officer id.
+// author returns the home district and the officer id of a district file's author. ref names the author, either as
+// "district:officer" or as a plain officer id.
 //
 // A plain id belongs to the file's own district, unless the file creates that district by a merger. The officer is then
 // looked up in the merging districts.
-func (o *organisations) author(file *organisation.File, by string) (district, officer string) {
-	if district, officer, isForeign := strings.Cut(by, ":"); isForeign {
+func (o *organisations) author(file *organisation.File, ref string) (district, officer string) {
+	if district, officer, isForeign := strings.Cut(ref, ":"); isForeign {
 		return district, officer
 	}
 
 	if isNew := o.find(file.District) == nil; isNew {
 		for _, district := range o.allContinued(file) {
-			if o.serves(district, by) {
-				return district, by
+			if o.serves(district, ref) {
+				return district, ref
 			}
 		}
 	}
-	return file.District, by
+	return file.District, ref
 }
 
 // administers reports whether an officer is an administrator of the given district, either directly or by delegation.

@@ -66,16 +66,16 @@ type difference struct {
 }
 
 // add appends records to d.batch, the pending changes to a district's configuration log, and saves the first error in
-// d.err. The records copy a change from d.standardOwner, which is usually the district's province. The by parameter is
-// the author of the original change.
-func (d *difference) add(by string, records ...configlog.Record) {
+// d.err. The records copy a change from d.standardOwner, which is usually the district's province. author is who made
+// the original change.
+func (d *difference) add(author string, records ...configlog.Record) {
 	// Write an officer of another district as "district:officer". A plain id would mean one of this district's own
 	// officers.
-	isStandardOwnersOfficer := by != configlog.CommandLine && !strings.Contains(by, ":")
+	isStandardOwnersOfficer := author != configlog.CommandLine && !strings.Contains(author, ":")
 	if isStandardOwnersOfficer && d.standardOwner.District != d.district.District {
-		by = d.standardOwner.District + ":" + by
+		author = d.standardOwner.District + ":" + author
 	}
-	d.err = cmp.Or(d.err, d.batch.Add(by, d.at, records...))
+	d.err = cmp.Or(d.err, d.batch.Add(author, d.at, records...))
 }
 
 // addCopy appends a record saying that the district has copied the shared configuration of d.standardOwner, usually its

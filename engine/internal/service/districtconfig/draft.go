@@ -80,15 +80,15 @@ func (d *Draft) Adoptions(procedure string) []configlog.Adoption {
 // the given configuration log.
 //
 // A district can run a procedure that has no adoption, because none is recorded when a district file first lists the
-// procedure. The result then includes a made-up adoption of the running version, with the last argument as its author.
-func withRunningVersion(standardOwner *configlog.State, procedure, by string) []configlog.Adoption {
+// procedure. The result then includes a made-up adoption of the running version, in author's name.
+func withRunningVersion(standardOwner *configlog.State, procedure, author string) []configlog.Adoption {
 	list := slices.Clone(standardOwner.Adoptions(procedure))
 	running := standardOwner.Timeline.Latest().Version(procedure)
 	if running == 0 || standardOwner.HasAdoptionFor(standardOwner, procedure) {
 		return list
 	}
 	first := configlog.Adoption{
-		Version: running, From: VirtualEpoch, Districts: []string{standardOwner.District}, By: by,
+		Version: running, From: VirtualEpoch, Districts: []string{standardOwner.District}, By: author,
 	}
 	// Assume that a district file started the version (IsOfFile), unless an administrator adopted the procedure under
 	// release 0.4.0. That release recorded adoptions without a version or dates.

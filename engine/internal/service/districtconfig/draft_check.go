@@ -234,7 +234,7 @@ func (c *DraftCheck) checkCodes(published []catalogue.Listed) {
 }
 
 // bringsTogether reports whether a proposed change would introduce the named procedure in a district that also runs a
-// suspected duplicate of it. The last argument is the duplicate's version.
+// suspected duplicate of it. other is the duplicate's version.
 //
 // The result is false if some district already runs both procedures, because the pair has then been accepted before.
 func (c *DraftCheck) bringsTogether(name string, other *source.Heading) bool {

@@ -67,8 +67,8 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 
 // keepDays protects recent calendar changes, such as a closure for a storm, when an old copy of a district's
 // configuration file is applied. Undoing such changes would move due dates. keepDays adds to the file, with a warning,
-// any closures, extra working days and announced holidays that the district has but the file omits. The second argument
-// is the shared calendar that the file builds on.
+// any closures, extra working days and announced holidays that the district has but the file omits. base is the shared
+// calendar that the file builds on.
 //
 // There are two exceptions:
 //

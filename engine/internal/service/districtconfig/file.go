@@ -114,9 +114,9 @@ func everCommitted(records []configlog.Record, officer, commitment string) bool 
 	})
 }
 
-// fileOf converts the state of a configuration log to a district file. The map supplies the officers' names. The last
-// argument supplies the calendar's name, and the district's own office hours and days off. The caller must set the
-// file's Title and Base.
+// fileOf converts the state of a configuration log to a district file. people supplies the officers' names. kept
+// supplies the calendar's name, and the district's own office hours and days off. The caller must set the file's Title
+// and Base.
 func (svc *Service) fileOf(
 	ctx context.Context, state *configlog.State, people map[string]organisation.Person, kept keptOverrides,
 ) (*organisation.File, error) {
@@ -166,7 +166,7 @@ func isSetByFile(state *configlog.State, running organisation.Procedure) bool {
 }
 
 // addSucceeded is used to export the file of a district that has absorbed another. It adds the absorbed district's
-// former units to the file. The last two arguments are that district's id and organisation.
+// former units to the file. continued and continuedOrg are that district's id and organisation.
 //
 // For example, suppose that unit "desk" replaced "counter" in the absorbed district "east". Unless the file already
 // says so, "east:counter" is added to the Succeeds list of the file's unit "desk".

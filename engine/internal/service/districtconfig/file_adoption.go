@@ -293,7 +293,7 @@ func (o *organisations) runAdopted(file *checkedFile, procedures fileProcedures)
 
 // adoptForWards puts in force the procedure versions that a province lists for all its wards (local districts), under
 // the key "wards.procedures" of its district file. It compiles the versions, adds them to file.draft, and extends
-// file.publish to store them. The given Lookup finds the procedure files that came with the district file.
+// file.publish to store them. beside finds the procedure files that came with the district file.
 //
 // It returns ErrInvalid if a version is missing or is meant for another level of government.
 func (o *organisations) adoptForWards(file *checkedFile, beside source.Lookup) error {
@@ -335,8 +335,8 @@ func (o *organisations) adoptForWards(file *checkedFile, beside source.Lookup) e
 // unfitForWards returns the reason why a province cannot put a procedure in force for its wards, or the zero Text if it
 // can. Wards are the districts at the lowest ("commune") level.
 //
-// The first argument is the procedure as listed in the province's file. The second is its compiled version, or the zero
-// value if none was found.
+// wanted is the procedure as listed in the province's file. found is its compiled version, or the zero value if none
+// was found.
 func unfitForWards(wanted organisation.Procedure, found catalogue.Published) i18n.Text {
 	switch {
 	case wanted.Version == 0:

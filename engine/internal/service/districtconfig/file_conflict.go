@@ -44,15 +44,15 @@ func (f *checkedFile) refusal(path string, reasons ...i18n.Text) error {
 func (f *checkedFile) isUnattended() bool { return f.opts.IsStart || f.opts.plannedFor != 0 }
 
 // conflict handles a part of a district file that cannot be applied, such as a calendar that does not cover the dates
-// of existing cases. The arguments are that part's YAML key and the reason.
+// of existing cases. path is that part's YAML key.
 //
 // It normally returns ErrInvalid. But if the file is loaded at server start or on a scheduled date, nobody is there to
 // correct it. The method then adds a warning and returns nil, and the caller must skip that part of the file.
-func (f *checkedFile) conflict(path string, why i18n.Text) error {
+func (f *checkedFile) conflict(path string, reason i18n.Text) error {
 	if !f.isUnattended() {
-		return f.refusal(path, why)
+		return f.refusal(path, reason)
 	}
-	f.warnOfKept(path, i18n.T("this part of the file is not applied: %v", why))
+	f.warnOfKept(path, i18n.T("this part of the file is not applied: %v", reason))
 	return nil
 }
 
@@ -155,17 +155,17 @@ func (o *organisations) withNeeded(
 // procedure version that uses the role and that the file cannot withdraw, or nil if there is none. For example, a file
 // cannot withdraw a version that an administrator put in force with a command.
 //
-// The last argument filters the versions to consider. A role that stands for an outside office, such as one that is
-// consulted, never counts as needed.
+// filter selects the versions to consider. A role that stands for an outside office, such as one that is consulted,
+// never counts as needed.
 func (o *organisations) keptWithRole(
-	file *checkedFile, role string, matters func(configlog.Adoption) bool,
+	file *checkedFile, role string, filter func(configlog.Adoption) bool,
 ) (*procedure.Machine, error) {
 	for _, name := range knownProcedures(file.draft.StandardOwner) {
 		wanted := max(file.own.wanted[name], file.wards.wanted[name])
 		isOverruled := wanted == 0 && (file.opts.keepsVersions || file.wasChangedByHand(name))
 		for _, a := range file.draft.Adoptions(name) {
 			isKept := isOverruled || (!a.IsOfFile && a.Version >= wanted)
-			if !isKept || !matters(a) || a.HasEnded(file.draft.Now) {
+			if !isKept || !filter(a) || a.HasEnded(file.draft.Now) {
 				continue
 			}
 

@@ -207,8 +207,8 @@ func (svc *Service) record(ctx context.Context, file *checkedFile) (loaded Loade
 // that was merged into that one, with an adapted copy of the file. Every call gets the same *checkedFile, which
 // supplies shared settings such as the calendar and the author.
 //
-// The last argument, if not 0, is the number of the last configuration record that the author saw. If the configuration
-// has changed since then, recordFile returns ErrConflict.
+// position, if not 0, is the number of the last configuration record that the author saw. If the configuration has
+// changed since then, recordFile returns ErrConflict.
 func (svc *Service) recordFile(
 	ctx context.Context, file *organisation.File, checked *checkedFile, position int64,
 ) (configLogUpdate, error) {

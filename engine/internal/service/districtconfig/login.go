@@ -32,17 +32,16 @@ func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin
 	return asLogin, asID, err
 }
 
-// checkLogins returns ErrInvalid if a validated district file gives the same login to two officers. The second argument
-// identifies the file's author.
+// checkLogins returns ErrInvalid if a validated district file gives the same login to two officers.
 //
-// It also refuses a new login that is in use in another district, unless the author administers that district too. The
-// duplicate would force the existing officer to name their district when signing in.
-func (o *organisations) checkLogins(file *organisation.File, by string) error {
+// It also refuses a new login that is in use in another district, unless the file's author administers that district
+// too. The duplicate would force the existing officer to name their district when signing in.
+func (o *organisations) checkLogins(file *organisation.File, author string) error {
 	owners, err := loginOwners(file.People())
 	if err != nil {
 		return err
 	}
-	if by == configlog.CommandLine { // the operator administers every district
+	if author == configlog.CommandLine { // the operator administers every district
 		return nil
 	}
 
@@ -60,7 +59,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if err != nil {
 		return err
 	}
-	home, officer := o.author(file, by)
+	home, officer := o.author(file, author)
 	newLogins := slices.Sorted(maps.Keys(owners))
 	for _, lineage := range lineages {
 		// Use the metadata to skip most districts without reading their officers.

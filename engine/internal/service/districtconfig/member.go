@@ -52,8 +52,8 @@ func (o *organisations) readFile(file source.File, opts LoadOptions) *checkedFil
 // completeFromCopy completes a district's file with the settings that its province prescribes. It returns a diagnostic
 // for each setting that the file contradicts.
 //
-// The settings come from a copy in the district's own configuration log (the last argument), so that the district can
-// change its staff while the province is unreachable.
+// The settings come from a copy in state, the district's own configuration log, so that the district can change its
+// staff while the province is unreachable.
 //
 // A district that leaves its province keeps the copied settings, except those that its file replaces.
 func (o *organisations) completeFromCopy(
@@ -227,9 +227,9 @@ func (o *organisations) checkKeepsWards(state *configlog.State, file *checkedFil
 // procedure still needs. It returns ErrInvalid if a procedure version has units for all its roles in the old file, but
 // not in the new file.
 //
-// The procedure versions to check are read from the given configuration log, and filtered by the last argument.
+// The procedure versions to check are read from standardOwner, and selected by filter.
 func (o *organisations) checkStaysBound(
-	standardOwner *configlog.State, before, after *organisation.File, matters func(string, configlog.Adoption) bool,
+	standardOwner *configlog.State, before, after *organisation.File, filter func(string, configlog.Adoption) bool,
 ) error {
 	old, oldErr := (*organisation.Timeline)(nil).Preview(before)
 	next, nextErr := (*organisation.Timeline)(nil).Preview(after)
@@ -239,7 +239,7 @@ func (o *organisations) checkStaysBound(
 
 	for _, name := range standardOwner.Adopted() {
 		for _, adoption := range standardOwner.Adoptions(name) {
-			if !matters(name, adoption) {
+			if !filter(name, adoption) {
 				continue
 			}
 			version, err := o.service.Node.Machines.Peek(o.ctx, name, adoption.Version)

@@ -65,24 +65,24 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 }
 
 // AppendWithNames is like [Service.AppendToConfigLog], but also sets officers' names. The people map gives the names by
-// officer id, and a zero Person erases the name. The by parameter is the author.
+// officer id, and a zero Person erases the name.
 //
 // Names are stored outside the log so that they can be erased, and the log records only their salted hashes. The hashes
 // are written first. If storing the names then fails, audits report a mismatch until the call is repeated.
 func (svc *Service) AppendWithNames(
-	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	ctx context.Context, district string, people map[string]organisation.Person, author string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
 ) (configLogUpdate, error) {
-	return svc.appendWithNames(ctx, district, people, by, changes, *svc.config.Hooks)
+	return svc.appendWithNames(ctx, district, people, author, changes, *svc.config.Hooks)
 }
 
 // appendWithNames implements [Service.AppendWithNames]. It appends records to a district's configuration log, together
 // with salted hashes of the given officers' names. It then stores the names themselves outside the log.
 //
-// The hooks parameter lists the plugins to notify of changed names, and may be nil. A plugin can return further items
-// to store with the names, such as a security alert.
+// hooks lists the plugins to notify of changed names, and may be nil. A plugin can return further items to store with
+// the names, such as a security alert.
 func (svc *Service) appendWithNames(
-	ctx context.Context, district string, people map[string]organisation.Person, by string,
+	ctx context.Context, district string, people map[string]organisation.Person, author string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
 ) (configLogUpdate, error) {
 	// The append may be retried. Each attempt overwrites these items, so they match the hashes that end up in the log.
@@ -98,11 +98,11 @@ func (svc *Service) appendWithNames(
 		if err != nil {
 			return nil, err
 		}
-		hookItems, err = hooks.Renaming(ctx, state, nameItems, by, now)
+		hookItems, err = hooks.Renaming(ctx, state, nameItems, author, now)
 		if err != nil {
 			return nil, err
 		}
-		return state.WithNames(records, commitments, by, now)
+		return state.WithNames(records, commitments, author, now)
 	}
 
 	update, err := svc.AppendToConfigLog(ctx, district, changesWithNames)
@@ -121,12 +121,12 @@ func (svc *Service) appendWithNames(
 }
 
 // EraseOfficer erases an officer's names, login and other personal data. It covers the district, the districts merged
-// into it, and any district files that are scheduled to be loaded later. The last argument is recorded in the
-// configuration logs as the author of the erasure.
+// into it, and any district files that are scheduled to be loaded later. The configuration logs record the erasure in
+// author's name.
 //
 // It returns ErrNotFound if no name is stored for the officer, and no scheduled file or unsent alert had anything to
 // erase.
-func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by string) error {
+func (svc *Service) EraseOfficer(ctx context.Context, district, officer, author string) error {
 	// Names are stored under the officer's id, so there is nothing to erase if the id is empty or is not a valid
 	// storage key.
 	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
@@ -138,12 +138,12 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 	if err != nil {
 		return err
 	}
-	if err := svc.config.Hooks.BeforeEraseOfficer(ctx, district, officer, by); err != nil {
+	if err := svc.config.Hooks.BeforeEraseOfficer(ctx, district, officer, author); err != nil {
 		return err
 	}
 
 	erased, err := kv.EraseOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
-		kv.Plan:  func() (bool, error) { return svc.eraseFromPlans(ctx, district, logs, officer, by) },
+		kv.Plan:  func() (bool, error) { return svc.eraseFromPlans(ctx, district, logs, officer, author) },
 		kv.Alert: func() (bool, error) { return svc.forgetAlerts(ctx, logs, officer) },
 	})
 	if err != nil {
@@ -155,7 +155,7 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 	nameless := map[string]organisation.Person{officer: {}}
 	nothingElse := func(*configlog.State, time.Time) ([]configlog.Record, error) { return nil, nil }
 	for _, log := range logs {
-		if _, err := svc.appendWithNames(ctx, log, nameless, by, nothingElse, nil); err != nil {
+		if _, err := svc.appendWithNames(ctx, log, nameless, author, nothingElse, nil); err != nil {
 			return err
 		}
 	}

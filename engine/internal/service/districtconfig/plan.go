@@ -70,9 +70,9 @@ type planAuthor struct {
 func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
 
 // putFile stores a plan (a district file scheduled for a later date), replacing any plan with the same District and ID.
-// The last argument is recorded as the author of this change. The plan gets a random salt, so that its digest in the
-// configuration log cannot reveal the names in the file.
-func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
+// The change is recorded in author's name. The plan gets a random salt, so that its digest in the configuration log
+// cannot reveal the names in the file.
+func (svc *Service) putFile(ctx context.Context, plan Plan, author string) error {
 	plan.Salt = make([]byte, 32)
 	if _, err := io.ReadFull(svc.config.Random, plan.Salt); err != nil {
 		return fmt.Errorf("cannot generate a salt: %w", err)
@@ -83,17 +83,17 @@ func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
 		return err
 	}
 	replaced := slices.DeleteFunc(stored, func(other Plan) bool { return other.ID != plan.ID })
-	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, by)
+	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, author)
 }
 
-// ReplacePlans removes the first list of plans (district files scheduled for a later date) and stores the second. Plans
-// are keyed by District and ID. The last argument is recorded as the author.
+// ReplacePlans removes the plans in old and stores those in plans. Plans are keyed by District and ID. The change is
+// recorded in author's name.
 //
 // The change is not atomic. A digest of each plan is first recorded in a configuration log, to detect tampering. The
 // plans are then written in one transaction per district. After an error, the stored plans may not match their digests
 // until the call is repeated.
-func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) error {
-	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
+func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, author string) error {
+	if err := svc.recordPlans(ctx, old, plans, author); err != nil {
 		return err
 	}
 
@@ -143,10 +143,10 @@ func (s *planSchedule) recheck() {
 // Date returns the date on which a stored plan takes effect.
 func (p *Plan) Date() calendar.Date { return configlog.PlanDate(p.ID) }
 
-// DropPlan cancels a scheduled change that was returned by [Service.Plans]. The by parameter is recorded in the
-// configuration log as the author of the cancellation.
-func (svc *Service) DropPlan(ctx context.Context, p *Plan, by string) error {
-	return svc.ReplacePlans(ctx, []Plan{*p}, nil, by)
+// DropPlan cancels a scheduled change that was returned by [Service.Plans]. The configuration log records the
+// cancellation in author's name.
+func (svc *Service) DropPlan(ctx context.Context, p *Plan, author string) error {
+	return svc.ReplacePlans(ctx, []Plan{*p}, nil, author)
 }
 
 // PlannedDates returns the dates for which district files are scheduled, in ascending order and without duplicates. If

@@ -101,7 +101,7 @@ func (svc *Service) configLogAsListed(ctx context.Context, listed store.District
 // yet.
 //
 // It tries the districts that the plan merges, then the district of the plan's author, and returns the first log that
-// exists. If there is none, it returns its last argument, the new district's empty log.
+// exists. If there is none, it returns own, the new district's empty log.
 func (svc *Service) namedConfigLog(ctx context.Context, plan *Plan, own *configlog.State) (*configlog.State, error) {
 	continued := source.District(plan.Name, plan.File).Continues
 	for _, district := range append(continued, plan.Author.District) {
@@ -174,9 +174,9 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 // recordPlans records in the configuration logs that plans (future configuration changes) have been cancelled or
 // scheduled. It does not store or delete the plans themselves.
 //
-// The first list holds the plans that are no longer scheduled. The second holds the new ones, which are recorded with
-// their digests so that tampering can be detected. The last argument is the author of the records.
-func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by string) error {
+// old holds the plans that are no longer scheduled. plans holds the new ones, which are recorded with their digests so
+// that tampering can be detected.
+func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, author string) error {
 	all := slices.Concat(old, plans) // new plans come last, so that they overwrite old plans with the same key
 	states, err := svc.planConfigLogs(ctx, all)
 	if err != nil {
@@ -203,7 +203,7 @@ func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by strin
 	}
 
 	for _, district := range slices.Sorted(maps.Keys(schedules)) {
-		if err := svc.recordSchedule(ctx, district, schedules[district], by); err != nil {
+		if err := svc.recordSchedule(ctx, district, schedules[district], author); err != nil {
 			return err
 		}
 	}

@@ -17,13 +17,12 @@ import (
 )
 
 // eraseFromPlans erases an officer's personal data from plans (scheduled configuration changes), and reports whether it
-// found any. The logs parameter lists the officer's district and the districts that were merged into it. The by
-// parameter is the author of the erasure.
+// found any. logs lists the officer's district and the districts that were merged into it.
 //
 // It cleans the plans of all those districts. It also cleans another district's plan if that plan will absorb the
 // officer's district and keep the officer on the staff.
 func (svc *Service) eraseFromPlans(
-	ctx context.Context, district string, logs []string, officer, by string,
+	ctx context.Context, district string, logs []string, officer, author string,
 ) (found bool, err error) {
 	svc.names.Delete(district) // drop the cached names, because another engine may have changed them
 	names, err := svc.DisplayNames(ctx, district)
@@ -55,7 +54,7 @@ func (svc *Service) eraseFromPlans(
 			continue
 		}
 
-		if err := svc.putErased(ctx, plan, by); err != nil {
+		if err := svc.putErased(ctx, plan, author); err != nil {
 			return false, err
 		}
 		found = true

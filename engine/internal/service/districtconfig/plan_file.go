@@ -262,9 +262,9 @@ func (p *Plan) fileWith(text []byte) source.File {
 
 // options returns the options for loading a plan (a scheduled configuration file).
 //
-// The argument is the number of the district's last configuration record that the caller saw, so that the load can
-// detect a concurrent change. Pass 0 if the load is only a preview (isForecast), or if the plan creates the district
-// (p.Base is nil).
+// position is the number of the district's last configuration record that the caller saw, so that the load can detect a
+// concurrent change. Pass 0 if the load is only a preview (isForecast), or if the plan creates the district (p.Base is
+// nil).
 func (p *Plan) options(position int64) LoadOptions {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
 	opts.isMerged = p.Base != nil
@@ -520,8 +520,8 @@ func isRefusedFile(err error) bool {
 }
 
 // warnOfNewConflicts warns that a scheduled configuration change modifies the same settings as a change that takes
-// effect earlier. The warning says which change will win. The first list describes all such conflicts. The second holds
-// those that existed before this load, which need no warning.
+// effect earlier. The warning says which change will win. conflicts describes all of them, and known holds those that
+// existed before this load, which need no warning.
 func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 	fresh := without(conflicts, known)
 	if len(fresh) == 0 {
@@ -582,7 +582,7 @@ func (p *Plan) overrides(conflicts []i18n.Text) bool {
 	return len(without(conflicts, p.Overrides)) == 0
 }
 
-// without returns the elements of the first slice that are not in the second. It modifies neither.
+// without returns the elements of things that are not in others. It modifies neither.
 func without(things, others []i18n.Text) []i18n.Text {
 	return slices.DeleteFunc(slices.Clone(things), func(thing i18n.Text) bool { return slices.Contains(others, thing) })
 }

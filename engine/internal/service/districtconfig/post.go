@@ -21,8 +21,8 @@ type Post struct {
 	IsOfficer, IsHead, IsAuditor, IsAdministrator bool
 }
 
-// PostOf returns the kinds of role that an officer has in a district. The arguments are the officer's home district,
-// the officer's ID, and the district in question. Districts that have been merged count as one.
+// PostOf returns the kinds of role that an officer has in a district. own is the officer's home district. Districts
+// that have been merged count as one.
 //
 // Away from home, an officer can only be an auditor or administrator, and only if the other district has delegated that
 // role.

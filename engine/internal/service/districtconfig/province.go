@@ -17,9 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// DistrictDiagnostics validates the districts named in a command's input fields. The string argument is the ID of the
-// case's own district. The result has an error message for each invalid field, by field name. These fields are checked
-// separately from the rest of the input, because the check reads other districts.
+// DistrictDiagnostics validates the districts named in a command's input fields. own is the ID of the case's own
+// district. The result has an error message for each invalid field, by field name. These fields are checked separately
+// from the rest of the input, because the check reads other districts.
 //
 // A field may name any district of the case's province, or hold the word "other" for an office elsewhere. A field that
 // chooses which district to consult may not name the case's own district. Districts that have been merged count as one
@@ -206,8 +206,8 @@ func (svc *Service) TransferObstacle(ctx context.Context, file *casefile.Case, t
 	return i18n.Text{}, nil
 }
 
-// AddTransferChoices fills in the list of destination districts in the form for transferring a case. The last argument
-// lists the actions available on the case. If a transfer is among them, its form is modified in place.
+// AddTransferChoices fills in the list of destination districts in the form for transferring a case. options lists the
+// actions available on the case. If a transfer is among them, its form is modified in place.
 func (svc *Service) AddTransferChoices(
 	ctx context.Context, file *casefile.Case, lang i18n.Lang, options []view.Option,
 ) error {

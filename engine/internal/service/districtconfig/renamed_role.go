@@ -40,8 +40,8 @@ var renamedRoles = []renamedRole{
 // so that it works with the current built-in procedures. The file is modified in memory, and the result has a warning
 // for each role that was replaced.
 //
-// The argument lists all procedure versions whose roles the file may use. An old role is removed from the file only if
-// none of those versions has it.
+// known lists all procedure versions whose roles the file may use. An old role is removed from the file only if none of
+// those versions has it.
 func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warnings source.Diagnostics) {
 	for _, renamed := range renamedRoles {
 		if !renamed.isNamedIn(file.File) {

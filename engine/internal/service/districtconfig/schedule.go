@@ -153,8 +153,8 @@ func InheritedRepealText(version catalogue.Published, until time.Time, zone cale
 // of procedure versions) would prevent. For example, a file upgrades a procedure to version 2 on 1 July, but the draft
 // puts version 3 in force in June. The highest version wins, so version 2 never starts.
 //
-// The argument is the configuration log with the draft applied, as returned by [Draft.Preview].
-func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
+// preview is the configuration log with the draft applied, as returned by [Draft.Preview].
+func (d *Draft) OverruledFiles(preview *configlog.State) (notes []i18n.Text) {
 	for _, plan := range d.filePlans {
 		check := func(listed organisation.Procedure, without, with int) {
 			if without < listed.Version && listed.Version < with {
@@ -169,12 +169,13 @@ func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 			check(
 				own,
 				d.StandardOwner.VersionFor(d.StandardOwner, own.Name, plan.At),
-				after.VersionFor(after, own.Name, plan.At),
+				preview.VersionFor(preview, own.Name, plan.At),
 			)
 		}
 		for _, common := range file.WardProcedures {
 			check(
-				common, d.StandardOwner.CommonVersion(common.Name, plan.At), after.CommonVersion(common.Name, plan.At),
+				common, d.StandardOwner.CommonVersion(common.Name, plan.At),
+				preview.CommonVersion(common.Name, plan.At),
 			)
 		}
 	}

@@ -87,8 +87,8 @@ func (o *organisations) unpublishedVersion(name string, local source.Lookup) int
 // accepts their roles. A district must assign a procedure's roles before it can run the procedure, so its configuration
 // file may mention roles that are not in use yet.
 //
-// The second argument lists the district's existing procedure versions. If the file mentions a role that those versions
-// lack, the result includes a published version with that role, if one exists.
+// known lists the district's existing procedure versions. If the file mentions a role that those versions lack, the
+// result includes a published version with that role, if one exists.
 func (o *organisations) awaitedProcedures(
 	file *organisation.File, known []*procedure.Machine,
 ) (awaited []*procedure.Machine, err error) {
@@ -151,17 +151,17 @@ func withoutRolesOf(machine *procedure.Machine, roles []string) []string {
 }
 
 // withdrawalWarnings returns a warning for each procedure that a district's configuration file has downgraded while
-// cases are still open under the higher version. Confidential cases are not counted. The last argument is the
-// district's previous organisation, or nil for a new district.
+// cases are still open under the higher version. Confidential cases are not counted. oldOrg is the district's previous
+// organisation, or nil for a new district.
 func (svc *Service) withdrawalWarnings(
-	ctx context.Context, file source.DistrictFile, before *organisation.View,
+	ctx context.Context, file source.DistrictFile, oldOrg *organisation.View,
 ) (warnings source.Diagnostics, err error) {
-	if before == nil { // a new district cannot downgrade
+	if oldOrg == nil { // a new district cannot downgrade
 		return nil, nil
 	}
 
 	for _, listed := range file.Procedures {
-		previous := before.Version(listed.Name)
+		previous := oldOrg.Version(listed.Name)
 		// Warn only about a downgrade, which suggests that the previous version is faulty. Open cases keep their
 		// version after an upgrade too, but that is normal.
 		if previous <= listed.Version {

@@ -24,9 +24,8 @@ type Hooks struct {
 	// Scan reloads the plugin's event subscriptions, such as webhooks, which another engine on the same store may have
 	// changed. It is called whenever a change is announced, and also at regular intervals.
 	Scan func(ctx context.Context) error
-	// Appended is called after records have been added to a district's configuration log. The last argument is their
-	// author.
-	Appended func(ctx context.Context, before, after *configlog.State, by string) error
+	// Appended is called after author has added records to a district's configuration log.
+	Appended func(ctx context.Context, before, after *configlog.State, author string) error
 	// Renaming is called before officers' names are changed, with the store items that hold the new names. It may
 	// return further items, such as a security alert, to be stored together with them. It may be called more than once
 	// for the same change.
@@ -36,12 +35,11 @@ type Hooks struct {
 	// Wake tells the plugin that it may have new work in a district. It is called after the items from Renaming have
 	// been stored, and after an administrator approves a restored database.
 	Wake func(district string)
-	// BeforeEraseOfficer is called before an officer's personal data is erased. The last argument is the person who
-	// erases it. An error prevents the erasure.
-	BeforeEraseOfficer func(ctx context.Context, district, officer, by string) error
-	// Reset is called when somebody has issued an invitation link that can replace an officer's password. The last two
-	// arguments are the link's id (not its secret) and the person who issued it.
-	Reset func(ctx context.Context, district, officer, invitation, by string) error
+	// BeforeEraseOfficer is called before author erases an officer's personal data. An error prevents the erasure.
+	BeforeEraseOfficer func(ctx context.Context, district, officer, author string) error
+	// Reset is called when issuer has issued an invitation link that can replace an officer's password. invitation is
+	// the link's id, not its secret.
+	Reset func(ctx context.Context, district, officer, invitation, issuer string) error
 	// NotificationStatus reports whether the applicant has been notified of the current status of a case. It returns
 	// nil if there is nothing to report. The case's journal is already loaded.
 	NotificationStatus func(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error)
@@ -88,14 +86,14 @@ func (l List) Scan(ctx context.Context) (err error) {
 	return err
 }
 
-// Appended tells each plugin that records were added to a district's configuration log. The last argument is the author
-// of the records. Appended stops at the first error.
-func (l List) Appended(ctx context.Context, before, after *configlog.State, by string) error {
+// Appended tells each plugin that author added records to a district's configuration log. Appended stops at the first
+// error.
+func (l List) Appended(ctx context.Context, before, after *configlog.State, author string) error {
 	for _, hooks := range l {
 		if hooks.Appended == nil {
 			continue
 		}
-		if err := hooks.Appended(ctx, before, after, by); err != nil {
+		if err := hooks.Appended(ctx, before, after, author); err != nil {
 			return err
 		}
 	}
@@ -144,14 +142,14 @@ func (l List) BeforeEraseOfficer(ctx context.Context, district, officer, by stri
 	return nil
 }
 
-// Reset tells each plugin that somebody has issued an invitation link that can replace an officer's password. The last
-// two arguments are the link's id and the person who issued it. Reset stops at the first error.
-func (l List) Reset(ctx context.Context, district, officer, invitation, by string) error {
+// Reset tells each plugin that issuer has issued an invitation link that can replace an officer's password. invitation
+// is the link's id. Reset stops at the first error.
+func (l List) Reset(ctx context.Context, district, officer, invitation, issuer string) error {
 	for _, hooks := range l {
 		if hooks.Reset == nil {
 			continue
 		}
-		if err := hooks.Reset(ctx, district, officer, invitation, by); err != nil {
+		if err := hooks.Reset(ctx, district, officer, invitation, issuer); err != nil {
 			return err
 		}
 	}

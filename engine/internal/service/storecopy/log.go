@@ -22,7 +22,7 @@ import (
 
 // copyLog copies a district's journal entries, with their uploaded files. It starts after the given log position, and
 // stops after position log.Log. It groups consecutive entries of a case into one write, and commits up to copyPage
-// writes at a time. The last argument is the number of entries in all districts, and is used only to report progress.
+// writes at a time. total is the number of entries in all districts, and is used only to report progress.
 func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64) error {
 	var batch []copiedChange
 	for rec, err := range c.records(ctx, log, after) {
@@ -194,8 +194,8 @@ func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 // seq returns the sequence number of the change's last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit writes a batch of case changes to the destination, updates the counts in c.result, and reports progress. The
-// last argument is the number of entries in the whole copy.
+// commit writes a batch of case changes to the destination, updates the counts in c.result, and reports progress. total
+// is the number of entries in the whole copy.
 //
 // The destination assigns log positions and case numbers itself. If they differ from those in the source, commit
 // returns a [*store.CorruptError].
@@ -348,8 +348,7 @@ func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedCh
 }
 
 // rebuildRow recomputes the database row that a case had just after the given change. It is needed while a store is
-// being copied, if the case's row in the source store does not match the copied journal entries. The last argument is
-// that row.
+// being copied, if the case's row in the source store does not match the copied journal entries. original is that row.
 //
 // Usually the case has simply gained entries during the copy. If the source's row is instead outdated or lost,
 // rebuildRow also marks the case as damaged.

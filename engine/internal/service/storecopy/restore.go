@@ -129,7 +129,7 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 // record and stays closed, unless this restore is the one that moves it here.
 func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*configlog.State, err error) {
 	// Read the mark that Backup left in the source, which says why the backup was made. It is missing if the source is
-	// not a backup. The last argument is a timeout.
+	// not a backup.
 	next, err := epoch.ReadRestoreItem(ctx, c.from.Store, time.Minute)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
@@ -417,7 +417,7 @@ func eachEntry(
 // destination still has the district's older history, which is therefore marked as already copied. The district's old
 // key-value items there, such as tokens and names, are deleted.
 //
-// The arguments give the district's log positions and configuration in the destination.
+// existing and state give the district's log positions and configuration in the destination.
 func (c *copier) resume(ctx context.Context, existing store.District, state *configlog.State) error {
 	log := c.logOf(existing.Name)
 	log.District = existing

@@ -106,8 +106,8 @@ type ties struct {
 	cases       []string
 }
 
-// add records a case that blocks relocating or restoring t.districts, because it links them to an outside district. The
-// last two arguments are the districts that sent and received the case. If both or neither are in t.districts, add does
+// add records a case that blocks relocating or restoring t.districts, because it links them to an outside district.
+// asking and asked are the districts that sent and received the case. If both or neither are in t.districts, add does
 // nothing.
 func (t *ties) add(number store.Number, asking, asked string) {
 	if slices.Contains(t.districts, asking) != slices.Contains(t.districts, asked) {

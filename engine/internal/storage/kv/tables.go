@@ -2,7 +2,7 @@ package kv
 
 import "github.com/motcua/motcua/engine/store"
 
-// The first argument of each declaration is stored with every item, so it must never change.
+// A table's name is stored with every item, so it must never change.
 
 // The tables that hold a district's configuration.
 var (

@@ -34,7 +34,7 @@ type Days struct {
 
 // DaysOf returns the date on which a case counts in each statistic of the overview report; see [Days]. A case counts as
 // received on its day of receipt. Most other statistics count it on the first due date that it missed or, failing that,
-// on the day of its result. The arguments are the case's history, time breakdown and findings (detected problems).
+// on the day of its result. h, a and found are the case's history, time breakdown and findings (detected problems).
 //
 // If unit is "", the result is for the whole district. Otherwise it is for that unit, which counts only the cases that
 // it took part in. A late case counts as late for a unit only if the unit caused part of the delay.
@@ -148,9 +148,9 @@ func (d Days) encode() string {
 	return strings.TrimSpace(days + " " + d.Passing.passers)
 }
 
-// ParseDays decodes the stored form of [Days], the dates on which a case counts in each statistic. The argument is the
-// Party field of a store.Figure, which is reused to hold these dates; see [OriginalDueStep]. Malformed input is not an
-// error here, because an audit reports it.
+// ParseDays decodes the stored form of [Days], the dates on which a case counts in each statistic. party is the Party
+// field of a store.Figure, which is reused to hold these dates; see [OriginalDueStep]. Malformed input is not an error
+// here, because an audit reports it.
 func ParseDays(party string) (d Days) {
 	_, _ = fmt.Sscanf(party, daysFormat,
 		&d.Received, &d.OnTime, &d.Missed, &d.OriginalDueKept,

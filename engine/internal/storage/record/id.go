@@ -99,14 +99,13 @@ func CaseKey(district, id string) store.Key {
 	return store.Key{District: district, Case: parsed}
 }
 
-// RelativeKey returns the store key of a related case, such as a parent or a child. The first argument identifies the
-// case whose journal mentions the relative. If the relative's id is malformed, the error reports that journal as
-// corrupt.
-func RelativeKey(from store.Key, district, id string) (store.Key, error) {
+// RelativeKey returns the store key of a related case, such as a parent or a child. referrer identifies the case whose
+// journal mentions the relative. If the relative's id is malformed, the error reports that journal as corrupt.
+func RelativeKey(referrer store.Key, district, id string) (store.Key, error) {
 	parsed, err := uuid.Parse(id)
 	if err != nil {
 		return store.Key{}, &store.CorruptError{
-			District: from.District, Case: from.Case, Why: canonical.Unreadable(err),
+			District: referrer.District, Case: referrer.Case, Why: canonical.Unreadable(err),
 		}
 	}
 	return store.Key{District: district, Case: parsed}, nil

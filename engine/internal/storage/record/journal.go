@@ -33,8 +33,8 @@ type Journal struct {
 // audit can detect a history that was rewritten with new hashes.
 func Fold(stored *store.Loaded) (*Journal, error) { return Resume(nil, stored) }
 
-// Resume rebuilds a case from its stored journal, like [Fold], but saves work by continuing from a cached result. The
-// cached Journal is the first argument; it may be nil, and is never modified.
+// Resume rebuilds a case from its stored journal, like [Fold], but saves work by continuing from a cached result.
+// earlier is the cached Journal; it may be nil, and is never modified.
 //
 // If the stored journal begins with the cached entries, only the new entries are applied. If there are no new entries,
 // the cached Journal itself is returned.

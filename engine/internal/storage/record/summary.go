@@ -191,8 +191,7 @@ func awaitedParties(state *configlog.State, h *history.History, found []finding.
 // one after being asked for it. They also owe one if their explanation was rejected and the finding (the detected
 // problem) still needs following up. A finding alone does not create this duty.
 //
-// The second argument is a function that returns the case's findings. They are expensive to compute, so it is called
-// only if an explanation was rejected.
+// find returns the case's findings. They are expensive to compute, so it is called only if an explanation was rejected.
 func QuestionedOfficers(h *history.History, find func() []finding.Finding) (officers []string) {
 	for _, prompt := range h.Case.Prompts {
 		if prompt.Kind == journal.Asked { // prompts also include reminders, which need no answer

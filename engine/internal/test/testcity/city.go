@@ -100,8 +100,8 @@ func CityRunning(t *testing.T, permit string) *City {
 }
 
 // AnotherNode opens an engine on the store s without loading any district, for example to simulate a second server. The
-// engine finds its procedures in [ProcedureTexts]. The last argument is the engine's system clock, or nil for the
-// default of [engine.Config].
+// engine finds its procedures in [ProcedureTexts]. now is the engine's system clock, or nil for the default of
+// [engine.Config].
 func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 	t.Helper()
 	return OpenCity(t, engine.Config{

@@ -44,8 +44,8 @@ func (b *Inbox) Handle(ctx context.Context, e view.Event) error {
 	return nil
 }
 
-// Want returns the events received for the case with the given ID. The last argument lists the expected kinds of entry
-// in order, such as "opened moved". Want fails the test if the events differ.
+// Want returns the events received for the case with the given ID. kinds lists the expected entries in order, such as
+// "opened moved". Want fails the test if the events differ.
 func (b *Inbox) Want(t *testing.T, id, kinds string) (events []view.Event) {
 	t.Helper()
 	b.mu.Lock()

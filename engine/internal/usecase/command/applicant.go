@@ -40,8 +40,8 @@ type applicant struct {
 	spellings []string // the names again, but keeping their diacritics
 }
 
-// add records a value from a case if it is the applicant's id, name or identity number, and otherwise ignores it. The
-// first argument is used only to find out which of the procedure's fields hold the name and the number.
+// add records a value from a case if it is the applicant's id, name or identity number, and otherwise ignores it.
+// described is used only to find out which of the procedure's fields hold the name and the number.
 func (a *applicant) add(described *presenter.Case, name, value string) {
 	text := record.SearchText(value)
 	if text == "" {
@@ -92,8 +92,8 @@ func (a applicant) compare(b applicant) similarity {
 	}
 }
 
-// compareWithCase tells whether the applicant of a new case (the receiver) seems to be the same person as the applicant
-// of an earlier case (the last argument).
+// compareWithCase tells whether a, the applicant of a new case, seems to be the same person as theirs, the applicant of
+// an earlier case.
 //
 // It is like [applicant.compare], except when the earlier case replaced another and was then itself voided (cancelled).
 // A matching name is then enough, because the front desk may have confused two people of that name, and recorded the
@@ -212,7 +212,7 @@ func (m applicantMatcher) applicantOfOpening(ctx context.Context, sub *submissio
 }
 
 // applicant extracts the applicant's id, name and identity number from s, which must be a command that opens a case.
-// The argument is used only to find out which of the procedure's fields hold the name and the number.
+// described is used only to find out which of the procedure's fields hold the name and the number.
 func (s *submission) applicant(described *presenter.Case) applicant {
 	var who applicant
 	who.add(described, record.ApplicantName, s.opening.Applicant)

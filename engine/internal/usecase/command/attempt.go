@@ -37,10 +37,10 @@ func (p preparation) fits(loaded *txn.LoadedCase) bool {
 }
 
 // prepareAttempt validates a submission against the case in tx, and converts it into a command for the decider. It is
-// called for each attempt to commit the command. The final argument is the result from the previous attempt, which is
-// reused if the case has not changed.
+// called for each attempt to commit the command. last is the result from the previous attempt, which is reused if the
+// case has not changed.
 //
-// The second context is ctx with the command's timeout added.
+// limited is ctx with the command's timeout added.
 func (x executor) prepareAttempt(
 	ctx, limited context.Context, sub *submission, tx *txn.Txn, last preparation,
 ) (preparation, error) {
@@ -155,7 +155,7 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 // If it returns true, tx.Result holds the outcome, which may be a refusal. If it returns false and no error, the caller
 // should try again. The usual cause is that another writer committed first; tx has already reloaded the case.
 //
-// The second context is ctx with the command's timeout added.
+// limited is ctx with the command's timeout added.
 func (x executor) decideAndCommit(
 	ctx, limited context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn,
 ) (done bool, err error) {

@@ -51,8 +51,8 @@ func send(ctx context.Context, scope snapshot.Scope, ref string, cmd Command, fi
 // anything, to list the actions available on a case.
 type executor struct{ *apicall.Call }
 
-// begin authenticates the caller identified by the given Scope, and returns an executor for one API call. It does not
-// check the caller's rights to any case.
+// begin authenticates the caller identified by scope, and returns an executor for one API call. It does not check the
+// caller's rights to any case.
 func begin(ctx context.Context, scope snapshot.Scope, mode apicall.Mode) (context.Context, executor, error) {
 	ctx, begun, err := apicall.Begin(ctx, scope, mode)
 	return ctx, executor{begun}, err

@@ -58,7 +58,7 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 // of that command, and an ErrConflict if sub is a different command. It compares the digests (salted hashes) of their
 // content.
 //
-// The last three parameters describe the accepted command: its case, its journal entry and its personal values.
+// caseID, first and private describe the accepted command: its case, its journal entry and its personal values.
 func (x executor) checkIsRetry(
 	ctx context.Context, sub *submission, caseID uuid.UUID, first *journal.Entry, private []store.PrivateValue,
 ) error {

@@ -186,8 +186,8 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 }
 
 // migrateDistrict migrates each open case of the old version in the given district, and in the districts that were
-// merged into it. The last argument is the administrator to record as responsible.
-func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
+// merged into it. author is the administrator to record as responsible.
+func (x *migrator) migrateDistrict(ctx context.Context, district, author string) error {
 	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
 		return err
@@ -213,7 +213,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 				continue
 			}
 
-			if err := x.migrateCase(ctx, stored, by, mayList); err != nil {
+			if err := x.migrateCase(ctx, stored, author, mayList); err != nil {
 				return err
 			}
 		}

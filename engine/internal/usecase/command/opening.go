@@ -219,8 +219,8 @@ func (x executor) link(ctx context.Context, sub *submission) (err error) {
 }
 
 // takesKeyOver reports whether a new case inherits the key (the caller's own identifier) of an earlier case. This
-// happens if the earlier case was voided (cancelled), and the caller gives either the same key or no key. The arguments
-// are Opening.Key, Opening.Follows, and the case that Opening.Follows names, which may be nil.
+// happens if the earlier case was voided (cancelled), and the caller gives either the same key or no key. key and
+// follows are Opening.Key and Opening.Follows. earlier is the case that Opening.Follows names, which may be nil.
 //
 // If the earlier case was transferred from another district, the key that it had there is inherited only on request.
 // The caller must give that key in Opening.Key or Opening.Follows.

@@ -180,7 +180,7 @@ func (x executor) caseToOpen(ctx context.Context, sub *submission, opening *Open
 }
 
 // NextTransitions returns the actions that the caller can take on a case, each with an empty form. Queries use it to
-// show those actions alongside the case. The trailing arguments name built-in events to leave out.
+// show those actions alongside the case. omitted names built-in events to leave out.
 func NextTransitions(
 	ctx context.Context, call *apicall.Call, subject *presenter.Case, omitted ...string,
 ) ([]view.Option, error) {

@@ -101,17 +101,17 @@ type submission struct {
 }
 
 // timeAfterPlans returns the timestamp for a command. It first applies any plans (scheduled changes to the district's
-// configuration) that are due by then, so that the command sees them. The time argument is Command.At, which is zero
-// unless the caller chooses the time on a virtual clock.
-func (x executor) timeAfterPlans(ctx context.Context, at time.Time) (time.Time, error) {
-	now, err := x.commandTime(ctx, at)
+// configuration) that are due by then, so that the command sees them. requested is Command.At, which is zero unless the
+// caller chooses the time on a virtual clock.
+func (x executor) timeAfterPlans(ctx context.Context, requested time.Time) (time.Time, error) {
+	now, err := x.commandTime(ctx, requested)
 	if err != nil {
 		return time.Time{}, err
 	}
 
 	// Check the rights of a caller who chooses the time. Otherwise anybody could advance a virtual clock by choosing a
 	// future time, because applying a scheduled change moves that clock.
-	usesClock := at.IsZero()
+	usesClock := requested.IsZero()
 	mayApplyPlans := usesClock || x.checkRightToAct(ctx) == nil
 	if !mayApplyPlans {
 		return now, nil
@@ -120,7 +120,7 @@ func (x executor) timeAfterPlans(ctx context.Context, at time.Time) (time.Time, 
 	// Read the clock again, so that the command is dated after the changes. A time chosen by the caller stays as it is.
 	applied := x.Districts.ApplyPlansOf(ctx, cmp.Or(x.Within, x.Who.District), now)
 	if applied && usesClock {
-		return x.commandTime(ctx, at)
+		return x.commandTime(ctx, requested)
 	}
 	return now, nil
 }
@@ -369,29 +369,29 @@ func (s *submission) prepare(
 // tryInNewCase simulates the command s on a case that has not been stored yet, and returns the decision. It writes
 // nothing and does not modify s, so s can still be executed afterwards.
 //
-// The LoadedCase supplies only the procedure and calendar. The command is applied to the last argument, which is either
-// an empty case or the result of an earlier simulated command.
+// empty supplies only the procedure and calendar. The command is applied to base, which is either an empty case or the
+// result of an earlier simulated command.
 func (s *submission) tryInNewCase(
-	empty *txn.LoadedCase, state *configlog.State, before *casefile.Case,
+	empty *txn.LoadedCase, state *configlog.State, base *casefile.Case,
 ) (*decider.Decision, error) {
 	trial := *s
 	trial.private = nil // otherwise prepare would append to the array shared with s
-	cmd, err := trial.prepare(before, empty.Machine, empty.Calendar)
+	cmd, err := trial.prepare(base, empty.Machine, empty.Calendar)
 	if err != nil {
 		return nil, err
 	}
 
 	var decision decider.Decision
 	now := directory.AfterLastRecord(state, s.now)
-	err = decider.DecideIn(empty.Machine, state, state.Timeline, before, cmd, now, &decision)
+	err = decider.DecideIn(empty.Machine, state, state.Timeline, base, cmd, now, &decision)
 	return &decision, err
 }
 
 // followUp builds a second command to run straight after s has opened a case, for example to record an earlier time of
 // receipt. The command has the same sender as s, and the given event and input.
 //
-// The first argument is a fixed label for this kind of follow-up. The command's ID is derived from the label and s.id,
-// so a retry of the opening cannot execute the follow-up twice.
+// purpose is a fixed label for this kind of follow-up. The command's ID is derived from the label and s.id, so a retry
+// of the opening cannot execute the follow-up twice.
 func (s *submission) followUp(purpose, event string, given input.Input) *submission {
 	next := &submission{
 		cmd:      Command{Event: event, Actor: s.cmd.Actor, For: s.cmd.For},

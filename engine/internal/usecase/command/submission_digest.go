@@ -13,9 +13,9 @@ import (
 // digest returns a hash of the command's content, which is stored in its journal entry. When a command ID is used
 // again, the hash distinguishes a retry from a different command.
 //
-// The argument holds the command's personal values. Each has a random salt, which is mixed into the hash and is erased
-// with the value. The hash therefore cannot be used to guess an erased value. The second result is the number of salts,
-// from which a caller can tell whether any have been erased.
+// private holds the command's personal values. Each has a random salt, which is mixed into the hash and is erased with
+// the value. The hash therefore cannot be used to guess an erased value. The second result is the number of salts, from
+// which a caller can tell whether any have been erased.
 func (s *submission) digest(private []store.PrivateValue) (digest [32]byte, salted int) {
 	var salts [][]byte
 	for _, value := range private {

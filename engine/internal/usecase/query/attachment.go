@@ -88,9 +88,8 @@ func (c reader) openNamedFile(
 	return c.openDocumentFile(ctx, set, fileRef)
 }
 
-// documentsOfEntry returns the documents that were submitted in one journal entry. The last argument is the entry's
-// sequence number as text, such as the "5" in the file name "card@5". The result is nil if the journal has no such
-// entry.
+// documentsOfEntry returns the documents that were submitted in one journal entry. entry is a sequence number as text,
+// such as the "5" in the file name "card@5". The result is nil if the journal has no such entry.
 //
 // It is also nil if the caller is an external program that acts for no officer. Such a program needs only the case's
 // current documents.

@@ -248,7 +248,7 @@ func (c reader) askingOffice(ctx context.Context, described *presenter.Case) (st
 }
 
 // objectionOfEarlierRound returns an office's earlier objection to a case, as a reminder when the office is asked for
-// its opinion on that case again. Each request for an opinion is a child case, and the argument is the new request.
+// its opinion on that case again. Each request for an opinion is a child case, and described is the new request.
 //
 // The result describes the earlier request, and reveals nothing else about the parent case. It is nil unless the same
 // office objected and its objection still stands.
@@ -361,8 +361,8 @@ func (c reader) completeChild(ctx context.Context, child *view.Child, parent *pr
 	return nil
 }
 
-// isVisible reports whether the caller may see the parent or a child of a case that is being shown. The last argument
-// identifies that parent or child.
+// isVisible reports whether the caller may see the parent or a child of a case that is being shown. relative identifies
+// that parent or child.
 func (c reader) isVisible(ctx context.Context, described *presenter.Case, relative store.Key) (bool, error) {
 	reach, err := c.Rights.Reach(ctx, auth.OpCaseShow, relative.District)
 	if err != nil {
@@ -534,9 +534,9 @@ func findTimerName(m *procedure.Machine, typed string) (string, error) {
 	return known.Find(errs.NounTimer, typed)
 }
 
-// Journal iterates over a case's journal entries in order. The ref parameter is the case's id, number or key. The last
-// argument is the sequence number after which to start; pass 0 for the whole journal.
-func Journal(ctx context.Context, scope snapshot.Scope, ref string, after int64) iter.Seq2[journal.Entry, error] {
+// Journal iterates over a case's journal entries in order. ref is the case's id, number or key. afterSeq is the
+// sequence number after which to start; pass 0 for the whole journal.
+func Journal(ctx context.Context, scope snapshot.Scope, ref string, afterSeq int64) iter.Seq2[journal.Entry, error] {
 	return func(yield func(journal.Entry, error) bool) {
 		ctx, call, err := begin(ctx, scope, apicall.Query)
 		if err != nil {
@@ -555,7 +555,7 @@ func Journal(ctx context.Context, scope snapshot.Scope, ref string, after int64)
 			yield(journal.Entry{}, err)
 			return
 		}
-		call.Journal(ctx, key, after)(yield)
+		call.Journal(ctx, key, afterSeq)(yield)
 	}
 }
 

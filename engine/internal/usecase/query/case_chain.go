@@ -58,8 +58,8 @@ func (c reader) readChain(ctx context.Context, file *casefile.Case) (chain []pre
 	return chain
 }
 
-// readEarlier loads display details of an earlier case of the same application, such as when it was received. The
-// argument is a short record of the earlier case, taken from the current case's journal.
+// readEarlier loads display details of an earlier case of the same application, such as when it was received. earlier
+// is a short record of the earlier case, taken from the current case's journal.
 //
 // If the earlier case cannot be read, its time of receipt is unknown. Received is then approximated by the start of its
 // last step, which the short record gives.
@@ -140,8 +140,8 @@ func transferPartners(file *casefile.Case) (partners []journal.CaseRef) {
 }
 
 // readCopy checks whether personal data that was erased from one case still exists in another case of the same
-// application. Such copies arise when an application is transferred. The arguments are the key of that other case, and
-// the journal entry of the erasure.
+// application. Such copies arise when an application is transferred. key identifies that other case, and erasure is the
+// journal entry that erased the data.
 //
 // It returns the other case, and whether that case holds a copy. If the case cannot be read, readCopy returns nil and
 // true, because a copy cannot be ruled out.

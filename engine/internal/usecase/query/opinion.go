@@ -198,8 +198,7 @@ func isAnswer(outcome procedure.Outcome) bool {
 }
 
 // opinionAnsweredIn returns the child case in which another office gave an opinion, given the parent's journal entry
-// that recorded the answer. The last argument is that entry's sequence number as text, such as the "5" in the file name
-// "report@5".
+// that recorded the answer. entry is that entry's sequence number as text, such as the "5" in the file name "report@5".
 //
 // The result is nil if that entry records no opinion, or if the caller may not open the opinion's files.
 func (c reader) opinionAnsweredIn(parent *presenter.Case, entry string) *casefile.Child {

@@ -63,27 +63,27 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 // addChangesSince adds up-to-date warnings to the response for a retried command. It does nothing if the command is not
 // a retry.
 //
-// The response and the case argument both show the case as the original command left it, which may now be misleading.
-// So addChangesSince loads the current case, and warns if it has since been voided (cancelled). It also refreshes
+// The response and original both show the case as the first command left it, which may now be misleading. So
+// addChangesSince loads the current case, and warns if it has since been voided (cancelled). It also refreshes
 // doc.Caveat, the warning that the displayed state may be unreliable.
-func (c reader) addChangesSince(ctx context.Context, then *presenter.Case, doc *view.CommandResult) {
+func (c reader) addChangesSince(ctx context.Context, original *presenter.Case, doc *view.CommandResult) {
 	if !doc.Replayed {
 		return
 	}
-	key := record.CaseKey(then.File.District, then.File.ID)
+	key := record.CaseKey(original.File.District, original.File.ID)
 	// Ignore errors, because the command was accepted and its retry must not appear to have failed.
 	current, err := c.LoadCase(ctx, key)
 	if err != nil {
 		return
 	}
 
-	present := *then
+	present := *original
 	present.File = current.Case
 	present.Machine = current.Machine
 	present.Now = current.At
 	doc.Caveat = present.Caveat()
 
-	if current.Voided && !then.File.Voided {
+	if current.Voided && !original.File.Voided {
 		// The warning advises entering the case again, unless a follow-up case already exists. If that lookup fails,
 		// warn anyway.
 		isFollowed, _ := c.IsFollowed(ctx, key)
