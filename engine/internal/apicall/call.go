@@ -62,8 +62,8 @@ func newCall(snap snapshot.Snapshot) *Call {
 }
 
 // Begin starts an API call for the caller named in scope. It returns ErrUnauthenticated if scope names no caller. It
-// returns ErrDenied if the caller is a service (an external program) that is not allowed to act as it claims. Begin
-// checks no other permission, so use [Call.Rights] for the operation itself.
+// returns ErrDenied if the caller is a service that is not allowed to act as it claims. Begin checks no other
+// permission, so use [Call.Rights] for the operation itself.
 //
 // The returned context caches the districts' configuration logs. Use it for permission checks and reads. To change a
 // configuration log, use the original context, because a change must see the latest records.

@@ -28,10 +28,10 @@ type clientPointer[Client any] interface {
 	rewrap(snapshot.Scope)
 }
 
-// ForApplicant returns a copy of the operator's (fully privileged) client that sends commands and uploads files on
-// behalf of an applicant. Its commands are recorded with the actor "applicant", and with the portal and channel that
-// the applicant used. Command ids and uploads are kept separately for each applicant. The client can open only the
-// cases that the applicant may open.
+// ForApplicant returns a copy of the operator's client that sends commands and uploads files on behalf of an applicant.
+// Its commands are recorded with the actor "applicant", and with the portal and channel that the applicant used.
+// Command ids and uploads are kept separately for each applicant. The client can open only the cases that the applicant
+// may open.
 //
 // In all other respects the client keeps the operator's permissions. The calling code must therefore check that a case
 // belongs to the applicant, and must filter responses and errors before showing them.

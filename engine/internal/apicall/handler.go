@@ -120,7 +120,7 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 		return view.Event{}, err
 	}
 
-	if delivery.Epoch != nil { // a new epoch (generation of the database, as after a restore) concerns no case
+	if delivery.Epoch != nil { // a new epoch concerns no case
 		district, err := call.District(ctx, delivery.District)
 		if err != nil {
 			return view.Event{}, err

@@ -17,7 +17,7 @@ import (
 )
 
 // ByReceipt authenticates an applicant by the case number and the secret code that are printed on their receipt, and
-// returns the key of the case. The call must have the operator's (full) permissions.
+// returns the key of the case. The call must have the operator's permissions.
 //
 // An unknown number causes the same ErrUnauthenticated as a wrong code, so that the error does not reveal which numbers
 // exist.
@@ -52,9 +52,9 @@ func (c *Call) ByReceipt(ctx context.Context, number, code string) (store.Key, e
 		WithHint("check the receipt, and type the whole number; if both are right, please ask at the desk")
 }
 
-// codeMatches reports whether code is a valid receipt code (the applicant's secret) for the case with the given key.
-// The code of any case in the same application is accepted. After a transfer, for example, an applicant may have
-// several numbers and codes, and need not know which belong together.
+// codeMatches reports whether code is a valid receipt code for the case with the given key. The code of any case in the
+// same application is accepted. After a transfer, for example, an applicant may have several numbers and codes, and
+// need not know which belong together.
 func (c *Call) codeMatches(ctx context.Context, code string, key store.Key) (bool, error) {
 	keys := []store.Key{key}
 	application, err := c.ApplicationAt(ctx, key)

@@ -36,8 +36,8 @@ func New(s *snapshot.Snapshot, findOfficer FindOfficer) Checker {
 }
 
 // CheckCaller validates the caller's identity at the start of an API call. It returns ErrUnauthenticated if no caller
-// is named, unless the call comes from the server's operator. If the caller is a service (an external program),
-// CheckCaller also checks that the service may act as it claims, for example on behalf of an officer.
+// is named, unless the call comes from the server's operator. If the caller is a service, CheckCaller also checks that
+// the service may act as it claims, for example on behalf of an officer.
 func (c *Checker) CheckCaller(ctx context.Context) error {
 	isNamed := c.Who.Officer != ""
 	if c.Who.Service != nil {
@@ -71,8 +71,7 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 	if right == nil { // deny an operation that is missing from auth.Rights
 		return errmap.Denied(i18n.Verbatim(string(op)))
 	}
-	// Some operations are closed to every service (external program). The loop below would deny them too, but with a
-	// less helpful message.
+	// Some operations are closed to every service. The loop below would deny them too, but with a less helpful message.
 	if c.Who.Service != nil && !auth.IsOpenToServices(op) {
 		return errs.New(errs.ErrDenied, "a service account cannot have this permission: %s", right.Title)
 	}

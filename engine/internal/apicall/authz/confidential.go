@@ -106,8 +106,8 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 }
 
 // seesAll reports whether the caller can see all of a district's cases, including confidential cases. That is true for
-// the district's auditors and for the operator (who runs the server). An operator who is acting for an officer sees all
-// cases only if that officer is an auditor.
+// the district's auditors and for the operator. An operator who is acting for an officer sees all cases only if that
+// officer is an auditor.
 func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	if c.actor == "" {
 		// Only auditors and the operator may export journals, and that permission covers confidential cases.

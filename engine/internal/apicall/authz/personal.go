@@ -106,7 +106,7 @@ func (c *Checker) accessOf(
 }
 
 // now returns the current time, for permission checks. A query about the present reuses the time at which it began.
-// That saves a store read per case when the clock is virtual (simulated), because such a clock is kept in the store.
+// That saves a store read per case when the clock is virtual, because such a clock is kept in the store.
 func (c *Checker) now(ctx context.Context) (time.Time, error) {
 	if c.IsQuery() && !c.IsPast {
 		return c.At, nil

@@ -15,7 +15,7 @@ import (
 // jobs determine the caller's permissions.
 type post struct {
 	districtconfig.Post
-	isOpen func(auth.Operation) bool // the operations that a service (an external program) may use; nil for a person
+	isOpen func(auth.Operation) bool // the operations that a service may use; nil for a person
 }
 
 // reach returns the extent to which p has a permission, such as only the officer's own work or the whole district.

@@ -12,9 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/storage/record"
 )
 
-// checkService validates a caller that is a service (an external program). A service either acts for an officer, or is
-// a worker that does its own automated tasks. checkService returns ErrDenied if the service is not allowed to act in
-// that way.
+// checkService validates a caller that is a service. A service either acts for an officer, or is a worker that does its
+// own automated tasks. checkService returns ErrDenied if the service is not allowed to act in that way.
 func (c *Checker) checkService(ctx context.Context) error {
 	who := c.Who
 	service := who.Service
@@ -38,9 +37,9 @@ func (c *Checker) checkService(ctx context.Context) error {
 	return nil
 }
 
-// checkServedOfficer checks that the calling service (an external program) may act for the officer that it names. It
-// returns ErrDenied if that officer does not work on cases. If the officer heads a unit or is substituting for a head,
-// the service also needs the ForHeads permission.
+// checkServedOfficer checks that the calling service may act for the officer that it names. It returns ErrDenied if
+// that officer does not work on cases. If the officer heads a unit or is substituting for a head, the service also
+// needs the ForHeads permission.
 func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	who := c.Who
 	post, err := c.post(ctx, who.District)
@@ -71,8 +70,8 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	return nil
 }
 
-// servicePost returns the permissions that the caller has in a district when the caller is a service (an external
-// program). A service has permissions only in its own district, and in the districts that were merged into it.
+// servicePost returns the permissions that the caller has in a district when the caller is a service. A service has
+// permissions only in its own district, and in the districts that were merged into it.
 func (c *Checker) servicePost(ctx context.Context, district string) (post, error) {
 	who := c.Who
 	home, org, err := c.Today.Districts.LineageOf(ctx, who.District)
@@ -121,9 +120,9 @@ func isOpenToWorkers(op auth.Operation) bool {
 	}
 }
 
-// CheckOpening returns ErrDenied if a service (an external program) is opening a case of a procedure that the service
-// may not handle. The service can be the caller itself, or the portal through which an applicant applies. The name and
-// isConfidential parameters describe the procedure.
+// CheckOpening returns ErrDenied if a service is opening a case of a procedure that the service may not handle. The
+// service can be the caller itself, or the portal through which an applicant applies. name and isConfidential describe
+// the procedure.
 func (c *Checker) CheckOpening(name string, isConfidential bool) error {
 	isClosedToCaller := c.Who.Service != nil && !c.Who.Covers(name, isConfidential)
 	isClosedToApplicant := c.Applicant.Service != nil && !c.Applicant.Service.Offers(name, isConfidential)
@@ -133,9 +132,9 @@ func (c *Checker) CheckOpening(name string, isConfidential bool) error {
 	return nil
 }
 
-// isServed reports whether the caller, which must be a service (an external program), may see a case. A service sees
-// only the non-confidential cases of the procedures that it was granted. If it acts for no officer, the case must also
-// have reached one of the service's automated tasks.
+// isServed reports whether the caller, which must be a service, may see a case. A service sees only the
+// non-confidential cases of the procedures that it was granted. If it acts for no officer, the case must also have
+// reached one of the service's automated tasks.
 func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
 	who := c.Who
 	switch {

@@ -168,12 +168,12 @@ func addAdoptions(
 	version.IsWithdrawn = !version.IsAdopted && slices.ContainsFunc(standardOwners, hasWithdrawn)
 }
 
-// isReplaced reports whether a scheduled adoption (a decision to put a procedure version in force) will never take
-// effect. That happens if each of its districts will run a higher version for the adoption's whole period. The other
-// adoptions are read from standardOwner, usually a province's configuration.
+// isReplaced reports whether a scheduled adoption will never take effect. That happens if each of its districts will
+// run a higher version for the adoption's whole period. The other adoptions are read from standardOwner, usually a
+// province's configuration.
 //
-// An adoption with nil Districts applies to the province's wards (local districts), but not to its departments. titled
-// is used to tell the two apart.
+// An adoption with nil Districts applies to the province's wards, but not to its departments. titled is used to tell
+// the two apart.
 func isReplaced(
 	standardOwner *configlog.State, procedure string, scheduled configlog.Adoption, titled []districtconfig.TitledDistrict,
 ) bool {
@@ -203,8 +203,8 @@ func isReplaced(
 // procedure version in force in some districts, and standardOwner is the province or district that made it. The result
 // names only districts from the given list, with merged districts replaced by their successors.
 //
-// The adoption is marked as a pilot if it gives some of a province's wards (local districts) a newer version than the
-// one chosen for all wards.
+// The adoption is marked as a pilot if it gives some of a province's wards a newer version than the one chosen for all
+// wards.
 func describeAdoption(
 	standardOwner *configlog.State, procedure string, adoption configlog.Adoption,
 	titled []districtconfig.TitledDistrict, now time.Time,

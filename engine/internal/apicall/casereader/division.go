@@ -15,8 +15,8 @@ var personalRoles = []string{
 	"one_stop", "reception", "inspector", "decider", organisation.Administrator, organisation.Auditor,
 }
 
-// divisionsOf lists the units that a province prescribes for each of its wards (local districts), so that imported
-// procedures can be matched to them.
+// divisionsOf lists the units that a province prescribes for each of its wards, so that imported procedures can be
+// matched to them.
 //
 // A procedure refers to a unit by a role name, such as "kinh_te" for the economic office. The result has one Choice for
 // each such name, with the name as its Value and the unit's title as its Title. Each unit also gets a final Choice with

@@ -12,8 +12,8 @@ import (
 )
 
 // AddProcedure loads the details of a case's procedure that are needed to display the case. It sets the definition, any
-// versions from which the case has migrated, and the labels (display titles) for the case and its child cases. It does
-// nothing if c.Definition is already set.
+// versions from which the case has migrated, and the labels for the case and its child cases. It does nothing if
+// c.Definition is already set.
 func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 	if c.Definition != nil {
 		return nil
@@ -86,9 +86,9 @@ func (r *Reader) publishedLabels(ctx context.Context, name string) (*presenter.L
 	return labels, nil
 }
 
-// requestLabels returns the display titles for a request (a child case sent to another office) that is declared inside
-// c's own procedure. It merges the titles from all the procedure versions that c has used, and the latest takes
-// precedence. It returns nil if name is not such a request.
+// requestLabels returns the display titles for a request that is declared inside c's own procedure. It merges the
+// titles from all the procedure versions that c has used, and the latest takes precedence. It returns nil if name is
+// not such a request.
 func (r *Reader) requestLabels(c *presenter.Case, name string) *presenter.Labels {
 	_, requestName := procedure.SplitRequest(name)
 	versions := append(slices.Clip(c.Former), c.Machine)

@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// OpenQuestions returns the findings (detected delays or buck-passing) in a case that still need an explanation. A
-// finding needs one if nobody has answered it, or if a supervisor has sent the answer back. c.History must be loaded.
+// OpenQuestions returns the findings in a case that still need an explanation. A finding needs one if nobody has
+// answered it, or if a supervisor has sent the answer back. c.History must be loaded.
 //
 // Detecting findings in a long journal is expensive, so queries cache the result for such cases. The cached result is
 // used until the case or its district's configuration changes, or the passing of time could change the findings.
@@ -75,9 +75,9 @@ func (q *longCaseQuestions) isValidFor(c *presenter.Case) bool {
 	return isSameCase && q.configLog == c.ConfigLog && q.period.Contains(c.History.Until)
 }
 
-// openQuestions selects the findings (detected delays or buck-passing) that still need an explanation. It returns each
-// as a question, which is a request to explain the finding. A finding needs an explanation if it has no answer, or if a
-// supervisor has sent an answer back.
+// openQuestions selects the findings that still need an explanation. It returns each as a question, which is a request
+// to explain the finding. A finding needs an explanation if it has no answer, or if a supervisor has sent an answer
+// back.
 //
 // Some findings only note that the case went round a loop or through many units (IsRoute). They blame nobody, and need
 // no explanation.
@@ -123,8 +123,8 @@ func MayAnswer(c *presenter.Case, person, absentee string, now time.Time) func(j
 	return decider.MayAnswer(c.Machine, c.ConfigLog.Timeline, c.File, person, absentee, now)
 }
 
-// QuestionOf converts a finding (a detected delay or buck-passing) into a request for an explanation, addressed to the
-// units and officers that the finding names.
+// QuestionOf converts a finding into a request for an explanation, addressed to the units and officers that the finding
+// names.
 func QuestionOf(f *finding.Finding) journal.Question {
 	q := journal.Question{Indicator: f.Indicator, Evidence: f.Evidence}
 	for _, p := range f.Parties {

@@ -72,9 +72,9 @@ func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case
 	return cases, nil
 }
 
-// CasesForBreakdowns loads a page of distinct cases with enough history to compute their time breakdowns (who used how
-// much time). Unlike [Reader.Cases], it does not set Replacement, because finding out whether a voided case was
-// replaced takes an extra read for each such case.
+// CasesForBreakdowns loads a page of distinct cases with enough history to compute their time breakdowns. Unlike
+// [Reader.Cases], it does not set Replacement, because finding out whether a voided case was replaced takes an extra
+// read for each such case.
 func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
@@ -218,8 +218,8 @@ func (r *Reader) hideDuplicateOf(ctx context.Context, c *presenter.Case) error {
 }
 
 // AddJournal loads a case's journal into c.Entries, and builds c.History from it. It also loads the histories of the
-// related cases that affect this case's statistics: its requests to other offices, and any voided (cancelled) case that
-// it replaces.
+// related cases that affect this case's statistics: its requests to other offices, and any voided case that it
+// replaces.
 //
 // If the case is itself voided, AddJournal records in c.Replacement whether another case has replaced it.
 func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
@@ -291,7 +291,7 @@ func (r *Reader) addAskedDistricts(
 
 // AsOf returns the metadata that says how current and complete a response is. It gives the response's time, and lists
 // the districts and cases that could not be read. For each district that the caller may see, it also gives the position
-// (number) of the last entry in that district's log. An empty district means all districts.
+// of the last entry in that district's log. An empty district means all districts.
 func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	backup, err := r.BackupInfo(ctx)
 	if err != nil {

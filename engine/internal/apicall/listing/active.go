@@ -24,8 +24,7 @@ type Activity struct {
 	Procedure string
 	// WithConfidential includes the confidential cases that the caller may see.
 	WithConfidential bool
-	// WithUncounted includes all voided cases (those entered by mistake). Without it, a voided case is included only if
-	// statistics count it.
+	// WithUncounted includes all voided cases. Without it, a voided case is included only if statistics count it.
 	WithUncounted bool
 }
 
@@ -122,9 +121,8 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 	}
 
 	for _, c := range cases {
-		// A voided case (one entered by mistake) can still count in statistics if it was already late. But if another
-		// case replaced it, that case may count instead. Looking for a replacement costs a read, so look only when it
-		// can matter.
+		// A voided case can still count in statistics if it was already late. But if another case replaced it, that
+		// case may count instead. Looking for a replacement costs a read, so look only when it can matter.
 		if c.File.Voided && c.IsCounted() {
 			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.ConfigLog, c.File)
 			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a corrupt case does not count as a replacement

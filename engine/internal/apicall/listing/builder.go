@@ -20,8 +20,7 @@ import (
 )
 
 // builder holds the state for running one list query. It merges two sorted sources: cases that were loaded up front,
-// and streams of case summaries (small rows that the store can filter and sort). A case from a stream is loaded only
-// when the list reaches it.
+// and streams of case summaries. A case from a stream is loaded only when the list reaches it.
 type builder struct {
 	*Lister
 	query       *view.Query
@@ -64,9 +63,9 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 		return page, next, err
 	}
 
-	// FollowUp lists the cases with findings (detected problems) that a unit's head should look into. Sort them by
-	// their most important finding. Findings are known only for loaded cases, so only this page can be sorted. The
-	// cursor is already set, and is not affected.
+	// FollowUp lists the cases with findings that a unit's head should look into. Sort them by their most important
+	// finding. Findings are known only for loaded cases, so only this page can be sorted. The cursor is already set,
+	// and is not affected.
 	if b.query.Report.FollowUp {
 		slices.SortStableFunc(page, func(x, y Item) int {
 			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])
@@ -232,7 +231,7 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 }
 
 // collectFromSummaries is the general way to find a district's cases that may match the query. It adds streams to b,
-// which read the stored case summaries (the store's index rows) page by page.
+// which read the stored case summaries page by page.
 //
 // The streams could miss the following cases, which are therefore loaded directly:
 //

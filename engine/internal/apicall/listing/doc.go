@@ -1,5 +1,5 @@
-// Package listing lists and searches cases: by filters, by text, and as an officer's worklist. Package apicall creates a
-// [Lister] for each API call, and queries and reports use it as call.List.
+// Package listing lists and searches cases: by filters, by text, and as an officer's worklist. Package apicall creates
+// a [Lister] for each API call, and queries and reports use it as call.List.
 //
 // The store keeps a summary of each case, a small row that it can filter and sort. A list reads these summaries, and
 // loads a case only when the case is about to be returned. The cost of a page therefore does not grow with the number

@@ -37,8 +37,7 @@ func asksForCount(q *view.Query) bool {
 	return cmp.Or(filter.ReceivedIn, filter.OnTimeIn, filter.PostponedIn, filter.MissedIn, filter.PassedIn) != ""
 }
 
-// needsBreakdown reports whether a query has a filter that needs each case's time breakdown (who used how much time in
-// each step).
+// needsBreakdown reports whether a query has a filter that needs each case's time breakdown.
 func needsBreakdown(q *view.Query) bool {
 	return cmp.Or(q.Report.OverrunIn, q.Report.PassedIn, q.Report.MeasuredIn, q.Report.WorkedIn) != ""
 }
@@ -299,8 +298,8 @@ func (b *builder) matchesPassing(passing record.Passing) bool {
 	return b.passedIn.admits(passing.On) && passing.For(b.passers...) == wanted
 }
 
-// overrunOf returns a case's total overrun (time beyond the steps' budgets), given its time breakdown. It counts only
-// the overrun that matches the query's filters on the step and on the responsible unit, officer or outside body.
+// overrunOf returns a case's total overrun, given its time breakdown. It counts only the overrun that matches the
+// query's filters on the step and on the responsible unit, officer or outside body.
 func (b *builder) overrunOf(a *attribution.Breakdown) (overrun time.Duration) {
 	for _, row := range a.ReportedRows() {
 		// Each row is a step, and its charges say who caused the step's overrun.

@@ -93,8 +93,8 @@ func (b *builder) matchesWork(own *presenter.Case) bool {
 	})
 }
 
-// matchesFindings reports whether a case has a finding (a detected delay or buck-passing) in the period given by
-// ReportFilter.FoundIn. It returns true if FoundIn is not set.
+// matchesFindings reports whether a case has a finding in the period given by ReportFilter.FoundIn. It returns true if
+// FoundIn is not set.
 //
 // The filters Family and Unanswered restrict which findings count. The matching findings are appended to
 // item.View.Found. The case's history must be loaded.
@@ -122,8 +122,8 @@ func (b *builder) matchesFindings(item *Item) (bool, error) {
 	return len(item.View.Found) > 0, nil
 }
 
-// needsReview reports whether a case may have findings (detected delays or buck-passing), judging only by its stored
-// summary. That is so if the summary lists a finding, shows that the case is late, or is due to be recomputed.
+// needsReview reports whether a case may have findings, judging only by its stored summary. That is so if the summary
+// lists a finding, shows that the case is late, or is due to be recomputed.
 func needsReview(s *store.Summary, now time.Time) bool {
 	past := store.TimeRange{Until: now}
 	// Found lists the case's findings. It may begin with a marker for the kind of case, and a marker alone is not a

@@ -43,15 +43,15 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 	return nil
 }
 
-// getsFindings reports whether findings (detected delays or buck-passing) can be escalated to the caller. That is so if
-// the caller is the head of a unit, or a substitute for a head.
+// getsFindings reports whether findings can be escalated to the caller. That is so if the caller is the head of a unit,
+// or a substitute for a head.
 func (b *builder) getsFindings(org *organisation.View) bool {
 	officer := b.Who.Officer
 	return org.HeadsAnyUnit(officer) || slices.ContainsFunc(org.StandsInFor(officer, b.At), org.HeadsAnyUnit)
 }
 
-// mayFollowUp reports whether the given officer may have to follow up a finding (a detected delay or buck-passing) in a
-// case. Each finding is escalated to a head above the units and officers that it names.
+// mayFollowUp reports whether the given officer may have to follow up a finding in a case. Each finding is escalated to
+// a head above the units and officers that it names.
 //
 // mayFollowUp looks only at the case's stored summary, which does not say which finding names whom. A false result is
 // therefore certain, but a true result must be confirmed by loading the case.
@@ -82,8 +82,8 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 	return slices.ContainsFunc(units, mayGoElsewhere)
 }
 
-// addFollowUps reports whether the caller, as the head of a unit, must follow up any findings (detected delays or
-// buck-passing) in a case. It stores those findings in item.View.FollowUp.
+// addFollowUps reports whether the caller, as the head of a unit, must follow up any findings in a case. It stores
+// those findings in item.View.FollowUp.
 func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
 	own := item.Case
 	if own.File.Ended() {
@@ -102,8 +102,8 @@ func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
 	return len(item.View.FollowUp) > 0, nil
 }
 
-// compareFollowUps orders findings (detected delays or buck-passing) by the rank of the rule that detected them.
-// Findings about a case that goes round in a loop come first.
+// compareFollowUps orders findings by the rank of the rule that detected them. Findings about a case that goes round in
+// a loop come first.
 func compareFollowUps(a, b view.Finding) int {
 	return cmp.Compare(finding.Rank(a.Indicator), finding.Rank(b.Indicator))
 }

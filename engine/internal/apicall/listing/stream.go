@@ -13,9 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// summaryStream reads one district's matching cases in list order, page by page. It reads only their summaries (the
-// index rows that the store keeps for cases), so that a list can merge several streams and load just the cases that it
-// returns.
+// summaryStream reads one district's matching cases in list order, page by page. It reads only their summaries, so that
+// a list can merge several streams and load just the cases that it returns.
 type summaryStream struct {
 	store.SummaryQuery
 	loaded    map[uuid.UUID]bool        // cases to skip, because the list has already loaded them
@@ -95,9 +94,8 @@ func (b *builder) separateEnded(stream *summaryStream) {
 	}
 }
 
-// summaryQuery converts the list's query into a store query for the case summaries (index rows) of one district. The
-// result may select too many cases, because the store cannot apply every filter. The merge method checks each case
-// again.
+// summaryQuery converts the list's query into a store query for the case summaries of one district. The result may
+// select too many cases, because the store cannot apply every filter. The merge method checks each case again.
 func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	query := b.query
 	filter := store.SummaryQuery{

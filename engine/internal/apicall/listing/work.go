@@ -21,8 +21,8 @@ import (
 )
 
 // collectWork gathers a district's candidate cases for the worklist of the officer named by Query.Mine. Most cases are
-// read page by page from their summaries (the store's index rows). Three kinds are loaded at once, because their
-// summaries cannot tell whose work they are:
+// read page by page from their summaries. Three kinds are loaded at once, because their summaries cannot tell whose
+// work they are:
 //
 //   - cases whose summaries are out of date;
 //   - cases in which the officer may have to give an explanation or confirm a correction, whoever the assignee is;
@@ -147,8 +147,8 @@ func newWorkload(district *presenter.District, officer string, now time.Time) *w
 	return w
 }
 
-// mayInclude is a cheap test of whether a case may belong on the officer's worklist, judging only by its summary (its
-// index row in the store). A true result must be confirmed with [workload.includes].
+// mayInclude is a cheap test of whether a case may belong on the officer's worklist, judging only by its summary. A
+// true result must be confirmed with [workload.includes].
 func (w *workload) mayInclude(summary *store.Summary) bool {
 	isUnclaimed := summary.Officer == ""
 	if isUnclaimed || slices.Contains(w.people, summary.Officer) || !w.org.IsCovered(summary.Officer, w.now) {
@@ -229,7 +229,7 @@ const noOwner = -1
 func (w *workload) ownerOf(item *Item) int {
 	assignee := deref(item.View.Assignee)
 	isOpen := item.View.Outcome == ""
-	// The case may be a request for advice (an opinion). The officer who made the request may not answer it, even as a
+	// The case may be a request for an opinion. The officer who made the request may not answer it, even as a
 	// substitute for somebody else.
 	if !isOpen || !slices.Contains(w.units, assignee.Unit) || item.isOpinionAskedBy(w.people[0]) {
 		return noOwner

@@ -59,9 +59,9 @@ func newWorklistCase(item *Item, cal *calendar.Calendar, now time.Time) *view.Wo
 	}
 }
 
-// workIndex caches the summaries (the store's index rows) of one district's open cases, so that building a worklist
-// need not read them all for every request. Before each use, renewIndex checks the cache against the store, so changes
-// by other engines are noticed too.
+// workIndex caches the summaries of one district's open cases, so that building a worklist need not read them all for
+// every request. Before each use, renewIndex checks the cache against the store, so changes by other engines are
+// noticed too.
 type workIndex struct {
 	mu     sync.Mutex
 	head   store.District // the state of the district's log when the summaries were read
@@ -72,8 +72,7 @@ type workIndex struct {
 }
 
 // indexedCase is an open case in a [workIndex], the cache from which worklists are built. At first it holds only the
-// case's summary (its index row in the store). The case number and the details that a worklist shows are filled in on
-// first use.
+// case's summary. The case number and the details that a worklist shows are filled in on first use.
 type indexedCase struct {
 	summary  store.Summary
 	worklist *record.WorklistRow
@@ -258,8 +257,8 @@ func (b *builder) decodeWorklistRows(
 	return b.collectByID(ctx, log, lacking)
 }
 
-// countFollowUps counts the open cases in which the caller, as the head of a unit, must follow up a finding (a detected
-// delay or buck-passing). It adds the count to b.worklist.FollowUps.
+// countFollowUps counts the open cases in which the caller, as the head of a unit, must follow up a finding. It adds
+// the count to b.worklist.FollowUps.
 //
 // Most cases can be ruled out by their stored summaries. The rest are loaded once, and the answer is cached in their
 // goesTo field.
@@ -294,8 +293,8 @@ func (b *builder) countFollowUps(ctx context.Context, log string, work *workload
 	return nil
 }
 
-// readFindings loads the given cases to see whether the calling officer must follow up any findings (detected delays or
-// buck-passing) in them. It caches each answer in the case's goesTo map, keyed by the officer's district and id.
+// readFindings loads the given cases to see whether the calling officer must follow up any findings in them. It caches
+// each answer in the case's goesTo map, keyed by the officer's district and id.
 func (b *builder) readFindings(ctx context.Context, log string, caller [2]string, page []*indexedCase) error {
 	var keys []store.Key
 	for _, c := range page {

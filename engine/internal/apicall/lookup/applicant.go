@@ -8,8 +8,8 @@ import (
 )
 
 // CasesByNumberOrKey searches the given districts for cases whose full number is ref. If there are none, it tries ref
-// as a key (the identifier that a client chose when opening a case). It is used when an applicant names a case, and the
-// caller must still check that the case is the applicant's own.
+// as a key. It is used when an applicant names a case, and the caller must still check that the case is the applicant's
+// own.
 func (f *Finder) CasesByNumberOrKey(ctx context.Context, ref string, logs []string) ([]store.Key, error) {
 	if len(logs) == 0 {
 		return nil, nil

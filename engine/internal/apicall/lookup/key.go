@@ -81,8 +81,8 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key) ([]store.Key, 
 	return holders, nil
 }
 
-// inheritsKey reports whether a lookup by key should continue from a voided (cancelled) case to a later case that may
-// replace it. A key is the client's own reference for a case.
+// inheritsKey reports whether a lookup by key should continue from a voided case to a later case that may replace it. A
+// key is the client's own reference for a case.
 //
 // The two cases must have the same key or, if the voided case has none, be recorded as the same application. The second
 // test alone would miss some replacements, including all those made before edition 6 of the engine's rules.

@@ -17,8 +17,8 @@ import (
 // derived from the key. A case that arrived by transfer has a different id, and is found through its own district's
 // search index. The receiving district can therefore find it while the sending district is unreachable.
 
-// followTransfers completes a search for cases by key (an identifier chosen by the client). It takes the cases found so
-// far, and allows for transfers between districts:
+// followTransfers completes a search for cases by key. It takes the cases found so far, and allows for transfers
+// between districts:
 //
 //   - If a district is given, it adds the cases with that key that were transferred into the district.
 //   - If district is "", it replaces each case with the latest case of the same application, among the districts that

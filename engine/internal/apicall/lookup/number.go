@@ -65,8 +65,8 @@ func lowerNumber(ref string) string {
 	return seriesMarks.ReplaceAllStringFunc(strings.ToLower(ref), strings.ToUpper)
 }
 
-// childrenByNumber looks up a child case (a case that another case has opened) by its full number. The logs function
-// lists the districts in which the child may be.
+// childrenByNumber looks up a child case by its full number. The logs function lists the districts in which the child
+// may be.
 //
 // A child's number is derived from its parent's, so the ordinary lookup finds the parent first. That fails if the
 // parent is in a district that is unreachable, or that the caller may not see. childrenByNumber is the fallback for
@@ -272,8 +272,7 @@ const MinIDLength = 4
 // abbreviate numbers.
 //
 // A person may always abbreviate. A program may do so only with an officer's token, and only in a district where no
-// client has used keys (its own identifiers for cases). Otherwise a program's mistyped key could match the end of
-// somebody else's case number.
+// client has used keys. Otherwise a program's mistyped key could match the end of somebody else's case number.
 func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if f.isTyped() {
 		return f.casesByNumberEnd(ctx, ref, logs)

@@ -40,8 +40,8 @@ func (a Applicant) IsSet() bool { return a != Applicant{} }
 // IsReceipt reports whether the applicant is known only by a receipt.
 func (a Applicant) IsReceipt() bool { return a.Receipt != store.Key{} }
 
-// Check returns nil if the applicant has given a receipt, or comes through a service (an external program) that may act
-// for applicants. Otherwise it returns ErrUnauthenticated or ErrDenied.
+// Check returns nil if the applicant has given a receipt, or comes through a service that may act for applicants.
+// Otherwise it returns ErrUnauthenticated or ErrDenied.
 func (a Applicant) Check() error {
 	switch {
 	case a.IsReceipt():

@@ -129,8 +129,8 @@ func (s *Snapshot) nextCase(
 	}
 }
 
-// firstReplacement returns the case that takes the place of a voided (cancelled) case. The candidates are the later
-// cases that refer to the voided case, and the isReplacement function says which of them qualify.
+// firstReplacement returns the case that takes the place of a voided case. The candidates are the later cases that
+// refer to the voided case, and the isReplacement function says which of them qualify.
 //
 // If two replacements are opened concurrently, neither sees the other, so both can qualify. The replacement with the
 // earlier opening time is chosen, and the applicant's original receipt then leads to it.
@@ -204,8 +204,8 @@ func (s *Snapshot) previousCase(
 	return previous, found && next.ID == later.ID, err
 }
 
-// replacedCase takes a case that was opened to replace a voided (cancelled) case, and returns the voided case. It
-// reports false if the voided case is missing, damaged or unreachable.
+// replacedCase takes a case that was opened to replace a voided case, and returns the voided case. It reports false if
+// the voided case is missing, damaged or unreachable.
 func (s *Snapshot) replacedCase(ctx context.Context, replacement txn.StoredCase) (txn.StoredCase, bool, error) {
 	key := record.CaseKey(replacement.District, replacement.Follows)
 	log, err := s.Districts.LogOfCase(ctx, key.District, key.Case)

@@ -12,8 +12,8 @@ import (
 // officer.
 type Caller struct{ view.Identity }
 
-// IsOutsider reports whether the caller is a service (an external program) that acts on its own, and not for an
-// officer. Such a service performs the automated steps that are assigned to it.
+// IsOutsider reports whether the caller is a service that acts on its own, and not for an officer. Such a service
+// performs the automated steps that are assigned to it.
 func (c Caller) IsOutsider() bool { return c.Service != nil && c.Officer == "" }
 
 // Actor returns the name that the journal records as the author of the caller's commands. It is the officer's id, or
@@ -26,7 +26,7 @@ func (c Caller) Actor() string {
 }
 
 // Key returns a string that identifies the caller within their district. An officer gets a different key for each
-// service (external program) that acts for them. Compare [Caller.Person].
+// service that acts for them. Compare [Caller.Person].
 func (c Caller) Key() string {
 	if c.Service == nil {
 		return c.Officer
@@ -43,8 +43,8 @@ func (c Caller) Person() string {
 	return c.District + "/" + c.Officer
 }
 
-// Covers reports whether the calling service (an external program) may work with cases of the named procedure.
-// c.Service must not be nil. A confidential procedure is never covered.
+// Covers reports whether the calling service may work with cases of the named procedure. c.Service must not be nil. A
+// confidential procedure is never covered.
 //
 // Permission for a procedure also covers the child cases that carry its requests to other offices.
 func (c Caller) Covers(name string, isConfidential bool) bool {
@@ -53,8 +53,8 @@ func (c Caller) Covers(name string, isConfidential bool) bool {
 	return isNamed && !isConfidential
 }
 
-// HasTask reports whether the calling service (an external program) is allowed to perform the named automated task.
-// c.Service must not be nil.
+// HasTask reports whether the calling service is allowed to perform the named automated task. c.Service must not be
+// nil.
 func (c Caller) HasTask(task string) bool {
 	return task != "" && slices.Contains(c.Service.Tasks, task)
 }

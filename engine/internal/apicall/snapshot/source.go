@@ -36,8 +36,7 @@ type Config struct {
 	Procedures func(name string) ([]byte, error)
 	// Calendars returns the shared working calendar that a district file refers to by name.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators returns the indicator set (the rules for detecting buck-passing and delays) that a district gets when
-	// its file is loaded.
+	// Indicators returns the indicator set that a district gets when its file is loaded.
 	Indicators func() (*finding.IndicatorSet, error)
 	// Language is the default language of responses.
 	Language i18n.Lang

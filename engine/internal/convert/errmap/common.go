@@ -27,14 +27,14 @@ func NoDistrict(name string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no district “%s”", name).About(errs.NounDistrict)
 }
 
-// Denied returns the ErrDenied for a user who lacks an access right. right is its title.
+// Denied returns the ErrDenied for a user who lacks the access right with the given title.
 func Denied(right i18n.Text) *errs.Error {
 	return errs.New(errs.ErrDenied, "you do not have this permission here: %s", right).
 		WithHint("permissions depend on your post; ask an administrator")
 }
 
 // NotVirtualError returns the ErrInvalid for a caller who specifies the time of an operation although the store uses
-// the real clock. Only a store with a virtual (simulated) clock allows that.
+// the real clock. Only a store with a virtual clock allows that.
 func NotVirtualError() error {
 	return errs.New(errs.ErrInvalid,
 		"you can set the time of a command only in a database that runs on simulated time (a virtual clock)").

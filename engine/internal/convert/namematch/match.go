@@ -1,5 +1,5 @@
-// Package namematch resolves text that a user typed to the ID of a unit, officer, procedure or similar thing. Commands and
-// queries use it so that they accept an ID, a title or a name, with or without diacritics. If nothing matches, the
+// Package namematch resolves text that a user typed to the ID of a unit, officer, procedure or similar thing. Commands
+// and queries use it so that they accept an ID, a title or a name, with or without diacritics. If nothing matches, the
 // error suggests the closest names.
 //
 // Add the possible results to a [Candidates] list, and call [Candidates.Find].

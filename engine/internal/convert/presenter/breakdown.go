@@ -71,8 +71,8 @@ func (c *Case) party(p attribution.Party, at time.Time) view.Party {
 	return doc
 }
 
-// breakdownWriter converts a time breakdown (who had a case when, and who caused any delay) to its display form. The
-// breakdown belongs either to the embedded Case or to one of its requests (child cases sent to other offices).
+// breakdownWriter converts a time breakdown to its display form. The breakdown belongs either to the embedded Case or
+// to one of its requests.
 type breakdownWriter struct {
 	*Case
 	shown *attribution.Breakdown
@@ -90,16 +90,16 @@ func (c *Case) ownBreakdown() *view.TimeBreakdown {
 	return doc
 }
 
-// showsStepsOf reports whether the case's page may show the time breakdown of a request (a child case sent to another
-// office). It returns false if the request could not be read. It also returns false if the request is confidential and
-// the case is not, because the case's readers may have no right to see the request's steps.
+// showsStepsOf reports whether the case's page may show the time breakdown of a request. It returns false if the
+// request could not be read. It also returns false if the request is confidential and the case is not, because the
+// case's readers may have no right to see the request's steps.
 func (c *Case) showsStepsOf(request *attribution.Request) bool {
 	return request.Breakdown != nil && (c.Machine.Confidential || !request.IsConfidential())
 }
 
-// requestBreakdown returns the display form of the time breakdown of a request (a child case sent to another office).
-// It returns nil if the request could not be read. It also returns nil if the request is confidential and c is not,
-// because the readers of c may have no right to see it.
+// requestBreakdown returns the display form of the time breakdown of a request. It returns nil if the request could not
+// be read. It also returns nil if the request is confidential and c is not, because the readers of c may have no right
+// to see it.
 func (c *Case) requestBreakdown(request *attribution.Request) *view.TimeBreakdown {
 	if !c.showsStepsOf(request) {
 		return nil
@@ -155,7 +155,7 @@ func (w breakdownWriter) span(span *attribution.Span) view.Span {
 }
 
 // row converts one row of a time breakdown to its display form. A row gives the time that the case spent in one step or
-// wait, and who is blamed for any overrun (time over budget).
+// wait, and who is blamed for any overrun.
 func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 	doc := view.BreakdownRow{
 		Step:           orNull(row.Step),

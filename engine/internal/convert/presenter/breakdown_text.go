@@ -21,9 +21,8 @@ func (d *District) hours(amount time.Duration) string {
 	return calendar.DurationText(amount).In(d.Lang)
 }
 
-// stepTitle returns the title of the step in which a span (an interval of a case's time) was spent. A span can also lie
-// outside any step, as when an application was received but not yet entered into the system. The title then describes
-// that situation.
+// stepTitle returns the title of the step in which a span was spent. A span can also lie outside any step, as when an
+// application was received but not yet entered into the system. The title then describes that situation.
 func (d *District) stepTitle(span *attribution.Span) string {
 	switch {
 	case span.Visit != nil && span.Visit.State != nil:
@@ -49,8 +48,8 @@ func (d *District) stepTitle(span *attribution.Span) string {
 	return d.tr("Received, but not yet entered") // the application or the requested documents were entered late
 }
 
-// waitTitle returns the label for a span (an interval of a case's time) in which the case was waiting and nobody was
-// responsible. The label is "Suspended", "Waiting for the applicant" or the title of the step.
+// waitTitle returns the label for a span in which the case was waiting and nobody was responsible. The label is
+// "Suspended", "Waiting for the applicant" or the title of the step.
 func (d *District) waitTitle(span *attribution.Span) string {
 	switch procedure.WaitsFor(span.Wait) {
 	case journal.WaitSuspended:
@@ -76,8 +75,8 @@ func (w breakdownWriter) rowTitle(row *attribution.Row) string {
 	return strings.Join(titles, "; ")
 }
 
-// requestTitle returns a heading for a request (a child case sent to another office), in the form "Request NUMBER:
-// OFFICE". If the number is unknown, it returns only the office.
+// requestTitle returns a heading for a request, in the form "Request NUMBER: OFFICE". If the number is unknown, it
+// returns only the office.
 func (c *Case) requestTitle(request *attribution.Request) string {
 	if request.Number == "" {
 		return c.askedOffice(request)
@@ -85,8 +84,8 @@ func (c *Case) requestTitle(request *attribution.Request) string {
 	return c.tr("Request %s: %s", request.Number, c.askedOffice(request))
 }
 
-// askedOffice returns the title of the unit that received a request (a child case sent to another office). If the child
-// case could not be read, it returns the title of the request instead.
+// askedOffice returns the title of the unit that received a request. If the child case could not be read, it returns
+// the title of the request instead.
 func (c *Case) askedOffice(request *attribution.Request) string {
 	if request.Breakdown == nil {
 		return cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
@@ -94,8 +93,8 @@ func (c *Case) askedOffice(request *attribution.Request) string {
 	return c.party(request.AskedUnit(), request.From).Title
 }
 
-// spanText returns the label for a span (an interval of a case's time), which says who had the case or what it was
-// waiting for. The party parameter is the display name of whoever is responsible for the span.
+// spanText returns the label for a span, which says who had the case or what it was waiting for. party is the display
+// name of whoever is responsible for the span.
 func (w breakdownWriter) spanText(span *attribution.Span, party string) string {
 	switch span.Reason {
 	case attribution.Waiting:
@@ -130,9 +129,8 @@ func (d *District) reasonText(span *attribution.Span) string {
 	return d.tr("no officer held the case")
 }
 
-// rowNote returns a note for one row of a case's time breakdown. The note explains how the row's overrun (time over
-// budget) was calculated and shared out, so that a reader can check the figures. It is "" if the row has no overrun or
-// needs no explanation.
+// rowNote returns a note for one row of a case's time breakdown. The note explains how the row's overrun was calculated
+// and shared out, so that a reader can check the figures. It is "" if the row has no overrun or needs no explanation.
 func (w breakdownWriter) rowNote(row *attribution.Row) string {
 	if row.Overrun == 0 {
 		return ""
@@ -154,9 +152,9 @@ func (w breakdownWriter) rowNote(row *attribution.Row) string {
 	return strings.Join(sentences, " ")
 }
 
-// howRequestsDivide explains the overrun (time over budget) of a period in which the case waited for other offices to
-// answer its requests. It returns one sentence for each rule that a reader needs in order to check the figure. No
-// explanation is needed, and the result is nil, if there was one request and the overrun is shorter than the wait.
+// howRequestsDivide explains the overrun of a period in which the case waited for other offices to answer its requests.
+// It returns one sentence for each rule that a reader needs in order to check the figure. No explanation is needed, and
+// the result is nil, if there was one request and the overrun is shorter than the wait.
 func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []string) {
 	if len(wait.Requests) > 1 {
 		sentences = append(sentences,
@@ -171,8 +169,8 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 	return sentences
 }
 
-// howPartiesDivide returns sentences that explain how the blame for a step's overrun (time over budget) was divided
-// among the parties that had the case. There is one sentence for each rule that affected the division.
+// howPartiesDivide returns sentences that explain how the blame for a step's overrun was divided among the parties that
+// had the case. There is one sentence for each rule that affected the division.
 //
 // The overrun is attributed to these periods in order, each taking at most its own length:
 //
@@ -269,8 +267,8 @@ func (w breakdownWriter) whyOwn(row *attribution.Row, charge attribution.Charge)
 	return w.whyUnit(row, party)
 }
 
-// whyRequest explains that a party delayed the case through a request (a child case sent to another office), as in
-// "through request NUMBER". The given row describes the time that the case spent waiting for its requests.
+// whyRequest explains that a party delayed the case through a request, as in "through request NUMBER". The given row
+// describes the time that the case spent waiting for its requests.
 //
 // The case may stop waiting before a request ends, so the party may have delayed the request by more than it delayed
 // the case. The text then gives both delays, because reports show the request's delay.
@@ -318,8 +316,8 @@ func (c *Case) senderOf(e *history.Entry) string {
 	return c.officeLabel(sender.Office, e.Machine, c.History)
 }
 
-// whyUnit explains why the given party, normally a unit, is blamed for part of a step's overrun (time over budget). It
-// lists the causes, such as the time during which no officer held the case.
+// whyUnit explains why the given party, normally a unit, is blamed for part of a step's overrun. It lists the causes,
+// such as the time during which no officer held the case.
 //
 // Time for which nobody is blamed (excused time) is assigned to a special party. For that party, the text explains why
 // the time was excused.
@@ -359,8 +357,7 @@ func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) 
 	return strings.Join(parts, "; ")
 }
 
-// visitsOf returns the state visits (stays in one state) to which the spans belong, without repeats. The spans must be
-// in time order.
+// visitsOf returns the state visits to which the spans belong, without repeats. The spans must be in time order.
 func visitsOf(spans []*attribution.Span) []*attribution.StateVisit {
 	return slices.Compact(mapSlice(spans, func(span *attribution.Span) *attribution.StateVisit { return span.Visit }))
 }
@@ -368,8 +365,8 @@ func visitsOf(spans []*attribution.Span) []*attribution.StateVisit {
 // notes returns the sentences shown below the table of a time breakdown. They say, for example, which time limits were
 // missed, and why the parties' shares do not add up to the delay.
 func (w breakdownWriter) notes() (notes []string) {
-	// This case may replace one that was voided (entered by mistake). Mention any decisions by a unit head on who was
-	// to blame for delay in the voided case. Skip this when showing a child case's breakdown within its parent's.
+	// This case may replace one that was voided. Mention any decisions by a unit head on who was to blame for delay in
+	// the voided case. Skip this when showing a child case's breakdown within its parent's.
 	if w.request == nil {
 		notes = w.rulingsOfVoidedCase()
 	}

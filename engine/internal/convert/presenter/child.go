@@ -200,9 +200,9 @@ func (c *Case) childLabels(procedure string) *Labels {
 	return cmp.Or(c.ChildLabels[procedure], &Labels{})
 }
 
-// changedRequest describes an entry that makes, extends or cancels a request (a child case sent to another office). It
-// returns text to append to the entry's title, such as " → NUMBER, to be answered by DATE". NUMBER is the request's
-// case number. It is left out for a new request, which is named elsewhere in the entry's description.
+// changedRequest describes an entry that makes, extends or cancels a request. It returns text to append to the entry's
+// title, such as " → NUMBER, to be answered by DATE". NUMBER is the request's case number. It is left out for a new
+// request, which is named elsewhere in the entry's description.
 func (c *Case) changedRequest(entry *journal.Entry) string {
 	var text string
 	if entry.Child.ID != "" {

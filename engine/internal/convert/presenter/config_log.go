@@ -533,7 +533,7 @@ func startInUTC(d calendar.Date) time.Time {
 	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
 }
 
-// indicators describes a change to the district's indicator set (the rules that detect delays and buck-passing).
+// indicators describes a change to the district's indicator set.
 func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string {
 	edition := func(d *indicator.Data) string {
 		if d == nil {

@@ -40,9 +40,8 @@ func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) 
 	})
 }
 
-// wards describes the organisation that a province prescribes for all its wards (local districts). The text lists the
-// units that each ward must have, followed by each role and the units that perform it. The result is "" if wards is
-// nil.
+// wards describes the organisation that a province prescribes for all its wards. The text lists the units that each
+// ward must have, followed by each role and the units that perform it. The result is "" if wards is nil.
 func (r *changeDescriber) wards(wards *organisation.Wards) string {
 	var parts []string
 	titles := map[string]string{}

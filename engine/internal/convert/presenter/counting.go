@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 )
 
-// IsCounted reports whether the case is included in statistics. Only voided cases (those cancelled as entered by
-// mistake) can be excluded. c.History and c.Replacement must be loaded.
+// IsCounted reports whether the case is included in statistics. Only voided cases can be excluded. c.History and
+// c.Replacement must be loaded.
 //
 // Voiding must not hide a delay, so a case that was already late still counts. There are exceptions, as when the case
 // was a duplicate, or a new case has replaced it and is counted instead; see [finding.RowOf].

@@ -113,8 +113,8 @@ func (d *District) Assignee(h journal.Assignee) view.Assignee {
 	return d.assigneeAt(h, d.present())
 }
 
-// Document returns the display form of the district: its units, officers, leave and procedures. procedures are those
-// that the district runs. The caller fills in some remaining fields, such as [view.District.Planned].
+// Document returns the display form of the district: its units, officers, leave and the procedures that it runs. The
+// caller fills in some remaining fields, such as [view.District.Planned].
 func (d *District) Document(procedures []*source.Summary) view.District {
 	org := d.Organisation()
 	doc := view.District{

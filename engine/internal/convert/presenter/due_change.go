@@ -96,8 +96,8 @@ func (c *Case) causes(e *journal.Entry, change *sla.Change, t *sla.Timer) []stri
 }
 
 // inheritedCauses explains the due date of a timer that was taken over from another case. That happens when a case is
-// voided (cancelled as entered by mistake) and this case replaces it. The phrases say when the timer originally
-// started, and list the extensions that it already had.
+// voided and this case replaces it. The phrases say when the timer originally started, and list the extensions that it
+// already had.
 func (c *Case) inheritedCauses(change *sla.Change) []string {
 	timers := c.File.Predecessor.Timers
 	timer := &timers[slices.IndexFunc(timers, func(t sla.Timer) bool { return t.Name == change.Timer })]
@@ -168,9 +168,8 @@ func (c *Case) startCause(e *journal.Entry, change *sla.Change) string {
 	}
 
 	when := view.FormatTime(start, c.Calendar().Zone())
-	// A case that replaces a voided case (one entered by mistake) can inherit that case's start time. Only such a
-	// replacement has Predecessor.ReceivedAt set. The start is not inherited if it equals this case's own time of
-	// receipt.
+	// A case that replaces a voided case can inherit that case's start time. Only such a replacement has
+	// Predecessor.ReceivedAt set. The start is not inherited if it equals this case's own time of receipt.
 	isFromVoidedCase := !c.File.Predecessor.ReceivedAt.IsZero() && !start.Equal(c.File.Arrived)
 
 	switch {

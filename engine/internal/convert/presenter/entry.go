@@ -191,8 +191,7 @@ func (c *Case) Entry(entry *journal.Entry) view.Entry {
 	if entry.Migration != nil {
 		doc.Migration = versionChange(entry.Migration)
 	}
-	// The entry is somebody's explanation of problems detected in the case (findings). Cite the entries that are
-	// evidence of those problems.
+	// The entry is somebody's explanation of the case's findings. Cite the entries that are evidence for them.
 	if len(entry.Questions) > 0 {
 		doc.Finding = entry.Questions[0].Indicator
 		doc.Evidence = questionEvidence(entry)
@@ -314,8 +313,8 @@ func (c *Case) addTakenBackValues(brief *view.EntryBrief, e *journal.Entry) {
 }
 
 // addSlips extends the short summary of a journal entry with a line for each standard document that the entry issued,
-// such as a receipt. If the reader can print the document, its line names the slip (printed form) to use. If the entry
-// asked the applicant for missing documents, one more line lists them.
+// such as a receipt. If the reader can print the document, its line names the slip to use. If the entry asked the
+// applicant for missing documents, one more line lists them.
 func (c *Case) addSlips(brief *view.EntryBrief, e *journal.Entry) {
 	// Printing a slip needs both the personal data and the entry in c.History. The length check is only a safeguard,
 	// because callers build History from the whole journal.
@@ -448,8 +447,8 @@ func documentNames(e *journal.Entry) (names []string) {
 	return names
 }
 
-// jsonValue returns a field's value as it should appear in JSON. The journal has only a commitment (salted hash) of a
-// personal value, so the result for such a value is {"commitment": "<hex>"}.
+// jsonValue returns a field's value as it should appear in JSON. The journal has only a commitment of a personal value,
+// so the result for such a value is {"commitment": "<hex>"}.
 func jsonValue(d *journal.FieldValue) any {
 	switch d.Value.Type {
 	case "":

@@ -155,7 +155,7 @@ var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
 }
 
 // erasedTitle returns the display title for a named item of personal data. It is used to list what an erasure removed,
-// and to label the values in an exported journal (an audit proof).
+// and to label the values in an audit proof.
 //
 // The item is usually a field or a document. There are also special names, such as those for officers' notes and for
 // the applicant's identity.

@@ -25,8 +25,7 @@ func Epochs(state *configlog.State) []view.Epoch {
 	return all
 }
 
-// LastEpoch returns the last of the district's [Epochs] (database generations, begun for example by a restore). It
-// panics if the district has none.
+// LastEpoch returns the last of the district's [Epochs]. It panics if the district has none.
 func LastEpoch(state *configlog.State) view.Epoch {
 	all := Epochs(state)
 	return all[len(all)-1]

@@ -31,8 +31,8 @@ func (c *Case) Found() []finding.Finding {
 	return c.found
 }
 
-// Findings returns the case's findings (suspicious patterns, such as buck-passing) for display, each with the
-// explanations that officers gave in answer. The journalEntries parameter must be the result of [Case.Journal].
+// Findings returns the case's findings for display, each with the explanations that officers gave in answer.
+// journalEntries must be the result of [Case.Journal].
 func (c *Case) Findings(journalEntries []view.Entry) []view.Finding {
 	found := c.Found()
 	answers := finding.AnswerEntries(c.History)
@@ -47,8 +47,8 @@ func (c *Case) Findings(journalEntries []view.Entry) []view.Finding {
 	return docs
 }
 
-// FindingsFor returns the case's findings (suspicious patterns) that the given unit head should follow up. A finding
-// needs following up if nobody has explained it, or if units still dispute which of them should handle the case.
+// FindingsFor returns the case's findings that the given unit head should follow up. A finding needs following up if
+// nobody has explained it, or if units still dispute which of them should handle the case.
 func (c *Case) FindingsFor(head string) (docs []view.Finding) {
 	found := c.Found()
 	for _, i := range finding.ToFollowUp(found, finding.AnswerEntries(c.History)) {
@@ -59,9 +59,9 @@ func (c *Case) FindingsFor(head string) (docs []view.Finding) {
 	return docs
 }
 
-// recipientsOf returns the IDs of the supervisors who should follow up a finding (a suspicious pattern) in the case. It
-// looks for the nearest head who is over all the units that the finding involves, and who is not named in it.
-// Substitutes stand in for a head on leave; see [organisation.View.HeadsOver].
+// recipientsOf returns the IDs of the supervisors who should follow up a finding in the case. It looks for the nearest
+// head who is over all the units that the finding involves, and who is not named in it. Substitutes stand in for a head
+// on leave; see [organisation.View.HeadsOver].
 func (c *Case) recipientsOf(f *finding.Finding) []string {
 	org := c.Organisation()
 	units := f.UnitsToDecideBetween()
@@ -82,8 +82,8 @@ func (c *Case) recipientsOf(f *finding.Finding) []string {
 	return org.HeadsOver(units, officers, c.Now)
 }
 
-// NewFindings returns the findings (suspicious patterns) that the case's last journal entry has caused, so that they
-// can be sent to subscribers with that entry. It omits any explanations that officers gave. See [finding.NewSince].
+// NewFindings returns the findings that the case's last journal entry has caused, so that they can be sent to
+// subscribers with that entry. It omits any explanations that officers gave. See [finding.NewSince].
 func (c *Case) NewFindings() (docs []view.Finding, err error) {
 	found := c.Found()
 	news, err := finding.NewSince(c.ConfigLog, c.History, found, c.Entries[:len(c.Entries)-1])
@@ -93,16 +93,16 @@ func (c *Case) NewFindings() (docs []view.Finding, err error) {
 	return docs, err
 }
 
-// foundAt returns the display form of found[i], a finding (suspicious pattern) in the case. It omits any explanations
-// that officers gave. The slice must hold all the case's findings, because a finding's ID can depend on the others.
+// foundAt returns the display form of found[i], a finding in the case. It omits any explanations that officers gave.
+// The slice must hold all the case's findings, because a finding's ID can depend on the others.
 func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
 	doc := c.OwnFinding(&found[i])
 	doc.ID = finding.ID(found, i)
 	return doc
 }
 
-// OwnFinding converts a finding (a suspicious pattern) of this case for display in a list of cases. The result has no
-// ID, and omits any explanations that officers gave. [Case.Findings] includes both.
+// OwnFinding converts a finding of this case for display in a list of cases. The result has no ID, and omits any
+// explanations that officers gave. [Case.Findings] includes both.
 func (c *Case) OwnFinding(f *finding.Finding) view.Finding {
 	foundBy := c.ConfigLog.IndicatorSetVersion(f.IndicatorSet).Indicator(f.Indicator)
 	return c.describeFinding(f, foundBy, c.Machine, c.History)
@@ -111,8 +111,8 @@ func (c *Case) OwnFinding(f *finding.Finding) view.Finding {
 // questionEvidence returns the sequence numbers of the journal entries that an officer's explanation is about, sorted
 // and without duplicates.
 //
-// e is the entry that records the explanation. It answers one or more findings (suspicious patterns), and each finding
-// cites earlier entries as evidence.
+// e is the entry that records the explanation. It answers one or more findings, and each finding cites earlier entries
+// as evidence.
 func questionEvidence(e *journal.Entry) (evidence []int64) {
 	for _, q := range e.Questions {
 		evidence = append(evidence, q.Evidence...)
@@ -121,18 +121,17 @@ func questionEvidence(e *journal.Entry) (evidence []int64) {
 	return slices.Compact(evidence)
 }
 
-// Finding converts a finding (a suspicious pattern, such as buck-passing) for display. The result has no ID, and omits
-// any explanations that officers gave.
+// Finding converts a finding for display. The result has no ID, and omits any explanations that officers gave.
 //
-// The ind parameter is the rule that detected the pattern. The m parameter is the case's procedure, or nil if the
-// finding is about an office rather than one case.
+// ind is the rule that detected it. m is the case's procedure, or nil if the finding is about an office rather than one
+// case.
 func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
 	return d.describeFinding(f, ind, m, nil)
 }
 
-// describeFinding converts a finding (a suspicious pattern) for display, and lists who is asked to explain it. The
-// indicator is the rule that detected the pattern. The procedure m is nil if the finding is about an office rather than
-// one case. The case's history h supplies the names of other districts' offices, and may be nil.
+// describeFinding converts a finding for display, and lists who is asked to explain it. The indicator is the rule that
+// detected it. The procedure m is nil if the finding is about an office rather than one case. The case's history h
+// supplies the names of other districts' offices, and may be nil.
 func (d *District) describeFinding(
 	f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine, h *history.History,
 ) view.Finding {
@@ -165,9 +164,8 @@ func isOtherOffice(p finding.Party) bool {
 	return isOffice
 }
 
-// overlapsLostWork reports whether finding f (a suspicious pattern, such as a delay) may be false because a database
-// restore lost journal entries from its period. Work that was done can then appear undone, or appear to have been done
-// later.
+// overlapsLostWork reports whether finding f may be false because a database restore lost journal entries from its
+// period. Work that was done can then appear undone, or appear to have been done later.
 //
 // It returns false for buck-passing, because the recorded handovers did happen even if other entries were lost.
 func (d *District) overlapsLostWork(f *finding.Finding) bool {
@@ -209,8 +207,8 @@ func ParameterMap(list []indicator.Parameter) map[string]string {
 	return out
 }
 
-// findingNamer looks up the display names of the officers, units and timers that are mentioned in a finding (a
-// suspicious pattern in a journal). It is passed to [finding.Finding.Explain].
+// findingNamer looks up the display names of the officers, units and timers that are mentioned in a finding. It is
+// passed to [finding.Finding.Explain].
 type findingNamer struct {
 	district *District
 	machine  *procedure.Machine
@@ -219,8 +217,8 @@ type findingNamer struct {
 	at       time.Time        // when the finding arose
 }
 
-// withOffice adds display details to a party that is named in a finding (a suspicious pattern). If p is an outside
-// office, it sets p.Agency to the office's title and p.District to its district. Otherwise it returns p unchanged.
+// withOffice adds display details to a party that is named in a finding. If p is an outside office, it sets p.Agency to
+// the office's title and p.District to its district. Otherwise it returns p unchanged.
 func (n findingNamer) withOffice(p finding.Party) finding.Party {
 	if office, isOffice := journal.ParseOffice(p.Unit); isOffice && n.machine != nil {
 		p.Agency = cmp.Or(n.officeTitle(p), office.Title(n.machine)).In(n.district.Lang)
@@ -229,8 +227,8 @@ func (n findingNamer) withOffice(p finding.Party) finding.Party {
 	return p
 }
 
-// officeTitle returns the display title of an office in another district, for use in a finding (a suspicious pattern).
-// It returns the zero Text if p.District is empty.
+// officeTitle returns the display title of an office in another district, for use in a finding. It returns the zero
+// Text if p.District is empty.
 //
 // The title has the form "UNIT (DISTRICT)", because a case may ask several units of one district. The unit is left out
 // if:
@@ -280,8 +278,8 @@ func (n findingNamer) Party(p finding.Party) i18n.Text {
 	return i18n.T("%s (%s)", officer, title)
 }
 
-// respondent returns the display name of a party that is asked to explain a finding (a suspicious pattern). A unit
-// responds through its current head, so a unit is shown as "Land office (head: Bob)".
+// respondent returns the display name of a party that is asked to explain a finding. A unit responds through its
+// current head, so a unit is shown as "Land office (head: Bob)".
 func (n findingNamer) respondent(p finding.Party) string {
 	d := n.district
 	name := n.Party(p).In(d.Lang)
@@ -292,9 +290,8 @@ func (n findingNamer) respondent(p finding.Party) string {
 	return d.tr("%s (head: %s)", name, d.officer(id))
 }
 
-// respondentID returns the ID of the officer who should explain a finding (a suspicious pattern) that names party p.
-// That is p.Officer if set, and otherwise the current head of p's unit. The result is "" if the unit has no head or no
-// longer exists.
+// respondentID returns the ID of the officer who should explain a finding that names party p. That is p.Officer if set,
+// and otherwise the current head of p's unit. The result is "" if the unit has no head or no longer exists.
 func (d *District) respondentID(p finding.Party) string {
 	org := d.Organisation()
 	unit := org.Unit(org.CurrentUnit(p.Unit))

@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// form builds the input form for an action (option) that a user can perform on the case, with titles and help texts.
-// needs only sets the order of the fields. Fields that it does not list come last.
+// form builds the input form for one of a user's options on the case, with titles and help texts. needs only sets the
+// order of the fields. Fields that it does not list come last.
 func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	position := func(field decider.Field) int {
 		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })

@@ -112,9 +112,9 @@ func (c *Case) WithCalendarNotice(notice *string) *string {
 	return extendNotice(notice, text)
 }
 
-// WithVoidedNotice adds a sentence to the warning for a retried command, saying that the case has since been voided
-// (cancelled). The response to a retry shows the case as the first attempt left it, so the user would not otherwise
-// know. A nil notice means that there is no warning yet.
+// WithVoidedNotice adds a sentence to the warning for a retried command, saying that the case has since been voided.
+// The response to a retry shows the case as the first attempt left it, so the user would not otherwise know. A nil
+// notice means that there is no warning yet.
 //
 // Set isFollowed if a later case is already linked to the voided case. Otherwise the sentence also explains how to
 // enter the case again.

@@ -81,8 +81,8 @@ func (c *Case) resultAwaitsCorrection() bool {
 	return slices.ContainsFunc(c.issuedDocuments(journal.WithoutTakenBack(c.Entries)), isWithheld)
 }
 
-// issuedSlips returns the slips (printed forms, such as receipts) that the given entries issued to the applicant. It
-// omits a refusal that has since been withdrawn. It also omits notices, which [Case.issuedNotices] returns.
+// issuedSlips returns the slips that the given entries issued to the applicant. It omits a refusal that has since been
+// withdrawn. It also omits notices, which [Case.issuedNotices] returns.
 func (c *Case) issuedSlips(entries []journal.Entry) []Paper {
 	lastReissue := c.History.LastReissue()
 

@@ -56,7 +56,7 @@ func asksBeforeHandOver(m *procedure.Machine, state *procedure.State) bool {
 }
 
 // FirstWaiting returns the case that most urgently needs something from the applicant, such as a missing document. That
-// can be c itself or one of its descendants (child cases). If none of them needs anything, FirstWaiting returns c.
+// can be c itself or one of its descendants. If none of them needs anything, FirstWaiting returns c.
 func (c *Case) FirstWaiting() *Case {
 	if all := c.Asking(); len(all) > 0 {
 		return all[0]
@@ -64,8 +64,8 @@ func (c *Case) FirstWaiting() *Case {
 	return c
 }
 
-// addressToRoot rewrites a slip (printed form) of a child case so that it appears to come from c.Root, the top-level
-// case. The applicant knows only the top-level case and its number.
+// addressToRoot rewrites a slip of a child case so that it appears to come from c.Root, the top-level case. The
+// applicant knows only the top-level case and its number.
 //
 // The slip keeps its signer and its list of documents. issued is the time at which the slip was issued.
 func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {

@@ -40,7 +40,7 @@ func Proved(
 			limit.Length = timer.Limit.Text().In(lang)
 		}
 		// The procedure may lack this timer if the proof was forged. Verification does not rule that out, because the
-		// forger may also have signed the checkpoint (a hash of the logs) against which the proof is verified.
+		// forger may also have signed the checkpoint against which the proof is verified.
 		if declared := proved.Machine.Timer(timer.Name); declared != nil {
 			limit.Basis = declared.Basis
 		}
@@ -49,8 +49,8 @@ func Proved(
 	return doc
 }
 
-// caseOfProof builds a [Case] from a verified audit proof (a file with one case's journal), so that the case can be
-// displayed without a database. The case's Machine has only titles and field types, and no rules.
+// caseOfProof builds a [Case] from a verified audit proof, so that the case can be displayed without a database. The
+// case's Machine has only titles and field types, and no rules.
 func caseOfProof(proof *auditview.CaseProof, state *configlog.State, entries []journal.Entry, lang i18n.Lang) *Case {
 	proved := &Case{
 		District: &District{Lang: lang, ConfigLog: state, Names: &Names{District: i18n.Verbatim(state.District)}},
@@ -84,8 +84,8 @@ func caseOfProof(proof *auditview.CaseProof, state *configlog.State, entries []j
 	return proved
 }
 
-// provedSummary is a reduced [Case.Summary] for a case that was rebuilt from an audit proof (an exported journal).
-// Summary cannot be used, because the procedure of such a case has titles but no rules.
+// provedSummary is a reduced [Case.Summary] for a case that was rebuilt from an audit proof. Summary cannot be used,
+// because the procedure of such a case has titles but no rules.
 func (c *Case) provedSummary() view.Case {
 	file := c.File
 	doc := view.Case{
@@ -136,8 +136,8 @@ func (c *Case) provedSummary() view.Case {
 	return doc
 }
 
-// provedTexts holds a procedure's display texts, as decoded from an audit proof (an exported journal). Each key is a
-// dotted path, such as "states.review.duty". The documentation of package procedure lists the paths.
+// provedTexts holds a procedure's display texts, as decoded from an audit proof. Each key is a dotted path, such as
+// "states.review.duty". The documentation of package procedure lists the paths.
 type provedTexts map[string]any
 
 // text returns the procedure's display text with the given path, such as "title", or fallback if there is none.
@@ -157,8 +157,8 @@ func (t provedTexts) list(path string) (all []string) {
 	}
 }
 
-// machine builds a partial procedure for displaying an exported journal (an audit proof). The result has titles and
-// field types, but no rules. canonical is the procedure's definition as JSON, and the receiver supplies the titles.
+// machine builds a partial procedure for displaying an audit proof. The result has titles and field types, but no
+// rules. canonical is the procedure's definition as JSON, and the receiver supplies the titles.
 //
 // If the title of a field, role or other element is missing, its name is generally used instead.
 func (t provedTexts) machine(canonical string) *procedure.Machine {

@@ -8,8 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/history"
 )
 
-// Review holds the findings (suspicious patterns, such as buck-passing) that one case contributes to the report for a
-// period.
+// Review holds the findings that one case contributes to the report for a period.
 type Review struct {
 	// Found lists the findings that arose in the period. If the period is the current one and the case is unresolved,
 	// Found also includes earlier findings.
@@ -22,9 +21,8 @@ type Review struct {
 	Blamed []string
 }
 
-// Review collects the case's findings (suspicious patterns, such as buck-passing) for the report on a period. It also
-// notes which findings nobody has explained yet, and which units they name. The period includes both of the given
-// times. c.History must be loaded.
+// Review collects the case's findings for the report on a period. It also notes which findings nobody has explained
+// yet, and which units they name. The period includes both of the given times. c.History must be loaded.
 func (c *Case) Review(from, to time.Time) (Review, error) {
 	row := finding.RowOf(c.History, c.Replacement, from, to)
 	var review Review
@@ -61,7 +59,7 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	return review, nil
 }
 
-// foundUntil returns the findings (suspicious patterns) that the case had at the end of a reporting period.
+// foundUntil returns the findings that the case had at the end of a reporting period.
 //
 // Like [finding.Survey], it takes into account what has happened since, such as a corrected calendar or a decision to
 // excuse a delay.

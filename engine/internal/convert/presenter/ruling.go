@@ -90,8 +90,7 @@ func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview 
 	return doc
 }
 
-// chargesOf returns the total overrun (time beyond a step's budget) that is charged to each party, over all steps of a
-// case.
+// chargesOf returns the total overrun that is charged to each party, over all steps of a case.
 func chargesOf(a *attribution.Breakdown) (all attribution.Charges) {
 	for _, row := range a.Rows {
 		for _, charge := range row.Charges {

@@ -129,9 +129,9 @@ func (c *Case) firstReceived() time.Time {
 	return calendar.Earliest(c.File.Origin.Received, c.File.CountsFrom())
 }
 
-// issuingEntry returns the index in c.History.Entries of the entry that issued a slip (printed form) of the given kind,
-// or -1 if there is none. The seq parameter selects an entry by sequence number; 0 means the latest such entry. No
-// entry issues the control sheet, so for that kind the result is the last entry.
+// issuingEntry returns the index in c.History.Entries of the entry that issued a slip of the given kind, or -1 if there
+// is none. seq selects an entry by sequence number; 0 means the latest such entry. No entry issues the control sheet,
+// so for that kind the result is the last entry.
 func (c *Case) issuingEntry(kind view.SlipKind, seq int64) int {
 	entries := c.History.Entries
 	if kind == view.SlipControl {
@@ -177,9 +177,9 @@ func (c *Case) caseAfter(i int) *casefile.Case {
 	return c.History.Case
 }
 
-// addIssuer sets the issuing office and the signer of a slip (printed form) that entry e issued. The office is the unit
-// that had the case at the time. The signer is that unit's head if slip.HeadSigns is set, and otherwise the officer who
-// made the entry.
+// addIssuer sets the issuing office and the signer of a slip that entry e issued. The office is the unit that had the
+// case at the time. The signer is that unit's head if slip.HeadSigns is set, and otherwise the officer who made the
+// entry.
 func (c *Case) addIssuer(slip *view.Slip, e *history.Entry) {
 	unitID := cmp.Or(e.Before.Assignee.Unit, c.receivingUnit())
 	slip.Office = c.UnitTitleAt(unitID, e.At)
@@ -212,11 +212,11 @@ func (c *Case) titlesOfDocumentsIn(entries []history.Entry) []string {
 	return titles
 }
 
-// makeSignedRefusal turns a refusal slip (printed form) into the notice of a signed decision. The official refusal form
-// is only for declining to accept an application. It does not fit an application that was examined and then refused, so
+// makeSignedRefusal turns a refusal slip into the notice of a signed decision. The official refusal form is only for
+// declining to accept an application. It does not fit an application that was examined and then refused, so
 // makeSignedRefusal replaces its title and signer.
 //
-// The signature parameter is the journal entry in which the decision was signed.
+// signature is the journal entry in which the decision was signed.
 func (c *Case) makeSignedRefusal(slip *view.Slip, signature *history.Entry) {
 	slip.Number = ""
 	slip.Title = c.tr("signed::Notice of refusal")
@@ -484,9 +484,8 @@ func slipForm(kind view.SlipKind, received calendar.Date) (view.SlipForm, bool) 
 	}, true
 }
 
-// issuedSlips returns the kinds of slip (printed form for the applicant) that entry e issues. An applicant who
-// withdraws always gets a notice that processing has stopped, even if the procedure does not issue one (Circular
-// 03/2025/TT-VPCP art. 7).
+// issuedSlips returns the kinds of slip that entry e issues. An applicant who withdraws always gets a notice that
+// processing has stopped, even if the procedure does not issue one (Circular 03/2025/TT-VPCP art. 7).
 func issuedSlips(e *journal.Entry) (kinds []view.SlipKind) {
 	for _, d := range e.Issued {
 		if d != procedure.Notice && d != procedure.Result {

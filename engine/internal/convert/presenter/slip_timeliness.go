@@ -105,8 +105,8 @@ func (c *Case) correctedStepDue(seq int64) time.Time {
 	return c.History.DueOf(&step)
 }
 
-// lastOfVisit finds where a visit (one stay of the case in a state) ends. Starting at journal entry seq, it returns the
-// sequence number of the last entry before the case left that state. latest caps the result.
+// lastOfVisit finds where a visit ends. Starting at journal entry seq, it returns the sequence number of the last entry
+// before the case left that state. latest caps the result.
 //
 // The step timer starts afresh in each visit, so its Run number identifies the visit.
 func (c *Case) lastOfVisit(seq, latest int64) int64 {

@@ -61,9 +61,9 @@ type timelineBuilder struct {
 	payers map[*view.TimelineRework]attribution.Party
 }
 
-// laneKey identifies a lane (row) of a case's swimlane chart. Most lanes are identified by a party, which is a unit or
-// an officer. The others have only a title, such as the name of the district that had the application before. The
-// isAsked field is true for the lanes of another office that worked on a request from the case.
+// laneKey identifies a lane of a case's swimlane chart. Most lanes are identified by a party, which is a unit or an
+// officer. The others have only a title, such as the name of the district that had the application before. The isAsked
+// field is true for the lanes of another office that worked on a request from the case.
 type laneKey struct {
 	party   attribution.Party
 	title   string
@@ -100,9 +100,9 @@ func sharedUnits(a *attribution.Breakdown) map[attribution.Party]bool {
 	return shared
 }
 
-// keyOf returns the key of the lane (row) that shows a unit or officer in a case's swimlane chart. A unit normally has
-// a single lane, but a unit marked in b.sharedUnits has one for each officer. Work on a request (a child case sent to
-// another office) is never split by officer.
+// keyOf returns the key of the lane that shows a unit or officer in a case's swimlane chart. A unit normally has a
+// single lane, but a unit marked in b.sharedUnits has one for each officer. Work on a request is never split by
+// officer.
 func (b *timelineBuilder) keyOf(party attribution.Party) laneKey {
 	isAsked := party.Request != ""
 	party.Request = ""
@@ -112,8 +112,8 @@ func (b *timelineBuilder) keyOf(party attribution.Party) laneKey {
 	return laneKey{party: party, isAsked: isAsked}
 }
 
-// laneOf returns the index in b.Lanes of the chart lane (row) with the given key, and adds the lane if it does not
-// exist yet. A new lane is labelled with the name that its unit or officer had at the given time.
+// laneOf returns the index in b.Lanes of the chart lane with the given key, and adds the lane if it does not exist yet.
+// A new lane is labelled with the name that its unit or officer had at the given time.
 func (b *timelineBuilder) laneOf(key laneKey, at time.Time) int {
 	if b.homeLane != (laneKey{}) && !key.isAsked && b.shown.IsOwn(key.party) {
 		key = b.homeLane
@@ -165,14 +165,13 @@ func (b *timelineBuilder) addRoute(summary *view.Case) {
 	}
 }
 
-// addPath adds the main bars to a case's swimlane chart, which show who had the case and when. It draws one bar
-// (segment) for each interval (span) in the case's time breakdown. Adjacent bars of one step are merged if they would
-// look alike.
+// addPath adds the main bars to a case's swimlane chart, which show who had the case and when. It draws one bar for
+// each span in the case's time breakdown. Adjacent bars of one step are merged if they would look alike.
 func (b *timelineBuilder) addPath() {
 	var before *attribution.Span
 	for i := range b.shown.Spans {
 		span := &b.shown.Spans[i]
-		// If another office was doing this step, draw the span in that office's lanes (chart rows).
+		// If another office was doing this step, draw the span in that office's lanes.
 		if span.Reason == attribution.Asked && !span.Assignee.Office.IsZero() {
 			b.addStayAtOffice(before, span)
 			before = span
@@ -198,9 +197,9 @@ func (b *timelineBuilder) addPath() {
 	}
 }
 
-// keyOfSpan chooses the lane (row) of the swimlane chart for one interval of the case's time. It chooses the lane of
-// the unit or officer that is responsible for the interval. If nobody is responsible, as in a wait for the applicant,
-// it chooses the lane of the unit that had the case. It returns the zero key if that unit is unknown.
+// keyOfSpan chooses the lane of the swimlane chart for one interval of the case's time. It chooses the lane of the unit
+// or officer that is responsible for the interval. If nobody is responsible, as in a wait for the applicant, it chooses
+// the lane of the unit that had the case. It returns the zero key if that unit is unknown.
 func (b *timelineBuilder) keyOfSpan(span *attribution.Span) laneKey {
 	party := span.Party
 	// A unit head can move the blame for a delay to another unit, which changes span.Party. If the chart hides staffing
@@ -232,8 +231,8 @@ func (b *timelineBuilder) keyOfSpan(span *attribution.Span) laneKey {
 	return laneKey{party: unit}
 }
 
-// newSegment returns the chart bar for one interval (span) of the case's time, in the lane with the given key. It adds
-// the lane to the chart if necessary, but does not add the bar.
+// newSegment returns the chart bar for one span of the case's time, in the lane with the given key. It adds the lane to
+// the chart if necessary, but does not add the bar.
 func (b *timelineBuilder) newSegment(span *attribution.Span, key laneKey) view.TimelineSegment {
 	segment := view.TimelineSegment{
 		Lane:  b.laneOf(key, span.To),
@@ -301,8 +300,7 @@ func segmentKind(span *attribution.Span) view.SegmentKind {
 }
 
 // isReturn reports whether the case was sent back between two consecutive intervals of its time, so that the swimlane
-// chart can mark the second interval as a return. lane is the index of the lane (chart row) in which the second
-// interval is drawn.
+// chart can mark the second interval as a return. lane is the index of the lane in which the second interval is drawn.
 func (b *timelineBuilder) isReturn(before, span *attribution.Span, lane int) bool {
 	if span.Visit == nil || span.Entry <= before.Entry {
 		return false
@@ -336,9 +334,8 @@ func appendSegment(all []view.TimelineSegment, segment view.TimelineSegment, may
 	return all
 }
 
-// addRequest adds the bars for a request (a child case sent to another office) to the swimlane chart. If the request's
-// details may be shown, it draws them in the lanes of the units that worked on it. Otherwise it draws one bar for the
-// whole request.
+// addRequest adds the bars for a request to the swimlane chart. If the request's details may be shown, it draws them in
+// the lanes of the units that worked on it. Otherwise it draws one bar for the whole request.
 func (b *timelineBuilder) addRequest(request *attribution.Request) {
 	var segments []view.TimelineSegment
 	// showsStepsOf is false if the request cannot be read, or is confidential while this case is not. If staffing is
@@ -367,9 +364,8 @@ func (b *timelineBuilder) addRequest(request *attribution.Request) {
 	slices.SortStableFunc(b.Requests, func(x, y view.TimelineSegment) int { return x.From.Compare(y.From) })
 }
 
-// requestSegments returns the chart bars for a request (a child case sent to another office). It also adds each bar's
-// time to the total of its lane (row of the chart). It omits waits for which nobody is responsible, such as a wait for
-// the applicant. request.Breakdown must not be nil.
+// requestSegments returns the chart bars for a request. It also adds each bar's time to the total of its lane. It omits
+// waits for which nobody is responsible, such as a wait for the applicant. request.Breakdown must not be nil.
 func (b *timelineBuilder) requestSegments(request *attribution.Request) (segments []view.TimelineSegment) {
 	for i := range request.Breakdown.Spans {
 		span := &request.Breakdown.Spans[i]
@@ -396,8 +392,8 @@ func (b *timelineBuilder) requestSegments(request *attribution.Request) (segment
 	return segments
 }
 
-// requestStatus returns the label for the chart bar of a request (a child case sent to another office), such as
-// "Finished" or "No answer yet". A request is "Recalled" if the asking case has taken it back.
+// requestStatus returns the label for the chart bar of a request, such as "Finished" or "No answer yet". A request is
+// "Recalled" if the asking case has taken it back.
 func (b *timelineBuilder) requestStatus(request *attribution.Request) string {
 	file := b.c.History.Case
 	child := file.Child(request.ID)
@@ -437,8 +433,8 @@ func (c *Case) requestingEntry(id string) int64 {
 	return 0
 }
 
-// addOverrun sets the Overrun of each lane (row) in a case's swimlane chart. An overrun is time beyond a step's budget,
-// and is charged to a unit or an officer. If that unit or officer has no lane yet, addOverrun adds one.
+// addOverrun sets the Overrun of each lane in a case's swimlane chart. An overrun is time beyond a step's budget, and
+// is charged to a unit or an officer. If that unit or officer has no lane yet, addOverrun adds one.
 func (b *timelineBuilder) addOverrun() {
 	for _, row := range b.shown.Rows {
 		for _, charge := range row.Charges {
@@ -455,8 +451,8 @@ func (b *timelineBuilder) addOverrun() {
 }
 
 // addLoop draws a frame around the part of the swimlane chart in which the case was passed back and forth, and counts
-// the returns in it. The frame covers all the journal entries that the case's findings (suspicious patterns) cite as
-// evidence of a loop. If there is no such finding, addLoop does nothing.
+// the returns in it. The frame covers all the journal entries that the case's findings cite as evidence of a loop. If
+// there is no such finding, addLoop does nothing.
 func (b *timelineBuilder) addLoop() {
 	var evidence []int64
 	passes := 0

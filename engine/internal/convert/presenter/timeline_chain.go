@@ -26,8 +26,8 @@ type ChainCase struct {
 }
 
 // addChain starts the timeline chart with the earlier cases of the application, which exist if it was transferred or
-// filed again. Each earlier case is drawn as a single bar in a lane (a row of the chart) named after its district. Its
-// units, officers and delays are not shown, because those details are for that district only.
+// filed again. Each earlier case is drawn as a single bar in a lane named after its district. Its units, officers and
+// delays are not shown, because those details are for that district only.
 //
 // If the application left this district and has come back, the district already has a lane. addChain then sets
 // b.homeLane, so that the current case is drawn in that lane too.

@@ -9,8 +9,8 @@ import (
 // addStayAtOffice draws a stay in the timeline chart. A stay is a period during which another office was doing steps of
 // the case. previous is the period that was drawn last, or nil.
 //
-// If the reader may see that office's steps, each step is drawn in the lane (chart row) of the unit that did it.
-// Otherwise the stay is a single bar in a lane for the whole office.
+// If the reader may see that office's steps, each step is drawn in the lane of the unit that did it. Otherwise the stay
+// is a single bar in a lane for the whole office.
 func (b *timelineBuilder) addStayAtOffice(previous, stay *attribution.Span) {
 	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {

@@ -88,8 +88,8 @@ type OfficerPart struct {
 	At time.Time
 }
 
-// PartsOf returns each officer's share of the work during a visit (one stay of a case in a state). The result has one
-// element for every officer who had the case during the visit, or who ended the visit.
+// PartsOf returns each officer's share of the work during a visit. The result has one element for every officer who had
+// the case during the visit, or who ended the visit.
 func PartsOf(visit *attribution.StateVisit) []OfficerPart {
 	var parts []OfficerPart
 	indexOf := func(officer string) int {

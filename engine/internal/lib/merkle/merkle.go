@@ -1,6 +1,5 @@
-// Package merkle builds RFC 6962 Merkle trees in memory. The engine uses them to create checkpoints (signed hashes of a
-// district's logs), and the audit uses them to verify checkpoints. Package tlog does the hashing; this package stores
-// the hashes.
+// Package merkle builds RFC 6962 Merkle trees in memory. The engine uses them to create checkpoints, and the audit uses
+// them to verify checkpoints. Package tlog does the hashing; this package stores the hashes.
 //
 // A [Tree] keeps all hashes, so it supports proofs. A [Stream] keeps only the hashes needed to compute the current
 // root.

@@ -244,8 +244,7 @@ func (m *Machines) Of(ctx context.Context, c *casefile.Case) (*procedure.Machine
 }
 
 // Pinned returns the procedure version that a journal entry assigns to its case. The entry must either open the case or
-// migrate it to another version. The result has the display texts (titles and labels) that were current when the entry
-// was written.
+// migrate it to another version. The result has the display texts that were current when the entry was written.
 func (m *Machines) Pinned(ctx context.Context, e *journal.Entry) (Published, error) {
 	if opening := e.Opening; opening != nil {
 		return m.pinned(ctx, Version{Name: opening.Procedure, Number: opening.Version}, e.Pins(), e.TextsHash())

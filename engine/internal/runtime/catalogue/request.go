@@ -32,11 +32,11 @@ func (p Published) requestProcedure(child string) (Published, error) {
 	return Published{Machine: derived, Definition: p.Definition.Request(child)}, nil
 }
 
-// latestRequest returns the procedure of a request (a child case that asks another office for work), with its latest
-// display texts. Such a procedure is not stored, so it is generated from the parent's procedure.
+// latestRequest returns the procedure of a request, with its latest display texts. Such a procedure is not stored, so
+// it is generated from the parent's procedure.
 //
-// The rulesHash argument identifies the rules that the caller expects. If the generated procedure has other rules, the
-// error is store.ErrNotFound.
+// rulesHash identifies the rules that the caller expects. If the generated procedure has other rules, the error is
+// store.ErrNotFound.
 func (m *Machines) latestRequest(ctx context.Context, version Version, rulesHash string) (*procedure.Machine, error) {
 	parentName, child := procedure.SplitRequest(version.Name)
 	parent, err := m.Find(ctx, parentName, version.Number)
@@ -51,12 +51,10 @@ func (m *Machines) latestRequest(ctx context.Context, version Version, rulesHash
 	return derived, nil
 }
 
-// requestWithTexts returns the procedure of a request (a child case that asks another office for work). Such a
-// procedure is generated from the parent's procedure.
+// requestWithTexts returns the procedure of a request. Such a procedure is generated from the parent's procedure.
 //
-// A version can be republished with new wording, but an old case keeps its original titles. The textsHash argument
-// selects the wording, and the rulesHash argument identifies the expected rules. If the store lacks that wording, the
-// latest wording is used.
+// A version can be republished with new wording, but an old case keeps its original titles. textsHash selects the
+// wording, and rulesHash identifies the expected rules. If the store lacks that wording, the latest wording is used.
 func (m *Machines) requestWithTexts(
 	ctx context.Context, version Version, rulesHash, textsHash string,
 ) (Published, error) {

@@ -35,8 +35,8 @@ func (m *Machines) Summary(ctx context.Context, name string, number int) (*sourc
 }
 
 // Unchecked returns a published procedure version for display, with its latest wording, or store.ErrNotFound. It is
-// faster than [Machines.Find] because it skips full compilation. The result may lack the guards (conditions on
-// transitions), so it must not be used to run a case.
+// faster than [Machines.Find] because it skips full compilation. The result may lack the guards, so it must not be used
+// to run a case.
 func (m *Machines) Unchecked(ctx context.Context, name string, number int) (Published, error) {
 	rulesHash, err := m.rulesHashOf(ctx, Version{Name: name, Number: number})
 	if err != nil {

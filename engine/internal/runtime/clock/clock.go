@@ -42,8 +42,8 @@ type Config struct {
 	WhenTrusted func(context.Context) error
 }
 
-// Clock provides the current time to one node (engine instance). It returns an error instead of a time if the system
-// clock appears to be wrong. It is safe for concurrent use.
+// Clock provides the current time to one node. It returns an error instead of a time if the system clock appears to be
+// wrong. It is safe for concurrent use.
 type Clock struct {
 	store       store.Store
 	districts   *directory.Districts
@@ -96,7 +96,7 @@ func (c *Clock) Of(s store.Store) *Clock {
 func (c *Clock) IsVirtual() bool { return c.virtual }
 
 // Parallelism returns how many tasks the caller may run concurrently. With a real clock, that is the given limit. With
-// a virtual (simulated) clock it is 1, so that a test or simulation writes its entries in the same order on every run.
+// a virtual clock it is 1, so that a test or simulation writes its entries in the same order on every run.
 func (c *Clock) Parallelism(limit int) int {
 	if c.virtual {
 		return 1

@@ -413,6 +413,6 @@ func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) 
 	}
 }
 
-// checksForJumps reports whether the clock's readings are checked for jumps. The check is off for a virtual (simulated)
-// clock, and if Config.Skew is negative.
+// checksForJumps reports whether the clock's readings are checked for jumps. The check is off for a virtual clock, and
+// if Config.Skew is negative.
 func (c *Clock) checksForJumps() bool { return !c.virtual && c.skew >= 0 }

@@ -1,6 +1,6 @@
 // Package cursor tracks how far background work has got in a district's log, which lists the journal entries of all the
 // district's cases. The scheduler and the subscriptions use it to resume after a restart, and to share work between
-// nodes (engine instances).
+// nodes.
 //
 // A [Cursor] is a stored number that only grows. A [Reader] follows a log from its cursor, and processes each entry at
 // least once. A [Lease], which is built on a cursor, gives one subscription or other named task to one node at a time.

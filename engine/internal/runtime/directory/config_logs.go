@@ -44,8 +44,8 @@ type sharedPool struct {
 	pool configlog.Pool
 }
 
-// parser parses calendars and indicator sets, and caches the results for the whole process. A cache per node (engine
-// instance) would not be enough, because each query about a past time creates a temporary node.
+// parser parses calendars and indicator sets, and caches the results for the whole process. A cache per node would not
+// be enough, because each query about a past time creates a temporary node.
 var parser sharedPool
 
 func (p *sharedPool) Calendar(body string) (*calendar.Calendar, i18n.Text) {

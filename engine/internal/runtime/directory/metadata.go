@@ -19,9 +19,8 @@ import (
 // districts, a single call that covers all districts is used where one exists.
 const FewDistricts = 16
 
-// ListMetadata returns the metadata (a small summary of the configuration) of each given district, in the same order.
-// Each result is at least as new as the district's ConfigLog position. If some districts cannot be read, it returns the
-// others together with an error.
+// ListMetadata returns the metadata of each given district, in the same order. Each result is at least as new as the
+// district's ConfigLog position. If some districts cannot be read, it returns the others together with an error.
 //
 // It suits queries across many districts, because it reads a full configuration log only if the saved metadata is
 // missing or out of date.
@@ -49,9 +48,8 @@ func (ds *Districts) ListMetadata(ctx context.Context, districts []store.Distric
 	return all, errs.Join()
 }
 
-// readAllMetadata fills the cache with the metadata (configuration summaries) of the given districts, using a single
-// store call. It is only an optimisation, so it ignores errors: [Districts.ListMetadata] then reads any missing
-// districts separately.
+// readAllMetadata fills the cache with the metadata of the given districts, using a single store call. It is only an
+// optimisation, so it ignores errors: [Districts.ListMetadata] then reads any missing districts separately.
 func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.District) {
 	// Just after startup, many requests get here at once. Let only one of them read; the others then find the metadata
 	// in the cache.
@@ -201,8 +199,8 @@ func (rs *ConfigLogs) cachedMetadata(name string) *configlog.Metadata {
 	return rs.metadata[name]
 }
 
-// withStaleMetadata returns the districts whose cached metadata (configuration summary) is missing, or lacks the latest
-// records of their configuration log. The result is keyed by district name.
+// withStaleMetadata returns the districts whose cached metadata is missing, or lacks the latest records of their
+// configuration log. The result is keyed by district name.
 func (rs *ConfigLogs) withStaleMetadata(districts []store.District) map[string]store.District {
 	behind := map[string]store.District{}
 	for _, district := range districts {
@@ -213,9 +211,8 @@ func (rs *ConfigLogs) withStaleMetadata(districts []store.District) map[string]s
 	return behind
 }
 
-// putMetadata caches a district's metadata (configuration summary), unless meta is nil or the cached metadata is at
-// least as new. The generation argument is rs.cacheGeneration from before meta was read. If the cache has been cleared
-// since then, meta is discarded.
+// putMetadata caches a district's metadata, unless meta is nil or the cached metadata is at least as new. generation is
+// rs.cacheGeneration from before meta was read. If the cache has been cleared since then, meta is discarded.
 func (rs *ConfigLogs) putMetadata(generation int, meta *configlog.Metadata) {
 	if meta == nil {
 		return

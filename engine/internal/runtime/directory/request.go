@@ -23,8 +23,8 @@ type configLogCache struct {
 }
 
 // epochPin lets a request notice a database restore that happens while the request is running. A restore begins a new
-// epoch (a generation of a district's data), which signs out all users. The pin holds the id of the epoch in which the
-// request's caller was authenticated. See [ConfigLogs.PinEpoch].
+// epoch, which signs out all users. The pin holds the id of the epoch in which the request's caller was authenticated.
+// See [ConfigLogs.PinEpoch].
 type epochPin struct {
 	configLogKey
 	epoch string

@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// beginEpochs records an epoch (a break in history, such as a restore) in each named district, or in all districts if
-// names is nil. It skips districts that have already recorded the same incident; see [lacksEpoch].
+// beginEpochs records an epoch in each named district, or in all districts if names is nil. It skips districts that
+// have already recorded the same incident; see [lacksEpoch].
 //
 // Depending on its cause, an epoch may sign users out, and keep new case numbers distinct from any that were lost. If
 // the system clock is untrusted, the epoch is recorded twice:
@@ -85,9 +85,9 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 	return nil
 }
 
-// lacksEpoch reports whether a district still needs to record the given epoch (a break in history, such as a restore or
-// failover). Several nodes may detect the same incident, and the epoch's Occasion field identifies that incident. The
-// result is false if the district has already recorded it.
+// lacksEpoch reports whether a district still needs to record the given epoch. Several nodes may detect the same
+// incident, and the epoch's Occasion field identifies that incident. The result is false if the district has already
+// recorded it.
 //
 // A district that has left for another database is closed in this one. It needs no epoch, except one that opens it
 // again.
@@ -116,8 +116,8 @@ const untrustedClockOccasion = "untrusted-clock"
 // such as a restore from backup.
 const maxParallelEpochs = 4
 
-// instantIn returns the current time, for dating an epoch (a record of a break in history). If the system clock is
-// untrusted, for example after a jump, it returns an estimate and sets isUntrusted.
+// instantIn returns the current time, for dating an epoch. If the system clock is untrusted, for example after a jump,
+// it returns an estimate and sets isUntrusted.
 //
 // It uses db because the node's usual store may be blocked. That happens when the database server has been replaced,
 // and lasts until the epoch is recorded.
@@ -129,8 +129,8 @@ func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time,
 	return now, false, err
 }
 
-// Begin records a new epoch (a break in history) in one district, and returns the district's updated configuration. It
-// is called when the operator declares a loss of data, or relocates the district to another database.
+// Begin records a new epoch in one district, and returns the district's updated configuration. It is called when the
+// operator declares a loss of data, or relocates the district to another database.
 //
 // A relocation has the cause [configlog.Left]. It is recorded only once, so an interrupted relocation can be run again.
 // Begin does not clear the node's caches.
@@ -161,8 +161,7 @@ func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Ca
 	})
 }
 
-// epochRequest holds the arguments of [Tracker.beginEpoch], which records an epoch (a break in history, such as a
-// restore) in one district.
+// epochRequest holds the arguments of [Tracker.beginEpoch], which records an epoch in one district.
 type epochRequest struct {
 	district string
 	epoch    configlog.Epoch // the caller sets Cause, and may set Since and Occasion; beginEpoch fills in the rest
@@ -171,9 +170,9 @@ type epochRequest struct {
 	isNeeded func(*configlog.State) bool
 }
 
-// beginEpoch appends an epoch (a record of a break in history, such as a restore) to a district's configuration log,
-// and returns the updated configuration. It fills in the epoch's id and the details of what has survived, and retries
-// if another writer gets in first. If req.isNeeded returns false, it returns the configuration unchanged.
+// beginEpoch appends an epoch to a district's configuration log, and returns the updated configuration. It fills in the
+// epoch's id and the details of what has survived, and retries if another writer gets in first. If req.isNeeded returns
+// false, it returns the configuration unchanged.
 //
 // It bypasses the node's cached configurations, which may contain records that the database has lost.
 func (k *Tracker) beginEpoch(
@@ -235,8 +234,8 @@ func (k *Tracker) beginEpoch(
 	return nil, fmt.Errorf("configuration log of %q: %w", district, concurrent.ErrOvertaken)
 }
 
-// reconcileWithLast corrects a new epoch (a record of a break in history, such as a restore) by comparing it with the
-// district's previous epoch. It may change Cause, LastNumber and Since (the time up to which data survived).
+// reconcileWithLast corrects a new epoch by comparing it with the district's previous epoch. It may change Cause,
+// LastNumber and Since (the time up to which data survived).
 //
 // For example, a standby database takes over at 09:00 with no known loss, which is recorded as a "promotion". At 09:05
 // a node finds that data is missing, and records a second epoch. The loss happened at 09:00, so the second epoch copies
@@ -272,8 +271,8 @@ func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 	}
 }
 
-// appendEpoch appends the record of an epoch (a break in history, such as a restore) to a district's configuration log.
-// The state argument is the district's current configuration, and the result is the updated configuration.
+// appendEpoch appends the record of an epoch to a district's configuration log. state is the district's current
+// configuration, and the result is the updated configuration.
 func appendEpoch(
 	ctx context.Context, configLogs *directory.ConfigLogs, state *configlog.State, epoch configlog.Epoch, at time.Time,
 ) (*configlog.State, error) {
@@ -284,9 +283,9 @@ func appendEpoch(
 	return configLogs.Append(ctx, state, records)
 }
 
-// activate puts a new epoch (a break in history, such as a restore) into effect, after it has been appended to a
-// district's configuration log. If the clock is simulated, activate moves it just past the epoch's timestamp. It then
-// reports the epoch to the callback that was passed to [Tracker.Guard], if any.
+// activate puts a new epoch into effect, after it has been appended to a district's configuration log. If the clock is
+// simulated, activate moves it just past the epoch's timestamp. It then reports the epoch to the callback that was
+// passed to [Tracker.Guard], if any.
 func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog.State) error {
 	// A record takes effect only after its timestamp, and a virtual clock does not advance by itself.
 	if k.clock.IsVirtual() {
@@ -306,8 +305,8 @@ func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog
 // search the districts.
 const inheritableItem = "inheritable"
 
-// Inherited returns the epoch (a record of a break in history, such as a restore) that a newly created district must
-// copy from the existing districts. Usually none is needed, and the result is the zero Epoch. There are two exceptions:
+// Inherited returns the epoch that a newly created district must copy from the existing districts. Usually none is
+// needed, and the result is the zero Epoch. There are two exceptions:
 //
 //   - Every existing district has recorded a possible loss of data in the last 24 hours. The new district may have
 //     existed in the lost data, and must not repeat the case numbers that it issued there.

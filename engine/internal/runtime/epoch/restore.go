@@ -31,7 +31,7 @@ func ReadRestoreItem(ctx context.Context, db store.Store, timeout time.Duration)
 }
 
 // WriteRestoreItem marks db as a backup, so that the engine notices when the backup is put into use. It does so by
-// storing the given epoch (a record of a break in history), with a random ID in its Occasion field.
+// storing the given epoch, with a random ID in its Occasion field.
 //
 // The next engine that opens db for writing records the epoch in every district. The exception is a backup that is made
 // to move districts to another database (cause [configlog.Left]). Those districts must stay closed until they arrive
@@ -41,9 +41,9 @@ func WriteRestoreItem(ctx context.Context, db store.Items, e configlog.Epoch) er
 	return kv.Restore.Put(ctx, db, kv.WholeStore, "", e)
 }
 
-// finishRestore checks whether the store is a backup that has just been put into use. If so, it records an epoch (a
-// break in history) in every district. It does nothing for an ordinary or read-only store. If it is interrupted, the
-// next call continues the work, even in another process.
+// finishRestore checks whether the store is a backup that has just been put into use. If so, it records an epoch in
+// every district. It does nothing for an ordinary or read-only store. If it is interrupted, the next call continues the
+// work, even in another process.
 func (k *Tracker) finishRestore(ctx context.Context) error {
 	k.restoring.Lock()
 	defer k.restoring.Unlock()
@@ -88,8 +88,8 @@ func (k *Tracker) FinishOwedRestore(ctx context.Context) error {
 	return k.finishRestore(ctx)
 }
 
-// BeginRestored records the epoch e (a break in history) in districts that have just been restored from a backup. If no
-// names are given, it does so in all districts.
+// BeginRestored records the epoch e in districts that have just been restored from a backup. If no names are given, it
+// does so in all districts.
 func (k *Tracker) BeginRestored(ctx context.Context, e configlog.Epoch, names ...string) error {
 	return k.beginEpochs(ctx, k.store, e, names...)
 }

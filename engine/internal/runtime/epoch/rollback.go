@@ -33,8 +33,8 @@ type highWaterMark struct {
 }
 
 // reconnect is called when the database server has been restarted or replaced; it implements [store.Reconnect]. If the
-// server may have lost data, reconnect records an epoch (a break in history) in the affected districts. It also stops
-// background work and clears the node's caches.
+// server may have lost data, reconnect records an epoch in the affected districts. It also stops background work and
+// clears the node's caches.
 func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
 	// Background work may be using data that this server has lost, and must not write that data back.
 	k.stopWork()
@@ -131,8 +131,8 @@ func (k *Tracker) takeHighWaterMarks(districts ...string) map[string]highWaterMa
 	return taken
 }
 
-// compare checks whether db has lost any data that this node has already seen. It records an epoch (a break in history)
-// in each affected district. It continues after errors, and returns them joined.
+// compare checks whether db has lost any data that this node has already seen. It records an epoch in each affected
+// district. It continues after errors, and returns them joined.
 //
 // It looks for logs that have become shorter. If isThorough is true, it also detects a shortened log that has since
 // grown back; see [Tracker.losses].
@@ -229,7 +229,7 @@ func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bo
 
 // CheckConfigLog checks whether a commit conflict was caused by a rollback of the database. Pass the district
 // configuration on which the commit was based. If the store has lost the last record of that configuration,
-// CheckConfigLog records an epoch (a break in history) and clears the node's caches.
+// CheckConfigLog records an epoch and clears the node's caches.
 //
 // It does nothing unless [Tracker.Guard] has turned on rollback detection.
 func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) error {
@@ -248,8 +248,8 @@ func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) er
 }
 
 // CheckPosition is called after each successful commit, to detect a rollback of the database. If the commit has reused
-// a log position that the node had already seen, the log has shrunk. CheckPosition then records an epoch (a break in
-// history). Errors are only logged, because the commit itself has succeeded.
+// a log position that the node had already seen, the log has shrunk. CheckPosition then records an epoch. Errors are
+// only logged, because the commit itself has succeeded.
 //
 // The arguments are:
 //
@@ -275,8 +275,8 @@ func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, bef
 }
 
 // handleRollback is called when a district has lost data that this node has seen. Pass the district's configuration
-// from before the loss. It stops background work and clears the node's caches. It also records an epoch (a break in
-// history) in the district, unless another node has done so.
+// from before the loss. It stops background work and clears the node's caches. It also records an epoch in the
+// district, unless another node has done so.
 //
 // If the loss came from a switch to a standby database, revoked credentials may be valid again in any district.
 // handleRollback then records a failover, which signs out all users, in every district that has not been relocated.

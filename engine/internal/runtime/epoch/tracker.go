@@ -1,5 +1,5 @@
 // Package epoch detects that the database has been rolled back, as after a restore from backup or a failover to a
-// lagging standby. A node (one running engine instance) uses it at startup, after each commit and in the background.
+// lagging standby. A node uses it at startup, after each commit and in the background.
 //
 // After a rollback, the [Tracker] begins an epoch: it adds a record to the district's configuration log which says that
 // data may have been lost. The epoch keeps new case numbers from repeating lost ones. The Tracker also stops background
@@ -46,7 +46,7 @@ type Config struct {
 
 // Tracker detects that the database has been rolled back, for example by a restore. It remembers the furthest position
 // that this node has seen in each district's log, so a shorter log reveals a rollback. It records each rollback as an
-// epoch (a break in history) in the affected districts.
+// epoch in the affected districts.
 //
 // In a sandbox for draft procedures, isTrial is set, which blocks all outgoing messages.
 //
@@ -86,13 +86,13 @@ func New(config Config) *Tracker {
 
 // Guard holds the callback through which a [Tracker] reports breaks in a district's history, such as database restores.
 type Guard struct {
-	// Begun is called with the district's new configuration each time that this node records an epoch (a break).
+	// Begun is called with the district's new configuration each time that this node records an epoch.
 	Begun func(*configlog.State)
 }
 
 // Guard turns on the detection of database rollbacks, such as restores and failovers. It also checks immediately for a
-// rollback that has already happened. Each rollback is recorded as an epoch (a break in history), and reported to
-// guard.Begun. Nothing is recorded in a read-only store.
+// rollback that has already happened. Each rollback is recorded as an epoch, and reported to guard.Begun. Nothing is
+// recorded in a read-only store.
 //
 // Guard must be called before the node is used.
 func (k *Tracker) Guard(ctx context.Context, guard Guard) error {

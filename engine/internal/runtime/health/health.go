@@ -1,6 +1,6 @@
-// Package health records which work of a node (one running engine instance) is failing or late, for alerts and health
-// checks. The other parts of the node report the results of commits, reads and background work to a [Monitor]. The
-// Monitor describes work that keeps failing as a [Stall], and limits how often the same error is logged.
+// Package health records which work of a node is failing or late, for alerts and health checks. The other parts of the
+// node report the results of commits, reads and background work to a [Monitor]. The Monitor describes work that keeps
+// failing as a [Stall], and limits how often the same error is logged.
 //
 // The package does not retry work or raise alerts. Package admin turns stalls into alerts.
 package health
@@ -30,8 +30,8 @@ type Config struct {
 	Virtual bool
 }
 
-// Monitor records the failures and delays in the work of one node (engine instance), for alerts and health checks. It
-// is safe for concurrent use.
+// Monitor records the failures and delays in the work of one node, for alerts and health checks. It is safe for
+// concurrent use.
 //
 // Its state includes:
 //

@@ -253,7 +253,7 @@ func (m *Monitor) ProbeSpace(ctx context.Context) (again bool, err error) {
 
 // takeDueProbes returns the recorded full-disk failures that are due for a test write by [Monitor.ProbeSpace], and
 // notes the time of this test. It returns nil if the last test was less than spaceProbeInterval ago. With a virtual
-// (simulated) clock, a test is always due.
+// clock, a test is always due.
 func (m *Monitor) takeDueProbes() []stallKey {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -107,8 +107,8 @@ func (t *Trees) Checkpoint(ctx context.Context, isAuditCopy bool) (checkpoint.Si
 	return t.Sign(secret)
 }
 
-// checkpointOfOriginal returns the checkpoint (the signed root hashes of the logs) for an auditor's copy of the
-// database. Such a copy cannot sign, so a checkpoint from the original database is saved in it when it is made.
+// checkpointOfOriginal returns the checkpoint for an auditor's copy of the database. Such a copy cannot sign, so a
+// checkpoint from the original database is saved in it when it is made.
 //
 // The error is a *store.CorruptError if the saved checkpoint cannot be parsed, or does not match the trees in t.
 func (t *Trees) checkpointOfOriginal(ctx context.Context) (checkpoint.Signed, error) {

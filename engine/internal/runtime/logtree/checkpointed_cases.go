@@ -14,7 +14,7 @@ import (
 )
 
 // CasesUpTo reads the given number of entries from the start of a district's log, and returns how many belong to each
-// case. An auditor uses the counts to see the cases as they were at a checkpoint (a signed root hash of the log).
+// case. An auditor uses the counts to see the cases as they were at a checkpoint.
 //
 // It also returns the size and Merkle root of the entries, for comparison with that checkpoint. The root is computed
 // from the entries' bytes, so no stored hash is trusted.

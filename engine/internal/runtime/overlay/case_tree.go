@@ -173,9 +173,9 @@ func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Mess
 	return nil
 }
 
-// newMessages returns the undelivered messages (entries that affect other cases) in the journals of the tree's cases.
-// It skips messages that the scheduler has already delivered in the real store. It remembers how far it has read each
-// journal, so that no entry is returned twice.
+// newMessages returns the undelivered messages in the journals of the tree's cases. It skips messages that the
+// scheduler has already delivered in the real store. It remembers how far it has read each journal, so that no entry is
+// returned twice.
 func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
 	for i := range t.members {
 		sender := &t.members[i]
@@ -208,8 +208,8 @@ func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Messag
 	return messages, nil
 }
 
-// refresh updates t.members from the cases' current rows (the store's short records of the cases). It is called after
-// messages have been delivered, because a delivery may add entries to a case, change its timers or end it.
+// refresh updates t.members from the cases' current rows. It is called after messages have been delivered, because a
+// delivery may add entries to a case, change its timers or end it.
 func (t *caseTree) refresh(ctx context.Context) error {
 	for i := range t.members {
 		m := &t.members[i]

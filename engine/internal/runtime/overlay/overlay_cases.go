@@ -162,9 +162,8 @@ func (s *Overlay) lacksEntries(stored *store.Loaded) bool {
 	return stored.Damage != nil && int64(len(stored.Journal)) < last
 }
 
-// rowAfter rebuilds a case's row (the store's short record of the case) as it was at an earlier point. It replays the
-// given records, which are the journal up to that point. The row's Number is not set, because the journal does not
-// contain it.
+// rowAfter rebuilds a case's row as it was at an earlier point. It replays the given records, which are the journal up
+// to that point. The row's Number is not set, because the journal does not contain it.
 func rowAfter(key store.Key, records []store.Record) (store.Row, error) {
 	folded, err := record.FoldRecords(key, records)
 	if err != nil {
@@ -202,9 +201,8 @@ func (s *Overlay) Journal(
 	}
 }
 
-// Rows implements [store.Cases]. It returns each case's row (the store's short record of the case), as [Overlay.Load]
-// does. Unlike Load, it usually reads no journal. It needs one only to rebuild an earlier row, when the stored row is
-// newer than the overlay may show.
+// Rows implements [store.Cases]. It returns each case's row, as [Overlay.Load] does. Unlike Load, it usually reads no
+// journal. It needs one only to rebuild an earlier row, when the stored row is newer than the overlay may show.
 func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	rows := make([]store.Row, len(keys))
 	var unknown []store.Key
@@ -242,8 +240,8 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 	return rows, nil
 }
 
-// rewind modifies stored rows (the store's short records of cases) in place, so that they show their cases as of the
-// overlay's time. A case that did not exist yet gets the zero row.
+// rewind modifies stored rows in place, so that they show their cases as of the overlay's time. A case that did not
+// exist yet gets the zero row.
 func (s *Overlay) rewind(ctx context.Context, rows []store.Row) error {
 	var keys []store.Key
 	places := map[store.Key][]int{} // the indexes in rows; a case may occur more than once
@@ -270,9 +268,8 @@ func (s *Overlay) rewind(ctx context.Context, rows []store.Row) error {
 	return nil
 }
 
-// List implements [store.Cases]. It returns the rows (the store's short records) of up to query.Limit matching cases,
-// sorted by case id. It merges the stored cases, as they were at the overlay's time, with the cases that were changed
-// or opened in memory.
+// List implements [store.Cases]. It returns the rows of up to query.Limit matching cases, sorted by case id. It merges
+// the stored cases, as they were at the overlay's time, with the cases that were changed or opened in memory.
 func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, error) {
 	if query.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, query.Limit)
@@ -325,9 +322,8 @@ func (s *Overlay) unchangedRows(ctx context.Context, query *store.Query, page []
 	return slices.DeleteFunc(rows, func(row store.Row) bool { return row.Seq == 0 || !matchesStatus(query, &row) }), nil
 }
 
-// changedRows returns the rows (the store's short records) of the cases that were changed in memory and match the
-// query's district and status. [Overlay.List] merges them into one page of stored cases, so only case ids in the range
-// (after, upTo] are included.
+// changedRows returns the rows of the cases that were changed in memory and match the query's district and status.
+// [Overlay.List] merges them into one page of stored cases, so only case ids in the range (after, upTo] are included.
 func (s *Overlay) changedRows(query *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -121,7 +121,7 @@ func (co *Relay) caseExists(ctx context.Context, key store.Key) (bool, error) {
 	return true, nil
 }
 
-// handleUnopenedRequest handles a failed attempt to open a request (a child case that asks another office for work).
+// handleUnopenedRequest handles a failed attempt to open a request.
 //
 // If the failure is permanent, it tells the parent that the request is cancelled, so that the parent stops waiting. If
 // the failure may be temporary, it returns the failure, so that delivery is retried. It does nothing if the child

@@ -23,8 +23,7 @@ import (
 // The background loop would eventually do the same work, and write the same journal entries. Call Correct to have the
 // work done at once. An interrupted call can safely be repeated.
 //
-// Correct also stores the district's metadata (a cached summary of its configuration), if that is missing or
-// incomplete.
+// Correct also stores the district's metadata, if that is missing or incomplete.
 func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time) ([]Adjustment, error) {
 	w := s.workers.get(district)
 	w.working.Lock()
@@ -41,7 +40,7 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 }
 
 // correct applies a district's new configuration changes to its cases. For example, it moves due dates after a new
-// holiday. It then stores the district's metadata (a summary of its configuration).
+// holiday. It then stores the district's metadata.
 //
 // A stored cursor marks how much of the configuration log has been applied. After a failure the cursor is unchanged, so
 // the next call tries again. The caller must hold w.working.

@@ -67,9 +67,8 @@ type deliveryAttempt struct {
 	err       error
 }
 
-// deliverPage delivers the messages (entries that affect other cases) in one page of a district's log. Messages from
-// the same case are delivered in order, and messages from different cases in parallel. It reports whether any message
-// reached a recipient.
+// deliverPage delivers the messages in one page of a district's log. Messages from the same case are delivered in
+// order, and messages from different cases in parallel. It reports whether any message reached a recipient.
 //
 // Failed messages are added to errs, and marked in worker.delivery to be retried.
 func (s *Scheduler) deliverPage(
@@ -173,8 +172,8 @@ func (s *Scheduler) deliverRecord(
 // FireDescendants brings a case's open children and their descendants up to date. It fires their timers up to and
 // including the given time, and delivers the resulting messages. Cases that do not exist yet are skipped.
 //
-// It is needed with a virtual (simulated) clock, where a command can move the time forward. No background work runs
-// during that jump, so the command would otherwise see children that are out of date.
+// It is needed with a virtual clock, where a command can move the time forward. No background work runs during that
+// jump, so the command would otherwise see children that are out of date.
 func (s *Scheduler) FireDescendants(ctx context.Context, key store.Key, now time.Time) error {
 	children, err := s.cases.Children(ctx, key)
 	if err != nil {

@@ -108,8 +108,8 @@ func newRelay(config Config, workers *districtWorkers) *Relay {
 	}
 }
 
-// Deliver applies one message (a journal entry that affects other cases) to each of its recipients. After an error,
-// some recipients may already have the message, but it is safe to deliver it again.
+// Deliver applies one message to each of its recipients. After an error, some recipients may already have the message,
+// but it is safe to deliver it again.
 //
 // It reports whether there was a recipient, so that the scheduler knows to look for new work. A successful erasure of
 // personal data always gives true.

@@ -55,8 +55,8 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 //
 // Lags returns nil unless [Scheduler.Run] is active and the clock is real.
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
-	// Lag is expected if the background loop is not running. It is also expected on a virtual (simulated) clock, where
-	// summaries wait until somebody advances the time.
+	// Lag is expected if the background loop is not running. It is also expected on a virtual clock, where summaries
+	// wait until somebody advances the time.
 	if !s.health.IsRunning() || s.clock.IsVirtual() {
 		return nil, nil
 	}

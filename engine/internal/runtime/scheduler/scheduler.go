@@ -11,8 +11,8 @@
 //   - deliver messages between cases (deliver.go);
 //   - update the stored case summaries (summarise.go).
 //
-// Several nodes (running instances of the engine) can share a store. A lease ensures that only one node's loop works in
-// a district at a time. [Scheduler.RunOnce] does the same work without leases, and returns when nothing is left.
+// Several nodes can share a store. A lease ensures that only one node's loop works in a district at a time.
+// [Scheduler.RunOnce] does the same work without leases, and returns when nothing is left.
 //
 // Other recurring work is registered as a [Job]. Run and RunOnce call the jobs, and also run the subscriptions.
 //

@@ -304,7 +304,7 @@ func (s *Scheduler) renewOpenCases(
 // changedSummaries rebuilds a page of stored case summaries, and returns the new versions that need to be written. A
 // summary needs writing if:
 //
-//   - its findings (detected problems, such as a stall) have changed;
+//   - its findings have changed;
 //   - different people must now respond to those findings;
 //   - its statistics have changed;
 //   - it must be refreshed sooner than was planned; or

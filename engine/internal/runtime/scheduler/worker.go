@@ -22,9 +22,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// districtWorker holds the state of one district's background work on this node (engine instance). The work consists of
-// firing timers, delivering messages between cases, applying configuration changes to cases, and updating case
-// summaries.
+// districtWorker holds the state of one district's background work on this node. The work consists of firing timers,
+// delivering messages between cases, applying configuration changes to cases, and updating case summaries.
 type districtWorker struct {
 	district    string
 	subscribers *subscription.District // receives this node's commits, and the latest log positions
@@ -38,8 +37,8 @@ type districtWorker struct {
 	// again.
 	hasFlagged atomic.Bool
 
-	// This mutex is held during the work, and guards the fields below, up to mu. Four of them are cursors (stored
-	// progress markers), one for each task:
+	// This mutex is held during the work, and guards the fields below, up to mu. Four of them are cursors, one for each
+	// task:
 	//
 	//   - delivery: delivering messages between cases;
 	//   - summary: summarising new entries;
@@ -328,20 +327,19 @@ func (w *districtWorker) setRenewed(at time.Time, edition int64) {
 	w.renewedAt = at
 }
 
-// reset makes the worker reload its cursors (its positions in the district's log) from the store before it does more
-// work. It is called when the node gets a new lease on the district, because another node may have advanced the cursors
-// meanwhile.
+// reset makes the worker reload its cursors from the store before it does more work. It is called when the node gets a
+// new lease on the district, because another node may have advanced the cursors meanwhile.
 func (w *districtWorker) reset() {
 	w.delivery.Unload()
 	w.summary.Unload()
 	w.renewal.Unload()
 }
 
-// unloadStaleCursors makes the worker reload any cursor (stored progress marker) that another node has advanced. That
-// can happen even under a lease, because [Scheduler.RunOnce] works without leases. With a stale cursor, the worker
-// would repeat finished work and then fail to save it.
+// unloadStaleCursors makes the worker reload any cursor that another node has advanced. That can happen even under a
+// lease, because [Scheduler.RunOnce] works without leases. With a stale cursor, the worker would repeat finished work
+// and then fail to save it.
 //
-// The head parameter holds the cursors' stored values. The caller must hold w.working.
+// head holds the cursors' stored values. The caller must hold w.working.
 func (w *districtWorker) unloadStaleCursors(head *store.District) {
 	unload := func(own *cursor.Cursor, stored int64) {
 		if stored > own.Value() {

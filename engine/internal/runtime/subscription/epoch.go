@@ -156,9 +156,9 @@ func (s *session) queueEpochs(ctx context.Context) error {
 	return nil
 }
 
-// parkEpoch schedules a notice that tells the handler about a break in the district's history (an epoch), such as a
-// restore. The notice is stored like a failed delivery, with the current time as its retry time. The seq parameter is
-// the epoch's number in the district, counting from 1.
+// parkEpoch schedules a notice that tells the handler about a new epoch of the district, such as a restore. The notice
+// is stored like a failed delivery, with the current time as its retry time. seq is the epoch's number in the district,
+// counting from 1.
 func (s *session) parkEpoch(ctx context.Context, seq int64) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {

@@ -101,8 +101,7 @@ type DeadLetter struct {
 // receiver may reject a message on purpose, and the alert would then never end.
 const DeadLetterAge = 7 * 24 * time.Hour
 
-// Name returns the key under which the dead letter (the record of a permanently rejected message) is stored in the
-// table [kv.DeadLetter].
+// Name returns the key under which the dead letter is stored in the table [kv.DeadLetter].
 func (d *DeadLetter) Name() string {
 	if d.Officer != "" {
 		return d.Officer

@@ -52,8 +52,8 @@ type Parked struct {
 	isQueued bool     // the session has selected the case for a retry
 }
 
-// HasFailed reports whether the case's messages are on hold (parked) because a delivery failed or its destination is
-// unavailable. It is false if the next message is simply not due yet.
+// HasFailed reports whether the case's messages are parked because a delivery failed or its destination is unavailable.
+// It is false if the next message is simply not due yet.
 func (p *Parked) HasFailed() bool { return p.Error != "" || p.Attempts > 0 }
 
 // parkedName returns the storage key for a [Parked] record, which notes that a delivery for a case must be retried.
@@ -324,10 +324,9 @@ func (s *session) selectDue(now time.Time) {
 	}
 }
 
-// retry resumes delivery for a case that was put on hold (parked) after a failure or a postponement. The row parameter
-// is the case's retry state. retry passes the case's entries to the handler, from row.Seq to the end of the journal,
-// and then takes the case off hold. If the handler fails again, the case is parked at the failing entry, and retry
-// returns nil.
+// retry resumes delivery for a case that was parked after a failure or a postponement. row is the case's retry state.
+// retry passes the case's entries to the handler, from row.Seq to the end of the journal, and then unparks the case. If
+// the handler fails again, the case is parked at the failing entry, and retry returns nil.
 //
 // Delivery must go on to the end of the journal, even past this session's position in the district's log. An earlier
 // session may have read further in the log, and skipped the case's entries there because the case was parked.
@@ -361,8 +360,8 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 	return s.unpark(ctx, row, position)
 }
 
-// unpark resumes normal delivery of a case's entries to a subscriber. The case was parked (set aside) when a delivery
-// failed or was postponed, and a retry has now succeeded. unpark also deletes the stored [Parked] record.
+// unpark resumes normal delivery of a case's entries to a subscriber. The case was parked when a delivery failed or was
+// postponed, and a retry has now succeeded. unpark also deletes the stored [Parked] record.
 //
 // position is the log position of the last entry that the retry read. The session will skip the case's entries up to
 // that position, so that they are not delivered twice.

@@ -205,8 +205,8 @@ func (s *session) save(ctx context.Context, isRolledBack bool) error {
 	return nil
 }
 
-// load reads the state from which a session resumes: the subscription's cursor (its position in the district's log),
-// and the deliveries that are waiting for a retry.
+// load reads the state from which a session resumes: the subscription's cursor, and the deliveries that are waiting for
+// a retry.
 //
 // The cursor must be read first. A failed delivery is recorded before the cursor moves past its entry, so reading in
 // this order cannot miss a failure.
@@ -285,9 +285,9 @@ func (s *session) noteReached() int64 {
 // session reads it from the store.
 const gapDelay = time.Millisecond
 
-// dispatch is the main loop of a delivery session. Each round first tells the handler of any new epoch (a possible data
-// loss, such as a restore). It then queues the new records of the district's log, and some of the retries that are due.
-// Finally it calls caughtUp, so that the caller can let another session start.
+// dispatch is the main loop of a delivery session. Each round first tells the handler of any new epoch. It then queues
+// the new records of the district's log, and some of the retries that are due. Finally it calls caughtUp, so that the
+// caller can let another session start.
 //
 // If stayOpen is false, dispatch returns as soon as everything is queued. Otherwise it waits for more records, so that
 // a busy log does not need a new lease for each record. It stops waiting if the session has been idle for one lease

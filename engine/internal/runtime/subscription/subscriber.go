@@ -31,8 +31,7 @@ type subscriber struct {
 	wakeup    concurrent.Signal
 	isRunning atomic.Bool // [Dispatcher.Run] has a goroutine for this subscriber
 	failures  health.FailureLog
-	// awaitsEpoch is set while delivery is blocked because an epoch (a notice of possible data loss) has not reached
-	// the handler.
+	// awaitsEpoch is set while delivery is blocked because the notice of an epoch has not reached the handler.
 	awaitsEpoch atomic.Bool
 
 	mu         sync.Mutex

@@ -1,10 +1,9 @@
 // Package subscription delivers journal entries to handler functions, at least once and in order within each case.
 // Engine.On, Engine.Work, webhooks and notifications are all built on it.
 //
-// Each node (engine instance) has one [Dispatcher]. For each [Subscription] and district, the dispatcher has a
-// subscriber that reads the district's log, which lists the entries of all its cases. A subscriber runs under its own
-// lease, so a slow handler delays neither timers nor other subscriptions. One period of holding that lease is called a
-// session.
+// Each node has one [Dispatcher]. For each [Subscription] and district, the dispatcher has a subscriber that reads the
+// district's log, which lists the entries of all its cases. A subscriber runs under its own lease, so a slow handler
+// delays neither timers nor other subscriptions. One period of holding that lease is called a session.
 //
 // If a handler fails, the case is [Parked] and retried later, while other cases continue. An entry that is rejected
 // permanently becomes a [DeadLetter].

@@ -260,8 +260,7 @@ func (b *builder) add(ctx context.Context, c *pageCase) error {
 // dependents returns the other cases in the district whose summaries must be rebuilt when the given case changes:
 //
 //   - Its parent, because a parent's summary includes the time spent on child cases.
-//   - Its replacements, if the given case was voided (cancelled as entered by mistake). They may inherit the time
-//     already spent.
+//   - Its replacements, if the given case was voided. They may inherit the time already spent.
 //   - Any voided case that it replaces, because the statistics may count the replacement instead.
 //
 // Cases in other districts are left out, because their summaries are rebuilt anyway: a parent's when its child answers,
@@ -311,9 +310,9 @@ func (s *Summariser) provisionalSummary(
 	return summary, nil
 }
 
-// summaryOf computes the summary of a case from its replayed history. The summary includes the case's findings
-// (detected problems, such as a stall), and the time at which it must next be refreshed. If a finding has arisen since
-// the case's last entry, summaryOf first reports it through b.flag.
+// summaryOf computes the summary of a case from its replayed history. The summary includes the case's findings, and the
+// time at which it must next be refreshed. If a finding has arisen since the case's last entry, summaryOf first reports
+// it through b.flag.
 func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, error) {
 	state, file, hist := b.state, c.file, c.history
 	now := hist.Until
@@ -324,8 +323,8 @@ func (b *builder) summaryOf(ctx context.Context, c *pageCase) (store.Summary, er
 	}
 
 	replacement, err := b.cases.ReplacementOf(ctx, state, file)
-	// A case that was voided (cancelled as entered by mistake) may have been replaced by a new case. Ignore a
-	// replacement whose journal is corrupt, so that this summary can still be built.
+	// A case that was voided may have been replaced by a new case. Ignore a replacement whose journal is corrupt, so
+	// that this summary can still be built.
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
 		return store.Summary{}, err
 	}

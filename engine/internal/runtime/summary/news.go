@@ -11,9 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
-// announce tells event handlers if an open case has a new finding (a detected problem, such as a stall). A finding is
-// new if it arose after the case's last journal entry. Handlers see only journal entries, so announce calls b.flag to
-// add an entry.
+// announce tells event handlers if an open case has a new finding. A finding is new if it arose after the case's last
+// journal entry. Handlers see only journal entries, so announce calls b.flag to add an entry.
 //
 // The caller passes all the case's current findings, both old and new.
 func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Finding) error {

@@ -23,8 +23,7 @@ const (
 	uploadCleanupInterval = time.Hour
 )
 
-// AttachmentName returns the name under which an uploaded file is stored, given the file's commitment (the salted hash
-// that represents it in the journal).
+// AttachmentName returns the name under which an uploaded file is stored, given the file's commitment.
 func AttachmentName(commitment journal.Commitment) string { return hex.EncodeToString(commitment[:]) }
 
 // KeepAttachments marks the files of journal entry e as being in use, so that they are not deleted as unused uploads.
@@ -177,8 +176,8 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 	}
 
 	for _, name := range expired {
-		// A file's name is its commitment (the hash by which journals refer to it) in hexadecimal. Unattached returns
-		// only well-formed names, so the length needs no check.
+		// A file's name is its commitment in hexadecimal. Unattached returns only well-formed names, so the length
+		// needs no check.
 		commitment, err := hex.DecodeString(name)
 		if err != nil {
 			return err

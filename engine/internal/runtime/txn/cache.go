@@ -27,8 +27,8 @@ type writtenCase struct {
 	head   [32]byte // the hash of the last entry
 }
 
-// writeCache caches the state of the cases that this node (engine instance) has recently written, so that the next
-// command on such a case needs no read from the store.
+// writeCache caches the state of the cases that this node has recently written, so that the next command on such a case
+// needs no read from the store.
 //
 // A cached case is stale if another node has changed it, and only a commit detects that. A result that commits nothing,
 // such as a refusal, must therefore be verified against the store. When a commit finds a stale case, the caching of

@@ -142,8 +142,8 @@ func New(config Config) *Cases {
 // journals. If cs was created for a single read-only query, it is that query's own store.
 func (cs *Cases) Reader() store.Store { return cs.reader }
 
-// Committed describes a change to one case that this node (engine instance) has committed. Its slices and pointers are
-// shared, and must not be modified.
+// Committed describes a change to one case that this node has committed. Its slices and pointers are shared, and must
+// not be modified.
 type Committed struct {
 	store.Key
 	// First is the position of the first new entry in the district's log, which lists the entries of all the district's

@@ -44,8 +44,7 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 }
 
 // eraseInCase carries out an erasure of personal data in one case, without its children. It deletes the personal values
-// and attachments that the given entry lists. It also deletes the drafts (unsent forms) that officers have saved for
-// the case.
+// and attachments that the given entry lists. It also deletes the drafts that officers have saved for the case.
 func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key, entry); err != nil {
 		return err
@@ -270,8 +269,8 @@ func namesErasedBy(entry *journal.Entry, private []store.PrivateValue) (names []
 	return slices.Compact(names), lastSeq
 }
 
-// DraftName returns the name under which an officer's draft (an unsent form) for an event of a case is stored in
-// [kv.Draft]. The format is "case-id/officer/event".
+// DraftName returns the name under which an officer's draft for an event of a case is stored in [kv.Draft]. The format
+// is "case-id/officer/event".
 func DraftName(id uuid.UUID, officer, event string) string {
 	return id.String() + "/" + Segment(officer) + "/" + event
 }

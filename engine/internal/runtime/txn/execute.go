@@ -84,8 +84,8 @@ func (cs *Cases) Send(
 }
 
 // committedTo selects the personal values that must be stored with a new entry. An entry does not contain personal
-// values, but only a salted hash (commitment) of each. So committedTo returns the given values whose hashes appear in
-// the entry. Each result is renamed to the name that the entry uses for it.
+// values, but only a commitment of each. So committedTo returns the given values whose commitments appear in the entry.
+// Each result is renamed to the name that the entry uses for it.
 //
 // A hash with no matching value is skipped, since the value may have been erased. If entry is nil, the result is nil.
 func committedTo(entry *journal.Entry, values []store.PrivateValue) []store.PrivateValue {

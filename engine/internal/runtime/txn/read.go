@@ -376,9 +376,8 @@ func (cs *Cases) Predecessor(
 	return builder.Predecessor(procedureName), nil
 }
 
-// ReplacementOf reports whether a voided case (one cancelled as entered by mistake) was replaced by a new case, and
-// whether statistics count the replacement instead. It returns finding.NotReplaced if c is not voided. The state
-// parameter is the configuration of c's district.
+// ReplacementOf reports whether a voided case was replaced by a new case, and whether statistics count the replacement
+// instead. It returns finding.NotReplaced if c is not voided. state is the configuration of c's district.
 //
 // The candidates are the cases that name c as their predecessor. If c's district has merged into another district,
 // ReplacementOf looks there too. If a candidate is corrupt, it returns store.ErrCorrupt along with the result from the

@@ -79,8 +79,8 @@ func documentsOf(cmd *decider.Command) []journal.Document {
 // It returns nil if there is no earlier case or its data cannot be read, and all files then count as new. The earlier
 // case may be in another district, and an outage there must not block the command.
 func (cs *Cases) privateOfPredecessor(ctx context.Context, c *casefile.Case) []store.PrivateValue {
-	// If c replaces a voided case (one entered by mistake), the voided case has the same files as c, and would make
-	// them all look old. So prefer the last element of EarlierCases, which omits voided cases.
+	// If c replaces a voided case, the voided case has the same files as c, and would make them all look old. So prefer
+	// the last element of EarlierCases, which omits voided cases.
 	earlier := journal.CaseRef{District: c.Predecessor.District, Case: c.Follows}
 	if chain := c.Predecessor.EarlierCases; len(chain) > 0 {
 		earlier = chain[len(chain)-1].CaseRef

@@ -40,8 +40,8 @@ type Marked struct {
 	known atomic.Pointer[[]string] // the latest non-empty list of marker names that was read, or nil
 }
 
-// Mark ties the attachment storage (a folder or bucket) to the database, so that a server with the wrong storage can be
-// detected. It writes a marker file with a random name to the storage, and records that name in the database.
+// Mark ties the attachment storage to the database, so that a server with the wrong storage can be detected. It writes
+// a marker file with a random name to the storage, and records that name in the database.
 //
 // If the database already names a marker, Mark only checks that the storage has it, and returns ErrInvalid if not. The
 // replace flag records a new marker instead, for example after the original attachments were lost.
@@ -176,8 +176,8 @@ func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 	return marks, nil
 }
 
-// find checks that the attachment storage (a folder or bucket) belongs to this database. The right storage contains
-// marker files, and marks lists their names as the database has recorded them. It returns ErrInvalid if one is missing.
+// find checks that the attachment storage belongs to this database. The right storage contains marker files, and marks
+// lists their names as the database has recorded them. It returns ErrInvalid if one is missing.
 func (m *Marked) find(ctx context.Context, marks []string) error {
 	for _, mark := range marks {
 		has, err := m.has(ctx, mark)

@@ -21,8 +21,7 @@ func DescribeParked(p subscription.Parked, lang i18n.Lang) view.Parked {
 	}
 }
 
-// DescribeDeadLetter converts a dead letter (an entry that a subscriber has rejected) into its API form, with the error
-// message in the given language.
+// DescribeDeadLetter converts a dead letter into its API form, with the error message in the given language.
 func DescribeDeadLetter(letter subscription.DeadLetter, lang i18n.Lang) view.Parked {
 	parked := subscription.Parked{
 		Subscription: letter.Subscription,
@@ -57,8 +56,8 @@ func (svc *Service) DeadLetters(ctx context.Context, district string) ([]subscri
 // Retry schedules an immediate retry of the named subscription's failed deliveries in the given districts. It also ends
 // any pause of the subscription's destination.
 //
-// Journal entries that the subscriber rejected (dead letters) are retried too. Delivery goes back to the rejected entry
-// and continues from there, so that each case's entries arrive in order.
+// Dead letters are retried too. Delivery goes back to the rejected entry and continues from there, so that each case's
+// entries arrive in order.
 func (svc *Service) Retry(ctx context.Context, name string, logs []string) error {
 	now, err := svc.districts.Now(ctx)
 	if err != nil {
@@ -80,7 +79,7 @@ func (svc *Service) Retry(ctx context.Context, name string, logs []string) error
 }
 
 // requeueDeadLetters schedules an immediate retry of each journal entry that the named subscription has rejected in one
-// district. The log parameter is the district's id. The record of each rejection (a dead letter) is deleted.
+// district. log is the district's id. Each [subscription.DeadLetter] is deleted.
 func (svc *Service) requeueDeadLetters(ctx context.Context, name, log string, now time.Time) error {
 	letters, err := svc.DeadLetters(ctx, log)
 	if err != nil {

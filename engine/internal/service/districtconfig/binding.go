@@ -69,9 +69,9 @@ func (o *organisations) currentUnits(units []string, district string) []string {
 	return list
 }
 
-// updateBindings updates a district file after other districts have merged. The file may assign (bind) a role to
-// another district's unit. If that district has since been merged, updateBindings replaces the unit with the unit that
-// now does its work.
+// updateBindings updates a district file after other districts have merged. The file may bind a role to another
+// district's unit. If that district has since been merged, updateBindings replaces the unit with the unit that now does
+// its work.
 func (o *organisations) updateBindings(file *organisation.File) {
 	update := func(bindings []organisation.Binding) {
 		for i := range bindings {
@@ -88,9 +88,9 @@ func (o *organisations) updateBindings(file *organisation.File) {
 // redirectOthers updates the configuration of other districts when a district file records a merger. The updates are
 // recorded in author's name.
 //
-// A district may assign (bind) a role to another district's unit. For example, district A may bind a role to the unit
-// "B:land". If B is merged into C, redirectOthers binds the role to that unit's successor, such as "C:land", so that A
-// need not edit its own file.
+// A district may bind a role to another district's unit. For example, district A may bind a role to the unit "B:land".
+// If B is merged into C, redirectOthers binds the role to that unit's successor, such as "C:land", so that A need not
+// edit its own file.
 func (o *organisations) redirectOthers(file *organisation.File, author string) error {
 	if len(file.Continues) == 0 {
 		return nil

@@ -21,9 +21,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/service/indicatorsets"
 )
 
-// checkedFile is a district file (the YAML description of a whole district) together with the calendar and procedures
-// that it refers to. [Service.checkFile] fills it in while validating the file, and [Service.record] then writes it to
-// the configuration log.
+// checkedFile is a district file together with the calendar and procedures that it refers to. [Service.checkFile] fills
+// it in while validating the file, and [Service.record] then writes it to the configuration log.
 type checkedFile struct {
 	source.DistrictFile
 	// opts holds the load options. Validation replaces a name in opts.By with the author's id.
@@ -33,9 +32,9 @@ type checkedFile struct {
 	// district chooses its own.
 	standard *inheritedSettings
 	isNew    bool // the district did not exist when the file was read
-	// A file can have two lists of procedures: one for the district itself and, in a province, one for its wards (local
-	// districts). The [Draft] collects the changes of version that the lists ask for. The next three fields are nil if
-	// the district gets its procedures from its province.
+	// A file can have two lists of procedures: one for the district itself and, in a province, one for its wards. The
+	// [Draft] collects the changes of version that the lists ask for. The next three fields are nil if the district
+	// gets its procedures from its province.
 	draft        *Draft
 	own, wards   *fileList
 	brought      []catalogue.Published // versions that the lists ask for and that are not in force yet
@@ -60,9 +59,9 @@ func (f *checkedFile) result() Loaded {
 	}
 }
 
-// checkFile parses a district file (the YAML description of a whole district), and validates it against the store. It
-// resolves the file's procedures and calendar, and checks that the author may make the file's changes. It writes
-// nothing; pass the result to [Service.record] to apply the file.
+// checkFile parses a district file, and validates it against the store. It resolves the file's procedures and calendar,
+// and checks that the author may make the file's changes. It writes nothing; pass the result to [Service.record] to
+// apply the file.
 //
 // A file that is loaded unattended, as at server start, may conflict with procedure versions that an administrator
 // chose. checkFile then validates the file again without its changes of version.
@@ -290,9 +289,9 @@ func (o *organisations) resolveOfficer(district, typed string) (id string, found
 	return id, o.serves(district, id)
 }
 
-// loadRules chooses the calendar and the indicator set (the rules that detect problems in cases) for a district file
-// that is being loaded, and saves them in file. A member of a province builds on the province's calendar. For any other
-// district, local and adopted are passed to loadCalendar, which chooses the calendar.
+// loadRules chooses the calendar and the indicator set for a district file that is being loaded, and saves them in
+// file. A member of a province builds on the province's calendar. For any other district, local and adopted are passed
+// to loadCalendar, which chooses the calendar.
 //
 // With the option KeepsRules, an existing district keeps its current calendar and indicator set. That option is ignored
 // when the district joins a province, because it must then use the province's calendar.
@@ -321,8 +320,8 @@ func (svc *Service) loadRules(file *checkedFile, local source.Lookup, adopted *c
 	return err
 }
 
-// Indicators returns the indicator set (the rules that detect problems in cases) that a district should use. The state
-// parameter is the district's configuration log, or nil for a new district. The cal parameter is its calendar.
+// Indicators returns the indicator set that a district should use. state is the district's configuration log, or nil
+// for a new district. cal is its calendar.
 //
 // If Config.Indicators is set, that function decides, and may return nil to leave the district's set unchanged.
 // Otherwise a district in Viet Nam's time zone gets the built-in set "standard", and any other district gets the

@@ -32,8 +32,8 @@ func (svc *Service) Now(ctx context.Context) (time.Time, error) {
 // Until the clock is corrected or an administrator confirms the time, no timer fires and changes are refused. Queries
 // use an estimate that is based on the last trusted time.
 //
-// A virtual (simulated) clock is always trusted. So is a clock that agrees with a database server on another machine. A
-// negative Skew in the node's configuration turns the check off.
+// A virtual clock is always trusted. So is a clock that agrees with a database server on another machine. A negative
+// Skew in the node's configuration turns the check off.
 func (svc *Service) UntrustedClock(ctx context.Context) (*view.UntrustedClock, error) {
 	if svc.IsVirtual {
 		return nil, nil
@@ -56,8 +56,8 @@ func (svc *Service) CheckClock(ctx context.Context) error {
 	return errmap.Wrap(err)
 }
 
-// VirtualEpoch is the timestamp of configuration records that are written before a virtual (simulated) clock has been
-// started. It is early enough that those records are in force for everything that follows. It must not be modified.
+// VirtualEpoch is the timestamp of configuration records that are written before a virtual clock has been started. It
+// is early enough that those records are in force for everything that follows. It must not be modified.
 var VirtualEpoch = time.Unix(0, 0).UTC()
 
 // advancePast makes a configuration change with the given timestamp visible to the next command or query. A change is

@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ConfigLog returns the current state of a district's configuration log (the history of its staff, calendar and
-// procedure versions). It returns ErrNotFound for an unknown district.
+// ConfigLog returns the current state of a district's configuration log. It returns ErrNotFound for an unknown
+// district.
 //
 // The result may come from a short-lived cache; see [directory.WithConfigLogCache]. Use it for queries, but do not base
 // a change on it.
@@ -36,8 +36,7 @@ func (svc *Service) ConfigLog(ctx context.Context, district string) (*configlog.
 // If another writer appends first, the callback is called again with the new state. After [concurrent.Retries] retries,
 // AppendToConfigLog returns ErrConflict.
 //
-// A record is in force only after its timestamp, so a virtual (simulated) clock is advanced to just after the new
-// records.
+// A record is in force only after its timestamp, so a virtual clock is advanced to just after the new records.
 func (svc *Service) AppendToConfigLog(
 	ctx context.Context, district string, changes func(*configlog.State, time.Time) ([]configlog.Record, error),
 ) (configLogUpdate, error) {

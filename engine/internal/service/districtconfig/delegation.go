@@ -165,9 +165,9 @@ func (o *organisations) checkDelegation(file *organisation.File, author string) 
 	return errmap.Wrap(o.err)
 }
 
-// checkGrants lets only the operator (who runs the server) change which outside units audit or administer a district.
-// It returns ErrDenied if anybody else's district file gives either role to a unit of another district, or takes it
-// away. The file must already be validated.
+// checkGrants lets only the operator change which outside units audit or administer a district. It returns ErrDenied if
+// anybody else's district file gives either role to a unit of another district, or takes it away. The file must already
+// be validated.
 //
 // Assignments that a district copies from its province are not checked, because the file's author did not choose them.
 func (o *organisations) checkGrants(file *checkedFile) error {
@@ -206,7 +206,7 @@ func (o *organisations) checkGrants(file *checkedFile) error {
 // as "district:unit".
 type grant struct {
 	role, unit string
-	isForWards bool // made by a province on behalf of all its wards (local districts)
+	isForWards bool // made by a province on behalf of all its wards
 }
 
 // grantsOf returns the delegations in a district file. A delegation gives the auditor or administrator role to a unit

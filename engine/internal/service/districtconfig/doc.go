@@ -1,6 +1,6 @@
-// Package districtconfig reads and changes the configuration of districts (the engine's tenants): their staff, calendars,
-// procedure versions and scheduled changes. Package engine and the packages that implement its API, such as admin, call
-// it through a [Service].
+// Package districtconfig reads and changes the configuration of districts (the engine's tenants): their staff,
+// calendars, procedure versions and scheduled changes. Package engine and the packages that implement its API, such as
+// admin, call it through a [Service].
 //
 // The package does not check whether a user may call it, so callers must do that first. It only checks rights that
 // depend on the content of a district file. It cannot import package engine, and gets the few functions that it needs

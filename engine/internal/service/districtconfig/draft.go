@@ -15,8 +15,7 @@ import (
 )
 
 // Draft collects changes to the procedure versions and the calendar that a province or an independent district has
-// adopted (put in force). Create a draft with [Service.NewDraft], edit it with Start, End and Bind, and save it with
-// [Service.Commit].
+// adopted. Create a draft with [Service.NewDraft], edit it with Start, End and Bind, and save it with [Service.Commit].
 type Draft struct {
 	// StandardOwner is the configuration log of the province or independent district, without the draft's changes.
 	StandardOwner *configlog.State
@@ -66,9 +65,8 @@ func (svc *Service) NewDraft(ctx context.Context, standardOwner, by string) (*Dr
 	return draft, nil
 }
 
-// Adoptions returns a copy of a procedure's adoptions (the periods in which its versions are in force), including the
-// draft's changes. If the district runs the procedure without a recorded adoption, the result includes an implicit
-// adoption of the current version.
+// Adoptions returns a copy of a procedure's adoptions, including the draft's changes. If the district runs the
+// procedure without a recorded adoption, the result includes an implicit adoption of the current version.
 func (d *Draft) Adoptions(procedure string) []configlog.Adoption {
 	if list, isTouched := d.adoptions[procedure]; isTouched {
 		return slices.Clone(list)
@@ -76,8 +74,7 @@ func (d *Draft) Adoptions(procedure string) []configlog.Adoption {
 	return withRunningVersion(d.StandardOwner, procedure, d.by)
 }
 
-// withRunningVersion returns a copy of a procedure's adoptions (the periods in which its versions are in force) from
-// the given configuration log.
+// withRunningVersion returns a copy of a procedure's adoptions from the given configuration log.
 //
 // A district can run a procedure that has no adoption, because none is recorded when a district file first lists the
 // procedure. The result then includes a made-up adoption of the running version, in author's name.
@@ -128,8 +125,8 @@ func (d *Draft) Start(procedure string, next configlog.Adoption) {
 	d.adoptions[procedure] = list
 }
 
-// Ending holds the arguments of [Draft.End], which withdraws procedure versions. It says which adoptions (periods in
-// force) to end, and when.
+// Ending holds the arguments of [Draft.End], which withdraws procedure versions. It says which adoptions to end, and
+// when.
 type Ending struct {
 	At time.Time
 	// Matches reports whether an adoption should end.
@@ -141,11 +138,11 @@ type Ending struct {
 	IsFaulty bool
 }
 
-// End withdraws versions of a procedure in the draft. It ends each adoption (period in force) that matches the given
-// Ending, and returns those adoptions. Adoptions that have already ended are skipped.
+// End withdraws versions of a procedure in the draft. It ends each adoption that matches the given Ending, and returns
+// those adoptions. Adoptions that have already ended are skipped.
 //
-// A province can adopt a version for all its wards (local districts) at once. Such a version can only be withdrawn from
-// all of them, so End returns ErrInvalid if end.Districts is set.
+// A province can adopt a version for all its wards at once. Such a version can only be withdrawn from all of them, so
+// End returns ErrInvalid if end.Districts is set.
 func (d *Draft) End(procedure string, end Ending) (ended []configlog.Adoption, err error) {
 	isEnding := func(district string) bool { return end.Districts == nil || slices.Contains(end.Districts, district) }
 
@@ -184,8 +181,8 @@ func (d *Draft) End(procedure string, end Ending) (ended []configlog.Adoption, e
 }
 
 // Bind assigns procedure roles to units in the draft, so that a newly adopted procedure can run. If the draft is for a
-// province, the assignments apply to all its wards (local districts). Roles that are already assigned are left
-// unchanged. A second call replaces the assignments of the first.
+// province, the assignments apply to all its wards. Roles that are already assigned are left unchanged. A second call
+// replaces the assignments of the first.
 //
 // It returns ErrInvalid for an unknown unit, or for a built-in role such as administrator.
 func (d *Draft) Bind(unitsByRole map[string][]string) error {
@@ -288,8 +285,8 @@ type oldAdoption struct {
 	Withdraws int `json:"withdraws,omitempty"`
 }
 
-// takeOver migrates a plan (a scheduled configuration change) that release 0.4.0 stored. It adds the equivalent change
-// to the draft, and marks the plan for removal when the draft is committed.
+// takeOver migrates a plan that release 0.4.0 stored. It adds the equivalent change to the draft, and marks the plan
+// for removal when the draft is committed.
 //
 // Such a plan replaces the calendar, or changes which version of a procedure is in force, if any. For example, a
 // downgrade from version 3 to 1 starts version 1 and ends versions 2 and 3. The change is dropped if the district has

@@ -54,8 +54,8 @@ type DraftCheck struct {
 // Arrival is a procedure version that a district would start to run, or return to, if a proposed change were made. The
 // caller must check that the district has assigned the version's roles to units.
 //
-// All wards (local districts) of a province share their role assignments, so District may be one hypothetical ward that
-// stands in for them all.
+// All wards of a province share their role assignments, so District may be one hypothetical ward that stands in for
+// them all.
 type Arrival struct {
 	District *configlog.State
 	Machine  *procedure.Machine
@@ -143,8 +143,8 @@ func (c *DraftCheck) Warning() i18n.Text {
 	}
 }
 
-// asksChosenDistrict reports whether procedure m requests an opinion (agreement or objection) from a district that is
-// chosen for each case in a form field.
+// asksChosenDistrict reports whether procedure m requests an opinion from a district that is chosen for each case in a
+// form field.
 func asksChosenDistrict(m *procedure.Machine) bool {
 	isChosen := func(child procedure.Child) bool { return child.IsOpinion() && child.IsAtField }
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Opens, isChosen) })
@@ -182,8 +182,8 @@ func (c *DraftCheck) versionAfter(district *configlog.State, name string, at tim
 // made. It appends each version and district to c.Arrivals, so that the caller can check that the district has units
 // for the version's roles.
 func (c *DraftCheck) addArrivals(ctx context.Context, name string) error {
-	// For each new version, list the districts whose units must be checked against its roles. All wards (local
-	// districts) are checked as one, using c.ward.
+	// For each new version, list the districts whose units must be checked against its roles. All wards are checked as
+	// one, using c.ward.
 	binders := map[int][]*configlog.State{}
 	for _, district := range c.Districts {
 		binder := district

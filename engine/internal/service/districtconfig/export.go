@@ -124,9 +124,8 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	return nil
 }
 
-// addOmittedClosures restores the district's closures (days on which its offices are shut) that an old district file
-// omits. It appends each missing closure to f.Closures, and returns the added dates in ascending order. It skips dates
-// outside the range of the base calendar.
+// addOmittedClosures restores the district's closures that an old district file omits. It appends each missing closure
+// to f.Closures, and returns the added dates in ascending order. It skips dates outside the range of the base calendar.
 func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *calendar.Data) (added []calendar.Date) {
 	for _, closure := range closures {
 		isListed := slices.ContainsFunc(f.Closures, func(c calendar.Closure) bool { return c.Date == closure.Date })

@@ -79,8 +79,8 @@ func (o *organisations) inherit(draft *Draft, file *organisation.File) error {
 	return nil
 }
 
-// knownProcedures returns the sorted names of the procedures that a district runs now or has ever adopted (put in
-// force). For a province, that includes the procedures that it adopted for its member districts.
+// knownProcedures returns the sorted names of the procedures that a district runs now or has ever adopted. For a
+// province, that includes the procedures that it adopted for its member districts.
 func knownProcedures(standardOwner *configlog.State) []string {
 	names := append(standardOwner.Adopted(), standardOwner.Timeline.Latest().Procedures()...)
 	slices.Sort(names)
@@ -200,8 +200,8 @@ func (f *checkedFile) addUnlisted() {
 }
 
 // adoptListed puts in force the procedure versions that a district file asks for, by adding them to file.draft. For a
-// province, that includes the versions for its wards (local districts). A version may start on a later date, so
-// file.Procedures is updated to list the versions that run immediately.
+// province, that includes the versions for its wards. A version may start on a later date, so file.Procedures is
+// updated to list the versions that run immediately.
 //
 // It does nothing for a member of a province, which gets its procedures from the province.
 func (o *organisations) adoptListed(file *checkedFile, procedures fileProcedures, beside source.Lookup) error {
@@ -291,9 +291,9 @@ func (o *organisations) runAdopted(file *checkedFile, procedures fileProcedures)
 	return errmap.WrapFileError(cmp.Or(o.err, diags.Err()))
 }
 
-// adoptForWards puts in force the procedure versions that a province lists for all its wards (local districts), under
-// the key "wards.procedures" of its district file. It compiles the versions, adds them to file.draft, and extends
-// file.publish to store them. beside finds the procedure files that came with the district file.
+// adoptForWards puts in force the procedure versions that a province lists for all its wards, under the key
+// "wards.procedures" of its district file. It compiles the versions, adds them to file.draft, and extends file.publish
+// to store them. beside finds the procedure files that came with the district file.
 //
 // It returns ErrInvalid if a version is missing or is meant for another level of government.
 func (o *organisations) adoptForWards(file *checkedFile, beside source.Lookup) error {

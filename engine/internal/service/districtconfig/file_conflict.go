@@ -106,9 +106,9 @@ func (f *checkedFile) ends(name string, version int) bool {
 	return !slices.ContainsFunc(f.draft.Adoptions(name), stays)
 }
 
-// keepBindings adds missing role bindings (assignments of roles to units) to a district file that is loaded at server
-// start. An administrator may have adopted a procedure by hand and bound its roles since the file was written. Loading
-// the old file must not remove those bindings, so they are copied from the current configuration, with a warning.
+// keepBindings adds missing role bindings to a district file that is loaded at server start. An administrator may have
+// adopted a procedure by hand and bound its roles since the file was written. Loading the old file must not remove
+// those bindings, so they are copied from the current configuration, with a warning.
 func (o *organisations) keepBindings(file *checkedFile) (err error) {
 	if !file.opts.IsStart || file.before == nil {
 		return nil
@@ -125,9 +125,8 @@ func (o *organisations) keepBindings(file *checkedFile) (err error) {
 	return err
 }
 
-// withNeeded restores role bindings (assignments of roles to units) that a district file omits but that are still
-// needed. A binding is needed if its role is used by a procedure version that the file cannot withdraw, such as one
-// chosen by an administrator's command.
+// withNeeded restores role bindings that a district file omits but that are still needed. A binding is needed if its
+// role is used by a procedure version that the file cannot withdraw, such as one chosen by an administrator's command.
 //
 // It takes the file's bindings, the bindings now in force, and a filter for the procedure versions to consider. It
 // returns the file's bindings plus the restored ones, and adds a warning to the file for each one restored.
@@ -247,8 +246,8 @@ func (f *checkedFile) listPath() string {
 	return f.own.path
 }
 
-// unboundInWards checks that a province's wards (local districts) can run the procedure versions that a change would
-// give them. It returns a message for each role of those versions that is not assigned to a unit in the wards.
+// unboundInWards checks that a province's wards can run the procedure versions that a change would give them. It
+// returns a message for each role of those versions that is not assigned to a unit in the wards.
 //
 // Districts that are not wards are skipped. The roles of the district whose file is being loaded are already checked
 // when that file is validated.
@@ -270,9 +269,8 @@ func unboundInWards(arrivals []Arrival) (reasons []i18n.Text) {
 // runDraftCheck checks the procedure versions that a district's configuration file would change. The returned
 // [DraftCheck] holds any problems found, such as a duplicate procedure or an incompatible child procedure.
 //
-// A province's file also affects its member districts. Most wards (local districts) run the same versions, so one
-// hypothetical ward stands in for them. A member is checked individually only if some version was adopted specifically
-// for it.
+// A province's file also affects its member districts. Most wards run the same versions, so one hypothetical ward
+// stands in for them. A member is checked individually only if some version was adopted specifically for it.
 func (o *organisations) runDraftCheck(file *checkedFile) (*DraftCheck, error) {
 	after, err := Imagine(file.File)
 	if err != nil {

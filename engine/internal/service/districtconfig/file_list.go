@@ -48,8 +48,8 @@ func pinnedText(text []byte, offered map[string]int) []byte {
 }
 
 // fileList is one of the two lists of procedures in a district file. The list "procedures" is for the district itself,
-// and "wards.procedures" is for all wards (local districts) of a province. Its methods work out which versions must
-// start or end, and collect those changes in a [Draft].
+// and "wards.procedures" is for all wards of a province. Its methods work out which versions must start or end, and
+// collect those changes in a [Draft].
 //
 // A list can undo what an earlier file did, but not what an administrator did with a command.
 type fileList struct {
@@ -67,9 +67,9 @@ func (l *fileList) has(name string) bool {
 	return slices.ContainsFunc(l.listed, func(p organisation.Procedure) bool { return p.Name == name })
 }
 
-// covers reports whether an adoption (a decision to run a procedure version) is for the same districts as l, a list of
-// procedures in a district's file. Such a list is either for that district alone, or for all wards (local districts) of
-// a province. An adoption for only some of the wards matches neither kind of list.
+// covers reports whether an adoption is for the same districts as l, a list of procedures in a district's file. Such a
+// list is either for that district alone, or for all wards of a province. An adoption for only some of the wards
+// matches neither kind of list.
 func (l *fileList) covers(a configlog.Adoption) bool {
 	if l.districts == nil {
 		return a.Districts == nil

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 )
 
-// LoadOptions configures [Service.Load], which applies a district file (the YAML description of a whole district).
+// LoadOptions configures [Service.Load], which applies a district file.
 type LoadOptions struct {
 	// On schedules the file for a future date. Zero applies the file now.
 	On calendar.Date
@@ -38,8 +38,7 @@ type LoadOptions struct {
 	// Joins makes an independent district a member of the province that its file names. The province's shared
 	// configuration then overrides the file.
 	Joins bool
-	// KeepsRules keeps the district's current calendar and indicator set (the rules that detect problems in cases).
-	// Otherwise loading a file may upgrade them.
+	// KeepsRules keeps the district's current calendar and indicator set. Otherwise loading a file may upgrade them.
 	KeepsRules bool
 	// Offered holds the highest version of each procedure among the files that are loaded together. It is used for
 	// procedures that the district file lists without a version.
@@ -73,9 +72,8 @@ type Loaded struct {
 	Warnings source.Diagnostics
 }
 
-// Load validates a district file (the YAML description of a whole district), and applies it by appending the
-// differences to the district's configuration log. If opts.On is set, Load stores the file to be applied on that date
-// instead.
+// Load validates a district file, and applies it by appending the differences to the district's configuration log. If
+// opts.On is set, Load stores the file to be applied on that date instead.
 //
 // The caller must check that the user may load files. Load checks only the rights that particular changes require, and
 // returns ErrDenied if the author lacks one.
@@ -118,9 +116,9 @@ func (svc *Service) Load(ctx context.Context, file ParsedFile, opts LoadOptions)
 	return loaded, nil
 }
 
-// loadNow validates a district file and applies it immediately. It then reviews the district's plans (files scheduled
-// for a later date). It discards the obsolete plans, such as overdue ones that keep failing, and warns about those that
-// conflict with the new configuration.
+// loadNow validates a district file and applies it immediately. It then reviews the district's plans. It discards the
+// obsolete plans, such as overdue ones that keep failing, and warns about those that conflict with the new
+// configuration.
 func (svc *Service) loadNow(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
 	checked, err := svc.checkFile(ctx, file, opts)
 	if err != nil {
@@ -266,8 +264,8 @@ func (svc *Service) recordFile(
 }
 
 // withInheritedEpoch stops a district from reusing case numbers if it was lost in a database restore and is now being
-// created again. Each restore starts a new epoch (generation of the database) with distinct case numbers. A district
-// created after a restore must therefore start in that restore's epoch.
+// created again. Each restore starts a new epoch with distinct case numbers. A district created after a restore must
+// therefore start in that restore's epoch.
 //
 // It takes the district's empty configuration log and the first records to be written to it. It returns those records,
 // plus a record of the epoch if one is needed.

@@ -203,12 +203,11 @@ func (o *organisations) checkKeepsStandard(file *checkedFile) error {
 	return errmap.Wrap(o.err)
 }
 
-// checkKeepsWards stops a province from removing configuration that its wards (local districts) depend on. It returns
-// ErrInvalid if the province's new district file omits the "wards" section. It does the same if the file stops
-// assigning a role that the wards need for a current or scheduled procedure version.
+// checkKeepsWards stops a province from removing configuration that its wards depend on. It returns ErrInvalid if the
+// province's new district file omits the "wards" section. It does the same if the file stops assigning a role that the
+// wards need for a current or scheduled procedure version.
 //
-// The state parameter is the district's current configuration log. If the district is not a province, the result is
-// nil.
+// state is the district's current configuration log. If the district is not a province, the result is nil.
 func (o *organisations) checkKeepsWards(state *configlog.State, file *checkedFile, now time.Time) error {
 	switch wards := state.Timeline.Latest().Wards(); {
 	case wards != nil && file.Wards == nil:

@@ -11,11 +11,10 @@ import (
 )
 
 // A country has thousands of districts, too many to read every configuration log for one query. A query about all
-// districts therefore reads their metadata (a small summary of each log) first, and then reads the logs of the few
-// districts that matter.
+// districts therefore reads their metadata first, and then reads the logs of the few districts that matter.
 
-// ListMetadata returns the metadata (a small summary of the configuration) of the given districts, in the same order.
-// If some districts cannot be read, it returns the others together with an error.
+// ListMetadata returns the metadata of the given districts, in the same order. If some districts cannot be read, it
+// returns the others together with an error.
 //
 // For a query about a past time, it returns the metadata as it was then, and omits districts that did not exist yet.
 // Any error then fails the whole call.
@@ -60,8 +59,8 @@ func (svc *Service) LineageMetadata(ctx context.Context, districts []store.Distr
 	return slices.DeleteFunc(all, func(meta *configlog.Metadata) bool { return meta.ContinuedBy != "" }), err
 }
 
-// AllMetadata returns the metadata (a small summary of the configuration) of all districts, sorted by id. It omits
-// districts that were merged into another, and fails if any district cannot be read.
+// AllMetadata returns the metadata of all districts, sorted by id. It omits districts that were merged into another,
+// and fails if any district cannot be read.
 func (svc *Service) AllMetadata(ctx context.Context) ([]*configlog.Metadata, error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if err != nil {

@@ -17,9 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Plan is a district file (the YAML description of a whole district) that is scheduled to be applied on a future date.
-// It is stored as JSON in the table kv.Plan. The configuration log records the plan's digest, so that nobody can alter
-// a change that will be applied in its author's name.
+// Plan is a district file that is scheduled to be applied on a future date. It is stored as JSON in the table kv.Plan.
+// The configuration log records the plan's digest, so that nobody can alter a change that will be applied in its
+// author's name.
 type Plan struct {
 	// At is the start of the scheduled date in the district's time zone.
 	At time.Time `json:"at"`
@@ -69,9 +69,8 @@ type planAuthor struct {
 
 func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
 
-// putFile stores a plan (a district file scheduled for a later date), replacing any plan with the same District and ID.
-// The change is recorded in author's name. The plan gets a random salt, so that its digest in the configuration log
-// cannot reveal the names in the file.
+// putFile stores a plan, replacing any plan with the same District and ID. The change is recorded in author's name. The
+// plan gets a random salt, so that its digest in the configuration log cannot reveal the names in the file.
 func (svc *Service) putFile(ctx context.Context, plan Plan, author string) error {
 	plan.Salt = make([]byte, 32)
 	if _, err := io.ReadFull(svc.config.Random, plan.Salt); err != nil {

@@ -20,8 +20,7 @@ import (
 // file scheduled through another engine is applied within the first minute of its date.
 const planPollInterval = 30 * time.Second
 
-// planSchedule tracks when to check next for plans (district files scheduled for a later date), so that most calls of
-// [Service.ApplyPlans] need not read the store.
+// planSchedule tracks when to check next for plans, so that most calls of [Service.ApplyPlans] need not read the store.
 type planSchedule struct {
 	next atomic.Int64 // time of the next check, in Unix microseconds
 	mu   sync.Mutex
@@ -31,13 +30,13 @@ type planSchedule struct {
 	isOutdated atomic.Bool
 }
 
-// ApplyPlans applies the plans (district files scheduled for a later date) that are due at the given time, and reports
-// whether it applied any. It continues after a failure, and returns all errors joined. A failed plan stays scheduled
-// and is retried later, unless its author has lost the right to load it.
+// ApplyPlans applies the plans that are due at the given time, and reports whether it applied any. It continues after a
+// failure, and returns all errors joined. A failed plan stays scheduled and is retried later, unless its author has
+// lost the right to load it.
 //
 // ApplyPlans is cheap to call often. After the first call, it reads the store only when a known plan is due, or when
 // this engine has stored a plan. On a real clock, it also polls every planPollInterval for other engines' plans. A
-// virtual (simulated) clock is advanced to each plan's date before the plan is applied.
+// virtual clock is advanced to each plan's date before the plan is applied.
 func (svc *Service) ApplyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
 	if svc.IsRehearsal {
 		return false, nil
@@ -97,8 +96,8 @@ func (svc *Service) ApplyDuePlans(ctx context.Context) (again bool, err error) {
 	return svc.ApplyPlans(ctx, now)
 }
 
-// TryApplyPlans applies the plans (district files scheduled for a later date) that are due, and reports whether it
-// applied any. Unlike [Service.ApplyPlans], it logs an error instead of returning it. Nothing is logged if ctx is done.
+// TryApplyPlans applies the plans that are due, and reports whether it applied any. Unlike [Service.ApplyPlans], it
+// logs an error instead of returning it. Nothing is logged if ctx is done.
 func (svc *Service) TryApplyPlans(ctx context.Context, now time.Time) bool {
 	applied, err := svc.ApplyPlans(ctx, now)
 	if ctx.Err() != nil {
@@ -135,8 +134,8 @@ func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.
 	return svc.TryApplyPlans(ctx, now)
 }
 
-// applyPlan verifies a plan (a scheduled configuration change) whose date has come, applies it, and removes it from the
-// store. If the plan does not match its digest in the configuration log, applyPlan returns false and no error.
+// applyPlan verifies a plan whose date has come, applies it, and removes it from the store. If the plan does not match
+// its digest in the configuration log, applyPlan returns false and no error.
 func (svc *Service) applyPlan(ctx context.Context, unchecked Plan) (applied bool, err error) {
 	genuine, err := svc.genuinePlans(ctx, []Plan{unchecked})
 	if err != nil {

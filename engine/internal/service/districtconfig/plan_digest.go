@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// decodePlan decodes a stored plan (a configuration change scheduled for a later date) and computes its digest. It does
-// not check the plan for tampering; genuinePlans does that.
+// decodePlan decodes a stored plan and computes its digest. It does not check the plan for tampering; genuinePlans does
+// that.
 func decodePlan(item store.Item) (Plan, error) {
 	var plan Plan
 	err := json.Unmarshal(item.Value, &plan)
@@ -28,8 +28,8 @@ func decodePlan(item store.Item) (Plan, error) {
 
 func (p *Plan) key() string { return configlog.PlanKey(p.District, p.ID) }
 
-// planConfigLog returns the configuration log that should hold the digest of a plan (a scheduled configuration change).
-// The digest is used to detect tampering with the stored plan.
+// planConfigLog returns the configuration log that should hold the digest of a plan. The digest is used to detect
+// tampering with the stored plan.
 //
 // It returns the first of these that exists, or else an empty log:
 //
@@ -62,9 +62,8 @@ func (svc *Service) planConfigLog(ctx context.Context, plan *Plan) (*configlog.S
 	return cmp.Or(scheduling, named), nil
 }
 
-// schedulingConfigLog searches all districts for a configuration log that lists the given plan (a future configuration
-// change) as still scheduled. Such a log holds a hash with which the plan can be verified. Searching every district is
-// a last resort.
+// schedulingConfigLog searches all districts for a configuration log that lists the given plan as still scheduled. Such
+// a log holds a hash with which the plan can be verified. Searching every district is a last resort.
 //
 // It returns nil if there is no such log, and fails if a log cannot be read.
 func (svc *Service) schedulingConfigLog(ctx context.Context, plan *Plan) (*configlog.State, error) {
@@ -96,9 +95,8 @@ func (svc *Service) configLogAsListed(ctx context.Context, listed store.District
 	return svc.configLogToChange(ctx, listed.Name)
 }
 
-// namedConfigLog chooses where to record the digest of a plan (a scheduled configuration file) that creates a new
-// district. The digest protects the plan against tampering, but the new district has no configuration log to hold it
-// yet.
+// namedConfigLog chooses where to record the digest of a plan that creates a new district. The digest protects the plan
+// against tampering, but the new district has no configuration log to hold it yet.
 //
 // It tries the districts that the plan merges, then the district of the plan's author, and returns the first log that
 // exists. If there is none, it returns own, the new district's empty log.
@@ -120,8 +118,8 @@ func (svc *Service) namedConfigLog(ctx context.Context, plan *Plan, own *configl
 	return own, nil
 }
 
-// planConfigLogs returns, for each plan (scheduled configuration change), the configuration log that should hold the
-// plan's digest. It is like calling planConfigLog in a loop, but reads each district's log only once.
+// planConfigLogs returns, for each plan, the configuration log that should hold the plan's digest. It is like calling
+// planConfigLog in a loop, but reads each district's log only once.
 func (svc *Service) planConfigLogs(ctx context.Context, plans []Plan) ([]*configlog.State, error) {
 	states := make([]*configlog.State, len(plans))
 	existing := map[string]*configlog.State{}
@@ -145,8 +143,8 @@ func (svc *Service) planConfigLogs(ctx context.Context, plans []Plan) ([]*config
 	return states, nil
 }
 
-// genuinePlans filters out the plans (scheduled configuration changes) that may have been tampered with. A plan is kept
-// if its digest matches the digest in the configuration log. The plan's author, By, is then taken from the log.
+// genuinePlans filters out the plans that may have been tampered with. A plan is kept if its digest matches the digest
+// in the configuration log. The plan's author, By, is then taken from the log.
 //
 // A plan is also kept if no log exists that could have recorded it, as when the operator schedules an entirely new
 // district. Nothing proves who wrote such a plan, so By is set to the operator.
@@ -171,8 +169,8 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 	return genuine, nil
 }
 
-// recordPlans records in the configuration logs that plans (future configuration changes) have been cancelled or
-// scheduled. It does not store or delete the plans themselves.
+// recordPlans records in the configuration logs that plans have been cancelled or scheduled. It does not store or
+// delete the plans themselves.
 //
 // old holds the plans that are no longer scheduled. plans holds the new ones, which are recorded with their digests so
 // that tampering can be detected.
@@ -210,9 +208,9 @@ func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, author s
 	return nil
 }
 
-// recordSchedule appends a record to a district's configuration log that says which plans (future configuration
-// changes) have been scheduled or unscheduled. It appends nothing if the log already has all the changes, as it may
-// after an earlier attempt or a call on another node.
+// recordSchedule appends a record to a district's configuration log that says which plans have been scheduled or
+// unscheduled. It appends nothing if the log already has all the changes, as it may after an earlier attempt or a call
+// on another node.
 func (svc *Service) recordSchedule(ctx context.Context, district string, changes configlog.Schedule, by string) error {
 	return svc.AppendEvidence(ctx, district, by, func(s *configlog.State) ([]configlog.Record, error) {
 		for key, commitment := range changes {
@@ -258,9 +256,9 @@ func (svc *Service) withWaitingPlans(
 	return append(records, more...), nil
 }
 
-// dropDamagedPlans removes and returns a district's damaged plans (scheduled configuration changes) whose date has
-// come. A plan is damaged if its stored data is missing or altered, or if the configuration log never recorded it. Only
-// District and ID are set in the results.
+// dropDamagedPlans removes and returns a district's damaged plans whose date has come. A plan is damaged if its stored
+// data is missing or altered, or if the configuration log never recorded it. Only District and ID are set in the
+// results.
 //
 // A plan for a future date is left alone, because it may only look damaged while another engine is storing it.
 func (svc *Service) dropDamagedPlans(ctx context.Context, district string, now time.Time) (damaged []Plan, err error) {

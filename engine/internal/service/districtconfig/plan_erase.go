@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 )
 
-// eraseFromPlans erases an officer's personal data from plans (scheduled configuration changes), and reports whether it
-// found any. logs lists the officer's district and the districts that were merged into it.
+// eraseFromPlans erases an officer's personal data from plans, and reports whether it found any. logs lists the
+// officer's district and the districts that were merged into it.
 //
 // It cleans the plans of all those districts. It also cleans another district's plan if that plan will absorb the
 // officer's district and keep the officer on the staff.
@@ -62,9 +62,8 @@ func (svc *Service) eraseFromPlans(
 	return found, nil
 }
 
-// putErased stores a plan (a scheduled configuration change) after personal data has been erased from it. It records
-// the plan's new digest in the configuration log. A plan that had been tampered with gets no new digest, because that
-// would make it look genuine.
+// putErased stores a plan after personal data has been erased from it. It records the plan's new digest in the
+// configuration log. A plan that had been tampered with gets no new digest, because that would make it look genuine.
 //
 // The plan gets a new salt, so that its old digest cannot reveal the erased data. The new salt is the hash of the old
 // salt, and not random. Repeating an interrupted erasure therefore produces the same digest again.
@@ -97,9 +96,8 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 	return i18n.Fold(file.People()[officer].Name) == i18n.Fold(person.Name)
 }
 
-// eraseOfficer erases an officer's personal data from a plan (a scheduled configuration change), in memory, and reports
-// whether the plan had any. The officer keeps the roles that the plan assigns. The map holds the current names of the
-// district's officers, by ID.
+// eraseOfficer erases an officer's personal data from a plan, in memory, and reports whether the plan had any. The
+// officer keeps the roles that the plan assigns. The map holds the current names of the district's officers, by ID.
 func (p *Plan) eraseOfficer(officer string, stored map[string]organisation.Person) (found bool) {
 	// The plan has two configuration files: File is the scheduled one, and Base is the district's file at the time of
 	// scheduling. Erase the officer from both. Also collect the names in them, because the descriptions in Changes may

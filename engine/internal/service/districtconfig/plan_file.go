@@ -197,7 +197,7 @@ func (svc *Service) dropUnchangedCalendar(plan *Plan, state *configlog.State) er
 
 // addRights records who scheduled a configuration change and with what rights, so that the change can be discarded if
 // its author later loses them. It sets plan.Author, and lists in plan.Rights the affected districts that the author
-// administers. If the operator (who runs the server) is the author, addRights does nothing.
+// administers. If the operator is the author, addRights does nothing.
 //
 // The list may be empty, because the operator can also schedule a change in the name of any officer.
 func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
@@ -260,7 +260,7 @@ func (p *Plan) fileWith(text []byte) source.File {
 	return source.File{Name: p.Name, Text: text, Beside: p.lookup}
 }
 
-// options returns the options for loading a plan (a scheduled configuration file).
+// options returns the options for loading a plan.
 //
 // position is the number of the district's last configuration record that the caller saw, so that the load can detect a
 // concurrent change. Pass 0 if the load is only a preview (isForecast), or if the plan creates the district (p.Base is
@@ -377,9 +377,8 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 	})
 }
 
-// plansFailedUntil decides which of a district's own plans (scheduled configuration changes) to discard when a new
-// district file is loaded. It returns a cut-off time: any remaining plan that was due by then counts as failed. Call it
-// before applying the file.
+// plansFailedUntil decides which of a district's own plans to discard when a new district file is loaded. It returns a
+// cut-off time: any remaining plan that was due by then counts as failed. Call it before applying the file.
 //
 // The cut-off is normally the current time, because loading a file first tries to apply every plan that is due. A dry
 // run applies no plans, so plansFailedUntil validates the due ones instead. If any is valid, it returns the zero time,
@@ -404,8 +403,8 @@ func (svc *Service) plansFailedUntil(ctx context.Context, district string, now t
 	return now, nil
 }
 
-// reviewPlans cleans up a district's plans (scheduled configuration changes) after a new configuration file has been
-// applied. It discards the following plans, and adds a warning for each to the load's result:
+// reviewPlans cleans up a district's plans after a new configuration file has been applied. It discards the following
+// plans, and adds a warning for each to the load's result:
 //
 //   - damaged plans whose date has come;
 //   - plans that were due at or before failedUntil, but could not be applied;
@@ -448,9 +447,9 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil
 	return nil
 }
 
-// previewPlans checks whether a district's future plans (scheduled configuration changes) still work after a new
-// configuration file is loaded or scheduled. It applies the plans in date order, in memory only. It appends to
-// loaded.Warnings if a plan would fail, or changes the same settings as the new file (a conflict).
+// previewPlans checks whether a district's future plans still work after a new configuration file is loaded or
+// scheduled. It applies the plans in date order, in memory only. It appends to loaded.Warnings if a plan would fail, or
+// changes the same settings as the new file (a conflict).
 //
 // When loading a file, pass the old configuration (nil if unknown), the new configuration and a nil *Plan.
 //
@@ -520,8 +519,8 @@ func isRefusedFile(err error) bool {
 }
 
 // warnOfNewConflicts warns that a scheduled configuration change modifies the same settings as a change that takes
-// effect earlier. The warning says which change will win. conflicts describes all of them, and known holds those that
-// existed before this load, which need no warning.
+// effect earlier. The warning says which change will win. conflicts describes all such overlaps, and known holds those
+// that existed before this load, which need no warning.
 func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 	fresh := without(conflicts, known)
 	if len(fresh) == 0 {

@@ -70,8 +70,8 @@ func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warning
 }
 
 // InheritedBindings suggests units for a built-in procedure's roles that were renamed after release 0.5.0. A new role
-// gets the units that the old role has in a province's settings for its wards (local districts). If those settings are
-// nil, so is the result.
+// gets the units that the old role has in a province's settings for its wards. If those settings are nil, so is the
+// result.
 //
 // The map covers only new roles of the form "rank@department", and is keyed by department. For example, "civil_status"
 // became "officer@van_phong", so the key "van_phong" maps to the units of "civil_status".

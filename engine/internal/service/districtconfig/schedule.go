@@ -102,8 +102,8 @@ func (o Override) isSame(other Override) bool {
 	return o.Procedure == other.Procedure && o.Day == other.Day && o.Version == other.Version && hasSameVersions
 }
 
-// laterChanges returns the future times at which one of the adoptions (periods in which a procedure version is in
-// force) starts or ends. The times are sorted and have no duplicates.
+// laterChanges returns the future times at which one of the adoptions starts or ends. The times are sorted and have no
+// duplicates.
 func laterChanges(adoptions []configlog.Adoption, now time.Time) (instants []time.Time) {
 	for _, adoption := range adoptions {
 		instants = append(instants, adoption.From, adoption.Until)
@@ -149,9 +149,9 @@ func InheritedRepealText(version catalogue.Published, until time.Time, zone cale
 		version.Title, zone.FormatDate(zone.DateOf(until)), version.Version)
 }
 
-// OverruledFiles returns a warning for each upgrade in a scheduled configuration file that the draft (a proposed change
-// of procedure versions) would prevent. For example, a file upgrades a procedure to version 2 on 1 July, but the draft
-// puts version 3 in force in June. The highest version wins, so version 2 never starts.
+// OverruledFiles returns a warning for each upgrade in a scheduled configuration file that the draft would prevent. For
+// example, a file upgrades a procedure to version 2 on 1 July, but the draft puts version 3 in force in June. The
+// highest version wins, so version 2 never starts.
 //
 // preview is the configuration log with the draft applied, as returned by [Draft.Preview].
 func (d *Draft) OverruledFiles(preview *configlog.State) (notes []i18n.Text) {

@@ -32,8 +32,7 @@ type Config struct {
 	// Calendars returns the base calendar that a district's configuration file refers to by name. It is not used if the
 	// district supplies its own calendar.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators returns the indicator set (the rules that detect problems in cases) for a district whose file is being
-	// loaded; see [Service.Indicators].
+	// Indicators returns the indicator set for a district whose file is being loaded; see [Service.Indicators].
 	Indicators func() (*finding.IndicatorSet, error)
 	// Random supplies the salts for the hashes of officers' names and of scheduled changes.
 	Random io.Reader
@@ -146,9 +145,9 @@ func (svc *Service) Items(ctx context.Context, table kv.Table, district string) 
 		return all, nil
 	}
 
-	// Read without a timeout if there is only one district, or if the clock is virtual (simulated). Items is used to
-	// read scheduled configuration changes. On a virtual clock the engine does not poll for those, so after a timeout a
-	// change might never be applied.
+	// Read without a timeout if there is only one district, or if the clock is virtual. Items is used to read scheduled
+	// configuration changes. On a virtual clock the engine does not poll for those, so after a timeout a change might
+	// never be applied.
 	if district != "" || svc.IsVirtual {
 		return read(ctx, []string{district})
 	}

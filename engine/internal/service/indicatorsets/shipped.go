@@ -1,5 +1,5 @@
-// Package indicatorsets provides the built-in indicator sets, and parses custom ones. An indicator set says which problems
-// motcua looks for in cases, such as buck-passing, and with what thresholds.
+// Package indicatorsets provides the built-in indicator sets, and parses custom ones. An indicator set says which
+// problems motcua looks for in cases, such as buck-passing, and with what thresholds.
 //
 // The engine calls this package when it loads a district's configuration and when it runs an audit. Other programs use
 // it through package report.

@@ -382,11 +382,10 @@ func (c *copier) finish(ctx context.Context) error {
 	return err
 }
 
-// finishDistrict completes the copy of one district, after its log has been copied. It copies the case summaries (the
-// rows for lists and reports), and the cursors in which background jobs record their progress.
+// finishDistrict completes the copy of one district, after its log has been copied. It copies the case summaries, and
+// the cursors in which background jobs record their progress.
 //
-// A copy for auditors also gets a checkpoint (a signed hash of the logs), and the result of the source's integrity
-// check.
+// A copy for auditors also gets a checkpoint, and the result of the source's integrity check.
 func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 	// An audit copy lacks the district's signing key and the source's tables, so sign the checkpoint and run the
 	// integrity check now.
@@ -463,9 +462,8 @@ func (c *copier) copyDamage(ctx context.Context, district string) error {
 	return err
 }
 
-// copySummaries copies a district's case summaries (cached rows for lists and reports) to the destination store. A
-// summary that does not match the copied journal is recomputed instead. copySummaries also sets the cursors that record
-// how far the summaries are up to date.
+// copySummaries copies a district's case summaries to the destination store. A summary that does not match the copied
+// journal is recomputed instead. copySummaries also sets the cursors that record how far the summaries are up to date.
 //
 // A copy for auditors must not hide errors, so it gets the summaries and cursors unchanged, even if they are wrong. In
 // such a copy, a summary is recomputed only if the source updated it during the copying.
@@ -504,7 +502,7 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 // that summaryFits rejects, and returns the cases whose summaries must be recomputed.
 func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toRebuild map[uuid.UUID]bool, err error) {
 	// Start with every copied case, so that summaries that the source lacks are computed too. Do not do so for an audit
-	// copy, which must not repair anything. Skip a case if none of its entries was copied (seq is 0).
+	// copy, which must not repair anything. Skip a case if none of its entries was copied.
 	toRebuild = map[uuid.UUID]bool{}
 	for id, copied := range log.cases {
 		if copied.seq > 0 && !c.options.ForAudit {
@@ -552,9 +550,8 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 	}
 }
 
-// summaryFits reports whether a case's stored summary (its row for lists and reports) can be copied unchanged into a
-// backup. The database stays in use during the backup, so a summary may be older or newer than the copied journal,
-// which ends at entry number copiedSeq.
+// summaryFits reports whether a case's stored summary can be copied unchanged into a backup. The database stays in use
+// during the backup, so a summary may be older or newer than the copied journal, which ends at entry number copiedSeq.
 //
 // An ordinary backup takes a summary only if it reflects exactly the copied entries, and is not dated after the copy. A
 // copy for auditors also takes outdated and wrong summaries, so that the auditor can see them.
@@ -587,9 +584,8 @@ func (c *copier) summaryFits(
 	return rows[0].Seq <= copiedSeq, nil
 }
 
-// rebuildSummaries computes the summaries (the rows for lists and reports) of the given cases from their copied
-// journals, and stores them in the copy. If a case cannot be summarised, the failure is logged and isComplete is false,
-// but no error is returned.
+// rebuildSummaries computes the summaries of the given cases from their copied journals, and stores them in the copy.
+// If a case cannot be summarised, the failure is logged and isComplete is false, but no error is returned.
 func (c *copier) rebuildSummaries(
 	ctx context.Context, district string, cases map[uuid.UUID]bool,
 ) (isComplete bool, err error) {
@@ -613,9 +609,9 @@ func (c *copier) rebuildSummaries(
 	return failure == nil, nil
 }
 
-// checkpointCopy is called when a district is copied for auditors. It adds a checkpoint (a signed hash of the
-// district's logs) to the copy. This cannot be done later, because the copy lacks the district's secret key. The
-// district argument gives the log positions up to which the checkpoint extends.
+// checkpointCopy is called when a district is copied for auditors. It adds a checkpoint to the copy. This cannot be
+// done later, because the copy lacks the district's secret key. district gives the log positions up to which the
+// checkpoint extends.
 func (c *copier) checkpointCopy(ctx context.Context, district store.District) error {
 	// If the source is itself an audit copy, it cannot sign either, so pass on the checkpoint that it holds.
 	inherited, err := kv.Checkpoint.Bytes(ctx, c.from.Store, district.Name, "")

@@ -93,9 +93,9 @@ func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.
 	return nil
 }
 
-// copyAttachment copies one uploaded file, which is identified by its commitment (a salted hash of its content). It
-// does nothing if the destination already has the whole file, for example from an earlier backup. If neither side has
-// the file, it adds the file to c.missing.
+// copyAttachment copies one uploaded file, which is identified by its commitment. It does nothing if the destination
+// already has the whole file, for example from an earlier backup. If neither side has the file, it adds the file to
+// c.missing.
 func (c *copier) copyAttachment(ctx context.Context, commitment journal.Commitment) error {
 	name := txn.AttachmentName(commitment)
 	copiedSize, err := c.copiedSize(ctx, name)

@@ -122,8 +122,8 @@ func (c *copier) restore(ctx context.Context, owner *node.Node, now time.Time) (
 }
 
 // beginEpochs is the last step of a restore. It records the restore in the configuration logs of the copied districts,
-// which begins a new epoch (generation of the database). The owner parameter is the destination's engine node, whose
-// clock dates the records. The result holds the configurations of the restored districts that are open for work.
+// which begins a new epoch. owner is the destination's engine node, whose clock dates the records. The result holds the
+// configurations of the restored districts that are open for work.
 //
 // A backup can contain a district that is closed because it has moved to another database. Such a district gets no
 // record and stays closed, unless this restore is the one that moves it here.

@@ -119,8 +119,8 @@ func (b *batcher[Q, A]) do(ctx context.Context, district string, request Q) (A, 
 	}
 }
 
-// enqueue adds a job to its district's own queue (lane), or to the queue that districts share. It starts a worker for
-// that queue if necessary.
+// enqueue adds a job to its district's own lane, or to the lane that districts share. It starts a worker for that lane
+// if necessary.
 func (b *batcher[Q, A]) enqueue(j *job[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -218,8 +218,8 @@ func (b *batcher[Q, A]) work(lane *lane[Q, A]) {
 }
 
 // setAside keeps a slow batch from delaying other districts. It is called when the batch has run for longer than
-// slowCall. If the batch came from the queue (lane) that districts share, each district in the batch gets its own lane.
-// The shared lane can then start its next batch.
+// slowCall. If the batch came from the lane that districts share, each district in the batch gets its own lane. The
+// shared lane can then start its next batch.
 func (b *batcher[Q, A]) setAside(batch *batch[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -246,8 +246,7 @@ func (b *batcher[Q, A]) setAside(batch *batch[Q, A]) {
 }
 
 // sendApart requeues the jobs of a failed batch that covered several districts. Each job goes to the front of its
-// district's own queue (lane), so that one failing district cannot make the others fail again. The caller must hold
-// b.mu.
+// district's own lane, so that one failing district cannot make the others fail again. The caller must hold b.mu.
 func (b *batcher[Q, A]) sendApart(batch *batch[Q, A]) {
 	for _, j := range slices.Backward(batch.jobs) { // go backwards, so that inserting at the front keeps the order
 		lane := b.ownLane(j.district)
@@ -262,9 +261,8 @@ func (b *batcher[Q, A]) sendApart(batch *batch[Q, A]) {
 	}
 }
 
-// leaveSharedLane moves waiting jobs out of the queue (lane) that districts share, if their district has a lane of its
-// own. It is called after the districts of a slow or failed batch have been given their own lanes. The caller must hold
-// b.mu.
+// leaveSharedLane moves waiting jobs out of the lane that districts share, if their district has a lane of its own. It
+// is called after the districts of a slow or failed batch have been given their own lanes. The caller must hold b.mu.
 func (b *batcher[Q, A]) leaveSharedLane() {
 	b.shared.queue = slices.DeleteFunc(b.shared.queue, func(j *job[Q, A]) bool {
 		lane := b.own[j.district]
@@ -279,8 +277,8 @@ func (b *batcher[Q, A]) leaveSharedLane() {
 // finish cleans up after a call to the store. It unlocks the batch's cases and commands, and starts workers for the
 // jobs that were waiting. Calling finish again for the same batch does nothing. The caller must hold b.mu.
 //
-// A slow or failing district is isolated in its own queue (lane). If the batch came from such a lane, the district can
-// leave it only if wentWell is true.
+// A slow or failing district is isolated in its own lane. If the batch came from such a lane, the district can leave it
+// only if wentWell is true.
 func (b *batcher[Q, A]) finish(batch *batch[Q, A], wentWell bool) {
 	if batch.finished { // both abandon and work may finish the same batch
 		return
@@ -303,8 +301,8 @@ func (b *batcher[Q, A]) finish(batch *batch[Q, A], wentWell bool) {
 	b.startWorker(&b.shared)
 }
 
-// resumeOwnLane is called for each district of a finished batch. A district's jobs wait either in a shared queue (lane)
-// or in a lane of its own. resumeOwnLane acts only in the second case.
+// resumeOwnLane is called for each district of a finished batch. A district's jobs wait either in a shared lane or in a
+// lane of its own. resumeOwnLane acts only in the second case.
 //
 // If the district's lane is idle and healthy, it is removed and its jobs move to the shared lane. Otherwise its next
 // batch is started when possible. The caller must hold b.mu.
@@ -325,9 +323,9 @@ func (b *batcher[Q, A]) resumeOwnLane(district string) {
 	b.startWorker(lane)
 }
 
-// nextBatch removes up to maxBatch jobs from a queue (lane), in order, and returns them as a batch with a context for
-// the call to the store. A job stays queued while another job is using its case or command id. The batch is nil if no
-// job is ready. The caller must hold b.mu.
+// nextBatch removes up to maxBatch jobs from a lane, in order, and returns them as a batch with a context for the call
+// to the store. A job stays queued while another job is using its case or command id. The batch is nil if no job is
+// ready. The caller must hold b.mu.
 //
 // If the lane's last call was slow or failed, nextBatch also discards jobs whose callers have stopped waiting, so that
 // they cannot pile up.

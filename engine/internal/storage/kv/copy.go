@@ -20,8 +20,7 @@ const (
 	ToAudit
 )
 
-// isCopied reports whether item belongs in a backup or, if forAudit is true, in an audit copy (a backup without
-// personal data and secrets).
+// isCopied reports whether item belongs in a backup or, if forAudit is true, in an audit copy.
 //
 // An item of an undeclared table may have been written by a newer release or by the embedding program. It is treated as
 // [ToBackup], because a backup must not lose it and an audit copy must not reveal it.

@@ -41,8 +41,7 @@ var (
 	// items can be deleted at any time, and an audit does not read them.
 	Tree = declare("tree", ToBackup, Nobody)
 	// Checkpoint holds the signed root hashes of the district's logs, under the empty name. The item is written when an
-	// audit copy (a backup without personal data or secrets) is made. The copy lacks the signing key, so it cannot sign
-	// the hashes later.
+	// audit copy is made. The copy lacks the signing key, so it cannot sign the hashes later.
 	Checkpoint = declare("seal", ToBackup, Nobody)
 	// Damage exists only in an audit copy. Under the empty name, it describes any corruption that was found in the
 	// original store's derived data. The copy recomputes that data, so the evidence would otherwise be lost.
@@ -116,7 +115,7 @@ var (
 var (
 	// Clock holds the last time that the engine accepted as correct, under the empty name.
 	Clock = declare("clock", ToBackup, Nobody)
-	// Restore holds markers about backups and restores. Each restore begins a new epoch (generation of the database).
+	// Restore holds markers about backups and restores. Each restore begins a new epoch.
 	//
 	//   - The item with the empty name marks the store as a backup, and holds the epoch to begin when it is restored.
 	//     Every backup writes this item anew.
@@ -149,8 +148,7 @@ var (
 	AuditResult = declare("audit-result", Never, Nobody)
 	// ApplicantSession holds each applicant's latest session on the public pages, under the hash of their login.
 	ApplicantSession = declare("applicant-session", Never, Nobody)
-	// Subscribed has an item under a subscription's name once the subscription's cursors (its positions in the
-	// districts' logs) have been created.
+	// Subscribed has an item under a subscription's name once the subscription's cursors have been created.
 	Subscribed = declare("subscribed", ToBackup, Nobody)
 	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines should reload the
 	// webhooks and the items of Parked.

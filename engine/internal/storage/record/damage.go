@@ -67,8 +67,7 @@ func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUI
 }
 
 // Vanished distinguishes lost cases from cases that never existed. Call it with the ids of cases that were not found in
-// a district. It returns an error for each case that has lost its database row but still has a summary (the record that
-// lists use).
+// a district. It returns an error for each case that has lost its database row but still has a summary.
 //
 // If s is a view of the store at an earlier time, ids must not include cases that were opened later. The view hides
 // their rows, so they would be reported as lost.

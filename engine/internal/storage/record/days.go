@@ -34,7 +34,7 @@ type Days struct {
 
 // DaysOf returns the date on which a case counts in each statistic of the overview report; see [Days]. A case counts as
 // received on its day of receipt. Most other statistics count it on the first due date that it missed or, failing that,
-// on the day of its result. h, a and found are the case's history, time breakdown and findings (detected problems).
+// on the day of its result. h, a and found are the case's history, time breakdown and findings.
 //
 // If unit is "", the result is for the whole district. Otherwise it is for that unit, which counts only the cases that
 // it took part in. A late case counts as late for a unit only if the unit caused part of the delay.

@@ -19,9 +19,9 @@ import (
 //   - Party holds the encoded [Days], which say on what dates the case counts in each statistic.
 const OriginalDueStep = "promise:"
 
-// MayHaveOriginalDue is a quick filter for listing cases by whether they met their original due date (the earliest date
-// that the applicant was given). It returns false if a case's stored summary rules out the given status. If it returns
-// true, the caller must still check the journal. In particular, the status of an open case can change as time passes.
+// MayHaveOriginalDue is a quick filter for listing cases by whether they met their original due date. It returns false
+// if a case's stored summary rules out the given status. If it returns true, the caller must still check the journal.
+// In particular, the status of an open case can change as time passes.
 func MayHaveOriginalDue(summary *store.Summary, status casefile.OriginalDueStatus) bool {
 	if summary.Group().IsChild() {
 		return false

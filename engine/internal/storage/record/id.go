@@ -73,9 +73,9 @@ func ParseID(text string) uuid.UUID {
 // The id is derived by hashing, so no lookup table is needed.
 func KeyID(district, key string) uuid.UUID { return deriveID("key", district, key) }
 
-// ReplacementID returns the id for a case that replaces a voided (cancelled) case. An id is normally derived from the
-// district and the case's key, which is the client's own reference; see [KeyID]. A replacement reuses the key, so its
-// id is derived from the key and the voided case's id instead.
+// ReplacementID returns the id for a case that replaces a voided case. An id is normally derived from the district and
+// the case's key, which is the client's own reference; see [KeyID]. A replacement reuses the key, so its id is derived
+// from the key and the voided case's id instead.
 func ReplacementID(key, voided string) uuid.UUID { return deriveID("replacement", key, voided) }
 
 // RandomID returns 16 random hexadecimal digits, to identify something such as a database restore or a subscriber's

@@ -210,7 +210,7 @@ func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry,
 }
 
 // isNewsOfRelative reports whether an entry only records a message from a parent or child case, such as that a child
-// has ended. Such an entry does not change the case's [ETag] (its version tag), for two reasons:
+// has ended. Such an entry does not change the case's [ETag], for two reasons:
 //
 //   - It does not make a user's command out of date.
 //   - Its hash is not stable. A query may show the entry before the message is delivered, and delivery may then store

@@ -20,7 +20,7 @@ type Leaf struct {
 }
 
 // TreeHash returns the leaf's hash in the district's Merkle tree. It covers both the entry and the case number, so a
-// signed root of the tree (a checkpoint) protects both.
+// checkpoint protects both.
 func (l *Leaf) TreeHash() tlog.Hash { return merkle.EntryLeaf(l.Hash, l.Number.String()) }
 
 // leafPage is the number of entries for which [Leaves] looks up case numbers at a time.

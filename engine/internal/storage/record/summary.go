@@ -59,9 +59,9 @@ const loopMark = "~"
 func IsLooping(g store.Group) bool { return slices.Contains(strings.Fields(g.Found), loopMark) }
 
 // FullSummary computes a case's summary, the stored record that lists and reports read instead of the journal. It
-// extends [Summary] with the fields that need the case's history, time breakdown and findings (detected problems). For
-// example, Found lists the rules that detected a problem, and AwaitsAnswerFrom lists who has yet to explain one. The
-// caller must set Edition (the summary's version) and RefreshAt.
+// extends [Summary] with the fields that need the case's history, time breakdown and findings. For example, Found lists
+// the rules that detected a problem, and AwaitsAnswerFrom lists who has yet to explain one. The caller must set Edition
+// (the summary's version) and RefreshAt.
 //
 // Audits call it too, to verify stored summaries. A new summary field must therefore be computed here or in Summary.
 func FullSummary(
@@ -147,8 +147,8 @@ func SetFigures(summary *store.Summary, h *history.History, a *attribution.Break
 	}
 }
 
-// indicatorIDs returns the ids of the detection rules (indicators) that produced the given findings. The ids are
-// sorted, distinct and separated by spaces.
+// indicatorIDs returns the ids of the indicators that produced the given findings. The ids are sorted, distinct and
+// separated by spaces.
 func indicatorIDs(found []finding.Finding) string {
 	var ids []string
 	for i := range found {
@@ -158,8 +158,8 @@ func indicatorIDs(found []finding.Finding) string {
 	return strings.Join(slices.Compact(ids), " ")
 }
 
-// awaitedParties lists the officers and units that have yet to respond to a finding (a detected problem) or to a
-// supervisor's question. The result is stored in the AwaitsAnswerFrom field of the case's summary.
+// awaitedParties lists the officers and units that have yet to respond to a finding or to a supervisor's question. The
+// result is stored in the AwaitsAnswerFrom field of the case's summary.
 //
 // The ids are sorted and separated by spaces. A unit's id ends in "/", and an officer's id ends in "?" if a supervisor
 // has asked them. For example, "alice bob? land/" names two officers and a unit.
@@ -188,8 +188,8 @@ func awaitedParties(state *configlog.State, h *history.History, found []finding.
 }
 
 // QuestionedOfficers returns the ids of the officers who owe a supervisor an explanation about a case. An officer owes
-// one after being asked for it. They also owe one if their explanation was rejected and the finding (the detected
-// problem) still needs following up. A finding alone does not create this duty.
+// one after being asked for it. They also owe one if their explanation was rejected and the finding still needs
+// following up. A finding alone does not create this duty.
 //
 // find returns the case's findings. They are expensive to compute, so it is called only if an explanation was rejected.
 func QuestionedOfficers(h *history.History, find func() []finding.Finding) (officers []string) {

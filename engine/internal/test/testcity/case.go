@@ -110,7 +110,7 @@ func EntryKinds(journal []journal.Entry) string {
 	return s
 }
 
-// OptionEvents returns the event names of the given options (the actions that are available on a case), in order.
+// OptionEvents returns the event names of the given options, in order.
 func OptionEvents(options []view.Option) (all []string) {
 	for i := range options {
 		all = append(all, options[i].Event)

@@ -220,7 +220,7 @@ func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []
 	return results, errs
 }
 
-// ETagAt returns the ETag (version tag) that a case in the district "ward" had just after journal entry number seq.
+// ETagAt returns the ETag that a case in the district "ward" had just after journal entry number seq.
 func (c *City) ETagAt(id string, seq int64) string {
 	c.T.Helper()
 	then, err := c.InDistrict("ward").AtEntry(id, seq).Case(c.T.Context(), id)

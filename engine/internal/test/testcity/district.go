@@ -118,9 +118,9 @@ func (c *City) Load(text string) admin.DistrictEffect {
 	return loaded
 }
 
-// LoadReopening loads a district file like [City.Load], but lets the file cancel a closure (a day on which the offices
-// are closed) by omitting it. The engine allows that only in a file that was exported from the current configuration,
-// which it recognises by a "base:" line. LoadReopening therefore copies that line from a fresh export.
+// LoadReopening loads a district file like [City.Load], but lets the file cancel a closure by omitting it. The engine
+// allows that only in a file that was exported from the current configuration, which it recognises by a "base:" line.
+// LoadReopening therefore copies that line from a fresh export.
 func (c *City) LoadReopening(text string) admin.DistrictEffect {
 	c.T.Helper()
 	district := source.District("", []byte(text)).District

@@ -66,8 +66,8 @@ func (r readers) agrees(reader string, isLate bool, at time.Time) {
 }
 
 // compareVerdicts checks that three parts of the engine agree on whether the case is late. They are the case's own
-// state, its time breakdown (who used how much time), and the status of the first due date given to the applicant. It
-// also checks that the applicant and the office are shown the same first due date.
+// state, its time breakdown, and the status of the first due date given to the applicant. It also checks that the
+// applicant and the office are shown the same first due date.
 func (r readers) compareVerdicts() {
 	h := r.History
 	r.agrees("the case", h.Case.HasMissedLimit(), h.Until)

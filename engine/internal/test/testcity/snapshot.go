@@ -57,8 +57,8 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 	}
 }
 
-// CheckBreakdown fails the test if a case's time breakdown (who used how much time) is inconsistent. The breakdown
-// divides the case's life into spans, and each span must begin where the previous one ends.
+// CheckBreakdown fails the test if a case's time breakdown is inconsistent. The breakdown divides the case's life into
+// spans, and each span must begin where the previous one ends.
 //
 // The breakdown also gives the time used in each step. These times must add up to the total length of the spans. Spans
 // with the reason "waiting", as during a suspension, are not counted.

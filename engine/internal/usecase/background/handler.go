@@ -113,8 +113,8 @@ func Retry(ctx context.Context, eng *apicall.Engine, name string) error {
 	return eng.RunSubscriptions(ctx)
 }
 
-// ownParked returns the cases that are parked (set aside for a later delivery attempt) by the subscriptions registered
-// on this engine. It leaves out unreachable districts, and the subscriptions of other programs that share the store.
+// ownParked returns the cases that are parked by the subscriptions registered on this engine. It leaves out unreachable
+// districts, and the subscriptions of other programs that share the store.
 func ownParked(ctx context.Context, eng *apicall.Engine) ([]subscription.Parked, error) {
 	subscriptions := eng.Node.Subscriptions.All()
 	if len(subscriptions) == 0 {

@@ -52,7 +52,7 @@ func Work(
 	})
 }
 
-// checkTask verifies the name of a task (an automated step) before a worker function is registered for it.
+// checkTask verifies the name of a task before a worker function is registered for it.
 //
 // It returns ErrNotFound, suggesting similar names, if no published procedure has the task. A worker for a misspelt
 // task would otherwise sit idle unnoticed.
@@ -93,8 +93,8 @@ func checkTask(ctx context.Context, eng *apicall.Engine, task string) error {
 	return known.Unknown(errs.NounTask, task)
 }
 
-// concernsTask reports whether a journal entry should be delivered to the worker functions that perform automated steps
-// (tasks). That is so if the entry may start a task, change a task's input, or end the time allowed for a task.
+// concernsTask reports whether a journal entry should be delivered to the worker functions that perform tasks. That is
+// so if the entry may start a task, change a task's input, or end the time allowed for a task.
 func concernsTask(entry *journal.Entry) bool {
 	switch entry.Kind {
 	case journal.Resumed, journal.TakenBack, journal.Corrected, journal.Migrated, journal.Expired:
@@ -104,8 +104,8 @@ func concernsTask(entry *journal.Entry) bool {
 	}
 }
 
-// awaitsTask reports whether a case is currently waiting for a program to perform the named task. The delivery (a
-// journal entry sent to a worker) identifies the case.
+// awaitsTask reports whether a case is currently waiting for a program to perform the named task. The delivery
+// identifies the case.
 func awaitsTask(ctx context.Context, eng *apicall.Engine, delivery subscription.Delivery, task string) (bool, error) {
 	stored, err := eng.LoadCase(ctx, store.Key{District: delivery.District, Case: delivery.Case})
 	if err != nil {

@@ -18,14 +18,13 @@ import (
 )
 
 // applicantMatcher loads the applicants of cases so that they can be compared. It is used when a caller says that a new
-// case replaces a voided (cancelled) case, or that one case is a duplicate of another.
+// case replaces a voided case, or that one case is a duplicate of another.
 type applicantMatcher struct{ *apicall.Call }
 
 func (x executor) applicants() applicantMatcher { return applicantMatcher(x) }
 
-// awaitsVoid reports whether c may soon need a replacement case, because a request to void it (cancel it as a mistake)
-// awaits a unit head's confirmation. It returns false if c is to be voided as a duplicate, because a duplicate needs no
-// replacement.
+// awaitsVoid reports whether c may soon need a replacement case, because a request to void it awaits a unit head's
+// confirmation. It returns false if c is to be voided as a duplicate, because a duplicate needs no replacement.
 func awaitsVoid(c *casefile.Case) bool {
 	return !c.Ended() && c.Pending != nil && c.Pending.Event == journal.EventVoid && c.Pending.DuplicateOf == ""
 }
@@ -95,9 +94,9 @@ func (a applicant) compare(b applicant) similarity {
 // compareWithCase tells whether a, the applicant of a new case, seems to be the same person as theirs, the applicant of
 // an earlier case.
 //
-// It is like [applicant.compare], except when the earlier case replaced another and was then itself voided (cancelled).
-// A matching name is then enough, because the front desk may have confused two people of that name, and recorded the
-// wrong id and identity number.
+// It is like [applicant.compare], except when the earlier case replaced another and was then itself voided. A matching
+// name is then enough, because the front desk may have confused two people of that name, and recorded the wrong id and
+// identity number.
 func (a applicant) compareWithCase(earlier *casefile.Case, theirs applicant) similarity {
 	found := a.compare(theirs)
 	if found == different && earlier.IsVoidedReplacement() {
@@ -106,9 +105,9 @@ func (a applicant) compareWithCase(earlier *casefile.Case, theirs applicant) sim
 	return found
 }
 
-// isUnchangedFrom reports whether a new case has the same applicant as the voided (cancelled) case that it replaces. If
-// so, the applicant can use the old printed receipt to read the new case. Because it grants access, this test is
-// stricter than [applicant.compare]: any name or identity number that both cases have must also match.
+// isUnchangedFrom reports whether a new case has the same applicant as the voided case that it replaces. If so, the
+// applicant can use the old printed receipt to read the new case. Because it grants access, this test is stricter than
+// [applicant.compare]: any name or identity number that both cases have must also match.
 func (a applicant) isUnchangedFrom(voided applicant) bool {
 	agree := func(ours, theirs []string) bool {
 		return len(ours) == 0 || len(theirs) == 0 || slices.Contains(theirs, ours[0])
@@ -125,16 +124,15 @@ func (a applicant) isUnchangedFrom(voided applicant) bool {
 }
 
 // isAnonymous reports whether the case was filed with no applicant id and has no personal field values. It looks for
-// their salted hashes (commitments), which stay in the journal. So a case whose personal values were erased is not
-// anonymous.
+// their commitments, which stay in the journal. So a case whose personal values were erased is not anonymous.
 func isAnonymous(file *casefile.Case) bool {
 	isPersonal := func(fieldValue journal.FieldValue) bool { return !fieldValue.Commitment.IsZero() }
 	return file.Applicant.IsZero() && !slices.ContainsFunc(file.Data, isPersonal)
 }
 
-// hasOtherApplicant reports whether two cases have different applicants. It is called when an officer asks to void
-// (cancel) one case as a duplicate of the other, and again when a unit head answers that request. If neither case names
-// an applicant, the result is false.
+// hasOtherApplicant reports whether two cases have different applicants. It is called when an officer asks to void one
+// case as a duplicate of the other, and again when a unit head answers that request. If neither case names an
+// applicant, the result is false.
 func (m applicantMatcher) hasOtherApplicant(ctx context.Context, duplicate, original txn.StoredCase) (bool, error) {
 	// Use the duplicate's applicant as recorded in its first entry, so that nobody can turn a case into a duplicate by
 	// correcting its data.

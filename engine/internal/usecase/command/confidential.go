@@ -26,8 +26,7 @@ func allowOutsideSenders(scope snapshot.Scope, event string) snapshot.Scope {
 
 // mayBeAuditorsAdmission reports whether sub gives a person access to a confidential case, and might come from an
 // auditor. Auditors have no general right to change cases, so such a command needs a different permission check. The
-// result is false for the server's operator, who has every right anyway, and for a service (an external program), which
-// is never an auditor.
+// result is false for the server's operator, who has every right anyway, and for a service, which is never an auditor.
 func (x executor) mayBeAuditorsAdmission(sub *submission) bool {
 	return sub.cmd.Event == journal.EventAdmit && !x.IsOperator && x.Who.Service == nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// findOriginal handles a command that voids (cancels) a case as a duplicate of another case, the original. It looks up
-// the original, and sets sub.duplicateOf and sub.hasOtherApplicant. It does nothing if the command names no original.
+// findOriginal handles a command that voids a case as a duplicate of another case, the original. It looks up the
+// original, and sets sub.duplicateOf and sub.hasOtherApplicant. It does nothing if the command names no original.
 //
 // It returns a refusal if the two cases cannot be duplicates. Only the later case may be voided, so that the applicant
 // keeps the earlier due date.

@@ -58,8 +58,8 @@ func begin(ctx context.Context, scope snapshot.Scope, mode apicall.Mode) (contex
 	return ctx, executor{begun}, err
 }
 
-// newSubmission validates the parts of cmd that do not depend on a case. It returns a submission (the command plus what
-// the engine adds to it) with the actor, time and id filled in. It also sets x.At to the command's time.
+// newSubmission validates the parts of cmd that do not depend on a case. It returns a submission with the actor, time
+// and id filled in. It also sets x.At to the command's time.
 func (x executor) newSubmission(ctx context.Context, cmd Command) (*submission, error) {
 	sub, err := x.draftSubmission(cmd)
 	if err != nil {

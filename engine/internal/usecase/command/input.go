@@ -85,7 +85,7 @@ func isBuiltinKey(key string) bool {
 }
 
 // takes reports whether the command may have an input with the given key. It rejects keys that do not suit the event or
-// the sender. For example, only a command that voids (cancels) a case may name the case that it duplicates. Whether the
+// the sender. For example, only a command that voids a case may name the case that it duplicates. Whether the
 // procedure's own fields and documents suit a transition is left to the decider.
 //
 // The event is empty when the caller lists all available actions. The keys of every event are then accepted.

@@ -87,8 +87,8 @@ func OpenCase(ctx context.Context, scope snapshot.Scope, opening Opening, filing
 		return Result{}, err
 	}
 
-	// Record that the district uses keys (callers' own identifiers for cases). Do so before the commit, because an
-	// audit fails if it finds a case with a key in a district without this record.
+	// Record that the district uses keys. Do so before the commit, because an audit fails if it finds a case with a key
+	// in a district without this record.
 	if sub.newCase.Key != "" {
 		if err := exec.Find.RememberKeys(ctx, district); err != nil {
 			return Result{}, err
@@ -186,8 +186,7 @@ func (x executor) openingID(sub *submission, id uuid.UUID) uuid.UUID {
 // link handles two optional fields of a command that opens a case. Opening.Key gives the new case an identifier of the
 // caller's choice. Opening.Follows links the new case to an earlier case that it continues.
 //
-// If the earlier case was voided (cancelled as a mistake), the new case takes over its key, unless Opening.Key gives a
-// different key.
+// If the earlier case was voided, the new case takes over its key, unless Opening.Key gives a different key.
 func (x executor) link(ctx context.Context, sub *submission) (err error) {
 	follows := norm.NFC.String(sub.opening.Follows) // saved first, because findFollowed may replace the ref with an id
 	var earlier txn.StoredCase
@@ -218,9 +217,9 @@ func (x executor) link(ctx context.Context, sub *submission) (err error) {
 	return x.follow(ctx, sub, earlier)
 }
 
-// takesKeyOver reports whether a new case inherits the key (the caller's own identifier) of an earlier case. This
-// happens if the earlier case was voided (cancelled), and the caller gives either the same key or no key. key and
-// follows are Opening.Key and Opening.Follows. earlier is the case that Opening.Follows names, which may be nil.
+// takesKeyOver reports whether a new case inherits the key of an earlier case. This happens if the earlier case was
+// voided, and the caller gives either the same key or no key. key and follows are Opening.Key and Opening.Follows.
+// earlier is the case that Opening.Follows names, which may be nil.
 //
 // If the earlier case was transferred from another district, the key that it had there is inherited only on request.
 // The caller must give that key in Opening.Key or Opening.Follows.
@@ -301,8 +300,8 @@ func errKeyInUse(sub *submission, key string) error {
 		WithHint("check the existing case, or use another key; if the existing case was voided, open the new case as its replacement")
 }
 
-// openAsReplacement prepares the submission to open a replacement for a voided (cancelled) case. The replacement takes
-// over the voided case's key, which is an identifier that the caller chose.
+// openAsReplacement prepares the submission to open a replacement for a voided case. The replacement takes over the
+// voided case's key, which is an identifier that the caller chose.
 //
 // The new case's id is derived from the key and the voided case's id. This has two effects:
 //
@@ -341,7 +340,7 @@ func (x executor) openAsReplacement(ctx context.Context, sub *submission, voided
 }
 
 // hasOpenedReplacement reports whether sub is a retry of the command that opened the given case as a replacement for a
-// voided (cancelled) case.
+// voided case.
 //
 // For example, a caller gave case A the key "k", and A was voided. A command with Opening.Follows set to "k" opens case
 // B, which takes over the key. If that command is retried, "k" finds B instead of A. Given B, hasOpenedReplacement

@@ -290,8 +290,8 @@ func (x executor) chooseActorOfForms(ctx context.Context, sub *submission, subje
 func (x executor) loadForms(ctx context.Context, sub *submission, subject *presenter.Case) ([]decider.Option, error) {
 	event := sub.cmd.Event
 
-	// Skip some lookups for an outsider (an external program that acts on its own), because their results or errors
-	// would reveal details of the case. A case that is not yet opened has nothing to look up.
+	// Skip some lookups for an outsider, because their results or errors would reveal details of the case. A case that
+	// is not yet opened has nothing to look up.
 	mayLookUp := subject.File.Started() && !x.Who.IsOutsider()
 	var erasable namematch.Candidates
 	if mayLookUp && event == journal.EventErase {
@@ -341,8 +341,8 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 		options[0].Refusal = &casefile.Refusal{Code: casefile.CodeNeeds, Event: journal.EventErase, Reason: reason}
 	}
 
-	// The form for answering a finding (a suspected irregularity) needs the case's findings, so build it separately.
-	// Skip it if the engine's configuration disables answers.
+	// The form for answering a finding needs the case's findings, so build it separately. Skip it if the engine's
+	// configuration disables answers.
 	wantsAnswerOption := event == "" || event == journal.EventAnswer
 	if mayLookUp && wantsAnswerOption && !slices.Contains(sub.disabled, journal.EventAnswer) {
 		options, err = sub.addAnswerOption(subject, x.Read.OpenQuestions(subject), options)
@@ -418,9 +418,8 @@ func (s *submission) addAnswerOption(
 	return append(options, answer...), nil
 }
 
-// questionsIn lists the questions that a command may answer. Officers are asked to explain findings (suspected
-// irregularities in a case), with one question for each finding. questionsIn takes the case's unanswered questions, and
-// may modify that slice.
+// questionsIn lists the questions that a command may answer. Officers are asked to explain findings, with one question
+// for each finding. questionsIn takes the case's unanswered questions, and may modify that slice.
 //
 // The decider checks the actor's rights against the first question in the result. That is the question about
 // Command.Finding or, if that field is empty, one that the actor may answer. The other unanswered questions follow,
@@ -453,8 +452,8 @@ func (s *submission) questionsIn(subject *presenter.Case, open []journal.Questio
 	return slices.Insert(others, 0, first)
 }
 
-// indexOfNamedFinding returns the index in subject.Found() of the finding (suspected irregularity) that Command.Finding
-// names, or -1 if there is none.
+// indexOfNamedFinding returns the index in subject.Found() of the finding that Command.Finding names, or -1 if there is
+// none.
 //
 // Ids from release 0.6.0 can be ambiguous. If several parties needlessly passed the case on, each gets a finding (see
 // NamesPasser) whose id ends in "@party". The old ids lack that suffix. For such an id, the first of these findings

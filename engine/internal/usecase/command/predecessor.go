@@ -68,9 +68,9 @@ func (x executor) findFollowed(ctx context.Context, sub *submission) (txn.Stored
 	return earlier, nil
 }
 
-// follow makes the case being opened the successor of an earlier case, such as one that was refused or voided
-// (cancelled as a mistake). It stores in sub.newCase what the new case inherits, and chooses the version of the
-// procedure. It returns ErrInvalid if the two cases must not be linked.
+// follow makes the case being opened the successor of an earlier case, such as one that was refused or voided. It
+// stores in sub.newCase what the new case inherits, and chooses the version of the procedure. It returns ErrInvalid if
+// the two cases must not be linked.
 func (x executor) follow(ctx context.Context, sub *submission, earlier txn.StoredCase) (err error) {
 	key := record.CaseKey(earlier.District, earlier.ID)
 	// A request may name the earlier case by its ID, number or key. Always store the ID, because the Follows field is
@@ -109,9 +109,9 @@ func (x executor) follow(ctx context.Context, sub *submission, earlier txn.Store
 	return x.replace(ctx, sub, earlier)
 }
 
-// replace prepares a new case to replace an earlier case that was voided (cancelled as a mistake). It returns
-// ErrInvalid if the two cases name different applicants. If the applicant is clearly the same, replace lets the
-// applicant track the new case with the old printed receipt; see [executor.continueApplication].
+// replace prepares a new case to replace an earlier case that was voided. It returns ErrInvalid if the two cases name
+// different applicants. If the applicant is clearly the same, replace lets the applicant track the new case with the
+// old printed receipt; see [executor.continueApplication].
 func (x executor) replace(ctx context.Context, sub *submission, earlier txn.StoredCase) error {
 	// Compare the voided case's applicant (theirs) with the new one (ours), because the new case may inherit the voided
 	// case's start time and lateness. If either case names no applicant, trust the caller.
@@ -144,9 +144,8 @@ func (x executor) replace(ctx context.Context, sub *submission, earlier txn.Stor
 	return x.continueApplication(ctx, sub, earlier)
 }
 
-// continueApplication makes the new case in sub part of the same application as a voided case (one cancelled as a
-// mistake). The applicant's old printed receipt and login then lead to the new case. It sets sub.newCase.Origin and
-// sub.inheritedApplicant.
+// continueApplication makes the new case in sub part of the same application as a voided case. The applicant's old
+// printed receipt and login then lead to the new case. It sets sub.newCase.Origin and sub.inheritedApplicant.
 //
 // It does nothing if:
 //

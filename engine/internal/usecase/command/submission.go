@@ -93,16 +93,14 @@ type submission struct {
 	// These fields are looked up only if a correction may need them; see [executor.loadCorrectionInputs].
 	//
 	//   - isFollowed is true if a later case continues this one.
-	//   - isOriginalVoided is true if this case is to be voided (cancelled) as a duplicate of a case that is now voided
-	//     itself.
+	//   - isOriginalVoided is true if this case is to be voided as a duplicate of a case that is now voided itself.
 	//   - versions holds the procedure versions to which backdating may migrate the case.
 	isFollowed, isOriginalVoided bool
 	versions                     decider.ReceiptVersions
 }
 
-// timeAfterPlans returns the timestamp for a command. It first applies any plans (scheduled changes to the district's
-// configuration) that are due by then, so that the command sees them. requested is Command.At, which is zero unless the
-// caller chooses the time on a virtual clock.
+// timeAfterPlans returns the timestamp for a command. It first applies any plans that are due by then, so that the
+// command sees them. requested is Command.At, which is zero unless the caller chooses the time on a virtual clock.
 func (x executor) timeAfterPlans(ctx context.Context, requested time.Time) (time.Time, error) {
 	now, err := x.commandTime(ctx, requested)
 	if err != nil {
@@ -166,8 +164,8 @@ func (x executor) checkRightToAct(ctx context.Context) error {
 	return x.With(x.Scope).Rights.Check(ctx, auth.OpCaseDo, x.Who.District, "")
 }
 
-// draftSubmission creates a submission (a command being processed) from cmd, without reading any case. It checks that
-// the caller may act as cmd.Actor, validates the ETag and the channel (how the caller signed in), and parses the input.
+// draftSubmission creates a submission from cmd, without reading any case. It checks that the caller may act as
+// cmd.Actor, validates the ETag and the channel (how the caller signed in), and parses the input.
 //
 // The result has no command ID, so it suits only a preview. Use [executor.newSubmission] for a command that will be
 // committed.
@@ -301,8 +299,8 @@ func (s *submission) target() txn.Target {
 	return target
 }
 
-// conceal keeps a personal value out of the journal. It returns a salted hash (a commitment) for the journal to record
-// instead. It appends the value and its salt to s.private, which is stored separately and can be erased.
+// conceal keeps a personal value out of the journal. It returns a commitment for the journal to record instead. It
+// appends the value and its salt to s.private, which is stored separately and can be erased.
 func (s *submission) conceal(name string, value []byte) (journal.Commitment, error) {
 	var salt [32]byte
 	if _, err := io.ReadFull(s.random, salt[:]); err != nil {
@@ -347,8 +345,7 @@ func (s *submission) prepare(
 		cmd.IsUnwitnessed = !service.actsForHeads
 		cmd.Tasks = service.tasks
 	}
-	// Parse the inputs of a ruling (a head's decision about a period of delay) separately, because they are not fields
-	// of the procedure.
+	// Parse the inputs of a ruling separately, because they are not fields of the procedure.
 	if decider.IsRuling(machine, file, s.cmd.Event) {
 		cmd.Ruling = parseRuling(s.input, cal.Zone())
 	}

@@ -41,8 +41,8 @@ type Set struct {
 // system, outside hidden folders, and the procedures that are defined in Go. The file system may be nil. The logger
 // receives warnings when the files are loaded.
 //
-// Read validates only calendars and indicator sets (rules for detecting problems in cases), because the engine needs
-// them to open. [Set.Load] validates procedures and districts later.
+// Read validates only calendars and indicator sets, because the engine needs them to open. [Set.Load] validates
+// procedures and districts later.
 func Read(files fs.FS, definitions []*procedure.Definition, log *slog.Logger) (*Set, error) {
 	own := &Set{
 		calendars: map[string]source.File{},
@@ -96,8 +96,8 @@ func Read(files fs.FS, definitions []*procedure.Definition, log *slog.Logger) (*
 }
 
 // add adds a YAML file to the set, according to the kind of configuration that it contains. Calendars and indicator
-// sets (rules for detecting problems in cases) are validated immediately, because the engine needs them before it loads
-// anything else. Files of a kind that is not needed to open an engine are ignored.
+// sets are validated immediately, because the engine needs them before it loads anything else. Files of a kind that is
+// not needed to open an engine are ignored.
 func (own *Set) add(file source.File) error {
 	switch source.KindOf(file.Text) {
 	case source.KindProcedure:
@@ -135,9 +135,9 @@ func (own *Set) declare(kind source.Kind, name string, f source.File) error {
 	return nil
 }
 
-// Offer makes the engine use the calendars and the indicator set (rules for detecting problems in cases) from the
-// program's own files. It does so by modifying the config, so call it before opening the engine. Other calendars are
-// still looked up with the previous config.Calendars, if there is one.
+// Offer makes the engine use the calendars and the indicator set from the program's own files. It does so by modifying
+// the config, so call it before opening the engine. Other calendars are still looked up with the previous
+// config.Calendars, if there is one.
 func (own *Set) Offer(config *snapshot.Config) {
 	if len(own.calendars) > 0 {
 		fallback := config.Calendars

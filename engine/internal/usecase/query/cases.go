@@ -16,7 +16,7 @@ import (
 )
 
 // Cases returns one page of the cases that match a query. The query can instead ask for a random sample of those cases,
-// or for an overview of an officer's pending work (a worklist).
+// or for an officer's worklist.
 func Cases(ctx context.Context, scope snapshot.Scope, query view.Query) (view.Cases, error) {
 	ctx, call, err := begin(ctx, scope.WithOutsiders().WithDesks(), apicall.Query)
 	if err != nil {

@@ -112,9 +112,9 @@ func checkIsNext(ctx context.Context, scope snapshot.Scope, key store.Key, event
 	return nil
 }
 
-// makeRoomForDraft prepares to save a draft (an unsubmitted form) under the given name. It returns ErrQuota if the
-// caller already has maxDrafts other unexpired drafts. Otherwise it returns deletions for all the expired or unreadable
-// drafts in the district, which SaveDraft writes together with the new draft.
+// makeRoomForDraft prepares to save a draft under the given name. It returns ErrQuota if the caller already has
+// maxDrafts other unexpired drafts. Otherwise it returns deletions for all the expired or unreadable drafts in the
+// district, which SaveDraft writes together with the new draft.
 func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
 	items, err := kv.Draft.Items(ctx, c.Store, district)
 	if err != nil {

@@ -90,9 +90,8 @@ func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit in
 
 // FeedStart returns the position to pass to [Feed] when a client starts or resumes reading a district's events.
 //
-// A client that resumes passes its saved position. FeedStart validates it, and labels it with the current epoch (the
-// generation of the database, which changes at each restore). The error is a [*LostError] if the position is not in the
-// current log.
+// A client that resumes passes its saved position. FeedStart validates it, and labels it with the current epoch. The
+// error is a [*LostError] if the position is not in the current log.
 //
 // A new client passes nil. It gets the end of the log, and so reads only new events.
 func FeedStart(ctx context.Context, scope snapshot.Scope, after *view.FeedID) (view.FeedID, error) {

@@ -107,9 +107,8 @@ func (c reader) impliedDistrict(ctx context.Context, in NameScope) (string, erro
 	}
 }
 
-// resolveInCase converts a name that a person typed into the id of one of a case's transitions or findings (detected
-// problems, such as a delay). The noun parameter says which of the two is wanted. The ref parameter identifies the
-// case.
+// resolveInCase converts a name that a person typed into the id of one of a case's transitions or findings. noun says
+// which of the two is wanted. ref identifies the case.
 func (c reader) resolveInCase(ctx context.Context, noun errs.Noun, ref, typed string) (_ string, err error) {
 	c.At, err = c.Now(ctx)
 	if err != nil {
@@ -152,15 +151,15 @@ func transitionCandidates(subject *presenter.Case) namematch.Candidates {
 	return all
 }
 
-// findingCandidates returns a case's findings (detected problems) as candidates for matching a typed name. A user can
-// type a finding's title, the id of the rule that detected it, or the number of an entry that it cites.
+// findingCandidates returns a case's findings as candidates for matching a typed name. A user can type a finding's
+// title, the id of the rule that detected it, or the number of an entry that it cites.
 //
 // If several parties pass the buck, each gets its own finding, with an id of the form "ID@party". A name that fits all
 // those findings resolves to the bare "ID", so that it is not rejected as ambiguous. In an officer's command, that bare
 // id then means the officer's own finding.
 func findingCandidates(subject *presenter.Case) namematch.Candidates {
 	var all namematch.Candidates
-	sharedIDs := map[string]string{} // keyed by indicator (the detection rule)
+	sharedIDs := map[string]string{} // keyed by indicator
 	found := subject.Found()
 	for i := range found {
 		f := &found[i]

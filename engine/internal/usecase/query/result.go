@@ -16,8 +16,8 @@ import (
 )
 
 // Describe converts the result of an accepted command into a response for display. The response has the case as the
-// command left it, the new journal entry, and any warnings for the user. If the command excused or reassigned a delay
-// (a ruling), the response also lists the effects.
+// command left it, the new journal entry, and any warnings for the user. If the command was a ruling, the response also
+// lists the effects.
 func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) (view.CommandResult, error) {
 	// Allow external programs and the front desks of other districts, because they send commands too.
 	ctx, call, err := begin(ctx, scope.WithOutsiders().WithDesks(), apicall.Present)
@@ -64,8 +64,8 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 // a retry.
 //
 // The response and original both show the case as the first command left it, which may now be misleading. So
-// addChangesSince loads the current case, and warns if it has since been voided (cancelled). It also refreshes
-// doc.Caveat, the warning that the displayed state may be unreliable.
+// addChangesSince loads the current case, and warns if it has since been voided. It also refreshes doc.Caveat, the
+// warning that the displayed state may be unreliable.
 func (c reader) addChangesSince(ctx context.Context, original *presenter.Case, doc *view.CommandResult) {
 	if !doc.Replayed {
 		return

@@ -65,8 +65,8 @@ func Slip(ctx context.Context, scope snapshot.Scope, sq SlipQuery) (s view.Slip,
 	return slip, nil
 }
 
-// caseSlip fills in a slip (a printed form, such as a receipt) for one case. The query says which kind of slip is
-// wanted. ok is false if the case has no such slip.
+// caseSlip fills in a slip for one case. The query says which kind of slip is wanted. ok is false if the case has no
+// such slip.
 func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (slip view.Slip, ok bool, err error) {
 	subject, err := c.Read.Case(ctx, key)
 	if err != nil {

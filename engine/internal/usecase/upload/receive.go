@@ -34,7 +34,7 @@ type Receiver struct {
 
 // Receive stores an uploaded file, and returns the ID with which a command can submit it. The scope identifies the
 // caller, who must be allowed to send commands to cases. The file counts against the quota of the officer or applicant
-// who sends it. The operator (the program that runs the engine) has no quota.
+// who sends it. The operator has no quota.
 func (r *Receiver) Receive(ctx context.Context, scope snapshot.Scope, content io.Reader) (Attachment, error) {
 	ctx, call, err := apicall.Begin(ctx, scope.WithOutsiders(), apicall.Present)
 	if err != nil {
@@ -168,7 +168,7 @@ func bindSalt(salt []byte, person string) []byte {
 // MayHandIn reports whether a caller may submit an uploaded file with a command. The scope identifies the caller.
 //
 //   - An applicant may submit only their own uploads.
-//   - The operator (the program that runs the engine) may submit any file.
+//   - The operator may submit any file.
 //   - Anybody else, such as an officer, may submit their own uploads and the operator's.
 func MayHandIn(scope *snapshot.Scope, file record.File) bool {
 	isFrom := func(person string) bool { return bytes.Equal(file.Salt, bindSalt(file.Salt, person)) }
