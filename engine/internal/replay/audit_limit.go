@@ -88,8 +88,8 @@ func (a *audit) newLimitChanges() limitChanges {
 	return changes
 }
 
-// describeAdoption returns the audit message for rec, a configuration record that put a procedure version in force. The
-// second argument holds the records that follow rec in the log.
+// describeAdoption returns the audit message for rec, a configuration record that put a procedure version in force.
+// later holds the records that follow rec in the log.
 //
 // Such a record may have been copied automatically from another district, such as the province. The message then names
 // that district, because it chose the version and the time.
@@ -142,12 +142,12 @@ func isAdoption(rec *configlog.Record) bool {
 	return rec.Kind == string(organisation.ProcedureFact) && rec.Body != ""
 }
 
-// referenceCalendar returns a baseline that lets an audit find the days off that a district has added. The argument is
-// the district's first calendar, which is derived from a shared one, such as the national calendar. The baseline is the
+// referenceCalendar returns a baseline that lets an audit find the days off that a district has added. first is the
+// district's first calendar, which is derived from a shared one, such as the national calendar. The baseline is the
 // auditor's own copy of that shared calendar.
 //
 // If the auditor has no such copy, a district in Viet Nam is compared with the national calendar. For any other
-// district, the argument is returned, so that no difference is found.
+// district, first is returned, so that no difference is found.
 func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 	name, _, _ := strings.Cut(first.Name(), "+")
 	reference := a.SharedCalendar(name)
@@ -235,8 +235,8 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 }
 
 // describeDates returns the audit message for a calendar change that closed the office, wholly or partly, on the given
-// dates. The dates must be sorted and not empty. The second argument is the day on which the change was recorded. If
-// any closure is earlier than that day, the message adds "retroactively".
+// dates. The dates must be sorted and not empty. today is the day on which the change was recorded. If any closure is
+// earlier than that day, the message adds "retroactively".
 //
 // Set isFirst for a district's first calendar. That word is then omitted, because the district had no cases yet.
 func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zone, isFirst bool) i18n.Text {

@@ -67,9 +67,9 @@ func matchesCommitment(commitment journal.Commitment, salt, value []byte) bool {
 	return len(salt) == len(record.Salt(nil)) && record.Commitment(salt, value) == commitment
 }
 
-// auditAbsent finds the personal values that the case's journal refers to, but that are not stored. The argument holds
-// the salted hashes of the values that are stored. auditAbsent counts the missing values by cause in ca.absent, and
-// saves the first unexplained one in ca.lostValue.
+// auditAbsent finds the personal values that the case's journal refers to, but that are not stored. present holds the
+// salted hashes of the values that are stored. auditAbsent counts the missing values by cause in ca.absent, and saves
+// the first unexplained one in ca.lostValue.
 func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 	isChild := ca.c.Parent.Case != ""
 	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
@@ -224,8 +224,8 @@ func (ca *caseAudit) readableJournal(relative journal.CaseRef) ([]journal.Entry,
 }
 
 // auditAttachment checks that the uploaded files of a document have not changed since they were submitted. The list of
-// those files is stored outside the journal, as a personal value. The arguments are that value and the salted hash that
-// the journal recorded for it. Personal values that are not documents are ignored.
+// those files is stored outside the journal, as a personal value. commitment is the salted hash that the journal
+// recorded for value. Personal values that are not documents are ignored.
 //
 // A changed file is reported as a discrepancy. A missing file is passed to auditGoneFile. An intact document is counted
 // in ca.intactFiles.

@@ -76,9 +76,9 @@ func (ca *caseAudit) rowsOfSimilar() ([]store.Row, error) {
 	return rows, err
 }
 
-// gainsByRepeating reports whether the office had something to gain by entering the same application twice. The
-// argument describes an earlier case that resembles the one being audited. The office gains if it ended the earlier
-// case without granting it, and so got more time or got rid of another office's objection.
+// gainsByRepeating reports whether the office had something to gain by entering the same application twice. similar
+// describes an earlier case that resembles the one being audited. The office gains if it ended the earlier case without
+// granting it, and so got more time or got rid of another office's objection.
 //
 // For example, a case is due on Friday 6 March and is withdrawn on the 5th. If the new case is finished on the 6th, the
 // office has gained nothing. If the new case is still unfinished on Monday the 9th, the office has gained time.

@@ -172,8 +172,8 @@ func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 // entry bears the given date, yet it is missing from the given checkpoint (a signed hash of the logs), which the
 // auditor received after that date.
 //
-// The callback reports whether a checkpoint includes the entry. It lets the message name the two checkpoints between
-// which the entry was really written.
+// covers reports whether a checkpoint includes the entry. It lets the message name the two checkpoints between which
+// the entry was really written.
 func (a *audit) backdated(
 	d *auditview.Discrepancy, dated time.Time, lacking *heldCheckpoint, covers func(*heldCheckpoint) bool,
 ) error {

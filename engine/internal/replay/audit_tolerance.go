@@ -259,9 +259,9 @@ func (ca *caseAudit) breakdownIndicators() (ids []string) {
 	return ids
 }
 
-// withoutFindings prepares a stored case summary for comparison with a recomputed one, which is the second argument.
-// The findings (suspected problems) listed in l.indicators are allowed to differ, so it returns a copy of the stored
-// summary without them. The recomputed summary must already omit them.
+// withoutFindings prepares got, a stored case summary, for comparison with the recomputed summary want. The findings
+// (suspected problems) listed in l.indicators are allowed to differ, so it returns a copy of the stored summary without
+// them. The recomputed summary must already omit them.
 //
 // A removed finding may also have added people to AwaitsAnswerFrom, the list of those who must respond. So if any
 // finding is removed, the copy takes that list from the recomputed summary, provided that this adds nobody.

@@ -36,7 +36,7 @@ func (ca *caseAudit) newWhatIf() *whatIf {
 
 // decisiveActs returns the acts (interventions such as calendar changes) that saved the case from counting as late. The
 // candidates are passed in two lists: first the acts that determined the case's procedure version, and then all the
-// rest. The result has at most one act from the first list.
+// rest. The result has at most one act from versions.
 //
 // It tests each act by checking how the case would have fared without it. If no single act made a difference, it
 // returns a group of acts that did so together, or nil if it finds no such group.
