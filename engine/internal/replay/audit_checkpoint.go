@@ -16,8 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// heldCheckpoint is a checkpoint (a signed hash of a district's logs) that the auditor saved, together with the results
-// of comparing it with the store.
+// heldCheckpoint is a checkpoint that the auditor saved, together with the results of comparing it with the store.
 type heldCheckpoint struct {
 	checkpoint.Kept
 	// If a database restore lost journal entries that the checkpoint covers, lostLog identifies that restore by its
@@ -31,8 +30,7 @@ type heldCheckpoint struct {
 }
 
 // catchUpWithCheckpoints sets a.now, the time at which the audit judges whether the district's cases are overdue. That
-// is the store's time or, if later, the time when the auditor received the district's newest checkpoint (a signed hash
-// of its logs).
+// is the store's time or, if later, the time when the auditor received the district's newest checkpoint.
 //
 // The store's time alone is not safe. A district could submit an old copy of its database, from before its cases became
 // overdue. If it had recorded nothing since, that copy would still match every checkpoint.
@@ -44,9 +42,8 @@ func (a *audit) catchUpWithCheckpoints(checkpoints []checkpoint.Kept) {
 	}
 }
 
-// readCheckpoints loads the current district's checkpoints (signed hashes of its logs that the auditor saved) into
-// a.checkpoints. If the newest checkpoint was received after a.now, it advances a.now to that time. It does nothing if
-// the audit has no archive of checkpoints.
+// readCheckpoints loads the current district's checkpoints into a.checkpoints. If the newest checkpoint was received
+// after a.now, it advances a.now to that time. It does nothing if the audit has no archive of checkpoints.
 func (a *audit) readCheckpoints() error {
 	if a.archive == nil {
 		return nil
@@ -63,9 +60,9 @@ func (a *audit) readCheckpoints() error {
 	return nil
 }
 
-// newHeldCheckpoint prepares a saved checkpoint (a signed hash of the district's logs) for comparison with the store.
-// It determines whether a recorded database restore lost some of the history that the checkpoint covers, which would
-// explain a mismatch. Only restores that may have happened after the checkpoint are considered.
+// newHeldCheckpoint prepares a saved checkpoint for comparison with the store. It determines whether a recorded
+// database restore lost some of the history that the checkpoint covers, which would explain a mismatch. Only restores
+// that may have happened after the checkpoint are considered.
 func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 	held := heldCheckpoint{Kept: kept, survived: kept.Log.N}
 
@@ -125,9 +122,8 @@ func (r *rootChecker) add(leaf *record.Leaf) {
 	}
 }
 
-// compare verifies each pending checkpoint (a saved size and hash of the log) whose size equals the current size of
-// r.tree. It records in the checkpoint's logMatches field whether the root hashes agree, and removes the checkpoint
-// from r.pending.
+// compare verifies each pending checkpoint whose size equals the current size of r.tree. It records in the checkpoint's
+// logMatches field whether the root hashes agree, and removes the checkpoint from r.pending.
 func (r *rootChecker) compare() {
 	for len(r.pending) > 0 && r.pending[0].Log.N == r.tree.Size() {
 		reached := r.pending[0]
@@ -147,9 +143,9 @@ type checkpointedTree struct {
 	read func(*heldCheckpoint) (size int64, matches, isLost bool)
 }
 
-// auditCheckpoints checks the district's logs against the checkpoints (signed hashes) that the auditor saved earlier,
-// to detect rewritten history. If they match, it records in a.cover how much of the history they prove. It must run
-// after auditLog.
+// auditCheckpoints checks the district's logs against the checkpoints that the auditor saved earlier, to detect
+// rewritten history. If they match, it records in a.cover how much of the history they prove. It must run after
+// auditLog.
 func (a *audit) auditCheckpoints() error {
 	if err := a.auditKeys(); err != nil {
 		return err
@@ -177,7 +173,7 @@ func (a *audit) checkpointedLog() *checkpointedTree {
 }
 
 // checkpointedConfigLog prepares the district's configuration log for auditTree, which compares it with the checkpoints
-// (signed hashes) that the auditor saved.
+// that the auditor saved.
 //
 // A checkpoint covers the first N records of the log. It matches if:
 //
@@ -205,7 +201,7 @@ func (a *audit) checkpointedConfigLog() *checkpointedTree {
 	}
 }
 
-// auditKeys checks that all the district's saved checkpoints (signed hashes of its logs) were signed with the same key.
+// auditKeys checks that all the district's saved checkpoints were signed with the same key.
 func (a *audit) auditKeys() error {
 	for _, s := range a.checkpoints {
 		if s.Key != a.checkpoints[0].Key {
@@ -232,9 +228,9 @@ func (a *audit) hasOtherKey() bool {
 	return again.Key != a.checkpoints[0].Key
 }
 
-// auditTree checks one of the district's logs against the checkpoints (signed hashes) that the auditor saved. It
-// returns a discrepancy for the first checkpoint that does not match, unless a recorded database restore explains the
-// mismatch. The discrepancy says which positions of the log changed and, as far as the checkpoints show, when.
+// auditTree checks one of the district's logs against the checkpoints that the auditor saved. It returns a discrepancy
+// for the first checkpoint that does not match, unless a recorded database restore explains the mismatch. The
+// discrepancy says which positions of the log changed and, as far as the checkpoints show, when.
 func (a *audit) auditTree(tree *checkpointedTree) error {
 	// Find when the log was altered. A checkpoint that was made before the alteration disagrees with the log as it is
 	// now, and one that was made afterwards agrees. So it happened between lastBad and nextGood.
@@ -275,7 +271,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 		d.Message = i18n.T("%v; however, the checkpoints may belong to another database, because they are signed with a different key", d.Message)
 	}
 	// A copy of the database rightly lacks whatever was checkpointed after the copy was made. If the copy is on a
-	// virtual (simulated) clock, its date does not show when it was really made.
+	// virtual clock, its date does not show when it was really made.
 	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.dated.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
 		d.Message = i18n.T("%v; this is expected if this copy of the database is older than the checkpoint, in which case audit it without the newer checkpoints", d.Message)
@@ -285,7 +281,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 }
 
 // checkpointDiscrepancy adds to d the evidence that a log was tampered with, and returns d. It takes three of the
-// auditor's saved checkpoints (signed hashes of the log), in this order:
+// auditor's saved checkpoints, in this order:
 //
 //   - the checkpoint that contradicts the log;
 //   - the last checkpoint that is known to precede the tampering;
@@ -309,9 +305,9 @@ func (a *audit) checkpointDiscrepancy(
 // minute formats t for a message, to the minute, in the district's time zone.
 func (a *audit) minute(t time.Time) string { return view.FormatTime(t, a.zone) }
 
-// addCover records in a.cover how much of the current district's history is proved by the auditor's checkpoints (signed
-// hashes of its logs). For example, it counts the entries that are newer than the last checkpoint. The checkpoints must
-// already have been verified.
+// addCover records in a.cover how much of the current district's history is proved by the auditor's checkpoints. For
+// example, it counts the entries that are newer than the last checkpoint. The checkpoints must already have been
+// verified.
 func (a *audit) addCover() {
 	var previous *heldCheckpoint
 	var checkpointedEntries int64
@@ -381,8 +377,8 @@ func (a *audit) unchecked(restore configlog.Epoch) int64 {
 	return max(0, restore.Position-checked)
 }
 
-// auditCheckpointedDistricts detects deleted districts. It fails the audit if the auditor has a checkpoint (a saved
-// hash of the logs) for a district that is not in the given list.
+// auditCheckpointedDistricts detects deleted districts. It fails the audit if the auditor has a checkpoint for a
+// district that is not in the given list.
 //
 // A backup made for an auditor may deliberately hold only some districts. There, a missing district is reported but
 // does not fail the audit.

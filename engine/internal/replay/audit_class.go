@@ -17,9 +17,9 @@ import (
 // checks the classes that an entry took from a parent case or from another district. The classes of the case's own
 // district need no check here, because replaying the entry reads them from the configuration log.
 
-// classTolerance is used to audit an entry that records another district's classes (categories such as "remote"). The
-// audit accepts the classes if the district had them within this interval before or after the entry. A command reads
-// the classes shortly before it writes its entry, and they may change in between.
+// classTolerance is used to audit an entry that records another district's classes. The audit accepts the classes if
+// the district had them within this interval before or after the entry. A command reads the classes shortly before it
+// writes its entry, and they may change in between.
 const classTolerance = time.Minute
 
 // auditClasses verifies the classes that an entry records. A class is a category of districts, such as "remote". It can

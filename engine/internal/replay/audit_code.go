@@ -61,8 +61,8 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 	return copies
 }
 
-// adoptedBefore returns the last procedure version in the list that was adopted (put in force) strictly before the
-// given adoption, or nil if there is none. The list must be sorted by time.
+// adoptedBefore returns the last procedure version in the list that was adopted strictly before the given adoption, or
+// nil if there is none. The list must be sorted by time.
 func adoptedBefore(adoptions []adoption, later adoption) *procedure.Machine {
 	for _, earlier := range slices.Backward(adoptions) {
 		if earlier.record.At.Before(later.record.At) {

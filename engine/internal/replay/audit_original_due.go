@@ -20,7 +20,7 @@ import (
 // noteOriginalDue adds the case to these parts of the audit's report, where they apply:
 //
 //   - The statistics on meeting the original due date, which is the first date given to the applicant.
-//   - The statistics on buck-passing (sending a case on instead of working on it).
+//   - The statistics on buck-passing.
 //   - The list of cases that are on time only because of postponements that nobody outside the office confirmed.
 //
 // The statistics omit confidential cases. If the audit is limited to a period, a case received outside it is ignored.
@@ -105,9 +105,9 @@ func (ca *caseAudit) notePassing() {
 	}
 }
 
-// countPassing totals the cases in which the audit found buck-passing (sending a case on instead of working on it). It
-// counts them overall, and for each district that is to blame. It must run after all districts have been audited,
-// because one district can be to blame for another district's case.
+// countPassing totals the cases in which the audit found buck-passing. It counts them overall, and for each district
+// that is to blame. It must run after all districts have been audited, because one district can be to blame for another
+// district's case.
 func (a *audit) countPassing() {
 	count := func(standing record.ExplanationStatus, unexplained, explained *int64) {
 		switch standing {
@@ -282,7 +282,7 @@ func (ca *caseAudit) correctionActs() []act {
 // the audit to report. There are four kinds:
 //
 //   - A case passed its due date while its void was waiting for confirmation.
-//   - A late case was voided (cancelled as a mistake) as a duplicate.
+//   - A late case was voided as a duplicate.
 //   - An old paper case was entered when it was already overdue, and was then voided.
 //   - A case was reopened, and that undid its lateness.
 func (ca *caseAudit) uncountingActs() []act {

@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// auditPlans checks the district's plans (scheduled configuration changes) against their hashes in the configuration
-// log. It returns a discrepancy for the first plan that is missing or altered. It skips an audit copy, which is a
-// backup for auditors and contains no plans.
+// auditPlans checks the district's plans against their hashes in the configuration log. It returns a discrepancy for
+// the first plan that is missing or altered. It skips an audit copy, which is a backup for auditors and contains no
+// plans.
 func (a *audit) auditPlans() error {
 	if a.isAuditCopy {
 		return nil
@@ -41,8 +41,7 @@ func (a *audit) auditPlans() error {
 	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or does not match the configuration log", date))
 }
 
-// damagedPlans returns the IDs of the plans (scheduled configuration changes) that do not match their hashes in the
-// district's configuration log.
+// damagedPlans returns the IDs of the plans that do not match their hashes in the district's configuration log.
 //
 // A district can also schedule a plan for another district that does not exist yet. Such a plan counts as damaged if it
 // was altered. It may be missing, however, because a backup of a single district omits it.

@@ -15,7 +15,7 @@ import (
 )
 
 // auditPrivate verifies the case's personal values, uploaded files and search keys. Personal values are stored outside
-// the journal so that they can be erased; the journal holds only a commitment (salted hash) of each.
+// the journal so that they can be erased; the journal holds only a commitment of each.
 //
 // A value that does not match its commitment is a discrepancy. A value that is missing without explanation is saved in
 // ca.lostValue, and reported at the end of the audit.
@@ -315,9 +315,8 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	return nil
 }
 
-// deriveSearchValues computes the search keys (the index records by which searches find a case) that this case should
-// have. It derives them from the journal and the given personal values. One of the keys is the handle, a keyed hash of
-// the applicant's identity.
+// deriveSearchValues computes the search keys that this case should have. It derives them from the journal and the
+// given personal values. One of the keys is the handle, a keyed hash of the applicant's identity.
 func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.PrivateValue {
 	// A copy of the database made for auditors has no personal values and no search keys, not even for public fields.
 	var derived []store.PrivateValue

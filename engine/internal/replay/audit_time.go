@@ -14,7 +14,7 @@ import (
 
 // timeline holds the state for detecting backdated commands while the audit reads a district's log in order. A command
 // must not be dated before an earlier entry of the log. Nor may it be dated before a preceding restore, or a preceding
-// checkpoint (a signed hash of the log that an auditor has saved).
+// checkpoint.
 //
 // Only commands are checked, because a timer's entry is dated when the timer fell due, and may be written much later.
 type timeline struct {
@@ -30,8 +30,7 @@ type timeline struct {
 }
 
 // A fence records that a district's log ended at a given position at a given time. Any command at a later position must
-// therefore not be dated before that time. The evidence is either a checkpoint (a signed hash of the log that an
-// auditor has saved) or the record of a restore.
+// therefore not be dated before that time. The evidence is either a checkpoint or the record of a restore.
 type fence struct {
 	position   int64
 	checkpoint *heldCheckpoint // nil for a restore or a relocation
@@ -39,8 +38,8 @@ type fence struct {
 }
 
 // newTimeline prepares to check the district's log for backdated commands. It collects the points at which the log's
-// length and the time are both known. These are the checkpoints (signed hashes of the log) that the auditor has saved,
-// and the restores of the database.
+// length and the time are both known. These are the checkpoints that the auditor has saved, and the restores of the
+// database.
 func (a *audit) newTimeline() timeline {
 	// On a virtual clock the caller chooses the dates, so they cannot be compared with a checkpoint or a restore.
 	var times timeline
@@ -104,10 +103,10 @@ func (a *audit) noteTime(leaf *record.Leaf, entry *journal.Entry) {
 }
 
 // auditCommandTime returns a discrepancy if the date of a command is impossible for its position in the district's log.
-// The leaf parameter locates the command's entry.
+// leaf locates the command's entry.
 //
-// The date is compared with earlier entries, with restores of the database, and with checkpoints (signed hashes of the
-// log that an auditor has saved). Clocks may differ by up to ClockTolerance.
+// The date is compared with earlier entries, with restores of the database, and with checkpoints. Clocks may differ by
+// up to ClockTolerance.
 func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
 	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
@@ -169,8 +168,7 @@ func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 }
 
 // backdated fills in d to report a backdated journal entry or configuration record, and returns d as an error. The
-// entry bears the given date, yet it is missing from the given checkpoint (a signed hash of the logs), which the
-// auditor received after that date.
+// entry bears the given date, yet it is missing from the given checkpoint, which the auditor received after that date.
 //
 // covers reports whether a checkpoint includes the entry. It lets the message name the two checkpoints between which
 // the entry was really written.
@@ -193,8 +191,8 @@ func (a *audit) backdated(
 // auditTimes returns a discrepancy if a command or a configuration record of the district is wrongly dated. It first
 // reports any such command that noteTime has found. If there is none, it checks the configuration records.
 //
-// A checkpoint (a signed hash of the logs) covers every record that existed when the auditor received it. So a record
-// dated Monday is backdated if it is missing from a checkpoint received on Tuesday.
+// A checkpoint covers every record that existed when the auditor received it. So a record dated Monday is backdated if
+// it is missing from a checkpoint received on Tuesday.
 func (a *audit) auditTimes() error {
 	if a.times.first != nil {
 		return a.times.first
@@ -224,7 +222,7 @@ func (a *audit) auditTimes() error {
 }
 
 // auditKindOfClock returns a discrepancy if the district was created on the real clock but the store now has a virtual
-// (simulated) clock, or the reverse. This matters because anybody can choose the dates on a virtual clock.
+// clock, or the reverse. This matters because anybody can choose the dates on a virtual clock.
 func (a *audit) auditKindOfClock() error {
 	if a.isVirtual == a.state.Virtual || len(a.records) == 0 {
 		return nil

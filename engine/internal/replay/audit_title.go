@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// givenTitle records that a unit was given a title (its display name) at a certain time.
+// givenTitle records that a unit was given a title at a certain time.
 type givenTitle struct {
 	unit  string
 	title i18n.Text

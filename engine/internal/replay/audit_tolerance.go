@@ -20,8 +20,8 @@ import (
 // replaces. The server that wrote the summary may have seen those journals in an earlier state, or not at all. This
 // file decides when that is plausible, and which differences in the summary the audit then accepts.
 
-// A relative is a case whose journal affects the time breakdown (who used how much time) of the audited case. It is a
-// child case, a voided case that the audited case replaces, or in turn a relative of such a case.
+// A relative is a case whose journal affects the time breakdown of the audited case. It is a child case, a voided case
+// that the audited case replaces, or in turn a relative of such a case.
 type relative struct {
 	journal.CaseRef
 	history *history.History // nil if the journal cannot be read
@@ -68,7 +68,7 @@ type tolerance struct {
 	// blind lists the districts to leave out when recomputing the summary.
 	blind blindSpot
 
-	// indicators lists the IDs of the indicators (detection rules) whose findings may differ.
+	// indicators lists the IDs of the indicators whose findings may differ.
 	indicators []string
 	// forRequest allows differences in the statistics that depend on child cases. forReplaced allows differences in all
 	// statistics, because time inherited from a replaced case can count towards any step.
@@ -136,8 +136,8 @@ func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolera
 	}
 
 	// If this case replaces an earlier one, it inherits the time already used. A change to the earlier case can
-	// therefore affect the findings (detected problems) even if this case is on time. Child cases only shift the blame
-	// for lateness, so they matter only if this case has missed a time limit.
+	// therefore affect the findings even if this case is on time. Child cases only shift the blame for lateness, so
+	// they matter only if this case has missed a time limit.
 	if changed.forReplaced || (changed.forRequest && past.Case.HasMissedLimit()) {
 		changed.indicators = ca.breakdownIndicators()
 	}
@@ -242,9 +242,8 @@ func (r *relative) hasChangedSince(at, now time.Time) bool {
 // used the case's time. "idle" is included because an "overdue" finding can absorb an "idle" finding.
 var breakdownDetectors = []string{"overdue", "idle", "missing-apology"}
 
-// breakdownIndicators returns the IDs of the indicators (rules that detect problems in a case) whose findings can
-// change when a related case changes. It includes indicators that the district used in the past. The result may contain
-// duplicates.
+// breakdownIndicators returns the IDs of the indicators whose findings can change when a related case changes. It
+// includes indicators that the district used in the past. The result may contain duplicates.
 func (ca *caseAudit) breakdownIndicators() (ids []string) {
 	for _, rec := range ca.records {
 		if rec.Kind != configlog.IndicatorSetKind {
@@ -260,8 +259,8 @@ func (ca *caseAudit) breakdownIndicators() (ids []string) {
 }
 
 // withoutFindings prepares got, a stored case summary, for comparison with the recomputed summary want. The findings
-// (suspected problems) listed in l.indicators are allowed to differ, so it returns a copy of the stored summary without
-// them. The recomputed summary must already omit them.
+// listed in l.indicators are allowed to differ, so it returns a copy of the stored summary without them. The recomputed
+// summary must already omit them.
 //
 // A removed finding may also have added people to AwaitsAnswerFrom, the list of those who must respond. So if any
 // finding is removed, the copy takes that list from the recomputed summary, provided that this adds nobody.
@@ -295,9 +294,9 @@ func (l *tolerance) admitsFigures(got, want store.Summary, past *history.History
 	return difference(got, want).IsZero()
 }
 
-// withoutRequests returns a copy of a case summary without the statistics that depend on requests (child cases sent to
-// other offices). If a request has changed since the summary was stored, the audit can still compare the remaining
-// statistics. The breakdown shows which steps of the case the requests affect.
+// withoutRequests returns a copy of a case summary without the statistics that depend on requests. If a request has
+// changed since the summary was stored, the audit can still compare the remaining statistics. The breakdown shows which
+// steps of the case the requests affect.
 func withoutRequests(summary store.Summary, a *attribution.Breakdown) store.Summary {
 	figures, err := summary.Figures.List()
 	if err != nil {

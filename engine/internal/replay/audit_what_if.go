@@ -34,9 +34,8 @@ func (ca *caseAudit) newWhatIf() *whatIf {
 	return w
 }
 
-// decisiveActs returns the acts (interventions such as calendar changes) that saved the case from counting as late. The
-// candidates are passed in two lists: first the acts that determined the case's procedure version, and then all the
-// rest. The result has at most one act from versions.
+// decisiveActs returns the acts that saved the case from counting as late. versions holds the candidates that
+// determined the case's procedure version, and others holds the rest. The result has at most one act from versions.
 //
 // It tests each act by checking how the case would have fared without it. If no single act made a difference, it
 // returns a group of acts that did so together, or nil if it finds no such group.
@@ -84,9 +83,9 @@ const (
 	late
 )
 
-// isWorseWithout reports whether the case would count as more seriously late if the given acts (interventions such as
-// calendar changes) had not happened. For example, it returns true if the case is on time only because a holiday was
-// added. Errors are saved in w.err, which the caller must check.
+// isWorseWithout reports whether the case would count as more seriously late if the given acts had not happened. For
+// example, it returns true if the case is on time only because a holiday was added. Errors are saved in w.err, which
+// the caller must check.
 func (w *whatIf) isWorseWithout(acts ...act) bool {
 	var assumptions decider.Assumptions
 	for _, undone := range acts {

@@ -43,8 +43,8 @@ var errNoProof = i18n.NewError("the file is not a motcua proof")
 // invalid.
 const incompatibleFormat = "motcua-proof-1"
 
-// Verify checks a proof that a case's journal is covered by a checkpoint (a signed hash of the district's logs). The
-// file holds an [auditview.CaseProof] as JSON. The checks are specified in cmd/motcua/docs/reference/proofs.md.
+// Verify checks a proof that a case's journal is covered by a checkpoint. The file holds an [auditview.CaseProof] as
+// JSON. The checks are specified in cmd/motcua/docs/reference/proofs.md.
 //
 // The archive of checkpoints may be nil. If one is given, the proof's checkpoint must be in it, and must not contradict
 // an earlier checkpoint there.
@@ -98,9 +98,9 @@ func checkFormat(file []byte) error {
 	return errNoProof
 }
 
-// checkWitness checks that an independent auditor has saved the proof's checkpoint (a signed hash of the district's
-// logs). It takes the auditor's checkpoints, oldest first. The proof's checkpoint must be among them, and must not
-// contradict an earlier one. On success, checkWitness sets Received and AfterRestore in v.doc.
+// checkWitness checks that an independent auditor has saved the proof's checkpoint. It takes the auditor's checkpoints,
+// oldest first. The proof's checkpoint must be among them, and must not contradict an earlier one. On success,
+// checkWitness sets Received and AfterRestore in v.doc.
 func (v *verifier) checkWitness(kept []checkpoint.Kept) error {
 	i := slices.IndexFunc(kept, func(k checkpoint.Kept) bool {
 		return k.Body == v.checkpoint.Body && k.Key == v.checkpoint.Key
@@ -169,8 +169,8 @@ func (v *verifier) parse() error {
 }
 
 // checkEntries verifies the journal entries in the proof, and appends them to v.entries and v.doc.Entries. The entries
-// must form one case's hash chain, starting at its first entry. The proof's checkpoint (a signed Merkle tree hash of
-// the district's log) must cover each entry. The proof's procedure definitions must match the hashes in the entries.
+// must form one case's hash chain, starting at its first entry. The proof's checkpoint must cover each entry. The
+// proof's procedure definitions must match the hashes in the entries.
 func (v *verifier) checkEntries() error {
 	chain := canonical.Chain{Header: entryHeader}
 	var folded casefile.Case
@@ -286,8 +286,8 @@ func (v *verifier) checkTexts() error {
 // checkRecords verifies the configuration records in v.proof, a file which proves that a case's journal is genuine. The
 // records describe calendars and units, and are loaded into v.configLog.
 //
-// The proof's checkpoint (a signed Merkle tree hash of the district's logs) must cover each record. The proof must also
-// include every calendar that its journal entries refer to.
+// The proof's checkpoint must cover each record. The proof must also include every calendar that its journal entries
+// refer to.
 func (v *verifier) checkRecords() error {
 	notCovered := func(position int64) error {
 		return i18n.NewError("configuration log, record %d: the checkpoint does not cover this calendar or unit", position)
