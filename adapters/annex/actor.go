@@ -329,9 +329,8 @@ func (p phrase) name(kind string) (body, phrase) {
 // endsName reports whether the parser has reached the end of an organisation's name, given the remaining text p. A name
 // ends at a punctuation mark, or at a word that starts a new phrase, such as "tỉnh" (province) or "xem xét" (examines).
 //
-// The argument is the organisation's type. After the generic type "cơ quan" (agency), a word for any type of
-// organisation, such as "thuế" (tax), also ends the name. Thus "cơ quan thuế" is read as a tax office, and not as an
-// agency named "thuế".
+// kind is the organisation's type. After the generic type "cơ quan" (agency), a word for any type of organisation, such
+// as "thuế" (tax), also ends the name. Thus "cơ quan thuế" is read as a tax office, and not as an agency named "thuế".
 func (p phrase) endsName(kind string) bool {
 	isMark := i18n.Fold(p[0]) == ""
 	isAction := p[0] == strings.ToLower(p[0]) && p.starts(actions...) > 0
@@ -493,7 +492,7 @@ func (m *mention) readBodies(rest phrase) {
 }
 
 // place infers a person's agency or division from their job description, when the description does not name it. For
-// example, a commune's officer for "địa chính" (land records) belongs to the economic division. The argument is the
+// example, a commune's officer for "địa chính" (land records) belongs to the economic division. plain is the
 // description, as normalised by [words].
 func (m *mention) place(plain string) {
 	m.placeAgency(plain)
@@ -512,8 +511,8 @@ func (m *mention) place(plain string) {
 // placeAgency normalises m.agency, so that different names for one agency compare equal. It also fills in an agency
 // that is only implied: a principal, for example, works at a school.
 //
-// The receiver was parsed from a table cell that says who does a step. The argument is the text of that cell, as
-// normalised by [words].
+// The receiver was parsed from a table cell that says who does a step. plain is the text of that cell, as normalised by
+// [words].
 func (m *mention) placeAgency(plain string) {
 	// "Ủy ban" (committee) without a name is short for the People's Committee.
 	if m.agency.is(body{kind: "uy_ban"}) {
@@ -583,7 +582,7 @@ func (m *mention) placeAgency(plain string) {
 // meansConsultedBodies reports whether a step is done by unnamed outside bodies that are asked for their opinion.
 // Examples are "các sở, ngành" (the departments) and "cơ quan liên quan" (the agencies concerned).
 //
-// The argument is the text that says who does the step, normalised by [words]. m is the parsed form of the same text.
+// plain is the text that says who does the step, normalised by [words]. m is the parsed form of the same text.
 func (m *mention) meansConsultedBodies(plain string) bool {
 	if begins(plain, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh") {
 		return true

@@ -163,8 +163,8 @@ func (m *mention) level() string {
 // the procedure.
 var endsWithAgency = pattern(`(?i)cơ quan\PL*$`)
 
-// isVague reports whether the agency in m cannot be identified, so that the user must be asked. The argument is the
-// text from which m was parsed.
+// isVague reports whether the agency in m cannot be identified, so that the user must be asked. written is the text
+// from which m was parsed.
 //
 // An agency is vague if its type is unknown, or if the text only describes it, as in "Cơ quan chuyên môn về đất đai"
 // (the agency responsible for land).

@@ -117,7 +117,7 @@ var addedSince040 = pattern(`(?m)^(?:data:\n.*\nneeds|sector|  applicant_name|  
 // stepsAsAmended updates the steps in the import report to reflect manual edits to the procedure.
 //
 // The importer merges each procedure that it generates with the published version, in which somebody may have renamed,
-// changed or removed steps. The second argument maps each step's name before the merge to the merged step.
+// changed or removed steps. amended maps each step's name before the merge to the merged step.
 func stepsAsAmended(steps []Step, amended map[string]source.AmendedStep) (kept []Step) {
 	if amended == nil { // source.Amend could not merge the files, and returned the draft unchanged
 		return steps

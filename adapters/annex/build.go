@@ -36,8 +36,8 @@ func newBuilder(report *Report, opts *Options) builder {
 	}
 }
 
-// build converts each table in the worksheet into a procedure, and returns the import report. The second argument lists
-// the source file's hidden sheets and rows, which the report shows as left out.
+// build converts each table in the worksheet into a procedure, and returns the import report. hidden lists the source
+// file's hidden sheets and rows, which the report shows as left out.
 //
 // Where the importer is unsure of a guess, it asks the user a question. build writes each unanswered question into the
 // worksheet rows that it concerns. It also sets opts.Decision to the legal decision that the procedures cite.

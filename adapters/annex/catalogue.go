@@ -128,8 +128,8 @@ func hasStarted(v view.CatalogueVersion, lower []view.CatalogueVersion, file []b
 	return source.ReadHeading(file).From <= date
 }
 
-// add parses a published procedure file and adds it to the catalogue. The second argument is the procedure's first free
-// version number. The third says whether any district runs the version in the file, or is scheduled to run it.
+// add parses a published procedure file and adds it to the catalogue. next is the procedure's first free version
+// number. isAdopted says whether any district runs the version in the file, or is scheduled to run it.
 func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
 	p.table = keptTable(source.Read(file).Annex(), p.Level)

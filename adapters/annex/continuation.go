@@ -149,7 +149,7 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 }
 
 // takeOver copies the user's earlier corrections, such as the row's kind and role, to a row of a newly imported table.
-// The receiver is the new row, and the argument is the same row from the previous import. If the row's time limit has
+// The receiver is the new row, and former is the same row from the previous import. If the row's time limit has
 // changed, only the corrections that still apply are copied.
 func (e *entry) takeOver(former *entry) {
 	isUnchanged := e.isSameAs(former)
@@ -311,7 +311,7 @@ func (c *continuation) placeOf(j int) int {
 // importer may add a total or a waiting period that the official document lacks. A new edition of the document may then
 // supply its own total, or its own wait between the same two steps.
 //
-// The arguments are the added row, and the index in c.rows at which it would be reinserted.
+// former is the added row, and place is the index in c.rows at which it would be reinserted.
 func (c *continuation) isSuperseded(former *entry, place int) bool {
 	before, after := c.stepsAround(place)
 	for i, row := range c.rows {

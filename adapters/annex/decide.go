@@ -123,8 +123,8 @@ func (t *table) mayGoHigher(signature *entry) bool {
 // was signed earlier. For example, the province signs, and a later step lists just "UBND xã" (the commune's
 // government).
 //
-// The arguments are the step in question, and all steps that are done by signers. The result is true if the step gives
-// no job title, and another signer belongs to a higher office.
+// last is the step in question, and signers holds all steps that are done by signers. The result is true if the step
+// gives no job title, and another signer belongs to a higher office.
 func (t *table) mayOnlyHandOver(last *entry, signers []*entry) bool {
 	isHigher := func(signer *entry) bool { return t.tierOf(signer) > t.tierOf(last) }
 	return last.namesNoRank() && slices.ContainsFunc(signers, isHigher)
@@ -161,8 +161,7 @@ func mayBeHandOver(last *entry, who role) bool {
 }
 
 // isDelivery reports whether a step that follows the signing step seems only to deliver the signed result. If it does
-// more, it might be the real final decision. The second argument is the signing step, and the map says who does each
-// step.
+// more, it might be the real final decision. signature is the signing step, and roles says who does each step.
 //
 // A step counts as delivery if all of these hold:
 //

@@ -196,7 +196,7 @@ func isTitleInside(e *entry) bool {
 //   - there is no previous step; or
 //   - neither it nor the previous step is numbered, and something other than notes lies between them, such as a total.
 //
-// The last argument holds the rows between the two steps.
+// gap holds the rows between the two steps.
 func startsAgain(step, previous *entry, gap []*entry) bool {
 	if previous == nil || step.number == "1" {
 		return true

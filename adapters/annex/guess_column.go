@@ -308,8 +308,8 @@ func (s *sample) guessActorsAndDuty(full []int) {
 // copies such a merged cell into each of its rows, and emptyMergedCells clears the copies. It keeps them in the columns
 // for who does a step and what the task is, because those apply to every row.
 //
-// The argument has a bitmask for each row of the document. Bit i is set if cell i is merged with the cell above. The
-// slice is nil for a saved worksheet, which has no merged cells.
+// merged has a bitmask for each row of the document. Bit i is set if cell i is merged with the cell above. The slice is
+// nil for a saved worksheet, which has no merged cells.
 func (w *Worksheet) emptyMergedCells(merged []uint32) {
 	var heading, columns Row
 	for i := 0; i < len(w.Rows) && len(merged) > 0; i++ {

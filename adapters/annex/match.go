@@ -181,9 +181,9 @@ func (p *published) identities() []identity {
 	return all
 }
 
-// compare measures how well an imported table matches a published procedure, and stores the result in p. The first
-// argument holds the table's code and title, and the second holds the procedure's. A procedure can be known by several
-// codes and titles, so compare may be called repeatedly; p keeps the best match.
+// compare measures how well an imported table matches a published procedure, and stores the result in p. own holds the
+// table's code and title, and other holds the procedure's. A procedure can be known by several codes and titles, so
+// compare may be called repeatedly; p keeps the best match.
 func (p *pairing) compare(own, other identity) {
 	bothHaveCodes := own.code.Code != "" && other.code.Code != ""
 	p.hasSameCode = p.hasSameCode || own.code.HasCodeOf(other.code)
@@ -274,8 +274,8 @@ func trueFirst(a, b bool) int {
 }
 
 // sharedRows counts the rows that table t has in common with a previously imported table. The count breaks ties when t
-// could amend several procedures. Rows are compared by Key, a hash of their original text. It returns 0 if the second
-// argument is nil.
+// could amend several procedures. Rows are compared by Key, a hash of their original text. It returns 0 if former is
+// nil.
 func sharedRows(t, former *table) int {
 	if former == nil {
 		return 0
@@ -298,7 +298,7 @@ func (t *table) hasStepsOf(former *table) bool {
 // the first step. A conflict suggests that they are different procedures despite having the same title.
 //
 // The introductions conflict if each has a line that the other lacks, so merely adding or removing a line is not a
-// conflict. The result is false if the argument is nil.
+// conflict. The result is false if former is nil.
 func (t *table) hasOtherLeadThan(former *table) bool {
 	if former == nil {
 		return false

@@ -60,7 +60,7 @@ func withCutOff(total amount, text string) (within, rest string) {
 }
 
 // unreadWords returns the words of a time limit that the importer did not understand, or "" if it understood
-// everything. Its arguments are the limit's text and the duration that was parsed from it.
+// everything. text is the limit as written, and read is the duration that was parsed from it.
 //
 // The function removes that duration and harmless phrases such as "at most". For example, "at most 3 days after the
 // inspection" leaves "after the inspection". The result is in lower case and has no diacritics.

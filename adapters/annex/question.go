@@ -85,9 +85,9 @@ func (p *outline) questions() []question {
 // ask records a question for the user about a row that the importer may have misunderstood. The question counts as
 // answered if the user has marked the row as checked.
 //
-// The first argument is the kind of question, such as QuestionTime. The third is its subject, such as the phrase that
-// caused it. Questions with the same kind and subject are later merged, so the user is asked only once about a phrase
-// that occurs in fifty rows.
+// code is the kind of question, such as QuestionTime. words is its subject, such as the phrase that caused it.
+// Questions with the same kind and subject are later merged, so the user is asked only once about a phrase that occurs
+// in fifty rows.
 func (c *checker) ask(code string, row *entry, words string, text i18n.Text) {
 	found := question{code: code, row: row, words: strings.ToLower(words), text: text, isAnswered: row.IsChecked}
 	c.questions = append(c.questions, found)
@@ -292,7 +292,7 @@ func (c *checker) checkTimes(e *entry) {
 }
 
 // checkNote asks the user about a note between two steps. Notes are not imported, so a step that was mistaken for a
-// note would be lost. The second argument is the row just above the note.
+// note would be lost. above is the row just above the note.
 //
 // No question is needed for a page number, or for a single cell of text that continues a preceding wait or note.
 func (c *checker) checkNote(note, above *entry) {

@@ -345,8 +345,8 @@ func (out *reportPrinter) paragraph(msg i18n.Msg, args ...any) {
 	out.tr(msg, args...)
 }
 
-// unlisted appends the line "and N more" after a list that was truncated to maxListed items. The argument is the full
-// length of the list.
+// unlisted appends the line "and N more" after a list that was truncated to maxListed items. total is the full length
+// of the list.
 func (out *reportPrinter) unlisted(total int) {
 	if total > maxListed {
 		out.tr("items::and %d more", total-maxListed)

@@ -234,8 +234,8 @@ func (t *table) formerActor(key string) *entry {
 
 // overrideRole makes step r keep the office and role that it had in the previous import, without affecting other steps.
 //
-// A step normally inherits these values from a KindActor row, which all tables in the worksheet share. The first two
-// arguments are the new and old versions of that row. The third is the office that runs the procedure.
+// A step normally inherits these values from a KindActor row, which all tables in the worksheet share. actor and former
+// are the new and old versions of that row. home is the office that runs the procedure.
 //
 // The old values are copied to the step if the row has changed, or is no longer marked as checked by the user. Values
 // that the step already has are kept.
@@ -275,8 +275,8 @@ func (e *entry) isSameAs(former *entry) bool {
 	return hasSameKey || e.readsLike(former)
 }
 
-// takeCorrections reapplies the corrections that the user made to a row in an earlier import. The argument is that
-// earlier row, and e is the same row in the new import. They must match according to [entry.isSameAs].
+// takeCorrections reapplies the corrections that the user made to a row in an earlier import. former is that earlier
+// row, and e is the same row in the new import. They must match according to [entry.isSameAs].
 //
 // The cells are copied only if the text or the time limits differ. Otherwise e keeps its own cells, because it may have
 // been renumbered.

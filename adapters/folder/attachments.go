@@ -186,8 +186,8 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 }
 
 // find runs a callback on an attachment's file, which can be in two places. It first passes the path in the subfolder
-// of new uploads. If the callback returns [fs.ErrNotExist], it is called again with the permanent path, and with true
-// as its last argument. Files only move from the first place to the second, so a concurrent move cannot hide the file.
+// of new uploads. If the callback returns [fs.ErrNotExist], it is called again with the permanent path, and with
+// attached set to true. Files only move from the first place to the second, so a concurrent move cannot hide the file.
 //
 // Errors from the callback are wrapped by [translate].
 func (f *Attachments) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {

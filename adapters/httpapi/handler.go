@@ -183,9 +183,9 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 // applyAsOf lets a request read data as it was at an earlier time, which the client gives in the "at" query parameter.
 // If that parameter is set, applyAsOf switches c.client to that time, or returns an error if the time is malformed.
 //
-// The argument is the handler's parsed input. Only inputs that embed [wire.AsOfParam] have the "at" parameter.
-func (c *call) applyAsOf(in any) error {
-	p, ok := in.(interface{ AsOf() string })
+// input is the handler's parsed input. Only inputs that embed [wire.AsOfParam] have the "at" parameter.
+func (c *call) applyAsOf(input any) error {
+	p, ok := input.(interface{ AsOf() string })
 	if !ok || p.AsOf() == "" {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// officersAudience returns the OpenID Connect settings for officers. The argument names the field of the ID token that
+// officersAudience returns the OpenID Connect settings for officers. claim names the field of the ID token that
 // identifies an officer, such as "email". It determines which scope to request from the provider.
 func officersAudience(claim string) openIDAudience {
 	scope := "profile"

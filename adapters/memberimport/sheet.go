@@ -132,8 +132,8 @@ func (b *book) readFile(name string, text []byte) error {
 }
 
 // spend counts one row towards the size limit of an upload, and returns officefile.ErrLarge once the total exceeds
-// maxCells. The second argument is the number of columns in the sheet. A row counts as at least that many cells,
-// because short rows are later padded. Long text counts as extra cells.
+// maxCells. headings is the number of columns in the sheet. A row counts as at least that many cells, because short
+// rows are later padded. Long text counts as extra cells.
 func (b *book) spend(cells []string, headings int) error {
 	size := 0
 	for _, cell := range cells {

@@ -30,13 +30,13 @@ func (s *Store) Cursors(ctx context.Context, districts ...string) (map[string]ma
 	})
 }
 
-// SetCursor implements [store.Cursors]. It records how far a background task (the reader) has processed the named
-// district's log. The last two parameters are the task's old and new positions.
-func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int64) error {
-	if err := store.CheckCursor(name, reader, from, to); err != nil {
+// SetCursor implements [store.Cursors]. It records how far the background task named reader has processed the named
+// district's log, by moving its cursor from oldPosition to newPosition.
+func (s *Store) SetCursor(ctx context.Context, name, reader string, oldPosition, newPosition int64) error {
+	if err := store.CheckCursor(name, reader, oldPosition, newPosition); err != nil {
 		return err
 	}
-	return s.Summarise(ctx, name, reader, from, to, nil)
+	return s.Summarise(ctx, name, reader, oldPosition, newPosition, nil)
 }
 
 // Summarise implements [store.Summaries]. It stores case summaries that a background task has computed from the named
@@ -232,10 +232,10 @@ func (s *Store) Totals(
 	})
 }
 
-// addFigures adds the report statistics in a case's summary to totals. The second argument is a multiplier: 1 adds the
-// statistics, and -1 subtracts them.
-func addFigures(totals store.Totals, times int64, row *store.Summary) {
-	_ = totals.AddSummary(times, row) // cannot fail, because Summarise rejects malformed figures
+// addFigures adds the report statistics in a case's summary to totals. A sign of 1 adds the statistics, and -1
+// subtracts them.
+func addFigures(totals store.Totals, sign int64, row *store.Summary) {
+	_ = totals.AddSummary(sign, row) // cannot fail, because Summarise rejects malformed figures
 }
 
 // Revisions implements [store.Summaries]. It returns a change counter for each of the districts and months whose report

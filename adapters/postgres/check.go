@@ -126,7 +126,7 @@ func (s *Store) checkAllStrays(ctx context.Context) error {
 // checkStray returns a *store.CorruptError if a table has a row whose district does not exist. The statement must
 // select the table's first row whose district id is at least $1, so that only one row per district is read.
 //
-// The last argument caches the ids of existing districts across calls. checkStray adds to it.
+// known caches the ids of existing districts across calls. checkStray adds to it.
 func (s *Store) checkStray(ctx context.Context, statement, table string, known map[int64]bool) error {
 	from := int64(math.MinInt64)
 	for {

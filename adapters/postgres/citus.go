@@ -251,8 +251,8 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 	return found, nil
 }
 
-// onHost takes the problems found on one Citus worker, and prefixes each Name with that worker's address. The last
-// argument says whether to mark the problems as urgent. onHost modifies the slice in place and returns it.
+// onHost takes the problems found on one Citus worker, and prefixes each Name with that worker's address. alarm says
+// whether to mark the problems as urgent. onHost modifies the slice in place and returns it.
 func onHost(host string, settings []Setting, alarm bool) []Setting {
 	for i := range settings {
 		settings[i].Name = host + " " + settings[i].Name

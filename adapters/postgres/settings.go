@@ -257,8 +257,8 @@ const maxSkew = 2 * time.Second
 // evaluate checks the server's settings against the store's requirements, and returns two lists of violations. The
 // first lists settings that make the server unsafe to use. The second lists settings that are only inadvisable.
 //
-// The argument is this machine's current time. The server also counts as unsafe if its clock is unreadable, or differs
-// from that time by more than maxSkew.
+// now is this machine's current time. The server also counts as unsafe if its clock is unreadable, or differs from that
+// time by more than maxSkew.
 func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 	for _, rule := range rules {
 		value := f[rule.name]

@@ -85,19 +85,19 @@ func appendError(answer []byte, district string, expect int64) error {
 	return nil
 }
 
-// SetCursor implements [store.Cursors]. It records how far a background task has processed a district's log. The reader
-// parameter names the task. The last two parameters are the task's old and new positions. SetCursor returns ErrConflict
-// if the stored position is not the old one.
-func (s *Store) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
-	if err := store.CheckCursor(district, reader, from, to); err != nil {
+// SetCursor implements [store.Cursors]. It records how far the background task named reader has processed a district's
+// log, by moving its cursor from oldPosition to newPosition. SetCursor returns ErrConflict if the stored position is
+// not oldPosition.
+func (s *Store) SetCursor(ctx context.Context, district, reader string, oldPosition, newPosition int64) error {
+	if err := store.CheckCursor(district, reader, oldPosition, newPosition); err != nil {
 		return err
 	}
 
-	result, err := call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), reader, from, to)
+	result, err := call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(district), reader, oldPosition, newPosition)
 	if err != nil {
 		return err
 	}
-	return cursorError(result, district, reader, from)
+	return cursorError(result, district, reader, oldPosition)
 }
 
 // cursorError converts the result code of an SQL function that moves a cursor into a Go error, or nil for success. A

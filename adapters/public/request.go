@@ -53,7 +53,7 @@ func (req *request) redirect(to string) error {
 	return nil
 }
 
-// signInURL returns the URL of the applicants' sign-in page. The argument is the page to return to afterwards.
+// signInURL returns the URL of the applicants' sign-in page. next is the page to return to afterwards.
 func signInURL(next string) string { return "/public/sign-in?next=" + url.QueryEscape(next) }
 
 func districtURL(district string) string { return "/public/districts/" + url.PathEscape(district) }

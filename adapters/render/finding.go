@@ -22,7 +22,7 @@ func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at c
 }
 
 // writeAnswers prints the explanations that people have given for a finding (a suspicious pattern in a case), and who
-// accepted each explanation. It then prints the second argument: the parties that have yet to explain.
+// accepted each explanation. It then prints awaited, the parties that have yet to explain.
 func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent string, at calendar.Zone) {
 	for i := range answers {
 		e := &answers[i]

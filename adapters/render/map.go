@@ -219,10 +219,9 @@ func (s *mapSubject) unitTitles(roles []string) string {
 // drawn without counts.
 func (s *mapSubject) hasTransitions() bool { return len(s.Figures.Transitions) > 0 }
 
-// countTransitions adds up how often cases made the transitions that satisfy the given predicate, according to the
-// process map's statistics. The predicate's first argument is the state that a transition leaves, or "" for the
-// transition that opens a case.
-func (s *mapSubject) countTransitions(matches func(from string, transition report.MapTransition) bool) (count int) {
+// countTransitions adds up how often cases made the transitions that satisfy matches, according to the process map's
+// statistics. matches receives the state that a transition leaves, or "" for the transition that opens a case.
+func (s *mapSubject) countTransitions(matches func(state string, transition report.MapTransition) bool) (count int) {
 	for _, transition := range s.Figures.Transitions {
 		if matches(deref(transition.From), transition) {
 			count += transition.Count

@@ -63,12 +63,11 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	return card
 }
 
-// newEndingCard returns the box (card) that shows a final state in a process map. The last parameter is the card of the
-// preceding step, and the new card goes in the same column. The new card's top is 0 until placeCards moves the card
-// down.
-func (l *pathLayout) newEndingCard(state *procedure.State, last mapCard) mapCard {
-	card := mapCard{Step: procedure.Step{State: state}, lane: last.lane}
-	card.x = last.x
+// newEndingCard returns the box (card) that shows a final state in a process map. previous is the card of the preceding
+// step, and the new card goes in the same column. The new card's top is 0 until placeCards moves the card down.
+func (l *pathLayout) newEndingCard(state *procedure.State, previous mapCard) mapCard {
+	card := mapCard{Step: procedure.Step{State: state}, lane: previous.lane}
+	card.x = previous.x
 	card.text = wrapEvenly("m-head m-white", l.ending(state).Text, card.inner().length(), maxCardLines)
 	card.y = span{0, card.text.height() + lineHeight}
 	return card
@@ -312,8 +311,8 @@ func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 }
 
 // drawTimes draws a step's time limit in a process map. If the step's durations were measured, it also draws their
-// median and 90th percentile, and highlights either if it exceeds the time budget. The last two arguments are the
-// available horizontal range and the y coordinate of the upper edge.
+// median and 90th percentile, and highlights either if it exceeds the time budget. room is the available horizontal
+// range, and top is the y coordinate of the upper edge.
 func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	limit := d.limitLabel(card, room.length())
 	d.writeLines(limit, room.start, top, alignStart)

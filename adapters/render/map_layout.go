@@ -283,7 +283,7 @@ func (l *pathLayout) routeLines() {
 
 // distinctLinks removes duplicates from a step's links (its transitions to other states), so that a process map does
 // not draw the same arrow twice. Two links are duplicates if they lead to the same state, and either both or neither
-// send the case back. The argument is not modified.
+// send the case back. links is not modified.
 func distinctLinks(links []procedure.Link) (distinct []procedure.Link) {
 	for _, link := range links {
 		isSame := func(other procedure.Link) bool { return other.To == link.To && other.SendsBack == link.SendsBack }

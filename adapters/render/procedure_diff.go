@@ -44,23 +44,23 @@ type Difference struct {
 }
 
 // NewProcedureDiff compares an earlier version of a procedure with a later version. If there is no earlier version,
-// pass the zero value as the first argument. The result then has no differences.
+// pass the zero value for it. The result then has no differences.
 //
 // The differences are described in the given language. A procedure has its texts in both Vietnamese and English. If a
 // text changed only in the other language, that difference is described in the other language.
-func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
-	diff := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
-	if from.Machine == nil { // there is no earlier version to compare with
+func NewProcedureDiff(earlier, later view.Procedure, lang i18n.Lang) ProcedureDiff {
+	diff := ProcedureDiff{Title: later.Title.In(lang), To: later.VersionRef, Differences: []Difference{}}
+	if earlier.Machine == nil { // there is no earlier version to compare with
 		return diff
 	}
 
 	// Use the new version's titles on both sides, so that retitling a part does not change every reference to it.
 	differencesIn := func(lang i18n.Lang) []Difference {
-		return differences(sections(from, to, lang), sections(to, to, lang))
+		return differences(sections(earlier, later, lang), sections(later, later, lang))
 	}
-	diff.From = &from.VersionRef
-	diff.SameRules = bytes.Equal(canonicalRules(from.Machine), canonicalRules(to.Machine))
-	diff.Differences = append(diff.Differences, decisionDifference(from, to, lang)...)
+	diff.From = &earlier.VersionRef
+	diff.SameRules = bytes.Equal(canonicalRules(earlier.Machine), canonicalRules(later.Machine))
+	diff.Differences = append(diff.Differences, decisionDifference(earlier, later, lang)...)
 	diff.Differences = append(diff.Differences, differencesIn(lang)...)
 
 	// Compare again in the other language, because a text may have changed only there. Skip any location that has
@@ -75,7 +75,7 @@ func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 		}
 	}
 
-	diff.SameSteps = countSameStates(from, to, diff.Differences)
+	diff.SameSteps = countSameStates(earlier, later, diff.Differences)
 	return diff
 }
 

@@ -23,11 +23,11 @@ func truncate(s string, n int) string {
 	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
 }
 
-// Table writes rows in aligned columns without borders, and starts each line with the given indent. The second argument
-// is the number of leading columns that are left-aligned; the remaining columns are right-aligned, for numbers.
+// Table writes rows in aligned columns without borders, and starts each line with the given indent. leftColumns is the
+// number of leading columns that are left-aligned; the remaining columns are right-aligned, for numbers.
 //
 // Cells pass through [i18n.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
-func (p *Printer) Table(indent string, left int, rows ...[]string) {
+func (p *Printer) Table(indent string, leftColumns int, rows ...[]string) {
 	w := table.NewWriter()
 	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
 	w.SuppressTrailingSpaces()
@@ -43,7 +43,7 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	}
 
 	var numberColumns []table.ColumnConfig
-	for i := left; i < columnCount; i++ {
+	for i := leftColumns; i < columnCount; i++ {
 		numberColumns = append(numberColumns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight})
 	}
 	w.SetColumnConfigs(numberColumns)

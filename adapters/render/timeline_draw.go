@@ -295,11 +295,11 @@ func (d *drawing) drawRequests() {
 
 // drawAskingLine shows who sent a request to another office, in a case's timeline chart. It draws a line from the
 // sender's swimlane to the swimlane of the office that was asked. The sender is whoever had the case when the request
-// began. The second argument is the line's position on the time axis.
-func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
+// began. position is the line's place on the time axis.
+func (d *drawing) drawAskingLine(request view.TimelineSegment, position int) {
 	for _, segment := range slices.Backward(d.t.Segments) {
 		if !segment.From.After(request.From) {
-			d.drawCrossing("t-ask", at, between(d.centre(segment.Lane), d.centre(request.Lane)))
+			d.drawCrossing("t-ask", position, between(d.centre(segment.Lane), d.centre(request.Lane)))
 			return
 		}
 	}

@@ -109,8 +109,8 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 }
 
 // sourcesWithout finds the databases (sources) that lack the given version of a procedure. It ignores databases that
-// could not be read. The second argument lists every version of the procedure in every database. Each result names one
-// database, and has only Source and Version set.
+// could not be read. copies lists every version of the procedure in every database. Each result names one database, and
+// has only Source and Version set.
 func (v *Verification) sourcesWithout(version int, copies []VersionCopy) (lacking []VersionCopy) {
 	for _, source := range v.readable {
 		if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == version }) {

@@ -357,17 +357,17 @@ func onlyBookkeeping(tables []string) bool {
 	return true
 }
 
-// connect opens a connection pool for the database at config.Path, and checks that it works. The last argument selects
-// a read-only pool.
+// connect opens a connection pool for the database at config.Path, and checks that it works. isReadOnly selects a
+// read-only pool.
 //
 // For a write pool in mode [Create], connect creates a missing file itself, because SQLite would make the file readable
 // by all users.
-func connect(ctx context.Context, config Config, reading bool) (*sqlx.DB, error) {
-	if config.Mode == Create && !reading {
+func connect(ctx context.Context, config Config, isReadOnly bool) (*sqlx.DB, error) {
+	if config.Mode == Create && !isReadOnly {
 		createPrivate(config.Path)
 	}
 
-	db, err := sqlx.Open("sqlite", config.dsn(reading))
+	db, err := sqlx.Open("sqlite", config.dsn(isReadOnly))
 	if err != nil {
 		return nil, err
 	}

@@ -86,8 +86,8 @@ func (s *Store) checkSchema(ctx context.Context) error {
 }
 
 // expectedSchema returns the schema that a database should have, by running the migrations on an empty database in
-// memory. The last argument is the number of migrations to run. It may be less than the total, because a file that is
-// opened read-only is not migrated.
+// memory. applied is the number of migrations to run. It may be less than the total, because a file that is opened
+// read-only is not migrated.
 func expectedSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
 	if err := sqlstore.CheckVersion(applied, steps.Count()); err != nil {
 		return nil, err

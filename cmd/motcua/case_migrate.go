@@ -59,18 +59,18 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// migrateCases moves open cases to another version of their procedure, and prints the result. The last two parameters
-// are the values of --district and --at.
+// migrateCases moves open cases to another version of their procedure, and prints the result. district and timeText are
+// the values of --district and --at.
 //
 // A case that does not fit the new version is listed with the reason, but does not fail the command. An unreadable
 // district does fail the command, because its cases were not examined and the user must try again.
-func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, at string) error {
+func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, timeText string) error {
 	// --at advances the virtual clock, which is a write, but without --apply the database is read-only.
-	if at != "" && migration.DryRun {
+	if timeText != "" && migration.DryRun {
 		return cli.BadInput("--at needs --apply")
 	}
 
-	if err := s.advanceTo(ctx, at); err != nil {
+	if err := s.advanceTo(ctx, timeText); err != nil {
 		return err
 	}
 	if err := s.within(ctx, &district); err != nil {

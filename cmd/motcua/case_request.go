@@ -76,8 +76,8 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 }
 
 // mayMeanAdvice reports whether `motcua case request --due` should send another office a new request for advice. The
-// command first assumes that the office already has an open request, and tries to extend its due date. The argument is
-// the error from that attempt.
+// command first assumes that the office already has an open request, and tries to extend its due date. err is the error
+// from that attempt.
 //
 // It returns true if there was no request to extend. It also returns true for a conflict, because this may be a retry
 // of a command that has already used its idempotency key (--id) to ask for advice.

@@ -40,8 +40,8 @@ func recoverApproveCmd(app *app) *cobra.Command {
 			if dryRun {
 				return app.PrintResult(admin.For(s.Client).Approval(ctx))
 			}
-			// The second argument can tie the approval to the result of an earlier dry run. This command has no flag
-			// for that, so pass "" to approve whatever is waiting now.
+			// Approve can tie the approval to the result of an earlier dry run. This command has no flag for that, so
+			// pass "" to approve whatever is waiting now.
 			return app.PrintResult(admin.For(s.Client).Approve(ctx, ""))
 		}),
 	}

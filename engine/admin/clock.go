@@ -86,7 +86,7 @@ func (c Client) ConfirmClock(
 }
 
 // checkStated is called when the system clock has jumped, and a person confirms the new time by typing it in. It
-// validates the typed time, which is the last argument.
+// validates stated, the typed time.
 //
 // It returns ErrInvalid if there was no jump (untrusted == nil), if the typed time differs from the system clock by
 // clock.MaxJump or more, or if a journal entry is later than the system clock.

@@ -76,9 +76,9 @@ func (nf *notifier) storedPerson(ctx context.Context, district, officer string) 
 	return p, errmap.Wrap(err)
 }
 
-// alertOfReset queues a security alert for an officer, because somebody has issued a link that can reset the officer's
-// password. The last two arguments identify the link and who issued it.
-func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, by string) error {
+// alertOfReset queues a security alert for an officer, because issuer has created a link that can reset the officer's
+// password. invitation identifies the link.
+func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, issuer string) error {
 	person, err := nf.storedPerson(ctx, district, officer)
 	if err != nil {
 		return err
@@ -89,19 +89,19 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	}
 
 	to := outbound.Recipient{Officer: officer, Email: person.Email}
-	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: by, At: now})
+	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: issuer, At: now})
 }
 
 // alertsOfLoginChanges returns security alerts for the officers whose login or e-mail address is about to change,
 // because such a change could take over their account. Each alert goes to the officer's former address, so call it
 // before the new details are stored. The caller must store or send the returned items.
 //
-// The given store items hold the officers' new details, and the string argument identifies who makes the change.
+// names holds the officers' new details, and author identifies who makes the change.
 //
 // Only current staff who can be reached get an alert. If the district was merged into another, its successor sends the
 // alerts instead.
 func (nf *notifier) alertsOfLoginChanges(
-	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
+	ctx context.Context, state *configlog.State, names []store.Item, author string, now time.Time,
 ) ([]store.Item, error) {
 	isNewDistrict := state.Position == 0
 	if isNewDistrict || state.Timeline.Latest().ContinuedBy() != "" {
@@ -131,7 +131,8 @@ func (nf *notifier) alertsOfLoginChanges(
 			continue
 		}
 
-		changed := alert{To: outbound.Recipient{Officer: officer, Email: old.Email}, Login: oldLogin, By: by, At: now}
+		to := outbound.Recipient{Officer: officer, Email: old.Email}
+		changed := alert{To: to, Login: oldLogin, By: author, At: now}
 		items, err := nf.alertItems(ctx, state.District, fmt.Sprintf("%d_%d", state.Position, i), changed)
 		if err != nil {
 			return nil, err
@@ -143,12 +144,12 @@ func (nf *notifier) alertsOfLoginChanges(
 
 // alertOfErasure warns a serving officer before their personal data is erased. It first sends any security alerts that
 // are still queued for that officer, such as a warning that their login has changed, because those contain the address
-// that is being erased. The last argument says who requested the erasure.
+// that is being erased. requester is whoever asked for the erasure.
 //
 // If an alert cannot be sent now, alertOfErasure returns an error, which prevents the erasure. This keeps an
 // administrator from taking over a login and then erasing the warning about it. The server's operator is exempt, so
 // that erasure remains possible while sending is down. The operator can write to the database anyway.
-func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
+func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, requester string) error {
 	sending := &round{notifier: nf, districtID: district}
 	ctx, err := sending.begin(ctx)
 	if err != nil {
@@ -178,7 +179,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return err
 	}
 	ofErasure, err := nf.alertsOfLoginChanges(
-		ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, by, now,
+		ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, requester, now,
 	)
 	if err != nil {
 		return err
@@ -193,7 +194,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 				return err
 			}
 		}
-		if !isDone && by != configlog.CommandLine {
+		if !isDone && requester != configlog.CommandLine {
 			return errs.New(errs.ErrUnavailable, "this change requires notifying the officer first, because the officer still works in the district, but no notification can be sent at present").
 				WithHint("try again later, or ask the server's operator")
 		}
@@ -202,19 +203,19 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 }
 
 // alertOfPowers queues security alerts after a change to a district's configuration, so that an administrator cannot
-// gain powers unnoticed. The last argument identifies the author of the change. There are two kinds of alert:
+// gain powers unnoticed. author identifies who made the change. There are two kinds of alert:
 //
 //   - An officer is told if somebody else has named a substitute to act for them during a leave.
 //   - A unit's head is told if the author has given themselves a role or a head's powers in that unit or below it.
 //
 // The change itself is not refused, because an administrator may assign any post. Changes by the server's operator
 // cause no alert, because the operator can write to the database anyway.
-func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.State, by string) error {
+func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.State, author string) error {
 	// There is nothing to report if the organisation is unchanged. A new district has no earlier staff to warn. After a
 	// merger, the successor district sends the alerts.
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
 	isNewDistrict := before.Position == 0
-	if by == configlog.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
+	if author == configlog.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
 		return nil
 	}
 
@@ -222,19 +223,19 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 	known := was.Leave()
 	for _, leave := range is.Leave() {
 		// Officers who name their own substitute need no warning, and a leave that is over gives no powers.
-		if leave.Substitute == "" || leave.Officer == by || isWithinKnownLeave(leave, known) {
+		if leave.Substitute == "" || leave.Officer == author || isWithinKnownLeave(leave, known) {
 			continue
 		}
 		if today := after.LatestCalendar().DateOf(after.At); leave.To >= today {
 			alerts = append(alerts, alert{To: outbound.Recipient{Officer: leave.Officer}, Leave: &leave})
 		}
 	}
-	for head, units := range headsToAlert(was, is, by) {
+	for head, units := range headsToAlert(was, is, author) {
 		alerts = append(alerts, alert{To: outbound.Recipient{Officer: head}, Units: units})
 	}
 
 	for i, a := range alerts {
-		a.By = by
+		a.By = author
 		a.At = after.At
 		key := fmt.Sprintf("%d_powers_%d", before.Position, i)
 
@@ -267,29 +268,33 @@ func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bo
 }
 
 // headsToAlert finds the heads of units who must be alerted because an officer has gained a role or a head's powers.
-// The first two arguments are the organisation before and after the change. The result maps the id of each head to the
-// units to report to that head.
+// before and after are the organisation without and with the change. The result maps the id of each head to the units
+// to report to that head.
 //
 // A gain in a unit is reported to the nearest head at or above that unit in the old organisation, skipping the officer
 // who gained. If there is no such head, all other heads in the district are alerted.
-func headsToAlert(was, is *organisation.View, officer string) map[string][]string {
+func headsToAlert(before, after *organisation.View, officer string) map[string][]string {
 	unitsByHead := map[string][]string{}
-	for _, unit := range is.Units() {
-		isNewRole := func(role string) bool { return !was.HasRole(officer, unit.ID, role) }
+	for _, unit := range after.Units() {
+		isNewRole := func(role string) bool { return !before.HasRole(officer, unit.ID, role) }
 		hasNewRole := slices.ContainsFunc(unit.Officers, func(o organisation.Officer) bool {
 			return o.ID == officer && slices.ContainsFunc(o.Roles, isNewRole)
 		})
 		// Overseeing a new unit does not count as new powers. Otherwise a head who adds a unit below their own would
 		// cause an alert.
-		hasNewPowers := was.Unit(unit.ID) != nil && !was.Oversees(officer, unit.ID) && is.Oversees(officer, unit.ID)
+		hasNewPowers := before.Unit(unit.ID) != nil &&
+			!before.Oversees(officer, unit.ID) && after.Oversees(officer, unit.ID)
 		if !hasNewRole && !hasNewPowers {
 			continue
 		}
 
 		// Start with all the other heads, and narrow them down to the nearest head at or above the unit. A new unit was
 		// not in the old tree, so for such a unit the search begins at its parent.
-		heads := slices.DeleteFunc(was.People(), func(id string) bool { return id == officer || !was.HeadsAnyUnit(id) })
-		for above := cmp.Or(was.Unit(unit.ID), was.Unit(unit.Parent)); above != nil; above = was.Unit(above.Parent) {
+		heads := slices.DeleteFunc(before.People(), func(id string) bool {
+			return id == officer || !before.HeadsAnyUnit(id)
+		})
+		start := cmp.Or(before.Unit(unit.ID), before.Unit(unit.Parent))
+		for above := start; above != nil; above = before.Unit(above.Parent) {
 			if slices.Contains(heads, above.Head) {
 				heads = []string{above.Head}
 				break

@@ -112,8 +112,8 @@ func asksForDocuments(e *journal.Entry) bool {
 // applicant.
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
-// follows reports whether s, the current status of a case, contains no news for the applicant. The first argument is
-// the status that the applicant was last told.
+// follows reports whether s, the current status of a case, contains no news for the applicant. notified is the status
+// that the applicant was last told.
 //
 // Examples of news are a new request for documents, a decision, a new due date and the end of the case. It is not news
 // that the case ended because the applicant collected the result.
@@ -315,7 +315,7 @@ func contactIn(data []journal.FieldValue) string {
 }
 
 // isSameContact reports whether the applicant still has the same e-mail address and telephone number as at some earlier
-// time. The second argument is the hash that [contactOf] returned at that time. An empty hash counts as unchanged.
+// time. earlier is the hash that [contactOf] returned at that time. An empty hash counts as unchanged.
 //
 // Contact details are free text, so retyping them can change the hash without changing the addresses. If the hashes
 // differ, isSameContact therefore looks up the earlier text in the case's personal data, and compares the addresses. It

@@ -94,8 +94,8 @@ func (s *periodSums) addParty(district string, key figureKey, amounts attributio
 }
 
 // addParties fills in the overview's list of units ([City.Units]) and its list of who caused how much delay
-// ([City.Lost]). The argument holds the reporting period's totals for each party, such as a unit or an outside body.
-// Both lists are sorted with the largest delay first.
+// ([City.Lost]). sums holds the reporting period's totals for each party, such as a unit or an outside body. Both lists
+// are sorted with the largest delay first.
 func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	o.doc.Lost = []view.Charge{}
 	o.doc.Units = []UnitCount{}
@@ -169,8 +169,8 @@ func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, erro
 }
 
 // describeOtherParty returns the display form of a party other than a unit, such as an outside body or the front desk
-// of another district. A party is anyone who is responsible for part of the time that a case takes. The last argument
-// is the district whose cases involve the party.
+// of another district. A party is anyone who is responsible for part of the time that a case takes. foundIn is the
+// district whose cases involve the party.
 func (o *overview) describeOtherParty(
 	ctx context.Context, party attribution.Party, foundIn string,
 ) (view.Party, error) {

@@ -52,8 +52,8 @@ func New(slip *view.Slip, site string) (Sheet, error) {
 	return sheet, nil
 }
 
-// LookupURL returns the URL at which an applicant can look up a case, for the QR code on a receipt. The parameters are
-// the server's public URL, the case number, and the secret look-up code printed on the receipt.
+// LookupURL returns the URL at which an applicant can look up a case, for the QR code on a receipt. site is the
+// server's public URL, number is the case number, and letters is the secret look-up code printed on the receipt.
 func LookupURL(site, number, letters string) string {
 	return site + "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 }

@@ -16,7 +16,7 @@ import (
 // RunProgram returns a *store.ProgramError if the callback fails, times out or leaves tx unusable. Any other error
 // means that ctx has ended or the database has failed.
 //
-// The last three parameters are specific to each database:
+// These parameters are specific to each database:
 //
 //   - after: optional SQL to execute once the callback has succeeded and the savepoint is released.
 //   - isDatabaseFailure: reports whether an error in that final step is the fault of the database rather than the

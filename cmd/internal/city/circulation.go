@@ -49,28 +49,28 @@ func returnUnread(p *process) {
 // bounce simulates misconduct: two units send the case back and forth. It records that the engine should report
 // "ping-pong", and blame the unit that sends the case back.
 //
-// The first argument is the number of round trips, to which one more may be added at random. The second gives the range
-// of the random wait before each transition.
-func (p *process) bounce(times int, d delay) {
+// roundTrips is the number of round trips, to which one more may be added at random. d gives the range of the random
+// wait before each transition.
+func (p *process) bounce(roundTrips int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
 	returner := p.latest.Assignee.Unit
 	state := p.latest.State
 	since := p.activeSince
-	for n := range times + p.city.between(0, 1) {
+	for n := range roundTrips + p.city.between(0, 1) {
 		p.mustWait(d)
 		p.mustMake(returnsCase)
 		p.advanceUntil(d, p.omitOptional, func() bool { return p.latest.State == state })
-		if n+1 >= times {
+		if n+1 >= roundTrips {
 			p.labelSince("ping-pong", since, returner)
 		}
 	}
 }
 
-// advanceUntil moves the case along the procedure's normal path until the last argument returns true. Before each
-// transition, it waits for a random time in the range d, and lets the edit function adjust the command. It aborts the
-// script if the case ends or cannot advance.
-func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func() bool) {
-	for p.require(p.latest.Outcome == ""); !there(); p.require(p.latest.Outcome == "") {
+// advanceUntil moves the case along the procedure's normal path until hasArrived returns true. Before each transition,
+// it waits for a random time in the range d, and lets the edit function adjust the command. It aborts the script if the
+// case ends or cannot advance.
+func (p *process) advanceUntil(d delay, edit func(*engine.Command), hasArrived func() bool) {
+	for p.require(p.latest.Outcome == ""); !hasArrived(); p.require(p.latest.Outcome == "") {
 		p.mustWait(d)
 		p.mustMake(advances, edit)
 	}

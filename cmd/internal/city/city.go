@@ -444,12 +444,12 @@ func (c *City) parameter(indicator, name string) string {
 }
 
 // intParameter returns a numeric setting of an indicator (a rule that detects misconduct). A percentage such as "60%"
-// gives 60. If the setting is missing or is not a number, the last argument is returned as a default.
-func (c *City) intParameter(indicator, name string, otherwise int) int {
+// gives 60. If the setting is missing or is not a number, it returns fallback.
+func (c *City) intParameter(indicator, name string, fallback int) int {
 	if n, err := strconv.Atoi(strings.TrimSuffix(c.parameter(indicator, name), "%")); err == nil {
 		return n
 	}
-	return otherwise
+	return fallback
 }
 
 // event is an action that is scheduled for a simulated time.

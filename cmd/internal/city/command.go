@@ -119,11 +119,11 @@ func (p *process) noteActor(cmd *engine.Command) {
 	}
 }
 
-// fillCommand replaces cmd.Input with random inputs for a transition. The last argument names the state that the
-// transition is expected to reach, or is "" if the case stays in its state.
+// fillCommand replaces cmd.Input with random inputs for a transition. nextState names the state that the transition is
+// expected to reach, or is "" if the case stays in its state.
 //
 // The inputs can also say which unit gets the case next, and which unit gets each new child case.
-func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transition, to string) {
+func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transition, nextState string) {
 	cmd.Input = map[string]any{}
 
 	filler := procedure.ByOffice
@@ -142,11 +142,11 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 			c.addInput(cmd, at, need.Name)
 		}
 	}
-	if to == "" {
+	if nextState == "" {
 		return // the case stays in its state
 	}
 
-	next := at.State(to)
+	next := at.State(nextState)
 	// Name a unit only sometimes. If the engine insists on one, [City.repair] adds it after the refusal.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
 		cmd.Input[engine.KeyUnit] = pick(c, units)

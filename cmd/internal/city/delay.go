@@ -102,8 +102,8 @@ func (l *Label) absorb(part *Label) {
 func (l *Label) isSurelyOverdue() bool { return l.Indicator == "overdue" && l.Ambiguous == "" }
 
 // liesInside reports whether the delay that l describes began while its unit was passing the case back and forth. That
-// is, the argument must be a "ping-pong" label for the same case and unit, whose period includes l.From. l.Units must
-// not be empty.
+// is, loop must be a "ping-pong" label for the same case and unit, whose period includes l.From. l.Units must not be
+// empty.
 func (l Label) liesInside(loop Label) bool {
 	isOwnLoop := loop.Case == l.Case && loop.Indicator == "ping-pong" && slices.Contains(loop.Units, l.Units[0])
 	return isOwnLoop && !l.From.Before(loop.From) && !l.From.After(loop.To)

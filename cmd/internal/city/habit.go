@@ -32,10 +32,10 @@ var habits = []habit{
 // across many cases, such as doing easy cases first. There is one district for each habit that has an indicator (a
 // detection rule) in the given set.
 //
-// To test a single indicator, pass its name as the second argument; otherwise pass "".
-func HabitDistricts(indicatorSet *finding.IndicatorSet, only string) (files []File) {
+// To test a single indicator, set onlyIndicator to its name; otherwise pass "".
+func HabitDistricts(indicatorSet *finding.IndicatorSet, onlyIndicator string) (files []File) {
 	for i, h := range habits {
-		if indicatorSet.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
+		if indicatorSet.Indicator(h.indicator) != nil && (onlyIndicator == "" || onlyIndicator == h.indicator) {
 			files = append(files, worldCopy("phuong-thu", i+1, h.indicator, h.schedule))
 		}
 	}

@@ -57,8 +57,8 @@ func (d *district) scheduleHistory() {
 }
 
 // waitInBacklog returns a script in which an overloaded specialist delays a case at the demo's bottleneck step
-// (backlogStep). The backlog grows over time, and the argument says how far it has grown, from 0 to 100 percent. The
-// delay rises accordingly from 2-5 working days to 5-11.
+// (backlogStep). The backlog grows over time, and percentOfHistory says how far it has grown, from 0 to 100 percent.
+// The delay rises accordingly from 2-5 working days to 5-11.
 func waitInBacklog(percentOfHistory int) func(*process) {
 	kept := delay{
 		low:  2*workingDay + 3*workingDay*percentOfHistory/100,

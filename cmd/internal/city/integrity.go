@@ -183,8 +183,8 @@ var replyScenarios = []scenario{
 	{"overdue", withConsultation(staySilent), withConsultation(answerInTime), canConsult(endsOnSilence), nil},
 }
 
-// withConsultation returns a script in which an office consults another office, and waits for the reply. The argument
-// is the script of the consulted office, which receives the request as a child case.
+// withConsultation returns a script in which an office consults another office, and waits for the reply. answer is the
+// script of the consulted office, which receives the request as a child case.
 func withConsultation(answer func(*process)) func(*process) {
 	return func(p *process) {
 		p.takeOnWhere(consults)

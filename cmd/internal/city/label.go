@@ -66,9 +66,9 @@ func (p *process) labelSince(indicator string, since time.Time, units ...string)
 }
 
 // labelAmbiguous records that the named indicator (a rule that detects misconduct) is free to flag this case or not,
-// for the period from the given time until now. The last argument explains why neither outcome is wrong.
-func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous string) {
-	p.label(Label{Indicator: indicator, From: since, Ambiguous: ambiguous})
+// for the period from the given time until now. reason explains why neither outcome is wrong.
+func (p *process) labelAmbiguous(indicator string, since time.Time, reason string) {
+	p.label(Label{Indicator: indicator, From: since, Ambiguous: reason})
 }
 
 // label adds a label (an expected finding) for the process's case to the simulation's ground truth. It fills in the
@@ -104,15 +104,15 @@ func (p *process) label(label Label) {
 // intended.
 
 // labelIdlePeriod records the findings that the engine should report for a period in which nobody touched the case. The
-// second argument is the end of the period.
+// period lasts until end.
 //
 // It records "missing-apology" if a timer expired without an apology to the applicant. It records "idle" if the
 // assignee was inactive for too long.
-func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
+func (p *process) labelIdlePeriod(idle *idlePeriod, end time.Time) {
 	for i := range idle.Timers {
 		timer := &idle.Timers[i]
 		// Only a timer that was active and had not yet expired can have expired in this period.
-		if timer.Active && !timer.Expired && isInPeriod(timer.Due, idle.from, until) {
+		if timer.Active && !timer.Expired && isInPeriod(timer.Due, idle.from, end) {
 			p.labelMissingApology(idle, timer.Due)
 		}
 	}
@@ -130,16 +130,16 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	unit := idle.Assignee.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the documents came
-		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
+		p.labelInactivity("urgent", idle.activeSince, time.Time{}, end, unit)
 		return // this is the stricter threshold from the earliest time, so the checks below add nothing
 	}
-	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(until) // Due is zero if the step has no limit
+	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(end) // Due is zero if the step has no limit
 	if hasSupplement || isStepOverdue {
-		p.labelInactivity("after", idle.touchedAt, idle.Due, until, unit)
+		p.labelInactivity("after", idle.touchedAt, idle.Due, end, unit)
 	}
 
-	if remindedAt, ok := p.firstReminder(idle, until); ok {
-		p.labelInactivity("urgent", remindedAt, idle.Due, until, unit)
+	if remindedAt, ok := p.firstReminder(idle, end); ok {
+		p.labelInactivity("urgent", remindedAt, idle.Due, end, unit)
 	}
 }
 
@@ -174,8 +174,8 @@ func (p *process) owesApology(s *procedure.State) bool {
 }
 
 // labelInactivity records that the engine should report a unit as "idle", if the unit left the simulated case untouched
-// for too long in the interval [since, until]. The first argument names the engine setting that says how long is too
-// long: "after" for the normal limit, or "urgent" for a stricter one.
+// for too long in the interval [since, until]. threshold names the engine setting that says how long is too long:
+// "after" for the normal limit, or "urgent" for a stricter one.
 //
 // The interval must also extend past the step's due time, if there is one. Time in which the unit had no staff does not
 // count. If the interval ends within about a working hour of the limit, the engine may report it but need not.
@@ -193,16 +193,16 @@ func (p *process) labelInactivity(threshold string, since, due, until time.Time,
 	p.label(label)
 }
 
-// firstReminder returns the time of the first reminder that a supervisor sent while the case lay untouched. The second
-// argument is the end of that idle period. It returns false if there was no reminder, or if the case was untouched for
-// less than a working day.
-func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time, ok bool) {
-	if p.workingMinutes(idle.touchedAt, until) < workingDay {
+// firstReminder returns the time of the first reminder that a supervisor sent while the case lay untouched. That idle
+// period lasts until end. firstReminder returns false if there was no reminder, or if the case was untouched for less
+// than a working day.
+func (p *process) firstReminder(idle *idlePeriod, end time.Time) (at time.Time, ok bool) {
+	if p.workingMinutes(idle.touchedAt, end) < workingDay {
 		return time.Time{}, false
 	}
 
 	for _, remindedAt := range p.reminders {
-		if isInPeriod(remindedAt, idle.touchedAt, until) {
+		if isInPeriod(remindedAt, idle.touchedAt, end) {
 			return remindedAt, true
 		}
 	}

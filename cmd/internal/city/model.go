@@ -111,11 +111,11 @@ func (m *model) target(trans *procedure.Transition, from string) string {
 	return best
 }
 
-// isBetterTarget reports whether a case makes more progress by going to state a than to state b. The last argument is
-// its current state. Going forwards is better than going back, and going back is better than failing. If the directions
-// are equal, a state that is not final is better than a final state.
-func (m *model) isBetterTarget(a, b, from string) bool {
-	directionA, directionB := m.direction(a, from), m.direction(b, from)
+// isBetterTarget reports whether a case makes more progress by going from state current to state a than to state b.
+// Going forwards is better than going back, and going back is better than failing. If the directions are equal, a state
+// that is not final is better than a final state.
+func (m *model) isBetterTarget(a, b, current string) bool {
+	directionA, directionB := m.direction(a, current), m.direction(b, current)
 	if directionA != directionB {
 		return directionA > directionB
 	}

@@ -23,9 +23,9 @@ var storm = calendar.Closure{Date: calendar.DateOf(2026, 12, 2), Title: i18n.Tex
 // commune once.
 func DemoSize() int { return len(procedures.Wards()) + len(communes) }
 
-// DemoDistricts returns the district files for a demo: a province, its wards, and a provincial land office. The
-// argument is the number of wards that receive applications. The first wards come from [SampleDistricts]. If more are
-// needed, it adds a few small wards (communes), and then copies of the sample wards.
+// DemoDistricts returns the district files for a demo: a province, its wards, and a provincial land office. n is the
+// number of wards that receive applications. The first wards come from [SampleDistricts]. If more are needed, it adds a
+// few small wards (communes), and then copies of the sample wards.
 //
 // Do not use these districts to measure how well misconduct is detected. Some simulated delays in the communes are not
 // labelled as misconduct, so detecting them would count as a false alarm.

@@ -107,8 +107,8 @@ func (d *district) queueOf(unit string) (queue []queueTime) {
 }
 
 // overtakingLabel reports whether a unit left hard cases waiting while it finished easy ones. If so, it also returns a
-// [Label], which describes what the engine is expected to report about the unit. The argument lists the periods in
-// which cases lay untouched in that unit.
+// [Label], which describes what the engine is expected to report about the unit. queue lists the periods in which cases
+// lay untouched in that unit.
 func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 	hard := d.city.intParameter("easy-first", "hard", 3)
 	rest := d.city.intParameter("easy-first", "rest", 60)

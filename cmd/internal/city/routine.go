@@ -457,8 +457,8 @@ func (p *process) chooseTransition(options []decider.Option, byApplicant bool) i
 // weight returns how likely an honest person is to choose the transition. The usual way forward has weight 100, detours
 // such as a suspension have less, and 0 means never.
 //
-// The second argument is the state that normally comes next; see [process.nextState]. Set byApplicant if the command
-// will be sent by or for the applicant.
+// nearest is the state that normally comes next; see [process.nextState]. Set byApplicant if the command will be sent
+// by or for the applicant.
 func (p *process) weight(trans *procedure.Transition, nearest string, byApplicant bool) int {
 	if trans == nil || trans.Automatic() { // a built-in event such as a claim, or a transition that no person makes
 		return 0

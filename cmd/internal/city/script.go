@@ -147,9 +147,8 @@ func (p *process) tryMake(matches transitionFilter, edits ...func(*engine.Comman
 }
 
 // tryMakeAs simulates somebody making one of the current state's transitions, and reports whether the engine accepted
-// the command. The first two arguments select the roles that may act and the transitions to try. Every available person
-// in those roles is tried, until one succeeds. The command gets random inputs, and the optional functions can then edit
-// it.
+// the command. role and matches select the roles that may act and the transitions to try. Every available person in
+// those roles is tried, until one succeeds. The command gets random inputs, and edits can then change it.
 func (p *process) tryMakeAs(role func(string) bool, matches transitionFilter, edits ...func(*engine.Command)) bool {
 	for _, trans := range p.matchingTransitions(matches) {
 		for _, by := range trans.By {
@@ -220,8 +219,8 @@ func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low,
 // idlePast leaves the case untouched until some time after a deadline. The delay is a random number of working hours
 // between low and high. It returns early if the case leaves its state or unit.
 //
-// The first argument returns the deadline. It is a function because a correction of the calendar can move the deadline
-// during the wait. If it is nil, there is no deadline, and the script is aborted.
+// instant returns the deadline. It is a function because a correction of the calendar can move the deadline during the
+// wait. If it is nil, there is no deadline, and the script is aborted.
 func (p *process) idlePast(instant func() time.Time, low, high int) {
 	p.require(instant != nil)
 

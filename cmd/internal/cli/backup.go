@@ -29,12 +29,12 @@ func (a *App) Backup(
 	return DescribeBackup(ctx, from, to, result), nil
 }
 
-// DescribeBackup converts the result of a backup or a restore into a summary for printing. The string argument is the
-// destination's file name or URL, and any password in it is hidden.
-func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result backup.Result) render.Backup {
+// DescribeBackup converts the result of a backup or a restore into a summary for printing. destination is a file name
+// or URL, and any password in it is hidden.
+func DescribeBackup(ctx context.Context, eng *engine.Engine, destination string, result backup.Result) render.Backup {
 	zone, _ := eng.Zone(ctx, "") // ignore the error, because the copy has succeeded and must not be reported as failed
 	return render.Backup{
-		To:        Redact(to),
+		To:        Redact(destination),
 		At:        result.At,
 		ForAudit:  result.ForAudit,
 		Districts: result.Districts,

@@ -70,7 +70,7 @@ const placeholderAnnotation = "placeholder"
 // Add declares a flag, given in the form that the help shows, such as "--out FILE". Its description is msg, formatted
 // with args.
 //
-// The first argument is normally a pointer to the flag's variable. Some types are special:
+// value is normally a pointer to the flag's variable. Some types are special:
 //
 //   - A *[]string collects every occurrence of the flag. If declared with a comma, as in "--only A,B", the flag also
 //     splits its values at commas and spaces.

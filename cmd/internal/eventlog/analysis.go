@@ -187,11 +187,11 @@ func (a *Analysis) countTimes(trace *Trace) {
 	}
 }
 
-// Figures returns the statistics of the cases added so far. The first argument is the log's name, for display.
+// Figures returns the statistics of the cases added so far. log is the log's name, for display.
 //
 // Handovers between units are counted separately for each [UnitRule]. A rule defines what counts as a unit, such as a
-// team or a department. The remaining arguments name rules to leave out, for example because the log lacks the
-// attributes that they need.
+// team or a department. except names rules to leave out, for example because the log lacks the attributes that they
+// need.
 func (a *Analysis) Figures(log string, except ...string) *Figures {
 	figures := a.f
 	figures.Log = log
@@ -294,7 +294,7 @@ func (o *AnalysisOptions) setDefaults() {
 }
 
 // perspectives returns each counter's statistics about cases passing between units. Each counter uses one [UnitRule] to
-// tell an event's unit, and is skipped if the second argument lists that rule's name.
+// tell an event's unit, and is skipped if except lists that rule's name.
 func perspectives(counters []*unitCounter, except []string) Perspectives {
 	var units Perspectives
 	for _, r := range counters {

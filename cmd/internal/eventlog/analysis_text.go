@@ -109,14 +109,14 @@ func (t *figuresPrinter) caveats() {
 	}
 }
 
-// summary prints one line with the median, percentiles, maximum and mean of a sample. Each value is divided by the last
-// argument; for example, 3600 converts seconds to hours.
-func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
+// summary prints one line with the median, percentiles, maximum and mean of a sample. Each value is divided by divisor;
+// for example, 3600 converts seconds to hours.
+func (t *figuresPrinter) summary(name string, s SampleSummary, divisor float64) {
 	if s.N == 0 {
 		t.Line("%s: %s", name, t.Tr("nothing to measure"))
 		return
 	}
-	v := func(f Decimal) string { return t.number(float64(f) / per) }
+	v := func(f Decimal) string { return t.number(float64(f) / divisor) }
 	t.Line("%s: %s %s · %s %s · 90%% ≤ %s · 99%% ≤ %s · %s %s · %s %s (n=%d)", name,
 		t.Tr("median"), v(s.P50), t.Tr("middle half"), v(s.P25)+"–"+v(s.P75), v(s.P90), v(s.P99),
 		t.Tr("longest"), v(s.Max), t.Tr("mean"), v(s.Mean), s.N)

@@ -476,8 +476,7 @@ func (t *table) row(row int32) []string {
 	return t.slabs[row/slabRows][from : from+t.width]
 }
 
-// rows yields the line number and the cells of each row of one case, in file order. The parameter is the case's index
-// in t.ids.
+// rows yields the line number and the cells of each row of one case, in file order. c is the case's index in t.ids.
 func (t *table) rows(c int) iter.Seq2[int, []string] {
 	return func(yield func(int, []string) bool) {
 		for row := t.first[c]; row >= 0; row = t.next[row] {

@@ -271,7 +271,7 @@ const (
 )
 
 // summary returns the range, mean and percentiles of the durations in s, which it sorts in place. The durations are in
-// microseconds. The argument sets the unit of the results: for example, 1,000,000 gives seconds.
+// microseconds. unit sets the unit of the results: for example, 1,000,000 gives seconds.
 func (s sample) summary(unit int64) SampleSummary {
 	if len(s) == 0 {
 		return SampleSummary{}

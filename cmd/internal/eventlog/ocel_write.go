@@ -189,12 +189,11 @@ func (t ocelTypes) of(name string) map[string]string {
 }
 
 // values converts the attributes of one event or object to their OCEL form. It omits attributes that have no value, or
-// whose keys are given as the final arguments. It returns an error for a list or a nested attribute, which OCEL cannot
-// represent.
+// whose keys are listed in except. It returns an error for a list or a nested attribute, which OCEL cannot represent.
 //
-// An OCEL file must also declare the attributes of each type of event or object. The first argument names that type,
-// and its declaration in t is updated. An attribute that occurs with two data types is declared as a string, which is
-// safe because OCEL writes all values as text.
+// An OCEL file must also declare the attributes of each type of event or object. name identifies that type, and its
+// declaration in t is updated. An attribute that occurs with two data types is declared as a string, which is safe
+// because OCEL writes all values as text.
 func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]ocelValue, error) {
 	declared := t.of(name)
 	values := []ocelValue{}

@@ -156,7 +156,7 @@ func (r *unitCounter) countMissing(position int, event *timedEvent) UnitIndex {
 // return or ping-pong (A-B-A), and how long the previous unit kept the case. It does nothing if there is no previous
 // unit.
 //
-// The last two arguments are the first event in the previous unit and the first event in the new unit.
+// began is the first event in the previous unit, and m is the first event in the new unit.
 func (r *unitCounter) countVisit(u UnitIndex, s UnitVisit, began, m *timedEvent) {
 	if !s.Handover {
 		return
@@ -208,8 +208,8 @@ func (r *unitCounter) countCase(row *CaseRow) {
 }
 
 // appendVisit adds a case's arrival at a unit to the case's detailed listing. It also fills in how long the previous
-// unit kept the case, if both times are known. The last two arguments are the first event in the previous unit and the
-// first event in the new unit.
+// unit kept the case, if both times are known. began is the first event in the previous unit, and m is the first event
+// in the new unit.
 func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s UnitVisit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {

@@ -111,8 +111,8 @@ func (w *Walk) Enter(u UnitIndex) (UnitVisit, bool) {
 // visit records that the case has arrived at a unit, and works out whether this is a handover, a return or a ping-pong
 // (A-B-A).
 //
-// Visits are numbered from 1, and each call of [Walk.Begin] or [Walk.Break] restarts the numbering. The second argument
-// is the number of the case's previous visit to the same unit, or 0 if there was none.
+// Visits are numbered from 1, and each call of [Walk.Begin] or [Walk.Break] restarts the numbering. previous is the
+// number of the case's previous visit to the same unit, or 0 if there was none.
 func (w *Walk) visit(u UnitIndex, previous int) UnitVisit {
 	w.visits++
 	visit := UnitVisit{Number: w.visits, Handover: w.visits > 1}

@@ -100,8 +100,8 @@ type Rescued struct {
 // FindRescued looks for an emergency copy of the database, which the server saves if the SQLite file is deleted or
 // moved while in use. It returns the newest such copy in the database's directory. There is never one for PostgreSQL.
 //
-// The first argument is the folder of nightly backups. If one of those is newer, the emergency copy is out of date, and
-// FindRescued returns false.
+// folder holds the nightly backups. If one of those is newer, the emergency copy is out of date, and FindRescued
+// returns false.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
 		return Rescued{}, false

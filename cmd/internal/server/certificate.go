@@ -29,8 +29,8 @@ var certificateFailure = adminview.Alert{
 	Remedy: i18n.T("Ask the server's operator to check the certificate and key files."),
 }
 
-// certificateAlert returns a list with one alert, which says when the HTTPS certificate expires. The last two arguments
-// say by when somebody must act, and what they should do.
+// certificateAlert returns a list with one alert, which says when the HTTPS certificate expires. due says by when
+// somebody must act, and remedy says what they should do.
 func certificateAlert(expires, due time.Time, remedy i18n.Text) []adminview.Alert {
 	return []adminview.Alert{{
 		What: "certificate", Left: time.Until(due), Remedy: remedy,

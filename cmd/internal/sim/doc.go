@@ -65,7 +65,7 @@
 //
 // # Limits
 //
-// Nothing runs concurrently, so the simulation finds no races; engine/internal/test/chaos tests for those. The simulation
-// does not use TLS or the system clock. It does not use PostgreSQL either, except that [TestChangedCells] copies a
-// database there. It restores whole databases, but never relocates a single district to another database.
+// Nothing runs concurrently, so the simulation finds no races; engine/internal/test/chaos tests for those. The
+// simulation does not use TLS or the system clock. It does not use PostgreSQL either, except that [TestChangedCells]
+// copies a database there. It restores whole databases, but never relocates a single district to another database.
 package sim

@@ -195,8 +195,8 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 // line has a date or a date range and then a title, such as "14/02 - 18/02 Lunar New Year". If a line is invalid,
 // readClosures records an error on the input, and the result is incomplete.
 //
-// The third argument lists the existing closures. A line with the same title as one of them keeps that closure's
-// translation and legal basis, which the form does not show.
+// known lists the existing closures. A line with the same title as one of them keeps that closure's translation and
+// legal basis, which the form does not show.
 func readClosures(in *forms.Input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
 	var list []calendar.Closure
 	for line := range strings.Lines(in.Value()) {
@@ -237,7 +237,7 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 // c.file.Worked. In a swap, the office works on a rest day and gets another day off in exchange. Each line has the form
 // "20/02 instead of 19/02". An invalid line is recorded as an error on the input.
 //
-// The last argument lists the existing swaps, so that an unchanged swap keeps its title.
+// known lists the existing swaps, so that an unchanged swap keeps its title.
 func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay) {
 	for line := range strings.Lines(in.Value()) {
 		line = strings.TrimSpace(line)

@@ -40,9 +40,9 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 // history returns the district's scheduled configuration changes, and one page of its past changes, newest first. The
 // page has at most n rows.
 //
-// The second argument is a position in the district's configuration log, and only earlier changes are listed. Pass 0
-// for the newest page.
-func (a *Administration) history(n int, before int64) (history, error) {
+// end is a position in the district's configuration log, and only earlier changes are listed. Pass 0 for the newest
+// page.
+func (a *Administration) history(n int, end int64) (history, error) {
 	doc, err := admin.For(a.Client).DistrictHistory(a.Ctx())
 	if err != nil {
 		return history{}, err
@@ -67,7 +67,7 @@ func (a *Administration) history(n int, before int64) (history, error) {
 	// The changes are sorted oldest first, so take the rows from the end. Skip records of the kind "list". Releases up
 	// to 0.4.0 wrote one for each daily import of cases from another system, so they would swamp the other changes.
 	remaining := slices.DeleteFunc(doc.Changes, func(ch adminview.ConfigLogChange) bool {
-		isOnNewerPage := before > 0 && ch.Position >= before
+		isOnNewerPage := end > 0 && ch.Position >= end
 		return ch.Kind == "list" || isOnNewerPage
 	})
 	for len(remaining) > 0 && len(result.Past) < n {

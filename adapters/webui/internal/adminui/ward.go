@@ -41,10 +41,10 @@ func (c *change) askCode() *forms.Input {
 	return in
 }
 
-// chooseChair adds the menu for choosing the chair, who leads the district. The first argument is the id of the officer
-// to preselect, and the second is the label of the empty option.
-func (c *change) chooseChair(current, none string, people []view.Choice) *forms.Input {
-	return c.Choose("chair", c.Tr("Who is the chair?"), current, none, people).WithHint(
+// chooseChair adds the menu for choosing the chair, who leads the district. current is the id of the officer to
+// preselect, and emptyLabel is the label of the empty option.
+func (c *change) chooseChair(current, emptyLabel string, people []view.Choice) *forms.Input {
+	return c.Choose("chair", c.Tr("Who is the chair?"), current, emptyLabel, people).WithHint(
 		c.Tr("The chair can read and reassign the cases of all units, and send reminders about them."))
 }
 

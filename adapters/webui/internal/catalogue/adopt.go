@@ -289,7 +289,7 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 // unit IDs. It offers the units from [standardUnits], and asks nothing if there are none.
 //
 // If a role is performed by another office, such as one that gives opinions, the field is optional and also offers the
-// units of provincial departments. Departments are stored as districts, and the last argument lists their IDs.
+// units of provincial departments. Departments are stored as districts, and departments lists their IDs.
 func askBindings(
 	req *ui.Request, part *RolloutPart, form *forms.Inputs, unbound []admin.UnboundRole, departments []string,
 ) (map[string][]string, error) {

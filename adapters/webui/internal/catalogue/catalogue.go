@@ -81,8 +81,8 @@ func Show(req *ui.Request) error {
 // addCatalogueRows fills the catalogue page with one page of the procedures that match the URL's search parameter "q".
 // Procedures that the user's district runs go in page.Own, and the rest in page.Others.
 //
-// The map argument holds the most widely used version of every procedure. addCatalogueRows deletes the district's own
-// procedures from that map.
+// usual holds the most widely used version of every procedure. addCatalogueRows deletes the district's own procedures
+// from that map.
 func addCatalogueRows(req *ui.Request, page *cataloguePage, usual map[string]view.CatalogueVersion) {
 	var own, others []Row
 	for _, run := range req.Home.Procedures {

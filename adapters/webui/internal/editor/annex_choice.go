@@ -119,16 +119,16 @@ func (v *worksheetView) tr(msg i18n.Msg, args ...any) string { return ui.Tr(v.la
 // nameInWords makes a fallback title from an identifier. For example, "kinh_te" becomes "Kinh te".
 func nameInWords(name string) string { return i18n.Capitalise(strings.ReplaceAll(name, "_", " ")) }
 
-// officeTitle returns the display title of the office that performs an imported step. The argument is the office's
-// name, as in [annex.Row.At]. The empty name means the office that runs the procedure.
-func (v *worksheetView) officeTitle(at string) string {
-	switch at {
+// officeTitle returns the display title of the office that performs an imported step. office is its name, as in
+// [annex.Row.At]. The empty name means the office that runs the procedure.
+func (v *worksheetView) officeTitle(office string) string {
+	switch office {
 	case "":
 		return v.tr("The procedure's own office")
 	case "place": // the importer's name for a commune that performs a step of a provincial procedure
-		at = annexCommune
+		office = annexCommune
 	}
-	return cmp.Or(v.offices[at], nameInWords(at))
+	return cmp.Or(v.offices[office], nameInWords(office))
 }
 
 // roleTitle returns the display title of a role. A role is a rank, optionally followed by "@" and a division. For
@@ -178,10 +178,10 @@ func (v *worksheetView) meaningTitle(meaning string) string {
 	return v.tr("Limit for “%s”", strings.TrimPrefix(meaning, annex.MeansTime+":"))
 }
 
-// field returns a text input that edits the same value in all the given worksheet rows. The first argument, one of the
-// annexField constants, says which value.
-func (v *worksheetView) field(field string, rows []int, label, value string) *forms.Input {
-	return v.textInput(field+"."+joinRows(rows...), label, value)
+// field returns a text input that edits the same value in all the given worksheet rows. name is one of the annexField
+// constants, and says which value.
+func (v *worksheetView) field(name string, rows []int, label, value string) *forms.Input {
+	return v.textInput(name+"."+joinRows(rows...), label, value)
 }
 
 // cell returns a text input for editing one cell of an imported table. If several rows are given, the input sets that

@@ -245,17 +245,17 @@ func (c *correction) apply(posted url.Values) {
 }
 
 // applyInput applies one posted input to the worksheet. An input is named FIELD.ROWS or cell.ROWS.COLUMN. For example,
-// "owner.3-7" sets the role in rows 3 and 7. The first three arguments are the parts of that name.
+// "owner.3-7" sets the role in rows 3 and 7. field, rowList and column are the parts of that name.
 //
 // A value that the user left unchanged is ignored. The page can have two inputs for the same cell, and the untouched
 // input must not undo the edited one.
-func (c *correction) applyInput(field, joined, column, value string) {
-	indexes := c.indexes(joined)
+func (c *correction) applyInput(field, rowList, column, value string) {
+	indexes := c.indexes(rowList)
 	if len(indexes) == 0 { // other form values, such as buttons, have no ROWS in their names
 		return
 	}
 	if field == annexFieldDecides { // the value lists other rows, which change too
-		c.moveDecision(joined, value)
+		c.moveDecision(rowList, value)
 		return
 	}
 
@@ -291,8 +291,8 @@ const maxAnnexColumns = 64
 // setCell stores a posted value in row.Cells, and extends the row if necessary. The column index is given as decimal
 // text, and an invalid index is ignored.
 //
-// The second argument is the same row as it appeared on the form. If the user left the displayed value unchanged,
-// setCell does nothing.
+// shown is the same row as it appeared on the form. If the user left the displayed value unchanged, setCell does
+// nothing.
 func setCell(row, shown *annex.Row, columnText, value string) {
 	column, err := strconv.Atoi(columnText)
 	if err != nil {
@@ -381,19 +381,19 @@ func (c *correction) moveDecision(from, to string) {
 }
 
 // confirm handles the button with which the user answers the importer's question about some rows. It sets IsChecked on
-// those rows, so that the importer stops asking. The parameter lists the row indexes, as in "3-7".
+// those rows, so that the importer stops asking. rowList lists the row indexes, as in "3-7".
 //
 // A row that the user also edited is skipped. The edit already answers the question, and IsChecked would hide any new
 // question about the row.
 //
 // One question asks which step signs the procedure's result. If the user chose a different step, confirm applies to
 // that step's rows instead.
-func (c *correction) confirm(joined string) {
-	if instead, isMoved := c.decidesInstead[joined]; isMoved {
-		joined = instead
+func (c *correction) confirm(rowList string) {
+	if instead, isMoved := c.decidesInstead[rowList]; isMoved {
+		rowList = instead
 	}
 
-	for _, i := range c.indexes(joined) {
+	for _, i := range c.indexes(rowList) {
 		row := &c.rows[i]
 		shown := &c.shown[i]
 		hasOtherMarks := row.Kind != shown.Kind || row.At != shown.At || row.Owner != shown.Owner
@@ -408,8 +408,8 @@ func (c *correction) confirm(joined string) {
 	}
 }
 
-// acceptsStepWithoutActor reports whether the user has accepted an imported step without saying who performs it. The
-// argument lists the importer's questions that were unanswered before the form was posted.
+// acceptsStepWithoutActor reports whether the user has accepted an imported step without saying who performs it. open
+// lists the importer's questions that were unanswered before the form was posted.
 //
 // The importer asks who performs a step if the imported document names nobody. The page shows no role for such a step,
 // so by leaving it unchanged the user would accept a role without seeing it. The caller rejects such a form.

@@ -115,8 +115,8 @@ func (v *worksheetView) chosenPart(parts []worksheetPart) worksheetPart {
 	return parts[0]
 }
 
-// partList returns the drop-down list for switching between the parts of the imported document. The second argument is
-// the part to preselect. The value of each option is the index of the part's first row.
+// partList returns the drop-down list for switching between the parts of the imported document. chosen is the part to
+// preselect. The value of each option is the index of the part's first row.
 func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *forms.Input {
 	var values []string
 	titles := map[string]string{}

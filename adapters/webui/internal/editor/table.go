@@ -333,7 +333,7 @@ func (c postedCells) steps(classes []source.TableClass) (steps []source.TableSte
 }
 
 // pressedRow returns the index of the table row in which the user pressed a button, or -1 if that button was not
-// pressed. The argument is the button's name, such as "remove".
+// pressed. button is the button's name, such as "remove".
 func (c postedCells) pressedRow(button string) int {
 	row, err := strconv.Atoi(c.text(button, 0))
 	if err != nil {

@@ -71,8 +71,8 @@ func (f *Inputs) Add(in *Input) *Input {
 	return in
 }
 
-// Ask adds an input for a single value, and returns the input. The kind is an [Input.Kind], such as "text". The last
-// argument is the stored value, which the input keeps unless the user has submitted a change.
+// Ask adds an input for a single value, and returns the input. kind is an [Input.Kind], such as "text". current is the
+// stored value, which the input keeps unless the user has submitted a change.
 func (f *Inputs) Ask(name, kind, label, current string) *Input {
 	read := func(name string) string { return strings.TrimSpace(i18n.Normalise(f.Posted.Get(name))) }
 	value := read(name)
@@ -82,8 +82,7 @@ func (f *Inputs) Ask(name, kind, label, current string) *Input {
 	return f.Add(&Input{Name: name, Kind: kind, Label: label, Values: []string{value}, Was: current})
 }
 
-// AskLines adds a text area for a list with one item on each line, and returns the input. The last argument is the
-// stored list.
+// AskLines adds a text area for a list with one item on each line, and returns the input. current is the stored list.
 //
 // The input's value merges the user's edits with concurrent changes. For example, if the user added line A while
 // somebody else removed line B, the value has A but not B.
@@ -138,8 +137,8 @@ func (f *Inputs) Tick(name, label string, current []string, choices []view.Choic
 	return in
 }
 
-// Confirm adds a single check box and reports whether it is ticked. The last argument is the stored setting, which
-// Confirm returns unless the user has changed the box.
+// Confirm adds a single check box and reports whether it is ticked. current is the stored setting, which Confirm
+// returns unless the user has changed the box.
 func (f *Inputs) Confirm(name, label string, current bool) bool {
 	var ticked []string
 	if current {
@@ -239,8 +238,8 @@ func (in *Input) Hours() []calendar.Session {
 // Title parses the input's value as a title in one language or in two, as in "Một cửa | Desk". It marks an invalid
 // value as an error.
 //
-// The argument is the stored title, which the form shows in only one language. If the user did not change that text,
-// Title returns the stored title, so that its translation is not lost.
+// old is the stored title, which the form shows in only one language. If the user did not change that text, Title
+// returns the stored title, so that its translation is not lost.
 func (in *Input) Title(old i18n.Text) i18n.Text {
 	if in.Value() == old.In(in.Form.Language) {
 		return old

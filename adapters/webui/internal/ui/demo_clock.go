@@ -70,8 +70,8 @@ type DemoRole struct {
 	Title, Summary          string
 }
 
-// Opening returns a copy of the demo's sign-in button r with a new destination, title and summary. The first argument
-// is the URL to open after signing in.
+// Opening returns a copy of the demo's sign-in button r with a new destination, title and summary. next is the URL to
+// open after signing in.
 func (r DemoRole) Opening(next, title, summary string) DemoRole {
 	return DemoRole{District: r.District, Officer: r.Officer, Next: next, Title: title, Summary: summary}
 }

@@ -27,11 +27,10 @@ type errorPage struct {
 	Message string
 }
 
-// LogFailure logs an error with the request's route. The first argument is the log message. Nothing is logged if the
-// client has disconnected.
-func (req *Request) LogFailure(what string, err error) {
+// LogFailure logs message and err with the request's route. Nothing is logged if the client has disconnected.
+func (req *Request) LogFailure(message string, err error) {
 	if !web.HasHungUp(req.Ctx()) {
-		req.Log.ErrorContext(req.Ctx(), what, "route", req.R.Pattern, "error", err)
+		req.Log.ErrorContext(req.Ctx(), message, "route", req.R.Pattern, "error", err)
 	}
 }
 

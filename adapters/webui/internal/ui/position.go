@@ -41,12 +41,12 @@ func (req *Request) ListPosition() url.Values {
 	return parsePosition(req.R.URL.RawQuery)
 }
 
-// TabURL returns the URL of a list of cases with the given tab selected, such as "/?from=50&tab=NAME". The last
-// argument is the offset of the first row to show.
-func TabURL(path, tab string, from int) string {
+// TabURL returns the URL of a list of cases with the given tab selected, such as "/?from=50&tab=NAME". offset is the
+// index of the first row to show.
+func TabURL(path, tab string, offset int) string {
 	params := url.Values{"tab": {tab}}
-	if from > 0 {
-		params.Set("from", strconv.Itoa(from))
+	if offset > 0 {
+		params.Set("from", strconv.Itoa(offset))
 	}
 	return BuildURL(path, params)
 }

@@ -63,7 +63,7 @@ func (p *sqliteDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB, e
 }
 
 // openRaw opens a single connection to the SQLite file, bypassing the store. For a fair comparison, it has the same
-// journal, locking and cache settings as the store's own writer. The argument is the value of PRAGMA synchronous, such
+// journal, locking and cache settings as the store's own writer. synchronous is the value of PRAGMA synchronous, such
 // as "FULL" or "OFF".
 func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: p.address()}).EscapedPath()+
