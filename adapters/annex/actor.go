@@ -172,7 +172,7 @@ var kindsThatNeedName = []string{
 	"hat", "tram",
 }
 
-// isCommittee reports whether b is a People's Committee (the local government) at any level, or a committee's office.
+// isCommittee reports whether b is a People's Committee at any level, or a committee's office.
 func (b body) isCommittee() bool { return b.kind == "ubnd" || b.kind == provinceOffice.kind }
 
 // isUnspecified reports whether b is zero or is only called "cơ quan" (agency), so that even its kind is unknown.

@@ -9,8 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// This file suggests an office and a role for each actor (the text that says who does a step). It uses the parser in
-// actor.go.
+// This file suggests an office and a role for each actor. It uses the parser in actor.go.
 
 // proposal is the office and role that the importer suggests for a step, based on the text that says who does the step.
 // The user can override the suggestion in the worksheet.
@@ -67,8 +66,8 @@ func propose(written string) proposal {
 
 	switch {
 	case isBareCommittee:
-		// The text names only a People's Committee (a local government), without a job title or division, as in "UBND
-		// xã". Give the step to the person who signs for the committee.
+		// The text names only a People's Committee, without a job title or division, as in "UBND xã". Give the step to
+		// the person who signs for the committee.
 		proposed.owner = procedure.RankSigner
 	case worksInDivision && isName(division.id()):
 		// Add the division to the role, as in "officer@kinh_te". Signers and clerks get none, because they serve the

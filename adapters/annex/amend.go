@@ -49,8 +49,8 @@ func (t *table) amend(result *Procedure, opts *Options) {
 		result.Lost = append(result.Lost, lost.In(opts.Lang))
 	}
 
-	// Even if the table changes nothing, a new version may be needed so that districts can adopt the procedure (put it
-	// into use). The published version is enough if one of these holds:
+	// Even if the table changes nothing, a new version may be needed so that districts can adopt the procedure. The
+	// published version is enough if one of these holds:
 	//
 	//   - A district has already adopted it.
 	//   - It has the same legal decision and date as this import.

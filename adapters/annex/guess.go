@@ -36,8 +36,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.guessTitles(entries)
 	catalogue.reuseTitles(w)
 
-	// Work out the role of each actor (the person who does a step) first, because guessRows needs to know which steps
-	// are done at the front desk.
+	// Work out the role of each actor first, because guessRows needs to know which steps are done at the front desk.
 	guesser.addActors(entries)
 	catalogue.reuseActors(w)
 

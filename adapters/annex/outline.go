@@ -322,8 +322,8 @@ func (p *outline) actorsAt(office string) (actors []string) {
 // per procedure. If p's table does not spell out the office's name, another table may, as in "Director of the Health
 // Department".
 //
-// It returns the first KindActor row (a description of who does a step) that names the office. It returns nil if there
-// is no such row, or if p's own table provides a title.
+// It returns the first KindActor row that names the office. It returns nil if there is no such row, or if p's own table
+// provides a title.
 func (p *outline) borrowedSpeller(office string) *entry {
 	if officeTitle(office, p.actorsAt(office)) != "" {
 		return nil

@@ -242,9 +242,8 @@ func (c *checker) checkRows() {
 	}
 }
 
-// checkActor asks the user who performs a step, if the importer cannot tell. The step's actor cell (the text that names
-// who acts) may be empty, or may name an office or post that is not recognised. No question is needed if the worksheet
-// sets a role on the step itself.
+// checkActor asks the user who performs a step, if the importer cannot tell. The step's actor cell may be empty, or may
+// name an office or post that is not recognised. No question is needed if the worksheet sets a role on the step itself.
 func (c *checker) checkActor(step *entry) {
 	actor := c.actorOf(step)
 	switch {

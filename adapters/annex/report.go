@@ -179,7 +179,7 @@ type Reading struct {
 type LeftOut struct {
 	// Line is the line number at which the part begins.
 	Line int `json:"line"`
-	// Title is the title of the row or sheet. It is set only when a catalogue sheet (a list of procedures) is imported.
+	// Title is the title of the row or sheet. It is set only when a catalogue sheet is imported.
 	Title string `json:"title,omitempty"`
 	// Why is the reason, in the language of the report.
 	Why string `json:"why"`

@@ -95,9 +95,9 @@ func (t *table) roles() map[*entry]role {
 	return roles
 }
 
-// withDivision returns roles[i], after guessing its division (a specialist unit of an office) if it has none. For
-// example, "head" next to "officer@kinh_te" becomes "head@kinh_te". Only officers and heads belong to a division, so
-// other roles are returned unchanged.
+// withDivision returns roles[i], after guessing its division if it has none. For example, "head" next to
+// "officer@kinh_te" becomes "head@kinh_te". Only officers and heads belong to a division, so other roles are returned
+// unchanged.
 //
 // The slice holds the roles of an imported procedure's steps, in order. The division is copied from the nearest step
 // that has one and is done in the same office. On a tie, the earlier step wins.

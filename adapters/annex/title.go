@@ -77,8 +77,8 @@ var (
 	afterSector = pattern(`(?i)(?:[(:\d]| (?:thuộc|áp dụng|cấp xã|cấp tỉnh|trên địa bàn)).*`)
 )
 
-// sectorIn returns the sector (field of administration) that a heading introduces, or "" if the row is not such a
-// heading. For example, "I. LĨNH VỰC ĐẤT ĐAI" (sector: land) gives "Đất đai".
+// sectorIn returns the sector that a heading introduces, or "" if the row is not such a heading. For example, "I. LĨNH
+// VỰC ĐẤT ĐAI" (sector: land) gives "Đất đai".
 func sectorIn(e *entry) string {
 	text := unnumbered(e.duty)
 	// A title row may have section headings in front of the procedure's name. Search only those headings, because the

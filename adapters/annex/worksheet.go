@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Worksheet is an editable copy of an annex (a document with tables of procedure steps). It holds the original cells,
-// together with the importer's guess at what each row and column means. The user corrects wrong guesses in the
-// worksheet, and then imports the worksheet instead of the annex.
+// Worksheet is an editable copy of an annex. It holds the original cells, together with the importer's guess at what
+// each row and column means. The user corrects wrong guesses in the worksheet, and then imports the worksheet instead
+// of the annex.
 //
 // The worksheet of a catalogue sheet has only rows of [KindHeading] and [KindProcedure].
 type Worksheet struct {

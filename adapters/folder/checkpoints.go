@@ -56,8 +56,7 @@ func (f Checkpoints) Districts() (districts []string, err error) {
 	return districts, nil
 }
 
-// Checkpoints implements [checkpoint.Archive]. It returns all saved checkpoints (signed hashes of the logs) of a
-// district, oldest first.
+// Checkpoints implements [checkpoint.Archive]. It returns all saved checkpoints of a district, oldest first.
 func (f Checkpoints) Checkpoints(district string) ([]checkpoint.Kept, error) {
 	names, err := f.files(district)
 	if err != nil {
@@ -175,9 +174,9 @@ func (f Checkpoints) files(district string) (names []string, err error) {
 	return names, err
 }
 
-// read loads a saved checkpoint (a signed hash of a district's logs) from the named file in the district's subfolder.
-// The Received and Contradicts fields come from the file name. It returns an error if the checkpoint is invalid, the
-// name has no valid time, or the checkpoint belongs to another district.
+// read loads a saved checkpoint from the named file in the district's subfolder. The Received and Contradicts fields
+// come from the file name. It returns an error if the checkpoint is invalid, the name has no valid time, or the
+// checkpoint belongs to another district.
 func (f Checkpoints) read(district, name string) (kept checkpoint.Kept, err error) {
 	path := filepath.Join(string(f), district, name)
 	text, err := os.ReadFile(path)

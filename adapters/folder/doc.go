@@ -5,8 +5,8 @@
 //
 //	attachments := folder.NewAttachments("/var/lib/motcua/attachments")
 //
-// [Checkpoints] stores the checkpoints (signed hashes of a district's logs) that an auditor collects. An audit later
-// compares the database with these checkpoints to detect tampering:
+// [Checkpoints] stores the checkpoints that an auditor collects. An audit later compares the database with these
+// checkpoints to detect tampering:
 //
 //	archive := folder.Checkpoints("/var/lib/witness/checkpoints")
 //

@@ -16,8 +16,7 @@ const applicantPath = "/applicant"
 func isApplicantAPI(path string) bool { return strings.HasPrefix(path, apiPrefix+applicantPath+"/") }
 
 // identifyPortal authenticates the bearer token of a request to the API for applicants. The token must belong to a
-// service (an external program, such as a citizens' portal), not to an officer. The service may name an applicant in
-// the Acting-For header, but not an officer.
+// service, not to an officer. The service may name an applicant in the Acting-For header, but not an officer.
 //
 // identifyPortal stores the service and the applicant's ID in the request's [requestState].
 func (s *server) identifyPortal(r *http.Request, token string) error {

@@ -78,10 +78,10 @@ type tails struct {
 // defaultFeeds is the default of [Config.Feeds]. Each page that an officer has open in a browser uses one feed.
 const defaultFeeds = 32
 
-// admitFeed enforces the limit on how many event streams (feeds) one officer may have open at once. It returns ErrQuota
-// if the caller has reached the limit. Otherwise it counts the new feed until the request ends.
+// admitFeed enforces the limit on how many feeds one officer may have open at once. It returns ErrQuota if the caller
+// has reached the limit. Otherwise it counts the new feed until the request ends.
 func (c *call) admitFeed() error {
-	// The caller is an officer, because external programs (services) may not read feeds and have already been refused.
+	// The caller is an officer, because services may not read feeds and have already been refused.
 	who := c.caller.District + "/" + c.caller.Officer
 	limit := cmp.Or(c.Feeds, defaultFeeds)
 

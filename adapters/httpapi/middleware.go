@@ -212,7 +212,7 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 // requestState records who sent a request. The context holds a pointer to it, so that a handler that signs someone in
 // can update it for the request log.
 type requestState struct {
-	// caller is the authenticated officer or service (an external program). It is zero if there is neither.
+	// caller is the authenticated officer or service. It is zero if there is neither.
 	caller view.Identity
 	// login is an applicant's ID. It is set if an applicant is signed in to the public pages, or if an external program
 	// sent the request on an applicant's behalf.
@@ -234,8 +234,8 @@ func stateOf(r *http.Request) *requestState {
 // Caller returns the officer who sent the request with the given context. The request must have passed through the
 // handler that [New] returns, as requests to [Config.Pages] do.
 //
-// Caller reports false for an anonymous request. It also reports false for a service (an external program with its own
-// token), because services may not use the pages.
+// Caller reports false for an anonymous request. It also reports false for a service, because services may not use the
+// pages.
 func Caller(ctx context.Context) (view.Identity, bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok || state.caller.Officer == "" || state.caller.Service != nil {

@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A service (an external program with its own token) uses the Acting-For header to name the person for whom it acts.
-// The value is either an officer's ID, or applicantPrefix followed by an applicant's ID. The two forms cannot be
-// confused, because an officer's ID never contains a colon.
+// A service uses the Acting-For header to name the person for whom it acts. The value is either an officer's ID, or
+// applicantPrefix followed by an applicant's ID. The two forms cannot be confused, because an officer's ID never
+// contains a colon.
 const (
 	actingForHeader = "Acting-For"
 	applicantPrefix = engine.ActorApplicant + ":"
@@ -43,9 +43,9 @@ func actingForApplicantParam() *huma.Param {
 	}
 }
 
-// addActingFor applies the Acting-For header to an authenticated caller. A service (an external program) uses this
-// header to name the officer for whom it acts. The result is the caller's identity with Officer set from the header.
-// The header is ignored in an anonymous request.
+// addActingFor applies the Acting-For header to an authenticated caller. A service uses this header to name the officer
+// for whom it acts. The result is the caller's identity with Officer set from the header. The header is ignored in an
+// anonymous request.
 //
 // Only a service may send the header. It may not name an applicant here, because applicants have a separate API. On an
 // error, the identity is returned unchanged, so that it can still be logged.

@@ -18,9 +18,9 @@ const (
 	departmentLevel = "province"
 )
 
-// levels interprets the workbook's Level column, which says whether a district is a ward (the lowest level of
-// government) or a department of the province. The keys are the accepted English and Vietnamese words, normalised with
-// i18n.Fold. An empty cell means a ward.
+// levels interprets the workbook's Level column, which says whether a district is a ward or a department of the
+// province. The keys are the accepted English and Vietnamese words, normalised with i18n.Fold. An empty cell means a
+// ward.
 var levels = map[string]string{
 	"": wardLevel, wardLevel: wardLevel, "ward": wardLevel, "xa": wardLevel, "capxa": wardLevel, "phuong": wardLevel,
 	"dackhu": wardLevel, departmentLevel: departmentLevel, "tinh": departmentLevel, "captinh": departmentLevel,
@@ -37,8 +37,8 @@ type plan struct {
 	notes    Remarks
 }
 
-// member holds the state of the import for one district of the province. The district is either a ward (the lowest
-// level of government) or a department of the province.
+// member holds the state of the import for one district of the province. The district is either a ward or a department
+// of the province.
 type member struct {
 	row          row // its row in the sheet of districts; if it has none, only the location of its first staff row
 	staff        []row
@@ -337,8 +337,8 @@ func (p *plan) addContact(m *member) {
 // because lower units inherit their contact details.
 func (p *plan) deskUnits(m *member) []string {
 	bindings := m.file.Roles
-	// A ward (the lowest level of government) inherits role assignments from its province. A new ward's configuration
-	// does not include them yet, so add them here.
+	// A ward inherits role assignments from its province. A new ward's configuration does not include them yet, so add
+	// them here.
 	if m.isNew && !m.isDepartment {
 		bindings = slices.Concat(bindings, p.province.Wards.Roles)
 	}

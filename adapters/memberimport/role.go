@@ -22,7 +22,7 @@ var appointments = []string{"reception", "inspector", "decider"}
 
 // offeredRoles returns the titles of the roles to suggest for the workbook's Roles column. It always includes the roles
 // that every district has. It adds the roles for handling complaints if they appear in the given configuration, which a
-// province prescribes for its wards (local districts).
+// province prescribes for its wards.
 func offeredRoles(standard *organisation.Wards) (titles []i18n.Text) {
 	for _, role := range usualRoles {
 		titles = append(titles, procedure.Keyword(role))

@@ -296,8 +296,8 @@ func (b *book) addRow(r row, isHidden bool) {
 }
 
 // WriteBlank writes an empty workbook for an administrator to fill in and pass to [Loader.Load]. Its drop-down lists of
-// units and roles come from the given configuration, which a province prescribes for its wards (local districts). The
-// cells are formatted as text, so that district codes keep their leading zeros.
+// units and roles come from the given configuration, which a province prescribes for its wards. The cells are formatted
+// as text, so that district codes keep their leading zeros.
 func WriteBlank(out io.Writer, standard *organisation.Wards, lang i18n.Lang) error {
 	var unitTitles []string
 	for _, unit := range standard.Units {

@@ -68,8 +68,8 @@ func isSamePerson(first, later row) bool {
 // addPost adds the officer from one staff row to the district's configuration file, in the unit that the row names. The
 // first officer added to a unit becomes its head. Errors are recorded in p.diagnostics.
 //
-// A district is either a provincial department or a ward (a local government). In a department, addPost creates the
-// unit if it is missing. In a ward, the unit must already exist, because the province prescribes each ward's units.
+// A district is either a provincial department or a ward. In a department, addPost creates the unit if it is missing.
+// In a ward, the unit must already exist, because the province prescribes each ward's units.
 func (p *plan) addPost(m *member, r row) {
 	title := r.cell(unitColumn)
 	if title == "" { // addRow has already reported the empty cell

@@ -49,7 +49,7 @@ type Store struct {
 	items       map[string]map[itemKey][]byte // by district name; items may be stored before their district exists
 }
 
-// district holds the data of one district (tenant). Store.mu guards all fields.
+// district holds the data of one district. Store.mu guards all fields.
 type district struct {
 	epoch     time.Time // when the district's history last had a break, such as a restore
 	cases     map[uuid.UUID]*storedCase

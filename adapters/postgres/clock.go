@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Now implements [store.Clock]. It returns the current time, and reports whether the database has a virtual (simulated)
-// clock.
+// Now implements [store.Clock]. It returns the current time, and reports whether the database has a virtual clock.
 //
 // The real time is read from this machine's clock, without a query. Each new connection checks that this clock agrees
 // with the server's clock, unless Config.Unsafe is set.

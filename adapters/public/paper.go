@@ -22,7 +22,7 @@ type slipPage struct {
 }
 
 // showPaper serves one of the documents that the office has issued to the applicant, selected by the id in the URL. A
-// file is sent as a download. A slip (a printable form, such as a receipt) is shown as a page.
+// file is sent as a download. A slip is shown as a page.
 func (req *request) showPaper(own *ownCase) error {
 	id := req.r.PathValue("id")
 	i := slices.IndexFunc(own.Papers, func(p applicant.Paper) bool { return p.ID == id })

@@ -9,7 +9,7 @@ import (
 )
 
 // asOfText returns a line that says how current a response is: the time that it describes, and how many log entries it
-// covers. If the database is an audit copy (a backup without personal data), a second line says so.
+// covers. If the database is an audit copy, a second line says so.
 func asOfText(a view.AsOf, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	total := int64(0) // logs only grow, so the sum of their positions identifies the state

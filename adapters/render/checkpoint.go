@@ -16,15 +16,14 @@ type Checkpoints struct {
 }
 
 // Witnessed is the result of one polling round of a witness. A witness is an auditor's process that regularly fetches
-// and saves each district's checkpoint (a signed hash of its logs).
+// and saves each district's checkpoint.
 type Witnessed struct {
 	// whether every checkpoint was obtained, and none contradicts an earlier one
 	OK          bool                   `json:"ok"`
 	Checkpoints []checkpoint.Witnessed `json:"checkpoints"`
 }
 
-// checkpointedLogsText lists the ids of the districts for which a checkpoint (a signed hash of the logs) can be
-// requested, one per line.
+// checkpointedLogsText lists the ids of the districts for which a checkpoint can be requested, one per line.
 func checkpointedLogsText(l audit.CheckpointedLogs, _ i18n.Lang) string {
 	return joinMapped(l.Districts, "", func(id string) string { return id + "\n" })
 }
@@ -38,7 +37,7 @@ func checkpointsText(s Checkpoints, lang i18n.Lang) string {
 }
 
 // witnessedText formats one polling round of a witness. A witness is an auditor's process that regularly saves each
-// district's checkpoint (a signed hash of its logs), in order to detect rewritten history.
+// district's checkpoint, in order to detect rewritten history.
 //
 // Each district gets a line that says whether its new checkpoint is consistent with the previous one. Times are in this
 // machine's time zone, because a witness does not know the districts' zones.

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// coverageText formats the report on whether wards (the lowest-level districts) follow their province's standard
-// configuration. After a one-sentence summary, it lists:
+// coverageText formats the report on whether wards follow their province's standard configuration. After a one-sentence
+// summary, it lists:
 //
 //   - the deviations from the standard;
 //   - the roles that no officer fills;
@@ -37,8 +37,8 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	return p.String()
 }
 
-// CoverageVerdict returns a one-sentence summary, in lang, of whether every ward (lowest-level district) follows its
-// province's standard configuration. An example is "All 12 wards follow the standard exactly."
+// CoverageVerdict returns a one-sentence summary, in lang, of whether every ward follows its province's standard
+// configuration. An example is "All 12 wards follow the standard exactly."
 func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	exceptions := len(coverage.Exceptions)

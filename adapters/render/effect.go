@@ -133,8 +133,8 @@ func EffectVersions(effect admin.Effect) (versions []admin.VersionChange) {
 // district. They include the engine's own notes, the roles that nobody fills, and the number of open cases that stay on
 // their current procedure version.
 //
-// There is also a remark for each outside office that is not bound (assigned) to a unit in the system. Such an office
-// cannot get requests online, so its answers must be entered by hand.
+// There is also a remark for each outside office that is not bound to a unit in the system. Such an office cannot get
+// requests online, so its answers must be entered by hand.
 func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	lines := append(mapSlice(effect.Notes, i18n.Capitalise), mapSlice(effect.Vacancies, p.vacancyLine)...)

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// writeFindingGroup prints the rest of a case's findings (suspicious patterns in its journal), after the caller has
-// printed the most serious one. It also prints the explanations given so far, and the parties that have yet to explain.
+// writeFindingGroup prints the rest of a case's findings, after the caller has printed the most serious one. It also
+// prints the explanations given so far, and the parties that have yet to explain.
 func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
 		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))
@@ -21,8 +21,8 @@ func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at c
 	p.writeAnswers(item.Answers, item.Respondents, indent, at)
 }
 
-// writeAnswers prints the explanations that people have given for a finding (a suspicious pattern in a case), and who
-// accepted each explanation. It then prints awaited, the parties that have yet to explain.
+// writeAnswers prints the explanations that people have given for a finding, and who accepted each explanation. It then
+// prints awaited, the parties that have yet to explain.
 func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent string, at calendar.Zone) {
 	for i := range answers {
 		e := &answers[i]

@@ -136,8 +136,8 @@ func (m ProcessMap) Standalone() string {
 	return fmt.Sprintf(file, wideMap.width+2*margin, y+margin, escape(m.Main.Title), MapStyle, body.String())
 }
 
-// mapSubject holds the procedure and the options for one process map (a flowchart of the procedure), which all of the
-// map's drawings share. Its methods compute the labels and counts.
+// mapSubject holds the procedure and the options for one process map, which all of the map's drawings share. Its
+// methods compute the labels and counts.
 type mapSubject struct {
 	MapOptions
 	proc  *view.Procedure
@@ -153,8 +153,8 @@ func newMapSubject(proc *view.Procedure, options MapOptions) *mapSubject {
 	return &mapSubject{MapOptions: options, proc: proc, paths: paths, lanes: chooseMapLanes(paths)}
 }
 
-// drawPath draws one path (sequence of steps) of the procedure's flowchart, for both wide and narrow screens. It also
-// fills in the path's title and case counts.
+// drawPath draws one path of the procedure's flowchart, for both wide and narrow screens. It also fills in the path's
+// title and case counts.
 func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 	drawn := MapPath{
 		Letter: path.Letter,
@@ -263,9 +263,9 @@ func (s *mapSubject) linkCount(step procedure.Step, link procedure.Link) int {
 	})
 }
 
-// entries returns how often cases entered one path (sequence of steps) of a procedure's flowchart. Every new case
-// enters the main path. The other paths are labelled with letters, and handle exceptions such as missing documents. A
-// case enters one of those when it moves to the path's first step from outside the path.
+// entries returns how often cases entered one path of a procedure's flowchart. Every new case enters the main path. The
+// other paths are labelled with letters, and handle exceptions such as missing documents. A case enters one of those
+// when it moves to the path's first step from outside the path.
 func (s *mapSubject) entries(path procedure.Path) int {
 	return s.countTransitions(func(from string, transition report.MapTransition) bool {
 		if path.Letter == "" {
@@ -294,8 +294,8 @@ func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, trans
 	return numbers, transitions
 }
 
-// pathTitle returns the heading for a path (sequence of steps) of the flowchart. The main path gets the procedure's
-// title. Any other path is named after the first transition that leads into it.
+// pathTitle returns the heading for a path of the flowchart. The main path gets the procedure's title. Any other path
+// is named after the first transition that leads into it.
 //
 // A transition with several branches does not describe this path alone. In that case, or if no transition leads in, the
 // path is named after its first step.
@@ -311,8 +311,8 @@ func (s *mapSubject) pathTitle(path procedure.Path) string {
 	return path.Steps[0].Title.In(s.Lang)
 }
 
-// origin returns a label that says how cases enter a path (sequence of steps) of the flowchart. An exception path
-// branches off from other steps, and gets a label such as "from steps 2, 3".
+// origin returns a label that says how cases enter a path of the flowchart. An exception path branches off from other
+// steps, and gets a label such as "from steps 2, 3".
 //
 // The main path, whose Letter is empty, gets the number of cases that were opened, such as "40 cases". If the flowchart
 // shows no statistics, the main path gets the title of the action that opens a case.
@@ -364,8 +364,7 @@ func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 	return queue
 }
 
-// isBottleneck reports whether step has the largest overrun (working time beyond its time budget) of all the
-// procedure's steps.
+// isBottleneck reports whether step has the largest overrun of all the procedure's steps.
 func (s *mapSubject) isBottleneck(step procedure.Step) bool {
 	return deref(s.Figures.Bottleneck) == step.Name
 }

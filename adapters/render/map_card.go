@@ -12,8 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Sizes and limits for a card, the box that shows one step in a process map (the diagram of a procedure). Lengths are
-// in pixels.
+// Sizes and limits for a card, the box that shows one step in a process map. Lengths are in pixels.
 const (
 	cardPadding   = 11
 	minCardHeight = 52 // tall enough for lines to meet the card's side between its rounded corners
@@ -39,7 +38,7 @@ type mapCard struct {
 	queue   MapQueue
 }
 
-// newStepCard returns the box (card) that shows a step in a process map. It sets the card's text, height and horizontal
+// newStepCard returns the card that shows a step in a process map. It sets the card's text, height and horizontal
 // position. The card's top is 0 until placeCards moves the card down.
 func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	card := mapCard{Step: step, figures: l.Figures.Step(step.Name), queue: l.queue(step)}
@@ -63,8 +62,8 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	return card
 }
 
-// newEndingCard returns the box (card) that shows a final state in a process map. previous is the card of the preceding
-// step, and the new card goes in the same column. The new card's top is 0 until placeCards moves the card down.
+// newEndingCard returns the card that shows a final state in a process map. previous is the card of the preceding step,
+// and the new card goes in the same column. The new card's top is 0 until placeCards moves the card down.
 func (l *pathLayout) newEndingCard(state *procedure.State, previous mapCard) mapCard {
 	card := mapCard{Step: procedure.Step{State: state}, lane: previous.lane}
 	card.x = previous.x
@@ -101,8 +100,8 @@ func (c mapCard) sideTowards(x int) int {
 	return c.x.start
 }
 
-// upwardPort returns the y coordinate at which an arrow attaches to the side of a box (card) in a process map. It is
-// used for arrows that connect the box with a box higher up.
+// upwardPort returns the y coordinate at which an arrow attaches to the side of a card in a process map. It is used for
+// arrows that connect the card with a card higher up.
 func (c mapCard) upwardPort() int {
 	if c.Final() { // the sides of a final state's card are round, so use their middle
 		return c.y.middle()
@@ -133,8 +132,8 @@ func (c mapCard) queueLabel() label {
 	return wrap("m-count "+c.caseTone(0), c.queue.Text, c.inner().length(), 2)
 }
 
-// queueHeight returns the height in pixels that a step's box (card) in a process map needs to show the cases now in the
-// step. They are shown as dots with a caption such as "3 here". The height is 0 if the step has no cases.
+// queueHeight returns the height in pixels that a step's card in a process map needs to show the cases now in the step.
+// They are shown as dots with a caption such as "3 here". The height is 0 if the step has no cases.
 func (c mapCard) queueHeight() int {
 	if c.figures.Here == 0 {
 		return 0
@@ -142,9 +141,9 @@ func (c mapCard) queueHeight() int {
 	return labelPadding + c.dotRows()*dotPitch + c.queueLabel().height()
 }
 
-// caseTone returns the CSS class that colours one dot in a step's box (card) of a process map. The dots stand for the
-// cases that are now in the step, most urgent first, and index selects one of those cases. An overdue case is red, a
-// case that missed only the step's time limit is amber, and any other case is plain.
+// caseTone returns the CSS class that colours one dot in a step's card of a process map. The dots stand for the cases
+// that are now in the step, most urgent first, and index selects one of those cases. An overdue case is red, a case
+// that missed only the step's time limit is amber, and any other case is plain.
 func (c mapCard) caseTone(index int) string {
 	switch {
 	case index < c.queue.Overdue:
@@ -224,8 +223,8 @@ func (l *pathLayout) timesHeight(card mapCard, room int) int {
 	return height
 }
 
-// drawStep draws the box (card) of one step in a process map. The card shows the step's title, its number, and a dot
-// for each case now in the step. Its tooltip serves as its name for screen readers.
+// drawStep draws the card of one step in a process map. The card shows the step's title, its number, and a dot for each
+// case now in the step. Its tooltip serves as its name for screen readers.
 //
 // A map consists of several drawings. If a possible next step is in another drawing, the card gets a small link to it.
 func (d *pathDrawing) drawStep(card mapCard) {

@@ -13,16 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// pathDrawing collects the SVG for one path (sequence of steps) of a process map, using the positions in its
-// pathLayout.
+// pathDrawing collects the SVG for one path of a process map, using the positions in its pathLayout.
 type pathDrawing struct {
 	*pathLayout
 	canvas
 }
 
-// drawLayout returns one drawing of a process map (the flowchart of a procedure) as an svg element. Each drawing shows
-// one sequence of steps. The result is "" if there are no steps. The name parameter labels the drawing for screen
-// readers.
+// drawLayout returns one drawing of a process map as an svg element. Each drawing shows one sequence of steps. The
+// result is "" if there are no steps. The name parameter labels the drawing for screen readers.
 func drawLayout(layout *pathLayout, name string) string {
 	if len(layout.cards) == 0 { // the procedure's cases end as soon as they are opened
 		return ""

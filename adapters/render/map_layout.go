@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// This file computes the layout of a process map, the swimlane diagram of a procedure. Each path (sequence of steps) is
-// a separate drawing. The steps are boxes, called cards, and run from top to bottom.
+// This file computes the layout of a process map, the swimlane diagram of a procedure. Each path is a separate drawing.
+// The steps are boxes, called cards, and run from top to bottom.
 //
 // No line may cross a card. To ensure this, a horizontal band through the middle of each card is kept free of all other
 // cards, in every lane. A horizontal line always runs in the band of the card that it touches. A vertical line runs
@@ -21,7 +21,7 @@ import (
 type mapSize struct {
 	width      int
 	lanesWidth int // the width of the swimlanes; the rest of width shows the steps' times
-	// firstDetour is the gap between the steps' boxes and an arrow that goes round them. Each further parallel arrow is
+	// firstDetour is the gap between the steps' cards and an arrow that goes round them. Each further parallel arrow is
 	// nextDetour further out.
 	firstDetour, nextDetour int
 	isPhone                 bool // whether there is only one column, with the times inside the boxes
@@ -32,8 +32,7 @@ var (
 	phoneMap = mapSize{width: 350, lanesWidth: 350, firstDetour: 26, nextDetour: 12, isPhone: true}
 )
 
-// Limits and lengths for the layout of a process map, the swimlane diagram of a procedure. A card is the box of one
-// step. Lengths are in pixels.
+// Limits and lengths for the layout of a process map, the swimlane diagram of a procedure. Lengths are in pixels.
 const (
 	maxMapLanes = 6
 
@@ -79,8 +78,8 @@ func chooseMapLanes(paths procedure.Paths) [][]string {
 	return nil
 }
 
-// pathLayout holds the positions of the boxes (cards) and arrows for one path of a process map, in either the wide or
-// the phone size. A path is a sequence of a procedure's steps that is shown as one drawing.
+// pathLayout holds the positions of the cards and arrows for one path of a process map, in either the wide or the phone
+// size. A path is a sequence of a procedure's steps that is shown as one drawing.
 type pathLayout struct {
 	*mapSubject
 	mapSize
@@ -94,7 +93,7 @@ type pathLayout struct {
 	height      int
 }
 
-// mapLine is an arrow between two boxes (cards) in a process map. It represents a transition from one state to another.
+// mapLine is an arrow between two cards in a process map. It represents a transition from one state to another.
 type mapLine struct {
 	procedure.Link
 	from   string // the name of the step that the arrow leaves
@@ -103,7 +102,7 @@ type mapLine struct {
 	points []image.Point // from the source to the target; each segment is horizontal or vertical
 }
 
-// newPathLayout computes the positions of the boxes and arrows for one path (sequence of steps) of a process map.
+// newPathLayout computes the positions of the cards and arrows for one path of a process map.
 func newPathLayout(subject *mapSubject, path procedure.Path, size mapSize) *pathLayout {
 	layout := &pathLayout{mapSubject: subject, mapSize: size, path: path}
 	if len(path.Steps) == 0 { // the procedure's cases end as soon as they are opened
@@ -147,9 +146,9 @@ func (l *pathLayout) titleLanes() {
 	}
 }
 
-// column returns the horizontal position of a step's box in a process map, given the role that does the step. The
-// results are the index of the role's swimlane, and the box's range of x coordinates. The index is 0 if the drawing has
-// no lanes.
+// column returns the horizontal position of a step's card in a process map, given the role that does the step. The
+// results are the index of the role's swimlane, and the card's range of x coordinates. The index is 0 if the drawing
+// has no lanes.
 func (l *pathLayout) column(role string) (lane int, room span) {
 	switch {
 	case l.isPhone:
@@ -165,8 +164,8 @@ func (l *pathLayout) column(role string) (lane int, room span) {
 	return lane, around(whole.middle(), max(width, whole.length()/2)/2)
 }
 
-// placeCards creates the boxes (cards) for one drawing of a process map, and positions them from top to bottom. The
-// drawing shows one sequence of steps. Each step gets a card, and so does the final state if the sequence ends in one.
+// placeCards creates the cards for one drawing of a process map, and positions them from top to bottom. The drawing
+// shows one sequence of steps. Each step gets a card, and so does the final state if the sequence ends in one.
 // placeCards also sets the caption above the first card, and the drawing's height.
 func (l *pathLayout) placeCards() {
 	const margin = 14
@@ -198,11 +197,11 @@ func (l *pathLayout) placeCards() {
 // rejoins reports whether the path's last step leads forward to another step, as opposed to a final state or nowhere.
 func (l *pathLayout) rejoins() bool { return l.path.Next != nil && !l.path.Next.Final() }
 
-// topBelow returns the y coordinate for the top of a box (card) in a process map, given the preceding box. It leaves
-// room for the arrow between the two boxes, and for the durations that are shown beside them.
+// topBelow returns the y coordinate for the top of a card in a process map, given the preceding card. It leaves room
+// for the arrow between the two cards, and for the durations that are shown beside them.
 //
-// Boxes in different columns (lanes) may be partly side by side. The new box still starts below the middle of the
-// preceding box, so that horizontal arrows can pass.
+// Cards in different lanes may be partly side by side. The new card still starts below the middle of the preceding
+// card, so that horizontal arrows can pass.
 func (l *pathLayout) topBelow(above, card mapCard) int {
 	halfHeight := card.y.length() / 2
 	top := above.y.end + arrowLength
@@ -222,23 +221,23 @@ func (l *pathLayout) topBelow(above, card mapCard) int {
 	return max(top, above.y.middle()+pitch-halfHeight)
 }
 
-// jump is an arrow in a process map that does not simply lead to the next box: it goes back, or skips steps. The fields
-// upper and lower are the indexes of its two boxes in pathLayout.cards.
+// jump is an arrow in a process map that does not simply lead to the next card: it goes back, or skips steps. The
+// fields upper and lower are the indexes of its two cards in pathLayout.cards.
 type jump struct {
 	mapLine
 	upper, lower int
 	isDownward   bool
 }
 
-// detour is the route of a process-map arrow that must go round the boxes between its two ends, on their left or right.
+// detour is the route of a process-map arrow that must go round the cards between its two ends, on their left or right.
 type detour struct {
 	rows        span // the indexes of the arrow's upper and lower box
 	side, level int  // side is -1 for left and 1 for right; level 0 is nearest to the boxes
 }
 
-// routeLines computes the arrows between the boxes (cards) of a process-map drawing, and stores them in l.lines. The
-// arrows to the next card come first, followed by the arrows that go back or skip steps. The cards must already have
-// their positions.
+// routeLines computes the arrows between the cards of a process-map drawing, and stores them in l.lines. The arrows to
+// the next card come first, followed by the arrows that go back or skip steps. The cards must already have their
+// positions.
 func (l *pathLayout) routeLines() {
 	var jumps []jump
 	for from, card := range l.cards {
@@ -294,8 +293,8 @@ func distinctLinks(links []procedure.Link) (distinct []procedure.Link) {
 	return distinct
 }
 
-// routeOnward returns the points of the arrow from one box (card) of a process map to the top of the next box. Within
-// one swimlane, the arrow runs straight down. Otherwise it leaves the side of the first box and then turns down.
+// routeOnward returns the points of the arrow from one card of a process map to the top of the next card. Within one
+// swimlane, the arrow runs straight down. Otherwise it leaves the side of the first card and then turns down.
 func routeOnward(from, to mapCard) []image.Point {
 	x := to.x.middle()
 	if from.lane == to.lane {
@@ -306,11 +305,11 @@ func routeOnward(from, to mapCard) []image.Point {
 	return []image.Point{{from.sideTowards(x), y}, {x, y}, {x, to.y.start}}
 }
 
-// routeThroughLane tries to join two boxes (cards) of a process map with an L-shaped line. The vertical part runs in
-// the swimlane of one of the two boxes. The returned points go from the lower box to the upper box.
+// routeThroughLane tries to join two cards of a process map with an L-shaped line. The vertical part runs in the
+// swimlane of one of the two cards. The returned points go from the lower card to the upper card.
 //
-// It returns nil if the boxes are in the same lane, or if other boxes block both lanes. The caller then routes the line
-// round the boxes instead.
+// It returns nil if the cards are in the same lane, or if other cards block both lanes. The caller then routes the line
+// round the cards instead.
 func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 	const besideArrow, besideReturn = 34, 18
 
@@ -342,9 +341,9 @@ func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 	return nil
 }
 
-// findDetour chooses the route for a process-map arrow that must go round the boxes between its two ends. It picks the
-// side, left or right, that has more room. On that side, it stays as near to the boxes as it can without running on top
-// of another arrow. The taken parameter lists the routes that other arrows already use.
+// findDetour chooses the route for a process-map arrow that must go round the cards between its two ends. It picks the
+// side, left or right, that has more room. On that side, it stays as near to the cards as it can without running on top
+// of another arrow. taken lists the routes that other arrows already use.
 func (l *pathLayout) findDetour(j jump, taken []detour) detour {
 	place := detour{rows: span{j.upper, j.lower}, side: 1}
 	if cards := l.extent(place.rows); cards.start > l.lanesWidth-cards.end {
@@ -360,9 +359,8 @@ func (l *pathLayout) findDetour(j jump, taken []detour) detour {
 	return place
 }
 
-// extent returns the horizontal range that a run of consecutive boxes (cards) covers in a process map. An arrow that
-// goes round these boxes must stay outside that range. The rows parameter holds the indexes of the first and the last
-// box, both inclusive.
+// extent returns the horizontal range that a run of consecutive cards covers in a process map. An arrow that goes round
+// these cards must stay outside that range. rows holds the indexes of the first and the last card, both inclusive.
 func (l *pathLayout) extent(rows span) span {
 	all := l.cards[rows.start].x
 	for _, card := range l.cards[rows.start : rows.end+1] {
@@ -371,8 +369,8 @@ func (l *pathLayout) extent(rows span) span {
 	return all
 }
 
-// routeDetour returns the points of a U-shaped line that joins two boxes of a process map by going round the boxes
-// between them. The points run from the lower box to the upper box.
+// routeDetour returns the points of a U-shaped line that joins two cards of a process map by going round the cards
+// between them. The points run from the lower card to the upper card.
 //
 // Several such lines can run side by side, and place.level says how far out this line is. No line goes beyond the edge
 // of the drawing, so the outermost lines may merge.

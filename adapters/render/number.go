@@ -50,7 +50,7 @@ func (p *Printer) fractionalCount(n float64) string {
 	return p.decimal(n)
 }
 
-// overrunHours formats an overrun (time beyond a time budget) for a table cell. Zero is written as "·".
+// overrunHours formats an overrun for a table cell. Zero is written as "·".
 func (p *Printer) overrunHours(seconds int64) string {
 	if seconds == 0 {
 		return FormatCount(0)
@@ -58,8 +58,8 @@ func (p *Printer) overrunHours(seconds int64) string {
 	return FormatOverrun(seconds, p.Lang)
 }
 
-// FormatOverrun formats a total overrun (working time beyond time budgets) in hours and minutes, such as "7 h 15 min".
-// Above 100 hours it rounds to whole hours, because minutes would only make the total harder to read.
+// FormatOverrun formats a total overrun in hours and minutes, such as "7 h 15 min". Above 100 hours it rounds to whole
+// hours, because minutes would only make the total harder to read.
 func FormatOverrun(seconds int64, lang i18n.Lang) string {
 	sum := time.Duration(seconds) * time.Second
 	if sum > 100*time.Hour {

@@ -33,7 +33,7 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 }
 
 // writeStepFigures writes a table with a row for each step of a procedure. A row counts the cases now in the step, and
-// gives the step's measured durations, time budget and overrun (time beyond the budget).
+// gives the step's measured durations, time budget and overrun.
 func (p *Printer) writeStepFigures(steps []report.MapStep) {
 	rows := Table{{
 		p.Tr("STEP"), p.Tr("map::HERE"), p.Tr("OVERDUE"), p.Tr("STEP LATE"),

@@ -127,8 +127,8 @@ func (w *procedurePhrases) extensions(m view.Transition) []string {
 	return list
 }
 
-// target describes where one branch (possible result) of a transition leads, as in " → review". If the branch refuses
-// the command, the phrase gives the reason instead. The phrase always starts with a space.
+// target describes where one branch of a transition leads, as in " → review". If the branch refuses the command, the
+// phrase gives the reason instead. The phrase always starts with a space.
 func (w *procedurePhrases) target(b view.Branch) string {
 	back := textIf(b.SendsBack, w.tr(" [return]"))
 	switch {

@@ -20,8 +20,8 @@ var reportColumns = []string{
 }
 
 // ReportCSV writes a report as CSV, for other programs to read. The first column says which kind of record each row
-// holds. There is a row for each finding (suspected problem), for each value of a statistic, and for each case's time
-// breakdown if the query asked for breakdowns.
+// holds. There is a row for each finding, for each value of a statistic, and for each case's time breakdown if the
+// query asked for breakdowns.
 //
 // The column headings are the same in every language. Times are in RFC 3339 format, and durations are seconds of
 // working time. ReportCSV fails only if writing to out fails.
@@ -111,8 +111,8 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 	return rows
 }
 
-// readingCSVRows returns the CSV rows for a district's statistics (readings), such as the on-time rate. Each value of a
-// statistic gets one row. The unit and procedure columns repeat the query's filters.
+// readingCSVRows returns the CSV rows for a district's readings, such as the on-time rate. Each value of a statistic
+// gets one row. The unit and procedure columns repeat the query's filters.
 func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (rows []reportCSVRow) {
 	for _, reading := range district.Readings {
 		for _, v := range reading.Values {
@@ -159,8 +159,8 @@ func csvTime(t time.Time) string { return t.Format(time.RFC3339) }
 
 func csvNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
-// answerCell returns a CSV cell with the explanations that people gave for a finding (a suspected problem). Each
-// explanation starts on a new line, in the form "author: text".
+// answerCell returns a CSV cell with the explanations that people gave for a finding. Each explanation starts on a new
+// line, in the form "author: text".
 func answerCell(f *report.CaseFinding) string {
 	return joinMapped(f.Answers, "\n", func(e view.Entry) string { return e.By + ": " + e.ReasonText })
 }

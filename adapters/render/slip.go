@@ -5,8 +5,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// slipText formats a slip (a printed form, such as the applicant's receipt) for a terminal. It shows the title and the
-// filled-in values, without the form's fixed wording.
+// slipText formats a slip for a terminal. It shows the title and the filled-in values, without the form's fixed
+// wording.
 func slipText(slip view.Slip, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", slip.Title)

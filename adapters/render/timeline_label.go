@@ -31,9 +31,9 @@ func (d *drawing) layOutRows() {
 	d.write(wrap("t-note", d.tr("timeline::Used"), totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
 }
 
-// laneTotal returns the label that shows a swimlane's total working time in a case's timeline chart. Any overrun (time
-// beyond the budget) follows on a new line. The room parameter is the available width in pixels. The phone layout
-// (isUpright) has narrow lanes, so it uses smaller text and more lines.
+// laneTotal returns the label that shows a swimlane's total working time in a case's timeline chart. Any overrun
+// follows on a new line. room is the available width in pixels. The phone layout (isUpright) has narrow lanes, so it
+// uses smaller text and more lines.
 func (d *drawing) laneTotal(lane view.TimelineLane, room int) (total label) {
 	usedClass, overrunClass, maxLines := "t-strong", "t-late", 1
 	if d.isUpright {

@@ -38,8 +38,7 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 }
 
 // writeOfficerFigures writes the opening lines of a work log, the list of what one officer did in a period. The lines
-// name the officer and the period, and summarise the officer's steps, current cases and overrun (time beyond time
-// budgets).
+// name the officer and the period, and summarise the officer's steps, current cases and overrun.
 func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	period := log.Period.Title().In(p.Lang)
 	if log.Month != "" {
@@ -57,8 +56,7 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 }
 
 // writeWorkTotals writes the totals of a work log, the list of what one officer did in a period. It counts the pieces
-// of work that were within their time budget, over it, or without a budget. It also adds up their overrun (time beyond
-// the budgets).
+// of work that were within their time budget, over it, or without a budget. It also adds up their overrun.
 //
 // That sum can differ from log.OverrunSeconds, which puts all of a case's overrun in one period even if its steps fell
 // in several. Two more lines then explain the difference.

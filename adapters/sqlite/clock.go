@@ -10,8 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Now implements [store.Clock]. It returns the system time, or the stored time if the database has a virtual
-// (simulated) clock.
+// Now implements [store.Clock]. It returns the system time, or the stored time if the database has a virtual clock.
 //
 // A backup that is opened read-only shows its cases as they were when it was made. Its clock therefore stands still at
 // the time of the backup, and is reported as virtual.
@@ -29,8 +28,8 @@ func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error
 	return s.wallNow(), false, nil
 }
 
-// Advance implements [store.Clock]. It moves the database's virtual (simulated) clock forward to the given time. It
-// returns [store.ErrNotVirtual] if the database uses real time.
+// Advance implements [store.Clock]. It moves the database's virtual clock forward to the given time. It returns
+// [store.ErrNotVirtual] if the database uses real time.
 func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	return s.write(ctx, func(t *tx) error {
 		if !s.virtual {
@@ -40,8 +39,8 @@ func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	})
 }
 
-// advanceClock moves the database's virtual (simulated) clock forward to the given time. It does nothing if the clock
-// is already later, if the time is zero, or if the database uses real time.
+// advanceClock moves the database's virtual clock forward to the given time. It does nothing if the clock is already
+// later, if the time is zero, or if the database uses real time.
 func (t *tx) advanceClock(to time.Time) error {
 	if !t.s.virtual || to.IsZero() {
 		return nil
@@ -50,8 +49,8 @@ func (t *tx) advanceClock(to time.Time) error {
 	return err
 }
 
-// makeVirtual switches the database from real time to a virtual (simulated) clock, unless it already has such a clock.
-// It returns [store.ErrNotVirtual] if the database already has a district that runs on real time.
+// makeVirtual switches the database from real time to a virtual clock, unless it already has such a clock. It returns
+// [store.ErrNotVirtual] if the database already has a district that runs on real time.
 func (s *Store) makeVirtual(ctx context.Context) error {
 	return s.write(ctx, func(t *tx) error {
 		var now sql.NullInt64

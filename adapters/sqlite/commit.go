@@ -324,7 +324,7 @@ func (b *batch) appendEntries(change *store.Change, district *districtRow) error
 }
 
 // finish ends a batch by storing the updated row of each district that got new entries. If the database has a virtual
-// (simulated) clock, finish also advances the clock to the time of the latest entry.
+// clock, finish also advances the clock to the time of the latest entry.
 func (b *batch) finish() error {
 	for _, district := range b.grown {
 		if _, err := b.exec(sqlGrowLog, district.ID, district.LogSize, micros(district.LastAt.Time)); err != nil {

@@ -185,8 +185,8 @@ func newStore(path string, wall func() time.Time) *Store {
 }
 
 // prepare completes a Store that is being opened. It migrates the schema unless upToDate is true, and sets up the
-// connections for writing and reading. It then caches whether the database has a virtual (simulated) clock, and whether
-// it is a backup.
+// connections for writing and reading. It then caches whether the database has a virtual clock, and whether it is a
+// backup.
 func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err error) {
 	if !upToDate { // s.writer is set, because open rejects an outdated schema in read-only mode
 		s.wasUpgraded, err = migrate(ctx, config.migrations, s.writer)
@@ -223,7 +223,7 @@ func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err 
 
 // prepareWriter reserves the only write connection as s.conn until the store is closed. Migrations must already have
 // run, because they need that connection too. If config.Virtual is set, prepareWriter also gives the database a virtual
-// (simulated) clock.
+// clock.
 func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 	s.conn, err = s.writer.Connx(ctx)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// caseFinding is a finding (suspected misconduct that the engine reported) together with its district and case. Case is
-// "" if the finding is about a pattern across many cases of one office.
+// caseFinding is a finding together with its district and case. Case is "" if the finding is about a pattern across
+// many cases of one office.
 type caseFinding struct {
 	District string `json:"district"`
 	Case     string `json:"case"`
@@ -18,8 +18,8 @@ type caseFinding struct {
 	view.Finding
 }
 
-// indicatorScore says how accurate one indicator (a rule that detects misconduct) was in a simulation. It compares the
-// indicator's findings with the labels, which are the simulator's record of what really happened.
+// indicatorScore says how accurate one indicator was in a simulation. It compares the indicator's findings with the
+// labels, which are the simulator's record of what really happened.
 type indicatorScore struct {
 	Indicator string `json:"indicator"`
 	// Planted is the number of labels that record misconduct. Controls is the number that record lawful behaviour which
@@ -38,8 +38,7 @@ type indicatorScore struct {
 	Recall    *float64 `json:"recall"`
 }
 
-// scorecard holds the accuracy of several indicators (rules that detect misconduct) in a simulation, and lists their
-// mistakes.
+// scorecard holds the accuracy of several indicators in a simulation, and lists their mistakes.
 type scorecard struct {
 	scores []indicatorScore // one for each indicator, in the order in which they were scored
 	// missed lists the misconduct that no indicator reported (false negatives). wrong lists the findings that match no
@@ -48,8 +47,8 @@ type scorecard struct {
 	wrong  []caseFinding
 }
 
-// scoreFindings scores each of the named indicators (rules that detect misconduct). It compares the findings that the
-// engine reported with the labels, which are the simulator's record of what really happened.
+// scoreFindings scores each of the named indicators. It compares the findings that the engine reported with the labels,
+// which are the simulator's record of what really happened.
 func scoreFindings(indicators []string, labels []city.Label, found []caseFinding) (card scorecard) {
 	for _, id := range indicators {
 		card.scoreIndicator(id, labels, found)
@@ -57,9 +56,8 @@ func scoreFindings(indicators []string, labels []city.Label, found []caseFinding
 	return card
 }
 
-// scoreIndicator scores one indicator (a rule that detects misconduct), and appends the score and the indicator's
-// mistakes to v. It compares the findings that the engine reported with the labels, which are the simulator's record of
-// what really happened.
+// scoreIndicator scores one indicator, and appends the score and the indicator's mistakes to v. It compares the
+// findings that the engine reported with the labels, which are the simulator's record of what really happened.
 //
 // Misconduct that no finding matches is a false negative. A finding that matches no label is a false positive, unless
 // it reports a pattern that arose by chance.
@@ -97,7 +95,7 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	}
 
 	// Count the false positives: findings that match no label, not even an ambiguous one, and did not arise by chance.
-	// A label for lawful behaviour (a control) never matches, so it excuses no finding.
+	// A label for a control never matches, so it excuses no finding.
 	for j := range found {
 		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
 			score.FalsePositives++
@@ -109,14 +107,14 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	v.scores = append(v.scores, score)
 }
 
-// isLabelFor reports whether the indicator (detection rule) with the given ID applies to a label. A label records one
-// simulated act, and names up to two indicators that look for acts of that kind.
+// isLabelFor reports whether the indicator with the given ID applies to a label. A label records one simulated act, and
+// names up to two indicators that look for acts of that kind.
 func isLabelFor(label *city.Label, id string) bool {
 	return id == label.Indicator || id == label.Alternative
 }
 
-// countsFor returns the ID of the indicator (detection rule) in whose score a simulated act is counted. The label
-// describes that act, such as a piece of misconduct.
+// countsFor returns the ID of the indicator in whose score a simulated act is counted. The label describes that act,
+// such as a piece of misconduct.
 //
 // Some acts may be reported by either of two indicators, but each act must be scored only once. The result is
 // label.Alternative if that indicator reported the act, and label.Indicator otherwise.
@@ -146,8 +144,8 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 }
 
 // matches reports whether one of the engine's findings corresponds to a label, which is the simulator's record of an
-// act of misconduct. They match if they name the same indicator (detection rule) and case, overlap in time, and agree
-// on who is to blame.
+// act of misconduct. They match if they name the same indicator and case, overlap in time, and agree on who is to
+// blame.
 //
 // A label with Control set records lawful behaviour, and never matches.
 func matches(label *city.Label, found *caseFinding) bool {

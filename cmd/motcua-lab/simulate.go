@@ -67,8 +67,8 @@ func simulateCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// completeIndicator provides shell completion for --only. It offers the IDs of the indicators (rules that detect
-// misconduct) that a simulation can score.
+// completeIndicator provides shell completion for --only. It offers the IDs of the indicators that a simulation can
+// score.
 func completeIndicator(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
@@ -77,8 +77,7 @@ func completeIndicator(*cobra.Command, []string, string) ([]string, cobra.ShellC
 	return scorableIndicators(indicatorSet), cobra.ShellCompDirectiveNoFileComp
 }
 
-// check validates the flags. It also loads the default indicators (rules that detect misconduct) into s.indicatorSet,
-// so it must be called before run.
+// check validates the flags. It also loads the default indicators into s.indicatorSet, so it must be called before run.
 func (s *simulate) check() (err error) {
 	if s.indicatorSet, err = report.IndicatorSet(""); err != nil {
 		return err

@@ -41,9 +41,9 @@ const minControlRate = 20
 // runCity simulates one city with the given random seed, and scores how well the engine detects the misconduct in it.
 // The callback receives the number of days simulated so far.
 //
-// Besides the sample districts, the city has districts that test particular indicators (detection rules), and districts
-// that undergo disruptions such as mergers. If the --only flag selects an indicator, runCity omits the disrupted
-// districts and those that test other indicators.
+// Besides the sample districts, the city has districts that test particular indicators, and districts that undergo
+// disruptions such as mergers. If the --only flag selects an indicator, runCity omits the disrupted districts and those
+// that test other indicators.
 func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (outcome, error) {
 	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {
@@ -57,9 +57,9 @@ func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (out
 	return s.runDistricts(ctx, files, seed, day)
 }
 
-// runDistricts simulates a city with one district for each of the files. It then scores the engine's findings
-// (suspected misconduct) against the simulator's record of what really happened. It reports progress by calling onDay
-// with the number of days simulated so far.
+// runDistricts simulates a city with one district for each of the files. It then scores the engine's findings against
+// the simulator's record of what really happened. It reports progress by calling onDay with the number of days
+// simulated so far.
 func (s *simulate) runDistricts(
 	ctx context.Context, files []city.File, seed uint64, onDay func(int),
 ) (one outcome, err error) {
@@ -103,8 +103,8 @@ func (s *simulate) runDistricts(
 	return one, nil
 }
 
-// scoredIndicators returns the IDs of the indicators (rules that detect misconduct) to score. By default these are all
-// that can be scored, but the --only flag selects a single one.
+// scoredIndicators returns the IDs of the indicators to score. By default these are all that can be scored, but the
+// --only flag selects a single one.
 func (s *simulate) scoredIndicators() []string {
 	if s.only != "" {
 		return []string{s.only}
@@ -112,14 +112,14 @@ func (s *simulate) scoredIndicators() []string {
 	return scorableIndicators(s.indicatorSet)
 }
 
-// scorableIndicators returns the IDs of the indicators (rules that detect misconduct) whose findings can be judged
-// right or wrong. These are the indicators that examine a single case or one office's cases.
+// scorableIndicators returns the IDs of the indicators whose findings can be judged right or wrong. These are the
+// indicators that examine a single case or one office's cases.
 func scorableIndicators(indicatorSet *finding.IndicatorSet) []string {
 	return append(indicatorSet.CaseIndicators(), indicatorSet.OfficeIndicators()...)
 }
 
-// allFindings returns all the findings (suspected misconduct) that eng reports in any district. It includes findings
-// about single cases, and findings about patterns across an office's cases.
+// allFindings returns all the findings that eng reports in any district. It includes findings about single cases, and
+// findings about patterns across an office's cases.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
 	doc, err := report.For(eng.Operator()).Report(ctx, report.ReportQuery{})
 	if err != nil {

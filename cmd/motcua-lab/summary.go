@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// findingCount says how many times one indicator (a rule that detects misconduct) reported something.
+// findingCount says how many times one indicator reported something.
 type findingCount struct {
 	Indicator string           `json:"indicator"`
 	Title     string           `json:"title"`
@@ -52,8 +52,8 @@ func (s *simulate) summarise(sum *outcome) summary {
 	return out
 }
 
-// countFindings returns the number of findings for each indicator (a rule that detects misconduct), highest first.
-// Indicators without findings are omitted.
+// countFindings returns the number of findings for each indicator, highest first. Indicators without findings are
+// omitted.
 func (s *simulate) countFindings(found []caseFinding) []findingCount {
 	list := []findingCount{}
 	for i := range found {
@@ -71,8 +71,8 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 	return list
 }
 
-// Text formats s for a terminal. With --score it shows the accuracy of each indicator (a rule that detects misconduct).
-// Otherwise it shows how many findings each indicator reported.
+// Text formats s for a terminal. With --score it shows the accuracy of each indicator. Otherwise it shows how many
+// findings each indicator reported.
 func (s summary) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
 	p.Line("%s", p.Tr("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n",

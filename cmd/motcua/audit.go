@@ -147,8 +147,8 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	return r.report(result, checkpoints != nil)
 }
 
-// report prints the result of an audit. If the audit failed, it returns an error that sets the exit status. The
-// hasCheckpoints parameter says whether the auditor supplied saved checkpoints (signed hashes of the logs).
+// report prints the result of an audit. If the audit failed, it returns an error that sets the exit status.
+// hasCheckpoints says whether the auditor supplied saved checkpoints.
 //
 // Restoring a backup can lose recent history, which normally fails the audit. The audit gives each such loss a code,
 // and the auditor can excuse the loss by passing that code to --accept.
@@ -236,8 +236,8 @@ func replayCase(ctx context.Context, s *session, ref string, period view.Period)
 	return auditFailure(result.Audit)
 }
 
-// openCheckpoints opens the folder named by --checkpoints, in which an auditor has saved checkpoints (signed hashes of
-// each district's logs). It returns nil if dir is "", and an error if the folder contains no checkpoints.
+// openCheckpoints opens the folder named by --checkpoints, in which an auditor has saved checkpoints. It returns nil if
+// dir is "", and an error if the folder contains no checkpoints.
 func openCheckpoints(dir string) (checkpoint.Archive, error) {
 	if dir == "" {
 		return nil, nil
@@ -254,9 +254,9 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 	return archive, nil
 }
 
-// receivedUntil implements the flag --until of `motcua audit replay`. It filters the saved checkpoints (signed hashes
-// of the logs), and hides those that the auditor received after the given time. This lets the auditor check an older
-// copy of the database, which cannot match newer checkpoints. It returns an error if no checkpoint remains.
+// receivedUntil implements the flag --until of `motcua audit replay`. It filters the saved checkpoints, and hides those
+// that the auditor received after the given time. This lets the auditor check an older copy of the database, which
+// cannot match newer checkpoints. It returns an error if no checkpoint remains.
 func (a *app) receivedUntil(
 	ctx context.Context, checkpoints checkpoint.Archive, until string,
 ) (checkpoint.Archive, error) {

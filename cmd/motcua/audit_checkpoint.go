@@ -35,8 +35,7 @@ func auditCheckpointCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// checkpointDistrict returns a checkpoint (a signed hash of the logs) for one district. The district may be given by ID
-// or by name.
+// checkpointDistrict returns a checkpoint for one district. The district may be given by ID or by name.
 func (s *session) checkpointDistrict(ctx context.Context, district string) (audit.Checkpoint, error) {
 	// Try the text as an ID first. Name resolution would skip a district that has been merged into another, but such a
 	// district still has its own log and checkpoints.
@@ -52,7 +51,7 @@ func (s *session) checkpointDistrict(ctx context.Context, district string) (audi
 	return checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
 }
 
-// checkpointAllDistricts returns a checkpoint (a signed hash of the logs) for every district in the database.
+// checkpointAllDistricts returns a checkpoint for every district in the database.
 func (s *session) checkpointAllDistricts(ctx context.Context) (render.Checkpoints, error) {
 	checkpointer := audit.NewCheckpointer(s.engine)
 	logs, err := checkpointer.Logs(ctx)

@@ -85,8 +85,8 @@ func auditVerifyCmd(app *app) *cobra.Command {
 }
 
 // verifyProof implements `motcua audit verify`. It checks a proof file, which contains one case's journal and a
-// checkpoint (a signed hash of the logs) that covers the journal. It prints the verdict, and returns an error if the
-// proof is invalid. If checkpointFolder is not "", the proof's checkpoint must also be in that folder.
+// checkpoint that covers the journal. It prints the verdict, and returns an error if the proof is invalid. If
+// checkpointFolder is not "", the proof's checkpoint must also be in that folder.
 func (a *app) verifyProof(file, checkpointFolder string) error {
 	checkpoints, err := openCheckpoints(checkpointFolder)
 	if err != nil {

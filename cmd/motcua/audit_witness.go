@@ -28,7 +28,7 @@ import (
 )
 
 // witness holds the flags and state of `motcua audit witness`. The command regularly fetches and saves each district's
-// checkpoint (a signed hash of its logs), so that a later audit can detect rewritten history.
+// checkpoint, so that a later audit can detect rewritten history.
 type witness struct {
 	*app
 	folder, from string
@@ -86,9 +86,8 @@ func (w *witness) run(ctx context.Context, files []string) error {
 	return nil
 }
 
-// collect obtains checkpoints (signed hashes of each district's logs) and saves them in the witness's folder. If files
-// are given, it reads those files once. Otherwise it polls the server named by --from or, without that flag, the
-// database.
+// collect obtains checkpoints and saves them in the witness's folder. If files are given, it reads those files once.
+// Otherwise it polls the server named by --from or, without that flag, the database.
 func (w *witness) collect(ctx context.Context, files []string) error {
 	if len(files) > 0 {
 		return w.saveFromFiles(files)
@@ -131,15 +130,15 @@ func (w *witness) repeat(ctx context.Context, round func(context.Context) error)
 	}
 }
 
-// checkpointSource provides the checkpoints (signed hashes of each district's logs) that `motcua audit witness` saves.
-// The source is either a local database or a remote server.
+// checkpointSource provides the checkpoints that `motcua audit witness` saves. The source is either a local database or
+// a remote server.
 type checkpointSource interface {
 	Logs(ctx context.Context) (audit.CheckpointedLogs, error)
 	Checkpoint(ctx context.Context, district string, since audit.CheckpointSizes) (audit.Checkpoint, error)
 }
 
-// takeFromDatabase saves each district's current checkpoint (a signed hash of its logs), reading directly from the
-// database. It reopens the database on every call, because the file may have been replaced since the previous call.
+// takeFromDatabase saves each district's current checkpoint, reading directly from the database. It reopens the
+// database on every call, because the file may have been replaced since the previous call.
 func (w *witness) takeFromDatabase(ctx context.Context) error {
 	s, err := w.open(ctx, w.DB, cli.ReadOnly)
 	if err != nil {
@@ -149,8 +148,7 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 	return w.take(ctx, audit.NewCheckpointer(s.engine))
 }
 
-// take fetches each district's current checkpoint (a signed hash of its logs) from the source, saves it in w.folder,
-// and prints the results.
+// take fetches each district's current checkpoint from the source, saves it in w.folder, and prints the results.
 //
 // A checkpoint that cannot be fetched is reported as missing, and the other districts are still tried. If a district
 // has saved checkpoints but no longer exists in the source, its history has vanished, so w.isContradicted is set too.
@@ -201,8 +199,8 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	return w.report(all)
 }
 
-// takeCheckpoint fetches a district's current checkpoint (a signed hash of its logs) and saves it in the archive. It
-// also fetches proofs that the logs have only grown since the last saved checkpoint.
+// takeCheckpoint fetches a district's current checkpoint and saves it in the archive. It also fetches proofs that the
+// logs have only grown since the last saved checkpoint.
 //
 // A checkpoint that contradicts the last saved checkpoint does not cause an error. It is saved as evidence, and the
 // Status of the result reports the contradiction.
@@ -236,8 +234,8 @@ func takeCheckpoint(
 // enough for the checkpoints of all districts in a country.
 const maxCheckpointText = 8 << 20
 
-// saveFromFiles reads checkpoints (signed hashes of a district's logs) from the given files, saves them in w.folder,
-// and prints the results. If any file cannot be read or parsed, nothing is saved.
+// saveFromFiles reads checkpoints from the given files, saves them in w.folder, and prints the results. If any file
+// cannot be read or parsed, nothing is saved.
 func (w *witness) saveFromFiles(files []string) error {
 	var checkpoints []checkpoint.Signed
 	for _, name := range files {
@@ -281,8 +279,8 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 	return text, nil
 }
 
-// report prints the results of one round of collecting checkpoints (signed hashes of each district's logs). With
-// --json, the whole round is printed on one line.
+// report prints the results of one round of collecting checkpoints. With --json, the whole round is printed on one
+// line.
 //
 // If a checkpoint is missing or contradicts an earlier one, a flag is set in w for the command's exit status.
 func (w *witness) report(all []checkpoint.Witnessed) error {
@@ -307,7 +305,7 @@ func (w *witness) report(all []checkpoint.Witnessed) error {
 // checkpointServer is a [checkpointSource] that fetches checkpoints from a motcua server's HTTP API.
 type checkpointServer struct{ url *url.URL }
 
-// checkpointTimeout limits each request for a checkpoint (a signed hash of a district's logs).
+// checkpointTimeout limits each request for a checkpoint.
 //
 // An audit suspects backdating if an entry is missing from a checkpoint that arrived more than five minutes after the
 // entry's time. The timeout must stay well below that, or a slow response could make honest entries look backdated.

@@ -75,9 +75,9 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 	return s.printAnswer(ctx, result, err)
 }
 
-// nameAssignee makes a refusal more helpful. The engine may refuse a command because only the case's assignee (its
-// responsible unit or officer) may send it. nameAssignee then appends the assignee's name to refusal.Reason, so that
-// the user knows whom to ask. Other refusals are left unchanged.
+// nameAssignee makes a refusal more helpful. The engine may refuse a command because only the case's assignee may send
+// it. nameAssignee then appends the assignee's name to refusal.Reason, so that the user knows whom to ask. Other
+// refusals are left unchanged.
 func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile.Refusal) {
 	allowed := strings.Split(refusal.Args["by"], ",")
 	if refusal.Code != casefile.CodeNotYours || !slices.Contains(allowed, procedure.ByAssignee) {

@@ -105,7 +105,7 @@ func (l *logAnalyse) completeRequest(cmd *cobra.Command, args []string) (err err
 	if l.Calendar, err = l.Mapping.LoadCalendar(l.calendar, loadCalendar); err != nil {
 		return err
 	}
-	// The indicators (detection rules) are needed only for --findings.
+	// The indicators are needed only for --findings.
 	if l.findingsFile != "" {
 		l.Indicators, err = loadIndicators(l.indicators)
 	}

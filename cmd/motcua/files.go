@@ -201,8 +201,8 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 	return source.Calendar(name, text)
 }
 
-// loadIndicators returns the built-in indicator set (rules that detect problems in cases) with the given name. If there
-// is none, it treats the name as the path of a file.
+// loadIndicators returns the built-in indicator set with the given name. If there is none, it treats the name as the
+// path of a file.
 func loadIndicators(name string) (*finding.IndicatorSet, error) {
 	shipped, err := report.IndicatorSet(name)
 	if !errors.Is(err, errs.ErrNotFound) {

@@ -160,7 +160,7 @@ func likelyUnit(org *organisation.View, name string) string {
 // ErrInvalid if the calendar does not cover the date on which it would take effect.
 //
 // Other reasons for refusal are added to x.problems, such as a different time zone, or a calendar that was edited
-// without being given a new edition (version label).
+// without being given a new edition.
 func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	if x.req.Withdraw {
 		return nil

@@ -21,8 +21,8 @@ import (
 )
 
 // Approval describes the approval that a database needs after it was restored or relocated, or has lost work. Each such
-// event begins a new epoch (generation) of the database. Until an administrator approves the epoch, no messages are
-// sent and no tokens are accepted.
+// event begins a new epoch of the database. Until an administrator approves the epoch, no messages are sent and no
+// tokens are accepted.
 type Approval struct {
 	Epochs []view.Epoch `json:"epochs"` // the epochs that await approval, or that were just approved; empty if there are none
 	// Messages is the number of messages that applicants get after the approval. It includes status updates for open

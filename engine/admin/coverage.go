@@ -162,8 +162,7 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 }
 
 // compare records how a member district differs from the procedure versions, calendar and units that its province
-// prescribes. If the member is a ward (a lowest-level district, as opposed to a department), compare also counts it in
-// the report's totals.
+// prescribes. If the member is a ward, compare also counts it in the report's totals.
 func (s *survey) compare(ctx context.Context, member *configlog.State) error {
 	// The member cannot be compared if its province is unknown, or has already proved unreadable. (That is the only
 	// reason for a province to be in s.differs.)
@@ -235,8 +234,8 @@ func (s *survey) hasStandardUnits(province, member *configlog.State) bool {
 // [Coverage] report:
 //
 //   - The member does not run the version that the province has chosen for it.
-//   - The member is a ward (a lowest-level district) and runs a different version from the other wards, for example to
-//     try out a new version. Departments are not compared in this way, because each has its own procedures.
+//   - The member is a ward and runs a different version from the other wards, for example to try out a new version.
+//     Departments are not compared in this way, because each has its own procedures.
 func (s *survey) compareVersions(province, member *configlog.State, now time.Time) {
 	org := member.Timeline.Latest()
 	for name, title := range s.procedures {

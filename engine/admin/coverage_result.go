@@ -1,8 +1,7 @@
 package admin
 
 // Coverage reports where districts differ from their province's standard. The standard consists of the procedure
-// versions, calendar and units that a province prescribes for its wards (its lowest-level districts). Each difference
-// is called an exception.
+// versions, calendar and units that a province prescribes for its wards. Each difference is called an exception.
 //
 // Wards can belong to classes, such as "remote". If there are no exceptions, an application gets the same steps,
 // documents, fee and due date in all of a province's wards that have the same classes.

@@ -14,8 +14,9 @@
 //
 // # Districts
 //
-// A district is a tenant. Every change to a district is appended to its configuration log. After a merger, the new
-// district continues its predecessors, which means that it takes over their cases.
+// A district is a tenant, and a ward is a district at the lowest level of government. Every change to a district is
+// appended to its configuration log. After a merger, the new district continues its predecessors, which means that it
+// takes over their cases.
 //
 //   - [Client.LoadDistricts] creates or changes districts from files, and [Client.DistrictFile] returns the current
 //     file for editing. A program that keeps the staff in its own tables calls [engine.Engine.SetStaff] instead.

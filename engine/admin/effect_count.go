@@ -54,7 +54,7 @@ func (c *call) mayHaveOtherVersions(ctx context.Context, district *configlog.Sta
 }
 
 // countInPilots adds missing counts of open cases to the response, after a province has rolled out a procedure version
-// to all its wards (its lowest-level districts).
+// to all its wards.
 //
 // Some wards may already have run that version as a pilot. Their version does not change, so the response has no
 // [VersionChange] for them. If such a ward still has open cases on other versions, countInPilots adds a VersionChange

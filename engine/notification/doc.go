@@ -20,9 +20,9 @@
 // notifications about work in a day, and anything further waits until the next morning. These are sent:
 //
 //   - Each morning, an officer gets a digest of their work.
-//   - Each morning, the head of a unit gets the new findings (detected problems, such as buck-passing) that the head
-//     must follow up in open cases. Cases that go round in a loop come first. A finding is listed again only if its
-//     indicator changes. A case that has missed its due date without causing a finding is listed once.
+//   - Each morning, the head of a unit gets the new findings that the head must follow up in open cases. Cases that go
+//     round in a loop come first. A finding is listed again only if its indicator changes. A case that has missed its
+//     due date without causing a finding is listed once.
 //   - An officer is told immediately when a head sends a reminder, when a case is sent back, and when a time limit is
 //     about to expire.
 //

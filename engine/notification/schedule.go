@@ -30,9 +30,9 @@ type officerKey struct{ district, officer string }
 // failures holds the times of the first and last attempt in a series of consecutive failed notifications.
 type failures struct{ first, last time.Time }
 
-// runRounds is the background job that sends officers' notifications. It starts a [round] (one pass of sending) for
-// each district that is due, and waits for the rounds to finish. It never asks the scheduler for an immediate rerun, so
-// its first result is always false.
+// runRounds is the background job that sends officers' notifications. It starts a [round] for each district that is
+// due, and waits for the rounds to finish. It never asks the scheduler for an immediate rerun, so its first result is
+// always false.
 //
 // Nothing is sent while the engine distrusts the system clock, as after the clock has jumped. With the system clock, up
 // to maxRounds rounds run concurrently. With a virtual clock they run one at a time, so that simulations are

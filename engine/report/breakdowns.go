@@ -47,8 +47,7 @@ func (o *overview) addBreakdowns(ctx context.Context) error {
 	return o.addBottlenecks(ctx, sums)
 }
 
-// sumPeriod sums the daily totals that fall in the reporting period, by step and by party (the unit or other body that
-// time is charged to).
+// sumPeriod sums the daily totals that fall in the reporting period, by step and by party.
 func (o *overview) sumPeriod() *periodSums {
 	sums := &periodSums{
 		steps:   map[stepKey]attribution.Amounts{},
@@ -206,8 +205,8 @@ func otherTitles(d *presenter.District, id, title string, from, until time.Time)
 	return titles
 }
 
-// viewsDuring returns snapshots of a district's organisation (its units and staff): one at the start of period, and one
-// after each change during period.
+// viewsDuring returns snapshots of a district's organisation: one at the start of period, and one after each change
+// during period.
 func viewsDuring(org *organisation.Timeline, period store.TimeRange) []*organisation.View {
 	views := []*organisation.View{org.At(period.From)}
 	for at := org.NextChange(period.From); !at.IsZero() && at.Before(period.Until); at = org.NextChange(at) {

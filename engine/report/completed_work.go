@@ -20,8 +20,7 @@ import (
 // officer received (receipts), holds now (held) or delayed (charged). The stepLate field counts the held cases whose
 // current step is overdue although the case as a whole is not.
 //
-// It also records every visit (one stay of a case in a state) by any officer, so that the log can compare the officer
-// with colleagues.
+// It also records every visit by any officer, so that the log can compare the officer with colleagues.
 type officerWork struct {
 	officer  string
 	receipts []datedWork
@@ -54,7 +53,7 @@ type visitID struct {
 	index  int
 }
 
-// workedVisit records which officers worked on one visit (a stay of a case in a state).
+// workedVisit records which officers worked on one visit.
 type workedVisit struct {
 	// A visit can be seen twice: in a case that was cancelled as a mistake, and in the case that replaces it. To tell
 	// which is newer, these fields hold the case's opening time and its number of visits.
@@ -66,9 +65,8 @@ type workedVisit struct {
 	own   *datedWork
 }
 
-// isNewerThan chooses between two records of the same visit (a stay in one step). It reports whether v comes from the
-// later case. A voided case and its replacement both list the visit, and this comparison selects the replacement's
-// copy.
+// isNewerThan chooses between two records of the same visit. It reports whether v comes from the later case. A voided
+// case and its replacement both list the visit, and this comparison selects the replacement's copy.
 func (v workedVisit) isNewerThan(other workedVisit) bool {
 	return cmp.Or(v.opened.Compare(other.opened), cmp.Compare(v.visits, other.visits)) > 0
 }
@@ -81,8 +79,8 @@ func (w *officerWork) add(c *presenter.Case) {
 }
 
 // addWork records the work that was done on a case, for the work log of w.officer. Opening the case counts as work if
-// that officer opened it. Every visit (a stay in a state) is recorded, whoever worked on it, because the log compares
-// the officer with colleagues.
+// that officer opened it. Every visit is recorded, whoever worked on it, because the log compares the officer with
+// colleagues.
 func (w *officerWork) addWork(c *presenter.Case) {
 	if opening := &c.Entries[0]; opening.Actor == w.officer {
 		w.receipts = append(w.receipts, describeReceipt(c, opening))
@@ -154,9 +152,9 @@ func describeReceipt(c *presenter.Case, opening *journal.Entry) datedWork {
 	return datedWork{CompletedWork: work, at: opening.At, visit: -1}
 }
 
-// describeVisit returns the work log item for one officer's part in a visit (one stay of a case in a state). The item
-// says how long the officer held the case, how much time was allowed, and whether the officer finished the step. The
-// index parameter is the visit's position in c.Breakdown().Visits.
+// describeVisit returns the work log item for one officer's part in a visit. The item says how long the officer held
+// the case, how much time was allowed, and whether the officer finished the step. index is the visit's position in
+// c.Breakdown().Visits.
 func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *datedWork {
 	visit := c.Breakdown().Visits[index]
 	work := newWork(c, visit.Machine)
@@ -191,8 +189,7 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.finishWith(c, visit.End.Entry, visit.End.Transition.Title)
 		work.IsReturn = part.IsReturn
 	}
-	// A case can replace an earlier case that was voided (cancelled as a mistake). A visit of that earlier case has no
-	// entry in c's journal.
+	// A case can replace an earlier case that was voided. A visit of that earlier case has no entry in c's journal.
 	if visit.Case != c.File.ID {
 		work.Entry = nil
 	}

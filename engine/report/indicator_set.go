@@ -23,9 +23,8 @@ func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 	return f, nil
 }
 
-// ReadIndicatorSet parses and validates an indicator set (the rules that detect problems in journals) from the YAML
-// text in b. The file name is used only in error messages. If the text is invalid, the error is a *source.Error that
-// lists all the problems.
+// ReadIndicatorSet parses and validates an indicator set from the YAML text in b. The file name is used only in error
+// messages. If the text is invalid, the error is a *source.Error that lists all the problems.
 func ReadIndicatorSet(file string, b []byte) (*finding.IndicatorSet, error) {
 	return indicatorsets.Read(file, b)
 }

@@ -135,9 +135,9 @@ func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
 	return info.ForAudit, err
 }
 
-// setTotalBuckPassing sets the overview's total numbers of buck-passing cases (cases that were sent on instead of being
-// dealt with), for the period and for each week. Adding up the districts' numbers would not do. The sum would omit
-// cases that outside bodies passed on, and would count a case twice if two districts are blamed for it.
+// setTotalBuckPassing sets the overview's total numbers of buck-passing cases, for the period and for each week. Adding
+// up the districts' numbers would not do. The sum would omit cases that outside bodies passed on, and would count a
+// case twice if two districts are blamed for it.
 func (o *overview) setTotalBuckPassing(passed passedCases) {
 	period, weeks := o.sumCounts(passed.countsFor())
 	o.doc.Passed = &auditview.Passed{BuckPassing: int64(period.BuckPassing), Explained: int64(period.Explained)}

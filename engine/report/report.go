@@ -30,16 +30,16 @@ type ReportQuery struct {
 	Indicators *finding.IndicatorSet
 	// Top is the number of items that the text form shows from each long list.
 	Top int
-	// All makes the text form show every finding (suspicious pattern), even if the people concerned have not yet had
-	// time to answer it. It also adds the number of findings for each kind of misconduct.
+	// All makes the text form show every finding, even if the people concerned have not yet had time to answer it. It
+	// also adds the number of findings for each kind of misconduct.
 	All bool
 	// Progress, if not nil, is called before each district's log is read. It returns a callback, which is called
 	// periodically with the number of entries read so far, and with 0 at the end.
 	Progress func(district string) func(entries int)
 }
 
-// Report holds the case counts and the findings (suspicious patterns, such as buck-passing) of one or more districts
-// over a period. Its texts are in the requested language, and its durations are in seconds of working time.
+// Report holds the case counts and the findings of one or more districts over a period. Its texts are in the requested
+// language, and its durations are in seconds of working time.
 type Report struct {
 	Districts []DistrictReport `json:"districts"` // the report of each district
 	AsOf      view.AsOf        `json:"as_of"`     // the time and the log positions that the response reflects
@@ -48,8 +48,7 @@ type Report struct {
 	Query ReportQuery `json:"-"`
 }
 
-// HasFindings reports whether the report has any finding (a suspicious pattern in the journals) of the given severity
-// or a more serious one.
+// HasFindings reports whether the report has any finding of the given severity or a more serious one.
 func (r Report) HasFindings(least finding.Severity) bool {
 	serious := view.Severities[:slices.Index(view.Severities, least)+1]
 	isSeriousCase := func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }

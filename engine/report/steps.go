@@ -31,8 +31,7 @@ func fromMillionths(n int64) float64 { return float64(n) / attribution.Whole }
 
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
-// compareSteps orders units by overrun (time beyond their time budgets), largest first. Ties go to the unit that worked
-// on more steps.
+// compareSteps orders units by overrun, largest first. Ties go to the unit that worked on more steps.
 func compareSteps(a, b Steps) int {
 	return cmp.Or(cmp.Compare(b.OverrunSeconds, a.OverrunSeconds), cmp.Compare(b.Count, a.Count))
 }

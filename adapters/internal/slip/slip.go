@@ -27,7 +27,7 @@ var templateFiles embed.FS
 
 var templates = web.NewTemplates(templateFiles, template.FuncMap{"head": head})
 
-// Sheet holds the template data for rendering one slip (a printed form, such as a receipt).
+// Sheet holds the template data for rendering one slip.
 type Sheet struct {
 	Slip   view.Slip     // the content of the form
 	Site   string        // URL of the site where applicants can look up their case, or ""
@@ -35,9 +35,8 @@ type Sheet struct {
 	First  int           // the number at which row numbering starts, if the form is a table of cases
 }
 
-// New prepares a slip (a printed form, such as a receipt) for rendering. The site parameter is the server's public URL.
-// If site and the slip's look-up code are both set, the sheet includes a QR code with which the applicant can look up
-// the case.
+// New prepares a slip for rendering. site is the server's public URL. If site and the slip's look-up code are both set,
+// the sheet includes a QR code with which the applicant can look up the case.
 func New(slip *view.Slip, site string) (Sheet, error) {
 	sheet := Sheet{Slip: *slip, Site: strings.TrimSuffix(site, "/")}
 	if slip.Code == "" || site == "" {
@@ -61,8 +60,7 @@ func LookupURL(site, number, letters string) string {
 // Row returns the row number to print for the case with index i in a logbook (a printed table of cases).
 func (s Sheet) Row(i int) int { return s.First + i }
 
-// Draw renders the slip (a printed form) as an HTML fragment, for embedding in a web page. The lang parameter is the
-// language of that page.
+// Draw renders the slip as an HTML fragment, for embedding in a web page. lang is the language of that page.
 func (s Sheet) Draw(lang i18n.Lang) (template.HTML, error) {
 	var article strings.Builder
 	if err := templates.Execute(&article, "slip", lang, s); err != nil {
@@ -71,8 +69,8 @@ func (s Sheet) Draw(lang i18n.Lang) (template.HTML, error) {
 	return template.HTML(article.String()), nil
 }
 
-// Write renders a slip (a printed form, such as a receipt) to w as a self-contained HTML page for printing. The site
-// parameter is the server's public URL, which is used for a QR code. If site is "", the page has no QR code.
+// Write renders a slip to w as a self-contained HTML page for printing. site is the server's public URL, which is used
+// for a QR code. If site is "", the page has no QR code.
 func Write(w io.Writer, slip *view.Slip, site string) error {
 	sheet, err := New(slip, site)
 	if err != nil {

@@ -62,8 +62,7 @@ type summaryRow struct {
 	WorklistRow string  `db:"outline"`
 }
 
-// Summaries implements [store.Summaries]. It returns one page of the case summaries (the per-case rows for lists and
-// reports) that match query.
+// Summaries implements [store.Summaries]. It returns one page of the case summaries that match query.
 func (r *Reader) Summaries(ctx context.Context, query store.SummaryQuery) ([]store.Summary, error) {
 	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
@@ -266,8 +265,8 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time
 	return awaiting, nil
 }
 
-// Outdated implements [store.Summaries]. It returns the ids of the cases whose summaries (the per-case rows for lists
-// and reports) must be recomputed, up to the given limit.
+// Outdated implements [store.Summaries]. It returns the ids of the cases whose summaries must be recomputed, up to the
+// given limit.
 //
 // Each summary has an edition, a version number for the code and calendar that computed it. A summary is outdated if
 // its edition is older than the given one, or if its RefreshAt time has come.

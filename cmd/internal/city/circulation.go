@@ -268,8 +268,8 @@ func workAtOnce(p *process) {
 }
 
 // forwardThrough simulates misconduct: the case is forwarded to each of the given units in turn, and nobody works on
-// it. Each forward follows a random wait in the given range. forwardThrough records that the named indicator (a
-// detection rule) should report the case.
+// it. Each forward follows a random wait in the given range. forwardThrough records that the named indicator should
+// report the case.
 //
 // After a single forward, the indicator should blame the sender. After several forwards, no particular unit is to
 // blame, because each unit forwarded the case only once.

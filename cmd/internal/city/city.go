@@ -64,7 +64,7 @@ type Config struct {
 	// Rate is the percentage of cases with misconduct, at most 50. The same percentage of cases are controls, which
 	// show lawful behaviour that resembles misconduct.
 	//
-	// To test a single indicator (detection rule), put its name in the Only field.
+	// To test a single indicator, put its name in the Only field.
 	Rate int
 	Only string
 	// ControlRate is the percentage of cases that are controls when Rate is 0. Otherwise it matters only if it exceeds
@@ -430,8 +430,8 @@ func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 	return result, nil, nil
 }
 
-// parameter returns a setting of an indicator (a rule that detects misconduct). For example, the "after" parameter of
-// "idle" is "5 working days". It returns "" if the indicator or the parameter does not exist.
+// parameter returns a setting of an indicator. For example, the "after" parameter of "idle" is "5 working days". It
+// returns "" if the indicator or the parameter does not exist.
 func (c *City) parameter(indicator, name string) string {
 	if x := c.indicatorSet.Indicator(indicator); x != nil {
 		for _, p := range x.Parameters {
@@ -443,8 +443,8 @@ func (c *City) parameter(indicator, name string) string {
 	return ""
 }
 
-// intParameter returns a numeric setting of an indicator (a rule that detects misconduct). A percentage such as "60%"
-// gives 60. If the setting is missing or is not a number, it returns fallback.
+// intParameter returns a numeric setting of an indicator. A percentage such as "60%" gives 60. If the setting is
+// missing or is not a number, it returns fallback.
 func (c *City) intParameter(indicator, name string, fallback int) int {
 	if n, err := strconv.Atoi(strings.TrimSuffix(c.parameter(indicator, name), "%")); err == nil {
 		return n

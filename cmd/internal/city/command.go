@@ -251,7 +251,7 @@ func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition,
 }
 
 // redrawChoices changes every boolean or enumerated field in a command's input to a different random value. It is used
-// to retry a transition whose guard (condition) rejected the previous values.
+// to retry a transition whose guard rejected the previous values.
 func (c *City) redrawChoices(cmd *engine.Command, at site, trans *procedure.Transition) {
 	for _, need := range trans.Needs {
 		field := at.Field(need.Name)

@@ -8,9 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// labelLateCases records which units the engine should blame for each late case, as "overdue" labels (expected
-// findings). It runs at the end of the simulation, because each unit's share of the delay depends on the case's whole
-// journal.
+// labelLateCases records which units the engine should blame for each late case, as "overdue" labels. It runs at the
+// end of the simulation, because each unit's share of the delay depends on the case's whole journal.
 func (c *City) labelLateCases() error {
 	for _, p := range c.processes {
 		if err := p.catchUp(); err != nil {
@@ -75,9 +74,8 @@ func mergeDelays(labels []Label) []Label {
 	return merged
 }
 
-// absorb merges another label (an expected finding) into l. Both labels must describe the same delay, which the engine
-// reports as one finding. The merged label covers both periods. It is ambiguous, and so exempt from scoring, only if
-// both labels were.
+// absorb merges another label into l. Both labels must describe the same delay, which the engine reports as one
+// finding. The merged label covers both periods. It is ambiguous, and so exempt from scoring, only if both labels were.
 func (l *Label) absorb(part *Label) {
 	isSurelyOverdue := l.isSurelyOverdue() || part.isSurelyOverdue()
 	switch {

@@ -371,8 +371,8 @@ func (c *City) reload(d *district) error {
 // handOverLeaversCase tries to reassign a case whose officer has left the district.
 //
 // The departure can look like misconduct: the unit may seem to do easy cases first, and the case may lie idle. The
-// function therefore adds labels (expected findings) that are marked Ambiguous, meaning that the engine may report
-// these findings but need not.
+// function therefore adds labels that are marked Ambiguous, meaning that the engine may report these findings but need
+// not.
 func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 	// Make the label last until well after the end of the simulation, so that it overlaps any later finding about the
 	// unit.

@@ -29,8 +29,8 @@ var habits = []habit{
 }
 
 // HabitDistricts returns the files of districts that test the detection of habits. A habit is a bad working pattern
-// across many cases, such as doing easy cases first. There is one district for each habit that has an indicator (a
-// detection rule) in the given set.
+// across many cases, such as doing easy cases first. There is one district for each habit that has an indicator in the
+// given set.
 //
 // To test a single indicator, set onlyIndicator to its name; otherwise pass "".
 func HabitDistricts(indicatorSet *finding.IndicatorSet, onlyIndicator string) (files []File) {

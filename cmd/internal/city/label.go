@@ -10,9 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// Label is an expectation about the engine's findings. It records simulated behaviour that an indicator (a rule that
-// detects misconduct) should or should not report. The findings are scored against the labels, so no label may depend
-// on a finding.
+// Label is an expectation about the engine's findings. It records simulated behaviour that an indicator should or
+// should not report. The findings are scored against the labels, so no label may depend on a finding.
 //
 // Most labels are recorded as the behaviour happens. Those that depend on whole journals, such as the blame for a late
 // case, are added when the simulation ends.
@@ -59,20 +58,20 @@ const (
 // and "easy-first" are complete only after [City.Run] has finished.
 func (c *City) Labels() []Label { return mergeDelays(c.labels) }
 
-// labelSince records a finding that is expected for this simulated case. The named indicator (detection rule) should
-// report misconduct from the given time until now, and should blame the given units.
+// labelSince records a finding that is expected for this simulated case. The named indicator should report misconduct
+// from the given time until now, and should blame the given units.
 func (p *process) labelSince(indicator string, since time.Time, units ...string) {
 	p.label(Label{Indicator: indicator, From: since, Units: units})
 }
 
-// labelAmbiguous records that the named indicator (a rule that detects misconduct) is free to flag this case or not,
-// for the period from the given time until now. reason explains why neither outcome is wrong.
+// labelAmbiguous records that the named indicator is free to flag this case or not, for the period from the given time
+// until now. reason explains why neither outcome is wrong.
 func (p *process) labelAmbiguous(indicator string, since time.Time, reason string) {
 	p.label(Label{Indicator: indicator, From: since, Ambiguous: reason})
 }
 
-// label adds a label (an expected finding) for the process's case to the simulation's ground truth. It fills in the
-// district, the case and the end time, which is now.
+// label adds a label for the process's case to the simulation's ground truth. It fills in the district, the case and
+// the end time, which is now.
 //
 // The label replaces an earlier label with the same case, indicator, start time and units. Continued misconduct is
 // therefore recorded only once.

@@ -111,8 +111,7 @@ func (p *process) postponingValues() map[string]any {
 	return nil
 }
 
-// voidOverdue simulates misconduct: an office lets a case become overdue, and then hides the delay by voiding the case
-// (cancelling it as entered by mistake).
+// voidOverdue simulates misconduct: an office lets a case become overdue, and then hides the delay by voiding the case.
 func voidOverdue(p *process) {
 	p.takeOnSomewhere(p.hasDaysLeft)
 	p.idlePast(p.firstTimerDue(), 1, 8)
@@ -121,8 +120,8 @@ func voidOverdue(p *process) {
 }
 
 // voidDuplicate simulates an honest mistake that the engine must not report as "overdue". The same application is
-// entered a second time, and the second case is voided (cancelled) as a duplicate. Usually the duplicate is noticed
-// only after much of its time limit has passed.
+// entered a second time, and the second case is voided as a duplicate. Usually the duplicate is noticed only after much
+// of its time limit has passed.
 func voidDuplicate(p *process) {
 	first := p.id
 	p.scheduleApplication(p.site, delay{5, 60}, application{applicant: p.applicant, values: p.values}, func(p *process) {
@@ -134,8 +133,8 @@ func voidDuplicate(p *process) {
 	})
 }
 
-// voidHonestly simulates an honest mistake that the engine must not report as "overdue". The office voids (cancels) the
-// case in one of three situations, chosen at random:
+// voidHonestly simulates an honest mistake that the engine must not report as "overdue". The office voids the case in
+// one of three situations, chosen at random:
 //
 //   - The case should never have been entered.
 //   - The case was entered under the wrong procedure. A new case replaces it.
@@ -167,8 +166,8 @@ func voidHonestly(p *process) {
 	}
 }
 
-// catchUpOnVoided is the script for a case that replaces a voided (cancelled) case. The time that the voided case used
-// still counts, so the office does each step within minutes. The case may be late even so, and the office therefore
+// catchUpOnVoided is the script for a case that replaces a voided case. The time that the voided case used still
+// counts, so the office does each step within minutes. The case may be late even so, and the office therefore
 // apologises to the applicant at the first opportunity.
 func catchUpOnVoided(p *process) {
 	p.mainPathOnly = true

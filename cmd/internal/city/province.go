@@ -25,7 +25,7 @@ func DemoSize() int { return len(procedures.Wards()) + len(communes) }
 
 // DemoDistricts returns the district files for a demo: a province, its wards, and a provincial land office. n is the
 // number of wards that receive applications. The first wards come from [SampleDistricts]. If more are needed, it adds a
-// few small wards (communes), and then copies of the sample wards.
+// few small wards, and then copies of the sample wards.
 //
 // Do not use these districts to measure how well misconduct is detected. Some simulated delays in the communes are not
 // labelled as misconduct, so detecting them would count as a false alarm.

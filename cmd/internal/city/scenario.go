@@ -8,9 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// scenario is a test of one indicator (a rule that detects misconduct in journals). It has two scripts for a simulated
-// case: misconduct that the indicator should report, and a control, which is similar but lawful behaviour that it
-// should not report.
+// scenario is a test of one indicator. It has two scripts for a simulated case: misconduct that the indicator should
+// report, and a control, which is similar but lawful behaviour that it should not report.
 type scenario struct {
 	indicator string
 	// misconduct and control are the two scripts. Either is aborted if the case offers no opportunity for it, and the
@@ -40,8 +39,8 @@ type casting struct {
 	isControl bool
 }
 
-// draw picks the next scenario to simulate, and returns it with the sites (pairs of district and procedure) where it
-// can be played. It returns nil sites if no scenario can be played.
+// draw picks the next scenario to simulate, and returns it with the sites where it can be played. It returns nil sites
+// if no scenario can be played.
 //
 // A scenario has two versions: misconduct, and similar but lawful behaviour (the control). Each scenario comes up twice
 // in a shuffled deck, first as the control and then as misconduct. If the rate of misconduct, c.Rate, is 0, it comes up
@@ -74,9 +73,9 @@ func (c *City) refillDeck() {
 	shuffle(c, c.deck)
 }
 
-// sitesToDraw returns the sites (pairs of district and procedure) where a scenario can be played. It caches the result
-// of [City.feasibleSites], so the caller must not modify the slice. The cache cannot go stale, because all scenarios
-// are chosen before the simulation runs.
+// sitesToDraw returns the sites where a scenario can be played. It caches the result of [City.feasibleSites], so the
+// caller must not modify the slice. The cache cannot go stale, because all scenarios are chosen before the simulation
+// runs.
 func (c *City) sitesToDraw(k *scenario) []site {
 	sites, isKnown := c.drawable[k]
 	if !isKnown {
@@ -86,8 +85,8 @@ func (c *City) sitesToDraw(k *scenario) []site {
 	return sites
 }
 
-// feasibleSites returns the sites (pairs of district and procedure) where the scenario can be played now. It skips
-// districts that get no simulated applications, and procedures for which the simulated applicants never apply.
+// feasibleSites returns the sites where the scenario can be played now. It skips districts that get no simulated
+// applications, and procedures for which the simulated applicants never apply.
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {
 		for _, p := range d.file.Procedures {
@@ -99,9 +98,9 @@ func (c *City) feasibleSites(k *scenario) (list []site) {
 	return list
 }
 
-// scriptFor returns the script for a simulated case that tests an indicator (a rule that detects misconduct). The
-// script plays either the misconduct or its control, which is similar but lawful behaviour. It also records whether the
-// indicator should report the case. If the misconduct cannot be completed, either outcome is accepted.
+// scriptFor returns the script for a simulated case that tests an indicator. The script plays either the misconduct or
+// its control, which is similar but lawful behaviour. It also records whether the indicator should report the case. If
+// the misconduct cannot be completed, either outcome is accepted.
 func (c *City) scriptFor(k casting) func(*process) {
 	return func(p *process) {
 		if k.isControl {

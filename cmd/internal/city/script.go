@@ -272,9 +272,8 @@ func (p *process) firstTimerDue() func() time.Time {
 	}
 }
 
-// limitEnd returns when a time limit of an indicator (a rule that detects misconduct) runs out. The limit is one of the
-// indicator's named settings. For example, the setting "after" of the indicator "idle" says how long a case may lie
-// untouched.
+// limitEnd returns when a time limit of an indicator runs out. The limit is one of the indicator's named settings. For
+// example, the setting "after" of the indicator "idle" says how long a case may lie untouched.
 //
 // The limit starts at the given time, and does not run during the pauses. limitEnd returns false if there is no such
 // setting, or if the calendar cannot compute the date.

@@ -128,8 +128,8 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	}
 }
 
-// labelLate records that the engine should blame a unit for the case being overdue. The label (an expected finding)
-// names the unit and the start of its delay. missed lists the time limits that the case has missed.
+// labelLate records that the engine should blame a unit for the case being overdue. The label names the unit and the
+// start of its delay. missed lists the time limits that the case has missed.
 //
 // A unit may delay a case several times, but the engine reports that as one finding. labelLate therefore marks the
 // labels for those delays with a common key, Label.run, so that [City.Labels] merges them.

@@ -48,8 +48,8 @@ func DescribeBackup(ctx context.Context, eng *engine.Engine, destination string,
 	}
 }
 
-// KeepsVirtualClock reports whether a backup or restore must give its destination a virtual (simulated) clock. It must
-// if the source database, which h describes, has one.
+// KeepsVirtualClock reports whether a backup or restore must give its destination a virtual clock. It must if the
+// source database, which h describes, has one.
 //
 // In a restore, the source is a backup file, and backups always report a virtual clock. What counts then is the clock
 // of the database that was backed up.

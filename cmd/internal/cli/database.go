@@ -28,7 +28,7 @@ const (
 )
 
 // OpenStore opens the database db, which is the path of a SQLite file or a PostgreSQL URL. If virtual is true, a new
-// database gets a virtual (simulated) clock. The errors are ready to show to the user, and contain no passwords.
+// database gets a virtual clock. The errors are ready to show to the user, and contain no passwords.
 func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
 	if isMalformedAddress(db) {
 		return nil, openError(db, mode, store.ErrInvalid)

@@ -47,7 +47,7 @@
 // # The province simulation
 //
 // [TestProvince] is a second, smaller simulation. It tests that the wards of a province keep following the province's
-// shared configuration (its standard). It uses the same kind of script, and the same variables for time and seed.
+// standard. It uses the same kind of script, and the same variables for time and seed.
 //
 // It calls the library directly, on an in-memory store, and mixes changes of the standard with new wards, mergers,
 // outages and killed processes. Background work runs only as a step of the script, so a ward can lag behind.

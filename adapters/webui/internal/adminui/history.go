@@ -52,8 +52,7 @@ func (a *Administration) history(n int, end int64) (history, error) {
 	mayCancel := a.Can(auth.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(a.Cal.Zone().FormatDate(plan.On), plan.Author(a.Lang), plan.Changes)
-		// Only administrators may cancel a scheduled change (a plan). A plan without an ID adopts a procedure, and
-		// cannot be cancelled here.
+		// Only administrators may cancel a plan. A plan without an ID adopts a procedure, and cannot be cancelled here.
 		//
 		// If a province manages the district, a local administrator may cancel only plans that local officers made. For
 		// anybody else, plan.By contains a colon or a space, as in "district:officer" or "command line".

@@ -32,9 +32,8 @@ type membersPage struct {
 	Result                     *catalogue.EffectPart // set if a spreadsheet has just been imported
 }
 
-// memberSurvey summarises the districts that a province oversees (its members). It counts the districts and their
-// officers. It also lists the districts that cannot invite their own staff yet, because no administrator there can sign
-// in.
+// memberSurvey summarises a province's member districts. It counts the districts and their officers. It also lists the
+// districts that cannot invite their own staff yet, because no administrator there can sign in.
 type memberSurvey struct {
 	Districts, Officers int
 	// Waiting lists the districts whose administrators all lack a password. Unmanaged lists the districts that have no

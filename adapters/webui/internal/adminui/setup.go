@@ -86,8 +86,7 @@ func (m staffMember) post() string { return m.unit + " " + m.Login }
 const setupCalendar = "vietnam"
 
 // SetUp serves /setup, the form that creates the first district of a new installation. No user exists yet, so a secret
-// in the URL authorises the request. The district is a ward (a local authority), or a province if the URL has the
-// parameter "province".
+// in the URL authorises the request. The district is a ward, or a province if the URL has the parameter "province".
 //
 // Once the form is complete, SetUp creates the district and redirects its administrator to choose a password.
 func SetUp(req *ui.Request) error {

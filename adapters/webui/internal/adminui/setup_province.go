@@ -10,7 +10,7 @@ import (
 )
 
 // provinceSetupPage is the template data for the form that sets up a new installation as a province. A province defines
-// one shared configuration for its wards (local authorities).
+// one shared configuration for its wards.
 type provinceSetupPage struct {
 	setupPage
 	Inputs    []*forms.Input
@@ -18,8 +18,8 @@ type provinceSetupPage struct {
 }
 
 // setUpProvince serves the set-up form when the first district is a province. A province defines one shared
-// configuration for its wards (local authorities). A valid submission creates the province with the default
-// configuration that ships with motcua.
+// configuration for its wards. A valid submission creates the province with the default configuration that ships with
+// motcua.
 //
 // The form does not create the wards, which are imported later from a spreadsheet. By then the administrator has a
 // password, and so can sign in again if that import is interrupted.

@@ -52,9 +52,9 @@ func (c *change) chooseChair(current, emptyLabel string, people []view.Choice) *
 // that unit.
 const committeeUnit = "committee"
 
-// topUnit returns the district's top unit, whose head is the chair (the district's leader). Only units without a parent
-// qualify. It prefers a unit that is titled "People's Committee", Viet Nam's local executive, and otherwise takes the
-// first unit that has subunits. It returns nil if neither exists.
+// topUnit returns the district's top unit, whose head is the chair. Only units without a parent qualify. It prefers a
+// unit that is titled "People's Committee", Viet Nam's local executive, and otherwise takes the first unit that has
+// subunits. It returns nil if neither exists.
 func (a *Administration) topUnit() *organisation.Unit {
 	var top *organisation.Unit
 	for i := range a.file.Units {

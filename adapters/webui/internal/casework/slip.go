@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// slipPage is the template data for printing a slip (an official form, such as a receipt) or the district's logbook of
-// cases. The law prescribes the layout and wording of both.
+// slipPage is the template data for printing a slip or the district's logbook of cases. The law prescribes the layout
+// and wording of both.
 type slipPage struct {
 	ui.Layout
 	slip.Sheet
@@ -36,7 +36,7 @@ type slipPage struct {
 	On, Month, NextURL string
 }
 
-// slipTitles gives the page title for each kind of slip (printable form).
+// slipTitles gives the page title for each kind of slip.
 var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipReceipt:    i18n.T("Receipt"),
 	view.SlipSupplement: i18n.T("Supplement request"),
@@ -49,13 +49,12 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipLogbook:    i18n.T("Case logbook"),
 }
 
-// atCounterParam is the URL parameter that opens the print dialogue for a slip (a printable form) at once, because the
-// applicant is waiting at the counter. For a receipt, the dialogue opens even without this parameter.
+// atCounterParam is the URL parameter that opens the print dialogue for a slip at once, because the applicant is
+// waiting at the counter. For a receipt, the dialogue opens even without this parameter.
 const atCounterParam = "at-counter"
 
-// ShowSlip serves a printable slip (an official form, such as a receipt) for a case. The URL path names the case and
-// the kind of slip. The optional parameter "entry" selects the journal entry that issued the slip; the default is the
-// latest slip of that kind.
+// ShowSlip serves a printable slip for a case. The URL path names the case and the kind of slip. The optional parameter
+// "entry" selects the journal entry that issued the slip; the default is the latest slip of that kind.
 func ShowSlip(req *ui.Request) error {
 	ref := req.R.PathValue("case")
 	kind := view.SlipKind(req.R.PathValue("slip"))

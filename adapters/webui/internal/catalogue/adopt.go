@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// adoptPage is the template data for the page on which an administrator adopts procedures (puts them in force in
-// districts) or withdraws them. The page previews the effect before the user confirms.
+// adoptPage is the template data for the page on which an administrator adopts procedures or withdraws them. The page
+// previews the effect before the user confirms.
 type adoptPage struct {
 	ui.Layout
 	RolloutPart
@@ -328,7 +328,7 @@ func askBindings(
 
 // standardUnits returns the units that can take a procedure's roles when the user puts the procedure in force:
 //
-//   - If the user's district is a province, they are the units that all its wards (local districts) share.
+//   - If the user's district is a province, they are the units that all its wards share.
 //   - Otherwise, if the user administers only their own district (isLone), they are that district's units.
 //   - Otherwise there are none, because independent districts have no units in common.
 func standardUnits(req *ui.Request, isLone bool) (units []view.Choice, err error) {

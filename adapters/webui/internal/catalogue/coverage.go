@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 )
 
-// coveragePage is the template data for the page that compares a province's wards (local districts). The page says
-// which procedures are identical in all wards, and then lists the differences.
+// coveragePage is the template data for the page that compares a province's wards. The page says which procedures are
+// identical in all wards, and then lists the differences.
 type coveragePage struct {
 	ui.Layout
 	Headline                       string
@@ -51,9 +51,9 @@ func titlesOf(districts []string, titles map[string]string) (list shortList) {
 	return list
 }
 
-// ShowCoverage serves the page that compares a province's wards (local districts). The page says which procedures are
-// identical in all wards, and then lists the wards that differ and the roles that lack staff. It also lists the wards
-// in each class, a category such as "remote" that can have different time limits.
+// ShowCoverage serves the page that compares a province's wards. The page says which procedures are identical in all
+// wards, and then lists the wards that differ and the roles that lack staff. It also lists the wards in each class, a
+// category such as "remote" that can have different time limits.
 func ShowCoverage(req *ui.Request) error {
 	doc, err := admin.For(req.Client).Coverage(req.Ctx())
 	if err != nil {
@@ -92,9 +92,9 @@ func ShowCoverage(req *ui.Request) error {
 	return req.Render(http.StatusOK, "catalogue/coverage.html", page)
 }
 
-// hasCommonCatalogue reports whether some procedures are known to be identical in all of a province's wards (local
-// districts). It returns false if there are fewer than two wards. It also returns false if any district is unreadable,
-// has an outdated copy of the province's configuration, or is configured independently.
+// hasCommonCatalogue reports whether some procedures are known to be identical in all of a province's wards. It returns
+// false if there are fewer than two wards. It also returns false if any district is unreadable, has an outdated copy of
+// the province's configuration, or is configured independently.
 func hasCommonCatalogue(doc *admin.Coverage) bool {
 	leavesDoubt := func(e admin.Exception) bool {
 		return e.Kind == admin.ExceptionBehind || e.Kind == admin.ExceptionIndependent

@@ -34,7 +34,7 @@ const maxAnnexNames = 40
 // Choices that the import page's drop-down lists always offer, whatever the imported document contains:
 //
 //   - annexDesk is the front desk, in the list of roles.
-//   - annexCommune is the commune (a local district), in the list of offices.
+//   - annexCommune is the commune, in the list of offices.
 //   - remoteTime says that a table's column holds the time limits for remote communes.
 const (
 	annexDesk    = "one_stop"

@@ -59,8 +59,8 @@ type annexFocus struct {
 	refused url.Values
 }
 
-// correct applies the user's posted corrections to the worksheet (the editable copy of the imported tables), and runs
-// the importer again to update p.Report. It returns the rows that the page should show next.
+// correct applies the user's posted corrections to the worksheet, and runs the importer again to update p.Report. It
+// returns the rows that the page should show next.
 //
 // On error, p.Report is unchanged, and the returned focus restores the user's previous view and input.
 func (p *annexPage) correct(ctx context.Context, posted url.Values, options annex.Options) (annexFocus, error) {
@@ -170,8 +170,7 @@ func countActorRows(rows []annex.Row) (count int) {
 	return count
 }
 
-// correction holds the rows of a worksheet (the editable copy of imported tables) while the user's posted changes are
-// applied to them.
+// correction holds the rows of a worksheet while the user's posted changes are applied to them.
 type correction struct {
 	shown []annex.Row // the rows as the user saw them; never modified
 	rows  []annex.Row // the rows with the changes so far, at the same indexes

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// annexQuestion is a question that the import page asks about an annex (a document with tables of procedure steps). The
-// importer asks when it is unsure how to read some rows. One answer applies to all those rows.
+// annexQuestion is a question that the import page asks about an annex. The importer asks when it is unsure how to read
+// some rows. One answer applies to all those rows.
 type annexQuestion struct {
 	Text  string // the wording of the question
 	Where string // the line numbers, and the title or count of the affected procedures

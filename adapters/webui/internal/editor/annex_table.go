@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// annexTable is the table in which the user reviews an imported annex (a document with tables of procedure steps). It
-// shows one part of the annex at a time, usually one procedure.
+// annexTable is the table in which the user reviews an imported annex. It shows one part of the annex at a time,
+// usually one procedure.
 type annexTable struct {
 	Parts     *forms.Input     // the drop-down list for switching to another part
 	Procedure *annex.Procedure // nil if the part has no procedure
@@ -153,8 +153,8 @@ func (v *worksheetView) table() *annexTable {
 
 	part := v.chosenPart(parts)
 	table := &annexTable{Parts: v.partList(parts, part), Procedure: part.procedure}
-	// Use the column headings above the deciding step (the step that signs the result). If there is no such step, use
-	// the headings above the part's last row.
+	// Use the column headings above the deciding step. If there is no such step, use the headings above the part's last
+	// row.
 	heading := v.report.Readings[part.end-1].Heading
 	var steps []annex.Step
 	if part.procedure != nil {
@@ -268,7 +268,7 @@ func (v *worksheetView) editor(i int) *rowEditor {
 	// The user may remove only rows that did not come from the document:
 	//
 	//   - rows that the user added, which have Line 0
-	//   - rows that the importer added, which have no Key (a hash of the original text)
+	//   - rows that the importer added, which have no Key
 	//
 	// The second test needs a heading, because no row has a Key until the importer has recognised column headings.
 	isInserted := row.Key == "" && heading >= 0

@@ -104,9 +104,9 @@ func (p *annexPage) answerSheet(ctx context.Context, posted url.Values, options 
 // isSheet reports whether the imported file is a catalogue sheet, which lists procedures without their steps.
 func (p *annexPage) isSheet() bool { return p.Report != nil && p.Report.IsList }
 
-// processSheet fills in the import page's preview of a catalogue sheet (a spreadsheet that lists procedures). If the
-// user has pressed Publish, it also publishes the sheet's procedures atomically. It skips a procedure if it is
-// unchanged, or if the user has yet to answer the importer's question about it.
+// processSheet fills in the import page's preview of a catalogue sheet. If the user has pressed Publish, it also
+// publishes the sheet's procedures atomically. It skips a procedure if it is unchanged, or if the user has yet to
+// answer the importer's question about it.
 //
 // readErr is the error, if any, from applying the posted answers. processSheet then publishes nothing, and returns it.
 func processSheet(req *ui.Request, page *annexPage, readErr error) error {

@@ -42,8 +42,8 @@ func RulingURL(number string, given url.Values) string {
 	return ui.CaseURL(number) + "?do=" + engine.Rule + "&" + given.Encode() + "#do"
 }
 
-// IsRuling reports whether option is the built-in command for a ruling (a head's decision about a delay). It is false
-// for a procedure's own transition with the same name.
+// IsRuling reports whether option is the built-in command for a ruling. It is false for a procedure's own transition
+// with the same name.
 func IsRuling(option *view.Option) bool { return option.Event == engine.Rule && option.Builtin }
 
 // completeRulingForm adjusts the form for a ruling, in which a unit head decides which unit, if any, is to blame for a

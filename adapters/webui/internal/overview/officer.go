@@ -16,7 +16,7 @@ import (
 )
 
 // officerPage is the template data for an officer's page. It shows the officer's current cases, their work in a period,
-// and their overrun (time spent beyond the steps' time budgets).
+// and their overrun.
 type officerPage struct {
 	ui.Layout
 	UnitTitle, OverviewURL string

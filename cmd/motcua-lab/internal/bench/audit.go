@@ -54,8 +54,8 @@ const (
 	hourOfEntries = 2000
 )
 
-// measureAudit runs the audit benchmark. It fills one district with journal entries, and times an audit (a replay of
-// all journals) at two sizes. It then times the creation of a checkpoint, which is a signed hash of the district's log.
+// measureAudit runs the audit benchmark. It fills one district with journal entries, and times an audit at two sizes.
+// It then times the creation of a checkpoint, which is a signed hash of the district's log.
 //
 // The database must hold no other districts, because an audit reads all of them.
 func measureAudit(ctx context.Context, opts Options, db database, steps *progress) (result AuditResult, err error) {
@@ -103,8 +103,8 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeCheckpoint creates a checkpoint (a signed hash of the logs) for the benchmark's district, and returns the
-// checkpoint and the time taken. It uses a new engine, so that warm caches cannot shorten that time.
+// takeCheckpoint creates a checkpoint for the benchmark's district, and returns the checkpoint and the time taken. It
+// uses a new engine, so that warm caches cannot shorten that time.
 //
 // The caller passes the previous checkpoint, or the zero value if there is none. takeCheckpoint verifies that the new
 // checkpoint extends the previous one.
@@ -135,8 +135,7 @@ func takeCheckpoint(
 	return next, took, err
 }
 
-// oneCheckpoint is a [checkpoint.Archive] that holds a single checkpoint (a signed hash of a district's logs), for an
-// audit to verify.
+// oneCheckpoint is a [checkpoint.Archive] that holds a single checkpoint, for an audit to verify.
 type oneCheckpoint checkpoint.Kept
 
 func (s oneCheckpoint) Districts() ([]string, error) { return []string{s.District}, nil }
@@ -233,7 +232,7 @@ func timeAudit(ctx context.Context, st store.Store, checkpoints checkpoint.Archi
 	return entries / took.Seconds(), float64(cpuUsed.Microseconds()) / entries, nil
 }
 
-// measureCheckpoint times the creation of an hourly checkpoint (a signed hash of a district's log) on a very long log.
+// measureCheckpoint times the creation of an hourly checkpoint on a very long log.
 //
 // It grows the log to about opts.Checkpointed entries, takes a first checkpoint, and adds an hour's worth of entries.
 // It then times the next checkpoint, and sets result.Checkpointed and result.CheckpointSeconds.
@@ -273,8 +272,8 @@ func measureCheckpoint(ctx context.Context, opts Options, db database, result *A
 // writeFiller pads the log of the benchmark's district with dummy entries until the log has size entries. It writes
 // directly to the store, because creating ten million entries through the engine would take an hour.
 //
-// A checkpoint (a signed hash of the log) covers the dummy entries like any others. They cannot be decoded, so
-// writeFiller makes the engine's background work skip them.
+// A checkpoint covers the dummy entries like any others. They cannot be decoded, so writeFiller makes the engine's
+// background work skip them.
 func writeFiller(ctx context.Context, db database, size int64) error {
 	st, err := db.open(ctx)
 	if err != nil {
@@ -342,7 +341,7 @@ func fillerCase(logLength, entries int64, at time.Time) store.Change {
 }
 
 // printAudit prints the result of the audit benchmark. It prints one line for each audit that was timed, and then the
-// time to create a checkpoint (a signed hash of the log).
+// time to create a checkpoint.
 func printAudit(p *render.Printer, r *AuditResult) {
 	p.WriteString("\n")
 	for _, a := range r.Audits {

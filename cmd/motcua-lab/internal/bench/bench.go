@@ -121,7 +121,7 @@ type Row struct {
 	RatioLowest  float64 `json:"ratio_lowest"`
 	RatioHighest float64 `json:"ratio_highest"`
 	// PerSecond is the median number of committed transitions per second. Lowest and Highest give the range. For the
-	// engine, the time includes updating the case summaries (cached rows that lists and reports read).
+	// engine, the time includes updating the case summaries.
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
 	Highest   float64 `json:"highest"`
@@ -331,8 +331,8 @@ func (k *contender) measureTransitions(ctx context.Context, db database, length 
 	return nil
 }
 
-// measureSummaries measures the background work that a round of transitions has left: updating the summaries (cached
-// rows for lists and reports) of the changed cases. It appends the cost to k.summaries.
+// measureSummaries measures the background work that a round of transitions has left: updating the summaries of the
+// changed cases. It appends the cost to k.summaries.
 //
 // The time also counts against that round's throughput, so call measureSummaries right after measureTransitions.
 func (k *contender) measureSummaries(ctx context.Context, fix *fixture) error {

@@ -163,9 +163,8 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 	return nil
 }
 
-// copySummaries copies all case summaries (cached rows for lists and reports) from one district to several others, to
-// fill a large database quickly. It also copies the three tables that the store derives from the summaries. District
-// names must not contain quotes.
+// copySummaries copies all case summaries from one district to several others, to fill a large database quickly. It
+// also copies the three tables that the store derives from the summaries. District names must not contain quotes.
 //
 // The schema parameter is a prefix for table names, such as "motcua." or "". The indexes parameter is an SQL query that
 // returns the name and definition of each secondary index on the summary table. Those indexes are dropped and rebuilt,

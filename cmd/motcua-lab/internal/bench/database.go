@@ -28,7 +28,7 @@ type database interface {
 	vacuum(ctx context.Context) error
 	// address returns the path or URL to pass to motcua's --db flag.
 	address() string
-	// copySummaries copies the case summaries (cached rows for lists and reports) of one district to other districts.
+	// copySummaries copies the case summaries of one district to other districts.
 	copySummaries(ctx context.Context, from string, to []string) error
 	// holdSnapshot keeps a read transaction open until release is called, as a slow report would. On SQLite it does
 	// nothing, and release is nil.

@@ -226,8 +226,8 @@ func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Dura
 	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, direct(c.engine)))
 }
 
-// summarise makes the engine update all outdated case summaries (cached rows for lists and reports). It returns the
-// number of summaries written and the time taken.
+// summarise makes the engine update all outdated case summaries. It returns the number of summaries written and the
+// time taken.
 //
 // It uses new connections and closes them afterwards. The caller can then read the cost from PostgreSQL's statistics,
 // which may omit the work of open connections.

@@ -192,9 +192,9 @@ func (l *life) begin(ctx context.Context) error {
 	return nil
 }
 
-// count updates the benchmark's statistics whenever the engine writes case summaries (cached rows, one per case). A
-// case's first summary counts as an opened case. A summary that is rewritten although the case has no new journal entry
-// counts as a renewal. count also tracks which cases are open.
+// count updates the benchmark's statistics whenever the engine writes case summaries. A case's first summary counts as
+// an opened case. A summary that is rewritten although the case has no new journal entry counts as a renewal. count
+// also tracks which cases are open.
 func (l *life) count(rows []store.Summary) {
 	for _, summary := range rows {
 		switch l.seqs[summary.Case] {

@@ -267,8 +267,8 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 // The edition is a cache version. Copy it from a real summary, or the engine would treat the row as stale and try to
 // recompute it.
 //
-// One case in nine was late, and three in seven have findings (suspected misconduct). The cases were opened over the
-// course of a year, and all ended in the past.
+// One case in nine was late, and three in seven have findings. The cases were opened over the course of a year, and all
+// ended in the past.
 func pastSummary(n int, edition int64) store.Summary {
 	const hoursInYear = 8760
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%hoursInYear+1000) * time.Hour)

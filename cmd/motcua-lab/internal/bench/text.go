@@ -76,8 +76,8 @@ func printTable(p *render.Printer, rows []Row) {
 	table.Flush()
 }
 
-// printTimers prints the result of the timer benchmark: how fast simultaneous timers fired, and how long a check for
-// due timers (a sweep) takes if it finds none.
+// printTimers prints the result of the timer benchmark: how fast simultaneous timers fired, and how long a sweep takes
+// if it finds none.
 func printTimers(p *render.Printer, t *TimerResult) {
 	fmt.Fprint(p, p.Tr("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
 		t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))

@@ -55,8 +55,7 @@ var timedProcedureFile = strings.NewReplacer(
 ).Replace(procedureFile)
 
 // measureTimers runs the timer benchmark. It makes many timers fall due at the same instant (a storm), and measures how
-// fast the engine fires them. Before and after, it times a sweep (a check for due timers) that finds nothing. See
-// [TimerResult].
+// fast the engine fires them. Before and after, it times a sweep that finds nothing. See [TimerResult].
 func measureTimers(ctx context.Context, opts Options, db database, steps *progress) (TimerResult, error) {
 	result := TimerResult{Store: db.name(), Pending: opts.Pending, Storm: opts.Storm}
 	var clock atomic.Int64 // a fake clock, so that the benchmark need not wait an hour
