@@ -77,8 +77,8 @@ func (s *Checkpointer) Logs(ctx context.Context) (CheckpointedLogs, error) {
 // Checkpoint returns a signed hash of a district's two logs as they are now: the log of journal entries and the
 // configuration log. Package checkpoint defines the format. It returns [errs.ErrNotFound] if the district is unknown.
 //
-// The result can include a proof that the logs have only been appended to since an earlier checkpoint. To get it, pass
-// that checkpoint's sizes as the last argument. Otherwise pass the zero value.
+// The result can include a proof that the logs have only been appended to since an earlier checkpoint. To get it, set
+// since to that checkpoint's sizes. Otherwise pass the zero value.
 //
 // If the store is a copy that was exported for an auditor, the result is the checkpoint that the original store signed
 // for the copy.

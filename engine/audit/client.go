@@ -20,8 +20,8 @@ type Client struct{ client *engine.Client }
 // For returns a Client with the same identity and permissions as c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call holds the state of one call to a [Client] method. It wraps [apicall.Call] so that this package can define methods
-// on it.
+// call holds the state of one call to a [Client] method. It wraps [apicall.Call] so that this package can define
+// methods on it.
 type call struct{ *apicall.Call }
 
 // begin starts a call to a Client method. It checks that the caller is known, but leaves the permission check to the

@@ -344,8 +344,8 @@ func (c *Calendar) isPausedFrom(pauses []Pause, from int64) bool {
 func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 
 // countOpenTime returns the time at which a limit in working minutes is used up. Only time that is within office hours
-// and outside pauses counts. The first argument is the limit's length in microseconds. The second is its start, in
-// microseconds since 1970 in local time.
+// and outside pauses counts. need is the limit's length in microseconds. start is in microseconds since 1970 in local
+// time.
 func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
 	startDate := dayOf(start)
 	// Fail if the start is outside the calendar's range, because openTimeBefore would treat the unknown dates as
@@ -384,8 +384,8 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 }
 
 // countElapsed returns the time at which a limit in elapsed time, such as 48 hours, is used up. Pauses postpone the
-// result, but office hours, holidays and daylight saving do not affect it. The first argument is the length of the
-// limit in microseconds. The start is in Unix microseconds.
+// result, but office hours, holidays and daylight saving do not affect it. need is the length of the limit in
+// microseconds. start is in Unix microseconds.
 func countElapsed(need, start int64, pauses []Pause) result {
 	due := start + need
 	for i := range pauses {
@@ -530,7 +530,7 @@ const minInstant = -62135596800_000000 + day
 // Both are in microseconds. The total stands still while the office is closed, so many times can match, and the latest
 // is returned. For example, a total that is reached at closing time gives the next opening time.
 //
-// The argument must be less than the working time of the whole calendar.
+// openTime must be less than the working time of the whole calendar.
 func (c *Calendar) latestWithOpenTime(openTime int64) int64 {
 	// Find where one more microsecond of working time ends, and step back by that microsecond.
 	return c.earliestWithOpenTime(openTime+1) - 1

@@ -18,8 +18,8 @@ func (c *Calendar) CounterHours(d Date) []Session {
 }
 
 // splitSessions divides a district's own weekly opening hours into two kinds. Working time counts towards time limits,
-// whereas counter hours only let applicants visit. The second argument holds the hours of the shared calendar, which
-// decide the working days of the week.
+// whereas counter hours only let applicants visit. base holds the hours of the shared calendar, which decide the
+// working days of the week.
 //
 // For example, if the shared calendar is open from Monday to Friday, the district's Saturday hours are counter hours.
 // If the district lists only counter hours, it keeps the shared calendar's working time.

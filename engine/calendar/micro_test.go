@@ -130,7 +130,7 @@ func TestDurationsAreExactToMicrosecond(t *testing.T) {
 	})
 }
 
-// OpenDays counts the open dates after the date of its first argument, up to and including the date of its second.
+// OpenDays counts the open dates in a period, excluding the date of its start and including the date of its end.
 func TestOpenDayCountMatchesDayByDayReferenceImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)

@@ -145,8 +145,8 @@ func (w *walk) datesNeeded(base int64) int64 {
 }
 
 // dateStep returns one line of a due date's explanation, which says whether the given date counts towards the time
-// limit. The second argument is the length of that limit in counted days. Call dateStep for each date in order, because
-// it keeps a running total in w.soFar.
+// limit. need is the length of that limit in counted days. Call dateStep for each date in order, because it keeps a
+// running total in w.soFar.
 func (w *walk) dateStep(date, need int64) Step {
 	step := Step{From: Date(date), To: Date(date)}
 	if w.soFar == need { // the limit ran out on a day off, and this date only leads to the next working day
@@ -290,8 +290,7 @@ func (w *walk) addDurations(start int64) {
 // working hours or minutes. The line shows the office hours during which the timer was running. If there are none on a
 // working day, the line is marked as paused.
 //
-// The last two arguments are the start and end of the whole period being explained. Both are local times, in
-// microseconds since 1970.
+// start and end delimit the whole period being explained. Both are local times, in microseconds since 1970.
 func (w *walk) openTimeStep(date, start, end int64) Step {
 	step := Step{From: Date(date), To: Date(date), Kind: StepCounted}
 	sessions := w.calendar.hoursOf(date)

@@ -153,8 +153,8 @@ func roleTitle(defs []*procedure.Definition, name string) i18n.Text {
 // example, if a parent sends its child case to land-office, and the child's steps need a checker, the result is
 // "checker: [land-office]".
 //
-// The arguments are all the district's procedures, the child procedure, and the map from roles to units that hostUnits
-// returns. The result is "" if no procedure opens def as a child.
+// defs holds all the district's procedures, def is the child procedure, and hosts is the map from roles to units that
+// hostUnits returns. The result is "" if no procedure opens def as a child.
 func hostBindings(defs []*procedure.Definition, def *procedure.Definition, hosts map[string][]string) string {
 	isRequest := func(child procedure.ChildDef) bool { return child.Procedure == def.Name }
 	opensIt := func(state procedure.StateDef) bool { return slices.ContainsFunc(state.Opens, isRequest) }

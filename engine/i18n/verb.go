@@ -77,8 +77,7 @@ func verbsOf(format string) []verb {
 }
 
 // quoteOf returns the opening quotation mark that encloses a formatting verb: '“' for “%s”, and '"' for "%s" or %q. It
-// returns 0 if the verb is not quoted. The parameters are the text before the verb, the verb's letter, and the text
-// after the verb.
+// returns 0 if the verb is not quoted. letter is the verb's letter, and before and after hold the text around the verb.
 func quoteOf(before string, letter byte, after string) rune {
 	switch {
 	case strings.HasSuffix(before, "“") && strings.HasPrefix(after, "”"):

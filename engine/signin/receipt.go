@@ -29,8 +29,8 @@ var (
 const wrongReceiptTime = 50 * time.Millisecond
 
 // TryReceipt rate-limits attempts to look up a case with the number and code that are printed on the applicant's
-// receipt. The from parameter is the client's IP address. The try function must check the code, for example by calling
-// WithReceipt of package applicant.
+// receipt. address is the client's IP address. The try function must check the code, for example by calling WithReceipt
+// of package applicant.
 //
 // If too many attempts have failed for the number or the address, TryReceipt returns [ErrTooManyAttempts] without
 // calling try. Otherwise it returns the error from try. Only ErrUnauthenticated counts as a failed attempt. Different
@@ -38,7 +38,7 @@ const wrongReceiptTime = 50 * time.Millisecond
 //
 // When other people have used up the limit for a number, each address still gets a few attempts, so that the real
 // applicant is not easily locked out.
-func (a *Access) TryReceipt(ctx context.Context, number, from string, try func() error) error {
+func (a *Access) TryReceipt(ctx context.Context, number, address string, try func() error) error {
 	if len(number) > maxTypedNumber {
 		return errUnauthenticated()
 	}
@@ -49,7 +49,7 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 
 	// Count the attempt in advance, so that simultaneous guesses cannot exceed the limit. It is refunded unless it was
 	// a wrong guess, because neither a right code nor an outage may lock an applicant out.
-	charged := a.chargeReceipt(now, lookup.ReceiptKey(number), addressKey(from))
+	charged := a.chargeReceipt(now, lookup.ReceiptKey(number), addressKey(address))
 	if charged == nil {
 		return errTooManyAttempts()
 	}

@@ -167,8 +167,8 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 }
 
 // SetupInvitation returns the result of an earlier call of [Access.SetUp]: the secret with which the first
-// administrator sets a password. It lets a repeated request, as after a double click, get the same response. The
-// parameters are the Link and Attempt fields of that call's [Setup].
+// administrator sets a password. It lets a repeated request, as after a double click, get the same response. link and
+// attempt are the Link and Attempt fields of that call's [Setup].
 //
 // It returns "" if there was no such call, or if the invitation has been used, has expired or cannot be read.
 func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
@@ -187,7 +187,7 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 }
 
 // setupRandom returns the secret bytes for the invitation with which an installation's first administrator sets a
-// password. Its arguments are the Link and Attempt fields of [Setup].
+// password. link and attempt are the Link and Attempt fields of [Setup].
 //
 // The bytes are deterministic, so that a retried set-up can return the same invitation. The secret cannot be read back,
 // because the store keeps only its hash.

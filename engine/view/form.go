@@ -118,7 +118,7 @@ func (f Form) MarshalJSON() ([]byte, error) {
 	return json.Marshal(schema)
 }
 
-// requiring returns a JSON Schema for an object with one required property. The arguments are the property's name and
+// requiring returns a JSON Schema for an object with one required property. key is the property's name, and value is
 // its schema.
 func requiring(key string, value any) map[string]any {
 	return map[string]any{"properties": map[string]any{key: value}, "required": []string{key}}

@@ -82,8 +82,8 @@ func (s *Service) Serves(district, province string) bool {
 	}
 }
 
-// Offers reports whether applicants may open and view cases of the named procedure through this service. The boolean
-// argument says whether the procedure is confidential. If it is, the result is always false.
+// Offers reports whether applicants may open and view cases of the named procedure through this service. If
+// isConfidential is true, the result is always false.
 func (s *Service) Offers(name string, isConfidential bool) bool {
 	isListed := len(s.Procedures) == 0 || slices.Contains(s.Procedures, name)
 	return s.ForApplicants && isListed && !isConfidential

@@ -155,7 +155,7 @@ func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
 // ParseBound parses the start or the end of a period that a user typed, as in a search filter. It accepts a date and
 // time, like [ParseInstant], or a date alone. An empty string gives the zero time.
 //
-// A date alone means the start of that day in the given time zone, plus the last two arguments. For example, with s =
+// A date alone means the start of that day in the given time zone, plus days and nudge. For example, with s =
 // "2026-03-02":
 //
 //	ParseBound(s, zone, 0, 0)              // 00:00 on 2 March

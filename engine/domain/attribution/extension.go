@@ -15,8 +15,8 @@ type extension struct {
 }
 
 // keepOverrun stops an extension from erasing a step's overrun (time over budget) if the case was already late when the
-// extension was granted. Those who caused the delay then remain responsible for it. The arguments are the step's totals
-// and those of the preceding steps.
+// extension was granted. Those who caused the delay then remain responsible for it. row holds the step's totals, and
+// earlier those of the preceding steps.
 //
 // For example, a step with a budget of 8 hours has used 12, so it is 4 hours over. It is then extended to 16 hours, and
 // finishes after 14. keepOverrun lowers the budget (row.Allowed) to 10 hours, so that the step is still 4 hours over.
@@ -55,8 +55,8 @@ func (a *Breakdown) keepOverrun(row *Row, earlier []*Row) {
 // budgetUnder returns the time budget that a step had before the case's time limit was extended. It returns false if
 // the extension did not affect the step.
 //
-// The arguments are the case's limit before the extension, the step's row in the breakdown, and the rows of the
-// preceding steps.
+// limit is the case's limit before the extension, row is the step's row in the breakdown, and earlier holds the rows of
+// the preceding steps.
 func (a *Breakdown) budgetUnder(limit *sla.PastLimit, row *Row, earlier []*Row) (time.Duration, bool) {
 	if last := row.Spans[len(row.Spans)-1]; row.getsRest {
 		return a.restOfTotal(limit.Timer(), last, earlier), last.To.After(limit.Due)

@@ -63,8 +63,8 @@ func sinceRenewal(chain []journal.EarlierCase) []journal.EarlierCase {
 }
 
 // lineageOf normalises a district id, so that merged districts compare as equal. If the given district has merged with
-// this case's district, in either direction, it returns the id of this case's district. Otherwise it returns its
-// argument.
+// this case's district, in either direction, it returns the id of this case's district. Otherwise it returns district
+// unchanged.
 func (r *passReader) lineageOf(district string) string {
 	continued := r.ConfigLog.Organisation().At(r.Case.At).Continues()
 	if r.isOwnDistrict(district) || slices.Contains(continued, district) {

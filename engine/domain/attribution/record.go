@@ -160,8 +160,8 @@ func (r *recorder) markPassedOn(visit *StateVisit) {
 // r.spans. It starts a new span wherever that party may change, as when an officer goes on leave. Nothing is added if
 // the case is not open.
 //
-// The arguments m and c are the procedure and the case as they were throughout the period. The seq argument is the
-// sequence number of the entry that began the period.
+// m and c are the procedure and the case as they were throughout the period. seq is the sequence number of the entry
+// that began the period.
 func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, from, to time.Time) {
 	if !c.Started() || c.Ended() {
 		return

@@ -94,7 +94,7 @@ func (s *Span) overlaps(period calendar.Pause) bool {
 
 // splitByOpinions splits a span of a case's time wherever blame for delay may pass to another office, or back. If an
 // officer chooses to ask an office for an opinion, that office is to blame while its answer is overdue. Such requests
-// have IsBinding set. The argument c is the case as it was during the span.
+// have IsBinding set. c is the case as it was during the span.
 //
 // For each such request, splitByOpinions also records when in the span the answer was outstanding (request.wanted) and
 // overdue (request.late).
@@ -189,13 +189,13 @@ func (r *Request) hasArrived(span *Span) bool {
 }
 
 // attributeWait decides who is responsible for a span of time in which the case waited for other offices to answer its
-// requests. If the case waited for no request, it returns its second argument.
+// requests. If the case waited for no request, it returns fallback.
 //
 // If an awaited request had reached its office, the reason is [Asked]. No party is named, because the request is a
 // child case whose time is attributed separately. If no request had arrived yet, the reason is [Outside], and the
 // office is treated as an outside body.
-func (r *recorder) attributeWait(span *Span, otherwise Cause) Cause {
-	outside := otherwise
+func (r *recorder) attributeWait(span *Span, fallback Cause) Cause {
+	outside := fallback
 	for _, request := range r.requests {
 		if !request.isAwaitedIn(span) {
 			continue
@@ -348,19 +348,19 @@ func (r *Request) OwnCharge(party Party) (sum time.Duration) {
 	return sum
 }
 
-// charges returns who delayed a request to another office, and by how much. The request runs as a child case, and the
-// argument says how that child's time was spent. The result is for the parent case. An officer's delay is listed under
-// the officer's unit, because individual officers are held responsible in the child case itself.
+// charges returns who delayed a request to another office, and by how much. The request runs as a child case, and child
+// says how that case's time was spent. The result is for the parent case. An officer's delay is listed under the
+// officer's unit, because individual officers are held responsible in the child case itself.
 //
 // If the request went to another district, the unit that was asked is blamed for the whole delay. This keeps that
 // district's decisions about blame from changing this district's figures.
-func (r *Request) charges(own *Breakdown) (all Charges) {
+func (r *Request) charges(child *Breakdown) (all Charges) {
 	if r.InOtherDistrict {
-		all.Add(r.AskedUnit(), own.Overrun())
+		all.Add(r.AskedUnit(), child.Overrun())
 		return all
 	}
 
-	for _, row := range own.Rows {
+	for _, row := range child.Rows {
 		for _, charge := range row.Charges {
 			all.Add(charge.Party.WithoutOfficer(), charge.Time)
 		}

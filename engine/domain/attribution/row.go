@@ -203,7 +203,7 @@ func (a *Breakdown) chargeRows() {
 }
 
 // setBudget computes the time allowed for a row's step, and stores it in row.Allowed. It leaves row.HasBudget false if
-// no time limit applies. The second argument lists the preceding rows, whose Overrun must already be set.
+// no time limit applies. earlier lists the preceding rows, whose Overrun must already be set.
 func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 	last := row.Spans[len(row.Spans)-1]
 	// Allow no time at all, so that everything counts as overrun, if the row is:
@@ -256,8 +256,8 @@ func (r *Row) spentBefore(visit *StateVisit) time.Duration {
 	return time.Duration(visit.balance.Spent()-spentElsewhere) * time.Minute
 }
 
-// restOfTotal returns the time budget of a step that gets whatever remains of the case's total time. The arguments are
-// the timer for the whole case, the step's last time interval, and the breakdown's rows for the earlier steps.
+// restOfTotal returns the time budget of a step that gets whatever remains of the case's total time. total is the timer
+// for the whole case, last is the step's last span, and earlier holds the rows of the preceding steps.
 //
 // Earlier overruns are not subtracted, so that one step's delay does not shorten another's budget. For example, if the
 // total is 40 hours and an earlier step used 20 hours of a 16-hour budget, the result is 24 hours.

@@ -37,7 +37,7 @@ func (s *Span) IsCoveredBy(r *journal.Ruling) bool {
 // applyRulings sets the Cause of every span, taking account of rulings. In a ruling, a unit head decides who, if
 // anybody, is to blame for a period of delay. Where rulings overlap, the most recent wins.
 //
-// It returns the spans, split wherever a ruling begins or ends. Both arguments are modified.
+// It returns the spans, split wherever a ruling begins or ends. Both spans and rulings are modified.
 func applyRulings(spans []Span, rulings []ruling) []Span {
 	for i := range spans {
 		spans[i].Cause = spans[i].Unruled

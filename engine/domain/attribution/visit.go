@@ -131,8 +131,8 @@ func recallOf(h *history.History, id string) time.Time {
 }
 
 // visitOf returns the record of a case's visit to its current state, and appends a new record to r.visits if there is
-// none yet. Each call also updates the visit's step, due date and time budget (the working time that it is allowed).
-// The arguments are the procedure and the case at some point in the history.
+// none yet. Each call also updates the visit's step, due date and time budget (the working time that it is allowed). m
+// and c are the procedure and the case at some point in the history.
 //
 // Under the engine's oldest rules (journal.FirstRulesEdition), a case that returned to a step got the step's whole time
 // limit again. All visits under those rules are marked wasShownWholeLimit.
@@ -218,21 +218,21 @@ func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 }
 
 // extendsOverdueStep reports whether an entry records that the parent case gave more time to a step that was already
-// late. A step is late if its due date has passed, or if repeated visits have together exceeded its time limit. The at
-// parameter is when the extension takes effect.
-func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
+// late. A step is late if its due date has passed, or if repeated visits have together exceeded its time limit.
+// effectiveAt is when the extension takes effect.
+func (r *recorder) extendsOverdueStep(e *history.Entry, effectiveAt time.Time) bool {
 	isOfStep := func(change sla.Change) bool { return change.Timer == sla.StepTimer }
 	if e.Kind != journal.RequestChanged || !e.IsFromParent() || !slices.ContainsFunc(e.TimerChanges, isOfStep) {
 		return false
 	}
 
 	visit := r.visitOf(e.Machine, e.Before)
-	return !visit.Due.IsZero() && (at.After(visit.Due) || r.hasOverrunWithEarlierVisits(visit, at))
+	return !visit.Due.IsZero() && (effectiveAt.After(visit.Due) || r.hasOverrunWithEarlierVisits(visit, effectiveAt))
 }
 
 // hasOverrunWithEarlierVisits reports whether a case that has returned to a step is over the step's time limit,
 // counting its earlier visits. For example, it is true if the limit is 8 hours and two earlier visits took 10 hours in
-// total. The first argument is the current visit.
+// total. visit is the current visit.
 //
 // Normally visit.balance has the answer. Journals written by release 0.4.0 have no balance, so the time of all the
 // visits up to the given instant is added up instead.

@@ -104,7 +104,7 @@ func (c *Case) UnitsFor(m *procedure.Machine, org *organisation.View, role strin
 }
 
 // UnitsForStep returns the IDs of the units that may do a step which another office has asked this district to carry
-// out. The last three arguments are the procedure's name, the unit that was asked, and the step's role.
+// out. name is the procedure's name, and role is the step's role.
 //
 // The work stays in askedUnit, or in its successor after a reorganisation, if an officer there has the role. Otherwise
 // the result is the units to which this district normally gives that role.

@@ -202,30 +202,30 @@ func checkReopenedEntry(c *Case, e *journal.Entry) string {
 	return ""
 }
 
-// carryOverTo preserves the information that must survive the reopening of a case. Reopening replaces c with an earlier
-// snapshot, which is the first argument. carryOverTo copies the following from c into that snapshot:
+// carryOverTo preserves the information that must survive the reopening of a case. Reopening replaces c with snapshot,
+// an earlier copy of the case. carryOverTo copies the following from c into snapshot:
 //
 //   - the latest news of the parent and child cases;
 //   - supervisors' open reminders and requests for explanations, and the explanations that await review;
 //   - who may read a confidential case, and who is barred from it.
-func (c *Case) carryOverTo(before *Case, reopening *journal.Entry) {
-	c.passChildrenTo(before, reopening)
+func (c *Case) carryOverTo(snapshot *Case, reopening *journal.Entry) {
+	c.passChildrenTo(snapshot, reopening)
 
-	before.Fold.ParentCorrected = c.Fold.ParentCorrected
-	before.Fold.ParentHeard = c.Fold.ParentHeard
-	before.Fold.Followed = c.Fold.Followed
+	snapshot.Fold.ParentCorrected = c.Fold.ParentCorrected
+	snapshot.Fold.ParentHeard = c.Fold.ParentHeard
+	snapshot.Fold.Followed = c.Fold.Followed
 	if !c.Notified { // the parent may have been reopened since the snapshot, which cancels its notice
-		before.Notified = false
-		before.Fold.ParentTransition = ""
+		snapshot.Notified = false
+		snapshot.Fold.ParentTransition = ""
 	}
 	if isByParent := reopening.Child.ID != "" && reopening.Child.ID == c.Parent.Case; isByParent {
-		before.applyRelativeEvent(reopening)
+		snapshot.applyRelativeEvent(reopening)
 	}
 
-	before.Prompts = slices.Clone(c.Prompts)
-	before.Fold.Answers = slices.Clone(c.Fold.Answers)
-	before.Fold.excluded = slices.Clone(c.Fold.excluded)
-	before.Fold.Grants = slices.Clone(c.Fold.Grants)
+	snapshot.Prompts = slices.Clone(c.Prompts)
+	snapshot.Fold.Answers = slices.Clone(c.Fold.Answers)
+	snapshot.Fold.excluded = slices.Clone(c.Fold.excluded)
+	snapshot.Fold.Grants = slices.Clone(c.Fold.Grants)
 }
 
 // applyChildReopening records that a child case which had ended is open again, so that c waits for its answer again. If
@@ -439,15 +439,15 @@ func (ch *Child) IsClosedAfter(seq int64) bool {
 	return ch.EndedSeq > seq && ch.IsRecalled && !ch.IsCrossed
 }
 
-// passChildrenTo keeps the latest information about child cases when entry e reopens c. Reopening replaces c with an
-// earlier snapshot, which is the first argument.
+// passChildrenTo keeps the latest information about child cases when entry e reopens c. Reopening replaces c with
+// snapshot, an earlier copy of the case.
 //
 // Children that were requested after the snapshot are marked as dropped, and children that e reopens are marked as
 // open. c.Children is modified and then copied into the snapshot.
-func (c *Case) passChildrenTo(before *Case, e *journal.Entry) {
+func (c *Case) passChildrenTo(snapshot *Case, e *journal.Entry) {
 	for i := range c.Children {
 		child := &c.Children[i]
-		if i >= len(before.Children) { // requested by an entry that is now being undone
+		if i >= len(snapshot.Children) { // requested by an entry that is now being undone
 			child.IsDropped = true
 			child.undoneEndSeq = 0
 		}
@@ -458,37 +458,37 @@ func (c *Case) passChildrenTo(before *Case, e *journal.Entry) {
 		if c.reopens(e, child) {
 			c.undoEnding(child)
 		}
-		c.passChildTo(before, &before.Children[i], child)
+		c.passChildTo(snapshot, &snapshot.Children[i], child)
 	}
 
-	before.Children = slices.Clone(c.Children)
+	snapshot.Children = slices.Clone(c.Children)
 }
 
 // passChildTo preserves a child case's latest answer when c is reopened. Reopening replaces c with an earlier snapshot,
 // but the child may have answered or been reopened since then. So passChildTo updates the snapshot's field values to
 // match the child's latest answer.
 //
-// The arguments are the snapshot, the snapshot's record of the child, and c's current record of the child. All three
-// may be modified.
-func (c *Case) passChildTo(before *Case, was, child *Child) {
+// oldChild is the snapshot's record of the child, and child is c's current record. Both records and snapshot may be
+// modified.
+func (c *Case) passChildTo(snapshot *Case, oldChild, child *Child) {
 	// If c acts on a child's answer and the child is then reopened, a unit head must decide whether to roll c back.
 	// undoneEndSeq marks that pending decision. It is no longer needed if the snapshot is from before c acted.
-	if child.undoneEndSeq > before.Fold.VisitSeq {
+	if child.undoneEndSeq > snapshot.Fold.VisitSeq {
 		child.undoneEndSeq = 0
 	}
 
 	// If the head declined the rollback (IsReturnDeclined), c ignores the child's later answers. Forget that refusal if
 	// the snapshot predates both the refusal and c's use of the answer.
-	hadNotActed := was.Open() || was.EndedSeq > before.Fold.VisitSeq
-	if was.undoneEndSeq == 0 && hadNotActed {
-		child.IsReturnDeclined = child.IsReturnDeclined && was.IsReturnDeclined
+	hadNotActed := oldChild.Open() || oldChild.EndedSeq > snapshot.Fold.VisitSeq
+	if oldChild.undoneEndSeq == 0 && hadNotActed {
+		child.IsReturnDeclined = child.IsReturnDeclined && oldChild.IsReturnDeclined
 	}
 
 	// If the child has ended or been reopened since the snapshot, replace the snapshot's answer with the latest answer,
 	// if any.
-	if was.EndedSeq != child.EndedSeq {
-		before.undoEnding(was)
-		child.replaced = before.valuesNamed(child.replaced)
+	if oldChild.EndedSeq != child.EndedSeq {
+		snapshot.undoEnding(oldChild)
+		child.replaced = snapshot.valuesNamed(child.replaced)
 
 		answer := c.Data
 		// If c has since asked the same office again, c.Data may hold the newer answer. This child's own values were
@@ -497,14 +497,14 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 			answer = child.returned
 		}
 		for _, fieldValue := range child.replaced {
-			before.restoreFieldValue(fieldValue.Name, answer)
+			snapshot.restoreFieldValue(fieldValue.Name, answer)
 		}
 	}
 
 	// child.withheld holds an answer that c ignored, as when a newer request had replaced this child. If the snapshot
 	// does want that answer, apply it now, because the child has ended and will not send it again.
-	if child.withheld != nil && !child.IsSetAside() && IsCurrentAmong(c.Children[:len(before.Children)], child) {
-		before.takeWithheld(child)
+	if child.withheld != nil && !child.IsSetAside() && IsCurrentAmong(c.Children[:len(snapshot.Children)], child) {
+		snapshot.takeWithheld(child)
 	}
 }
 

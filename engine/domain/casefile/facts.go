@@ -100,8 +100,8 @@ func (f *Facts) Expired(declared string) bool {
 	return timer.EndedLate() || (timer.Expired && !timer.Due.After(f.Instant))
 }
 
-// IsRequiredBy reports whether the case must ask another office for its opinion. The arguments are a state and one of
-// the child cases that the state declares. The result is false unless that child is a request for an opinion.
+// IsRequiredBy reports whether the case must ask another office for its opinion. declared is one of the child cases
+// that state declares. The result is false unless that child is a request for an opinion.
 //
 // The opinion is required once the case has entered the state. But if the child has a When condition that is false, the
 // opinion is required only while the office has an unresolved objection.

@@ -9,7 +9,7 @@ import (
 // a field, [procedure.Place], for the district in which the land or business lies. If a command sets it to another
 // district, the caller must put that district's categories, such as "remote", in the command's Classes.
 //
-// The last two arguments are the command's event and its value for that field, which may be "".
+// event is the command's event, and given is its value for that field, which may be "".
 func ForeignPlace(m *procedure.Machine, c *Case, event, given string) string {
 	if !m.HasPlace() {
 		return ""

@@ -114,7 +114,7 @@ func (p *PredecessorBuilder) noteStop(e *journal.Entry) {
 // recomputes that summary from the entries that were passed to [PredecessorBuilder.Step], and reports whether the
 // stored summary is the same.
 //
-// The arguments are the new case's first entry, and the working calendar under which that case was opened.
+// opening is the new case's first entry, and cal is the working calendar under which that case was opened.
 func (p *PredecessorBuilder) Matches(opening *journal.Entry, cal *calendar.Calendar) bool {
 	if !p.matchesOrigin(opening) {
 		return false
@@ -163,7 +163,7 @@ func (p *PredecessorBuilder) matchesOrigin(opening *journal.Entry) bool {
 }
 
 // Predecessor summarises an earlier case from the journal entries that were given to p. The summary is stored in a new
-// case that follows the earlier one, as when the applicant applies again. The argument names the new case's procedure.
+// case that follows the earlier one, as when the applicant applies again. procedureName is the new case's procedure.
 //
 // If the two cases run different procedures, the result is zero unless the earlier case was voided (cancelled as a
 // mistake). Being voided as a duplicate does not count.
@@ -262,8 +262,8 @@ func (p *PredecessorBuilder) earliestReceipt() time.Time {
 // addInheritance adds to pred what a new case inherits when it replaces a voided case (one cancelled as a mistake), so
 // that voiding gains the office no time. The new case always inherits the time of receipt.
 //
-// The last argument names the new case's procedure. If both cases run that procedure, the new case also inherits the
-// timers, the time used in each step, and the number of suspensions and requests for documents.
+// procedureName is the new case's procedure. If both cases run that procedure, the new case also inherits the timers,
+// the time used in each step, and the number of suspensions and requests for documents.
 func (p *PredecessorBuilder) addInheritance(pred *journal.Predecessor, procedureName string) {
 	pred.Since = time.Time{}
 	pred.Stated = p.c.StatedReceipt()
@@ -461,8 +461,8 @@ func CompleteChain(p *journal.Predecessor, opening *journal.Entry) {
 // answer to a request that the case sent it. If a unit objected to the same request twice, only the later objection is
 // returned.
 //
-// The argument lists objections from earlier cases of the same application. Each is included unless c has sent the
-// request again and obtained an agreement.
+// inherited lists objections from earlier cases of the same application. Each is included unless c has sent the request
+// again and obtained an agreement.
 func (c *Case) effectiveObjections(inherited []journal.Objection) (standing []journal.Objection) {
 	for _, objection := range inherited {
 		if !c.hasAgreementTo(objection.Name) {

@@ -271,9 +271,9 @@ func (texts Hashes) Includes(t tlog.Tree, position int64, leaf tlog.Hash) bool {
 // two checkpoints. A log's proof is empty if the log was empty at the earlier checkpoint, or has not grown since.
 type Consistency struct{ Log, ConfigLog Hashes }
 
-// Extends checks that a district's logs have only been appended to since an earlier checkpoint. The receiver is the new
-// checkpoint, and the first argument is the earlier one. Both must be signed with the same key. Extends returns nil on
-// success, and otherwise an [i18n.Error] that says which check failed.
+// Extends checks that a district's logs have only been appended to since an earlier checkpoint. s is the new
+// checkpoint, and last is the earlier one. Both must be signed with the same key. Extends returns nil on success, and
+// otherwise an [i18n.Error] that says which check failed.
 //
 // If proof is nil, Extends cannot verify a log that has grown, and accepts that log unchecked.
 func (s Signed) Extends(last Signed, proof *Consistency) error {

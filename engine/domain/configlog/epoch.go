@@ -137,8 +137,8 @@ func (s *State) KeepsTokens(epoch string) bool {
 const EndOfLog = math.MaxInt64
 
 // LossBefore returns the last possible loss of data, such as a restore from backup, that happened before a given
-// journal entry was written. The argument is the entry's position in the district's log, or [EndOfLog] to get the
-// latest loss. LossBefore returns the zero Epoch if there is none.
+// journal entry was written. position is the entry's place in the district's log, or [EndOfLog] to get the latest loss.
+// LossBefore returns the zero Epoch if there is none.
 func (s *State) LossBefore(position int64) Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.Cause.IsLoss() && e.Position < position })
 }
@@ -164,9 +164,9 @@ func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }
 // SharedUpTo returns the position up to which a client's copy of the district's log of entries is still valid. For
 // example, if the client read 100 entries and the database was then restored to entry 80, the result is 80.
 //
-// Each restore or similar break begins a new [Epoch]. The first argument is the id of the epoch in which the client
-// read the log, or "" if none had begun. If the id is unknown, the result is 0. The second argument is the log's
-// current last position, which is returned if no epoch has begun since.
+// Each restore or similar break begins a new [Epoch]. epoch is the id of the epoch in which the client read the log, or
+// "" if none had begun. If the id is unknown, the result is 0. end is the log's current last position, which is
+// returned if no epoch has begun since.
 func (s *State) SharedUpTo(epoch string, end int64) int64 {
 	// An empty id gives -1, so the check below uses the first epoch.
 	index := slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })

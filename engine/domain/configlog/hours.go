@@ -94,9 +94,9 @@ func sameSessions(a, b []calendar.Sessions) bool {
 	})
 }
 
-// FollowHours updates a district's record of its past office hours after its province has changed the hours. The member
-// parameter is the district's current calendar. The other two are the province's calendar before and after the change.
-// The result is the district's new list of past office hours (calendar.Data.Earlier).
+// FollowHours updates a district's record of its past office hours after its province has changed the hours. member is
+// the district's current calendar. before and after are the province's old and new calendars. The result is the
+// district's new list of past office hours (calendar.Data.Earlier).
 //
 // For example, if the province changes the hours from 1 June, the district keeps the hours that it had up to 31 May.
 // From 1 June on, it uses the hours of the province's new calendar.

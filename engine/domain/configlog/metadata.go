@@ -144,8 +144,8 @@ func decidedUntil(cal *calendar.Calendar) time.Time {
 }
 
 // codesAndProceduresSince returns every case number prefix that the district may have used, and the name of every
-// procedure that it has run. The prefixes are the district's id and its office codes. Both lists are sorted. The
-// argument must be the time of the first record in the configuration log.
+// procedure that it has run. The prefixes are the district's id and its office codes. Both lists are sorted. began must
+// be the time of the first record in the configuration log.
 func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []string) {
 	codeSet := map[string]bool{s.District: true}
 	procedureSet := map[string]bool{}

@@ -43,7 +43,7 @@ func (n Name) Commitment() string {
 }
 
 // commitmentAfter returns the salted hash (commitment) of one name in an officer's history of names, in hex. The hashes
-// form a chain: the argument is the hash of the preceding name, or "" for the first name.
+// form a chain: previous is the hash of the preceding name, or "" for the first name.
 func (n Name) commitmentAfter(previous string) string {
 	// Put a different number of separators before each optional part, so that one part cannot be mistaken for another.
 	value := withoutSeparator(n.Name)

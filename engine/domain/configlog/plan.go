@@ -49,8 +49,8 @@ func PlanDigest(value []byte) string {
 func (s *State) Schedule() Schedule { return s.schedule }
 
 // DamagedPlans detects tampering with plans, which are configuration changes that are scheduled for a later date. Plans
-// are stored outside the configuration log, and the log records their digests. The argument holds the stored content of
-// each plan, by id. The result has the sorted ids of the plans that are missing, were altered, or were never recorded.
+// are stored outside the configuration log, and the log records their digests. stored holds the content of each plan,
+// by id. The result has the sorted ids of the plans that are missing, were altered, or were never recorded.
 //
 // A stored plan that is no longer scheduled is not reported. An interrupted operation can leave such a plan behind, and
 // it is never used.

@@ -22,8 +22,7 @@ type Parser interface {
 }
 
 // IsEditionOf reports whether a district uses some version of a shared indicator set (rules for detecting problems in
-// cases). The first argument is the set that the district has recorded, and the second is the current version of the
-// shared set.
+// cases). recorded is the set that the district has recorded, and common is the current version of the shared set.
 //
 // If the shared set is named "standard" or "general", like the built-in sets, the recorded content must equal the
 // current or an earlier released version. The name is not enough, because anybody can record a set under any name. For

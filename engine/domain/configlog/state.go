@@ -252,8 +252,8 @@ func (s *State) advanceTo(rec *Record) {
 	}
 }
 
-// checkRecord verifies that r is intact and is the next record in the district's hash chain. The second argument is a
-// fresh encoding of r's fields, to be compared with r.Bytes. The result says what is wrong, or is the zero Text.
+// checkRecord verifies that r is intact and is the next record in the district's hash chain. encoded is a fresh
+// encoding of r's fields, to be compared with r.Bytes. The result says what is wrong, or is the zero Text.
 func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	hash := canonical.Hash(encoded)
 	switch {

@@ -32,8 +32,8 @@ func (d *env) withUnitDetails(h journal.Assignee) journal.Assignee {
 // nextAssignee returns the unit, and perhaps the officer, that gets the case after the given transition. The result is
 // zero if the transition ends the case.
 //
-// The second argument is the unit that the command asks for, or "". nextAssignee returns a refusal if that unit is not
-// allowed, or if no unit can be chosen.
+// named is the unit that the command asks for, or "". nextAssignee returns a refusal if that unit is not allowed, or if
+// no unit can be chosen.
 func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assignee, error) {
 	to := next.to
 	// An ended case has no assignee, so refuse a named unit rather than silently ignore it.
@@ -84,9 +84,8 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 	return assignee, d.checkSomebodyIsLeft(assignee, "")
 }
 
-// defaultUnit returns the unit that should get the case in the given role if the command names no unit. The second
-// argument lists the units that have the role. The result may be "" or missing from that list, so the caller must check
-// it.
+// defaultUnit returns the unit that should get the case in the given role if the command names no unit. bound lists the
+// units that have the role. The result may be "" or missing from that list, so the caller must check it.
 //
 // The default is normally the unit that last had the case in the role. The exception is a move between two roles of one
 // department or agency, as from officer@finance to head@finance. The case then stays in its current unit if that unit

@@ -15,7 +15,7 @@ import (
 // authorise returns a refusal unless the command's actor may act as one of the given roles or other parties, such as
 // "applicant". On success, it returns the person on whose behalf the actor acts: the applicant, an absent officer, or
 // "" for the actor themselves.
-func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
+func (d *env) authorise(by []string, now time.Time) (onBehalfOf string, err error) {
 	// An officer may act for the applicant only if the list includes both the officer's role and the applicant.
 	actor := d.cmd.Actor
 	actsForApplicant := d.cmd.For == journal.Applicant && journal.IsOfficer(actor)
@@ -24,8 +24,8 @@ func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
 	}
 
 	isAllowed := func(person string) bool { return d.allows(by, person) }
-	if whom, ok := d.findPrincipal(now, isAllowed); ok {
-		return whom, nil
+	if onBehalfOf, ok := d.findPrincipal(now, isAllowed); ok {
+		return onBehalfOf, nil
 	}
 	return "", d.refuseActor(by)
 }
@@ -39,7 +39,7 @@ func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
 //
 // If Command.For names an officer, only that officer is considered. In a confidential case, both the actor and the
 // absent officer must have access.
-func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
+func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (onBehalfOf string, ok bool) {
 	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor := d.cmd.Actor
 	named := d.cmd.For
@@ -65,11 +65,11 @@ func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (who
 	return "", false
 }
 
-// refuseActor returns the refusal for an actor who is not allowed to send the command. The argument lists the roles and
-// other parties that are allowed to send it. The refusal names those parties, or says that the actor is not on the
-// district's staff.
-func (d *env) refuseActor(by []string) error {
-	refusal := d.refuse(casefile.CodeNotYours, textNotYours(d.m, by))
+// refuseActor returns the refusal for an actor who is not allowed to send the command. allowed lists the roles and
+// other parties that may send it. The refusal names those parties, or says that the actor is not on the district's
+// staff.
+func (d *env) refuseActor(allowed []string) error {
+	refusal := d.refuse(casefile.CodeNotYours, textNotYours(d.m, allowed))
 
 	// Skip the staff check for an officer of another district ("district:id"), who is not in this district's
 	// configuration log.
@@ -79,7 +79,7 @@ func (d *env) refuseActor(by []string) error {
 		refusal = d.refuseWithNames(casefile.CodeNotYours, textNotServing(actor))
 	}
 
-	asRefusal(refusal).Args = d.notYoursArgs(by)
+	asRefusal(refusal).Args = d.notYoursArgs(allowed)
 	return refusal
 }
 
@@ -147,8 +147,8 @@ func (d *env) hasRole(officer, role string) bool {
 	return false
 }
 
-// checkRestrictions makes the remaining checks on an actor who has the right role for the transition. The second
-// argument is the person whom the actor represents, or "". The command is refused if:
+// checkRestrictions makes the remaining checks on an actor who has the right role for the transition. onBehalfOf is the
+// person whom the actor represents, or "". The command is refused if:
 //
 //   - either person made an earlier transition that is listed in transition.NotBy, as when an officer would approve
 //     their own draft;
@@ -156,16 +156,16 @@ func (d *env) hasRole(officer, role string) bool {
 //   - the transition is for another office to make, and that office is still working on it;
 //   - the actor is a program that is not permitted to do the current task;
 //   - the transition has already been made as often as the procedure allows (at_most).
-func (d *env) checkRestrictions(transition *procedure.Transition, whom string) error {
+func (d *env) checkRestrictions(transition *procedure.Transition, onBehalfOf string) error {
 	// IsUnwitnessed means that the sender can name any actor, so an officer could evade NotBy by using a colleague's
 	// name. There is no such risk if the actor is the applicant or a program, because each has one fixed ID.
 	if d.cmd.IsUnwitnessed && len(transition.NotBy) > 0 && journal.IsOfficer(d.cmd.Actor) {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
 	}
-	if err := d.checkNotAsker(whom); err != nil {
+	if err := d.checkNotAsker(onBehalfOf); err != nil {
 		return err
 	}
-	if err := d.checkNotLeftToOffice(transition, whom); err != nil {
+	if err := d.checkNotLeftToOffice(transition, onBehalfOf); err != nil {
 		return err
 	}
 
@@ -178,7 +178,7 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 	// NotBy bars whoever has made one of the listed transitions.
 	for _, earlier := range d.c.Fold.Actions {
 		byActor := earlier.Person == d.cmd.Actor
-		byPrincipal := whom != "" && earlier.Person == whom
+		byPrincipal := onBehalfOf != "" && earlier.Person == onBehalfOf
 		if (byActor || byPrincipal) && slices.Contains(transition.NotBy, earlier.Event) {
 			refusal := d.refuseWithNames(casefile.CodeSeparation, textSeparation(d.m, earlier), earlier.Event)
 			return withArg(refusal, "officer", earlier.Person)
@@ -197,9 +197,11 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 // requirePrincipal refuses the command with the given reason unless the callback accepts either the actor, or an absent
 // officer for whom the actor is a substitute. It returns that absent officer, or "" if the actor qualifies personally.
 // See findPrincipal.
-func (d *env) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
-	if whom, ok := d.findPrincipal(now, passes); ok {
-		return whom, nil
+func (d *env) requirePrincipal(
+	now time.Time, passes func(string) bool, reason i18n.Text,
+) (onBehalfOf string, err error) {
+	if onBehalfOf, ok := d.findPrincipal(now, passes); ok {
+		return onBehalfOf, nil
 	}
 	return "", d.refuse(casefile.CodeNotYours, reason)
 }
@@ -242,13 +244,13 @@ func (d *env) leadsHoldingUnit(officer string) bool {
 // MayAnswer returns a function that reports whether the given person may now respond to a question about c. A question
 // asks officers to explain a detected problem, such as buck-passing.
 //
-// The person may respond personally, or as the substitute of an absent officer. The whom parameter names that absent
-// officer, as [Command.For] does, and may be "".
+// The person may respond personally, or as the substitute of an absent officer. onBehalfOf names that absent officer,
+// as [Command.For] does, and may be "".
 func MayAnswer(
-	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person, whom string, now time.Time,
+	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person, onBehalfOf string, now time.Time,
 ) func(journal.Question) bool {
 	return func(q journal.Question) bool {
-		cmd := &Command{Event: journal.EventAnswer, Actor: person, For: whom, Questions: []journal.Question{q}}
+		cmd := &Command{Event: journal.EventAnswer, Actor: person, For: onBehalfOf, Questions: []journal.Question{q}}
 		d := env{m: m, org: org, c: c, cmd: cmd}
 		d.setView(now)
 

@@ -6,8 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// allowsOtherDesk reports whether an officer at the front desk of another district may send the command. The argument
-// lists the roles and other parties that the procedure allows to send it.
+// allowsOtherDesk reports whether an officer at the front desk of another district may send the command. allowed lists
+// the roles and other parties that the procedure allows to send it.
 //
 // Some procedures let an applicant apply at any district's desk in the province. An officer there may open the case,
 // issue its receipt, and serve the applicant whenever the case waits for the applicant. Such an officer may never send
@@ -15,7 +15,7 @@ import (
 //
 // The caller of Decide must check that the officer really works at the desk that opened the case. That check needs the
 // other district's configuration, which is not available here or when an audit replays the journal.
-func (d *env) allowsOtherDesk(by []string) bool {
+func (d *env) allowsOtherDesk(allowed []string) bool {
 	// Districts receive applications for each other only within a province, and only if the procedure allows it.
 	if !d.m.IsReceivedAnywhere() || d.view.Province() == "" {
 		return false
@@ -45,7 +45,7 @@ func (d *env) allowsOtherDesk(by []string) bool {
 
 	// Treat the officer as having every role that may open a case. Open.By may also list the applicant or the parent
 	// case, which are not roles and so do not count.
-	return slices.ContainsFunc(by, func(role string) bool {
+	return slices.ContainsFunc(allowed, func(role string) bool {
 		// ByAssignee stands for the assignee's role, unless the case is locked to one officer.
 		if role == procedure.ByAssignee && !d.c.Assignee.IsLocked() {
 			role = d.c.Assignee.Role

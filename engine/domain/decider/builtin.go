@@ -31,7 +31,7 @@ type builtin struct {
 	check func(*env, time.Time) error
 	// authorise returns the person on whose behalf the actor acts, or "". It returns a refusal if the actor may not
 	// send the command.
-	authorise func(*env, time.Time) (whom string, err error)
+	authorise func(*env, time.Time) (onBehalfOf string, err error)
 	// checkReceiver validates the officer, unit or district that is to get the case. It may be nil.
 	checkReceiver func(*env, time.Time) error
 	// take carries out the command, by filling in the given journal entry and emitting it.
@@ -202,11 +202,11 @@ func init() {
 }
 
 // correctionRow returns the definition of a built-in command that requests a correction, such as voiding or reopening a
-// case. The second argument lists who may send the command. All corrections use the same handler functions, which look
-// up the details for each event with ruleOf.
-func correctionRow(event string, by []string) builtin {
+// case. allowed lists who may send the command. All corrections use the same handler functions, which look up the
+// details for each event with ruleOf.
+func correctionRow(event string, allowed []string) builtin {
 	return builtin{
-		event: event, group: correcting, by: by, hasOwnInput: true,
+		event: event, group: correcting, by: allowed, hasOwnInput: true,
 		check: (*env).checkCorrectable, authorise: (*env).authoriseCorrection,
 		take: (*decider).takeCorrection, form: (*decider).correctionForm,
 	}
@@ -256,7 +256,7 @@ func (d *env) checkBuiltin(b *builtin, now time.Time) error {
 // caller must already have called checkBuiltin.
 func (d *decider) decideBuiltin(now time.Time) error {
 	row := d.builtin()
-	whom, err := row.authorise(&d.env, now)
+	onBehalfOf, err := row.authorise(&d.env, now)
 	if err != nil {
 		return err
 	}
@@ -266,7 +266,7 @@ func (d *decider) decideBuiltin(now time.Time) error {
 	}
 
 	e := d.draft(now, journal.Noted) // Noted is a placeholder, which row.take replaces with the real kind
-	d.stampCommand(e, whom)
+	d.stampCommand(e, onBehalfOf)
 	if err := d.takeBuiltin(row, e, badReceiver); err != nil {
 		d.drop()
 		return err

@@ -55,25 +55,25 @@ func (d *env) authoriseLeader(now time.Time) (string, error) {
 }
 
 func (d *env) authoriseRemind(now time.Time) (string, error) {
-	whom, err := d.authoriseLeader(now)
+	onBehalfOf, err := d.authoriseLeader(now)
 	if err != nil {
 		return "", err
 	}
 	if d.c.Assignee.Officer == d.cmd.Actor {
 		return "", d.refuse(casefile.CodeNotYours, textRemindsSelf)
 	}
-	return whom, nil
+	return onBehalfOf, nil
 }
 
 func (d *env) authoriseAsk(now time.Time) (string, error) {
-	whom, err := d.authoriseLeader(now)
+	onBehalfOf, err := d.authoriseLeader(now)
 	if err != nil {
 		return "", err
 	}
-	if len(d.askable(whom)) == 0 {
+	if len(d.askable(onBehalfOf)) == 0 {
 		return "", d.refuse(casefile.CodeNoSuchTransition, textNobodyToAsk)
 	}
-	return whom, nil
+	return onBehalfOf, nil
 }
 
 func (d *env) authoriseExplain(now time.Time) (string, error) {
@@ -87,7 +87,7 @@ func (d *env) authoriseExplain(now time.Time) (string, error) {
 //
 // authoriseReview returns the officer on whose behalf the actor acts, or "".
 func (d *env) authoriseReview(now time.Time) (string, error) {
-	whom, err := d.authoriseLeader(now)
+	onBehalfOf, err := d.authoriseLeader(now)
 	if err != nil {
 		return "", err
 	}
@@ -95,14 +95,14 @@ func (d *env) authoriseReview(now time.Time) (string, error) {
 	if len(d.c.Fold.Answers) == 0 {
 		return "", d.refuse(casefile.CodeNoSuchTransition, textNoOpenAnswer)
 	}
-	if len(d.reviewable(whom)) == 0 {
+	if len(d.reviewable(onBehalfOf)) == 0 {
 		return "", d.refuse(casefile.CodeSeparation, textOwnAnswer)
 	}
-	return whom, nil
+	return onBehalfOf, nil
 }
 
 // askable returns the officers whom a unit head may ask to explain their handling of the case, sorted by ID. The head
-// is the actor or, if the actor is a substitute, the absent head given as the argument.
+// is the actor or, if the actor is a substitute, the absent head named by onBehalfOf.
 //
 // An officer must work under that head, have access to the case, and be one of these:
 //
@@ -110,7 +110,7 @@ func (d *env) authoriseReview(now time.Time) (string, error) {
 //   - an officer who made a transition;
 //   - the head of a unit that has had the case;
 //   - an officer who passed the case on (since edition 7 of the engine's rules).
-func (d *env) askable(whom string) []string {
+func (d *env) askable(onBehalfOf string) []string {
 	people := []string{d.c.Assignee.Officer}
 	for _, made := range d.c.Fold.Actions {
 		people = append(people, made.Person)
@@ -127,11 +127,11 @@ func (d *env) askable(whom string) []string {
 	slices.Sort(people)
 	people = slices.Compact(people)
 
-	leader := cmp.Or(whom, d.cmd.Actor)
+	leader := cmp.Or(onBehalfOf, d.cmd.Actor)
 	return slices.DeleteFunc(people, func(person string) bool {
 		// Drop the applicant and programs, who owe no explanation, and the "" that stands for no officer. The actor
 		// also cannot ask themselves, or the head for whom they are a substitute.
-		isOtherOfficer := journal.IsOfficer(person) && person != d.cmd.Actor && person != whom
+		isOtherOfficer := journal.IsOfficer(person) && person != d.cmd.Actor && person != onBehalfOf
 		mayBeAsked := isOtherOfficer && d.isOpenTo(person) && d.worksUnder(person, leader)
 		return !mayBeAsked
 	})
@@ -157,12 +157,12 @@ func (d *env) defaultAsked() string {
 // explanation of the case, or a response to a detected problem.
 //
 // Nobody may review their own answer, or an answer about a problem that involves them. If the actor is a substitute,
-// the argument is the absent officer, and the rule applies to both.
-func (d *env) reviewable(whom string) (seqs []int64) {
+// onBehalfOf is the absent officer, and the rule applies to both.
+func (d *env) reviewable(onBehalfOf string) (seqs []int64) {
 	answers := d.c.Fold.Answers
 	for _, answer := range answers {
 		isOwn := slices.ContainsFunc(answers, func(other casefile.OpenAnswer) bool {
-			return other.Seq == answer.Seq && (other.Person == d.cmd.Actor || other.Person == whom)
+			return other.Seq == answer.Seq && (other.Person == d.cmd.Actor || other.Person == onBehalfOf)
 		})
 		if !isOwn {
 			seqs = append(seqs, answer.Seq)

@@ -175,8 +175,8 @@ func (d *env) rulingForm(o *Option, refused error, now time.Time) error {
 }
 
 // termFields returns the form fields with which a unit head excuses a delay or blames a unit for it. The fields are the
-// start and end of the delay, and optionally the officer concerned and the unit to blame. The first argument holds the
-// values entered so far.
+// start and end of the delay, and optionally the officer concerned and the unit to blame. given holds the values
+// entered so far.
 func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 	bound := Field{kind: valueField, Type: procedure.Instant, Need: Required, Max: now.UTC().Format(time.RFC3339Nano)}
 	name := Field{kind: valueField, Type: procedure.String, Need: Optional}

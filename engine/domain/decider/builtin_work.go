@@ -65,19 +65,19 @@ func (d *env) authoriseClaim(now time.Time) (string, error) {
 	if assignee := d.c.Assignee; assignee.IsLocked() {
 		return "", d.refuseWithNames(casefile.CodeNotYours, textClaimed(assignee.Officer))
 	}
-	whom, err := d.authoriseAssignee(now)
+	onBehalfOf, err := d.authoriseAssignee(now)
 	if err != nil {
 		return "", err
 	}
 
-	for _, officer := range [...]string{d.cmd.Actor, whom} {
+	for _, officer := range [...]string{d.cmd.Actor, onBehalfOf} {
 		if d.isBarredFromStep(officer) {
 			return "", withArg(
 				d.refuseWithNames(casefile.CodeSeparation, textBarredFromStep(officer)), "officer", officer,
 			)
 		}
 	}
-	return whom, nil
+	return onBehalfOf, nil
 }
 
 // isBarredFromStep reports whether separation of duties (not_by) bars the officer from at least one transition of the
@@ -117,11 +117,11 @@ func (d *env) authoriseRelease(now time.Time) (string, error) {
 	}
 
 	mayRelease := func(person string) bool { return person == officer || d.mayAssign(person) }
-	whom, ok := d.findPrincipal(now, mayRelease)
+	onBehalfOf, ok := d.findPrincipal(now, mayRelease)
 	if !ok {
 		return "", d.refuseActor(byAssignee)
 	}
-	return whom, nil
+	return onBehalfOf, nil
 }
 
 func (d *decider) release(e *journal.Entry) error {
@@ -208,20 +208,20 @@ func (d *env) authoriseForward(now time.Time) (string, error) {
 // The assignee may forward the case. A head who supervises both the current and the receiving unit may too, and can
 // thus end a dispute between them. Heads have this right since edition 7 of the engine's rules.
 func (d *env) authoriseForwardTo(receivers []string, now time.Time) (string, error) {
-	whom, refused := d.authoriseAssignee(now)
+	onBehalfOf, refused := d.authoriseAssignee(now)
 	if refused == nil || d.isBeforeEdition7() {
-		return whom, refused
+		return onBehalfOf, refused
 	}
 
 	isCommonHead := func(person string) bool {
 		oversees := func(unit string) bool { return d.view.Oversees(person, unit) }
 		return oversees(d.c.Assignee.Unit) && slices.ContainsFunc(receivers, oversees)
 	}
-	whom, ok := d.findPrincipal(now, isCommonHead)
+	onBehalfOf, ok := d.findPrincipal(now, isCommonHead)
 	if !ok {
 		return "", refused
 	}
-	return d.unlessAsker(whom, nil)
+	return d.unlessAsker(onBehalfOf, nil)
 }
 
 // checkForward returns a refusal unless Command.Unit names a unit to which the case can be forwarded.
@@ -361,14 +361,14 @@ func (d *env) checkResume(now time.Time) error {
 // replayed under rules edition 4. It returns the person on whose behalf the actor acts, or "".
 func (d *env) authoriseResume(now time.Time) (string, error) {
 	by := d.c.SuspendingTransition(d.m.State(d.c.State)).By
-	whom, refused := d.authorise(by, now)
+	onBehalfOf, refused := d.authorise(by, now)
 	if refused == nil {
-		return whom, nil
+		return onBehalfOf, nil
 	}
 
 	isHead := func(person string) bool { return d.overseesAny(by, person) }
-	if whom, ok := d.findPrincipal(now, isHead); ok && !d.isEdition4() {
-		return whom, nil
+	if onBehalfOf, ok := d.findPrincipal(now, isHead); ok && !d.isEdition4() {
+		return onBehalfOf, nil
 	}
 	return "", refused
 }

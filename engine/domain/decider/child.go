@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// childID returns the ID for a child case that a parent case asks to open. The parameters are the parent's ID, the name
-// of that request, and the sequence number of the parent's entry that makes it. The ID is deterministic, so a request
-// that is delivered twice opens only one case.
+// childID returns the ID for a child case that a parent case asks to open. parent is the parent's ID, name identifies
+// that request, and seq is the sequence number of the parent's entry that makes it. The ID is deterministic, so a
+// request that is delivered twice opens only one case.
 //
 // The ID is a version 8 UUID: the first 16 bytes of a SHA-256 hash, with the version and variant bits set. The hash
 // covers "motcua-child-1", parent, name and seq in decimal, each followed by a zero byte.
@@ -76,7 +76,7 @@ func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refus
 
 // requestChildren requests the child cases that a state opens when the case enters it, and records the requests in the
 // given journal entry. A child case asks another office for an opinion or for other work. If an earlier request for the
-// same child is still open, it is cancelled. The last argument holds any units that the command chose for the children.
+// same child is still open, it is cancelled. choice holds any units that the command chose for the children.
 func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, choice unitChoice) error {
 	for i := range to.Opens {
 		declared := &to.Opens[i]
@@ -109,7 +109,7 @@ func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, cho
 
 // newChildRequest builds the request that opens a child case for another office. It works out the child's ID, district,
 // unit, time limit and initial data from the procedure's declaration of the child. If the current command selects a
-// unit for the child, the last argument holds that unit.
+// unit for the child, choice holds that unit.
 //
 // The caller must add the result to the given journal entry.
 func (d *decider) newChildRequest(

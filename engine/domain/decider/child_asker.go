@@ -46,9 +46,8 @@ func (d *env) askersOf(e *journal.Entry, name string) []string {
 }
 
 // checkNotAsker stops officers from answering their own request for an opinion. If the case is such a request, it
-// refuses a command sent by or on behalf of an officer who asked. The argument is the officer on whose behalf the
-// command is sent.
-func (d *env) checkNotAsker(whom string) error {
+// refuses a command sent by or on behalf of an officer who asked. onBehalfOf is the officer whom the actor represents.
+func (d *env) checkNotAsker(onBehalfOf string) error {
 	if len(d.c.Askers) == 0 || !journal.IsOfficer(d.cmd.Actor) {
 		return nil
 	}
@@ -58,16 +57,16 @@ func (d *env) checkNotAsker(whom string) error {
 	if d.cmd.IsUnwitnessed {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
 	}
-	return cmp.Or(d.refuseIfAsker(d.cmd.Actor), d.refuseIfAsker(whom))
+	return cmp.Or(d.refuseIfAsker(d.cmd.Actor), d.refuseIfAsker(onBehalfOf))
 }
 
 // unlessAsker takes the results of an authorisation check, and adds a further check: the actor must not be answering
 // their own request for an opinion. See checkNotAsker.
-func (d *env) unlessAsker(whom string, err error) (string, error) {
+func (d *env) unlessAsker(onBehalfOf string, err error) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return whom, d.checkNotAsker(whom)
+	return onBehalfOf, d.checkNotAsker(onBehalfOf)
 }
 
 // refuseIfAsker returns a separation-of-duties refusal if the case is a request for an opinion and officer is one of

@@ -218,13 +218,13 @@ func isLeftToOffice(m *procedure.Machine, c *casefile.Case, transition *procedur
 }
 
 // checkNotLeftToOffice stops the case's own officers from pre-empting another office. While another office is doing the
-// current step, some transitions are for that office to choose, and an officer who tries to make one is refused. The
-// whom parameter is the person on whose behalf the actor acts, or "".
-func (d *env) checkNotLeftToOffice(transition *procedure.Transition, whom string) error {
+// current step, some transitions are for that office to choose, and an officer who tries to make one is refused.
+// onBehalfOf is the person whom the actor represents, or "".
+func (d *env) checkNotLeftToOffice(transition *procedure.Transition, onBehalfOf string) error {
 	// Make two exceptions. A preview of due dates (WaiveBy) cannot wait for the office to answer. And the applicant may
 	// be entitled to make the same transition, through an officer.
 	isPreview := d.waive&WaiveBy != 0
-	isDesk := journal.IsOfficer(d.cmd.Actor) && whom != journal.Applicant
+	isDesk := journal.IsOfficer(d.cmd.Actor) && onBehalfOf != journal.Applicant
 	if isPreview || !isDesk || !isLeftToOffice(d.m, d.c, transition) {
 		return nil
 	}
@@ -237,7 +237,7 @@ func textOfficeHasStep(office i18n.Text) i18n.Text {
 }
 
 // recordAnswer fills in a journal entry with the answer of another office, which was asked to do a step of this case.
-// The last two arguments are the child case that carried this request, and how that child ended.
+// request is the child case that asked the office, and end says how that child ended.
 //
 // The office answers by choosing one of this case's transitions and supplying its input: a reason, values and
 // documents. recordAnswer copies that input into the entry. The input is applied to the case only when the transition
@@ -295,8 +295,8 @@ func (d *env) offerAnswer(first *alarm, state *procedure.State) {
 // child case. It finishes by choosing this case's next transition, and supplies a reason, values and documents. inputOf
 // returns those as an entry, so that the transition's conditions can read them.
 //
-// The argument is the pending action that fires the transition. The result is nil if no office chose the transition, as
-// for a timeout.
+// trigger is the pending action that fires the transition. The result is nil if no office chose the transition, as for
+// a timeout.
 func (d *env) inputOf(trigger *alarm) *journal.Entry {
 	// Answer is set only if the child did steps of this case. Such a child can also trigger an automatic transition,
 	// such as one that waits for all children. Exclude that too, because no office chose it.

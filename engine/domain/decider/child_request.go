@@ -453,15 +453,16 @@ func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 }
 
 // takesAnswers reports whether an open child case can still answer after its parent migrates to another version of the
-// procedure. The first parameter is the child's declaration in the new version, and the second is its declaration in
-// the old version. Both must declare the same kind of child, and the new declaration must allow every answer that the
-// old declaration allowed.
-func takesAnswers(is, was *procedure.Child) bool {
-	isLost := func(answer string) bool { return !slices.Contains(is.Answers, answer) }
+// procedure. newChild is the child's declaration in the new version, and oldChild is its declaration in the old
+// version. Both must declare the same kind of child, and the new declaration must allow every answer that the old
+// declaration allowed.
+func takesAnswers(newChild, oldChild *procedure.Child) bool {
+	isLost := func(answer string) bool { return !slices.Contains(newChild.Answers, answer) }
 	// IsSteps means that the child does the work of one of the parent's states. Its procedure is named after that
 	// state, which the migration may rename, so do not compare the names.
-	isSameKind := is.IsSteps() == was.IsSteps() && (was.IsSteps() || is.Procedure == was.Procedure)
-	return isSameKind && !slices.ContainsFunc(was.Answers, isLost)
+	isSameKind := newChild.IsSteps() == oldChild.IsSteps() &&
+		(oldChild.IsSteps() || newChild.Procedure == oldChild.Procedure)
+	return isSameKind && !slices.ContainsFunc(oldChild.Answers, isLost)
 }
 
 // officeTitle returns the display title of the office that receives the given request. If the procedure names no

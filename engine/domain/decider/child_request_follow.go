@@ -20,9 +20,9 @@ import (
 // it has sent, and a request that times out reports how many changes it had received. If the request's count is lower,
 // the timeout has "crossed" a notice and does not count as an answer; see isCrossed.
 
-// suspendRequests passes a case's suspension on to the child cases that have yet to answer it. The argument is the new
-// journal entry that records the suspension. It gets a notice for each such child, and the child is suspended when its
-// notice is delivered.
+// suspendRequests passes a case's suspension on to the child cases that have yet to answer it. e is the new journal
+// entry that records the suspension. It gets a notice for each such child, and the child is suspended when its notice
+// is delivered.
 func (d *env) suspendRequests(e *journal.Entry) {
 	for i := range d.c.Children {
 		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) {

@@ -29,7 +29,7 @@ func requestOptions(
 	d := decider{env: env{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For}}}
 	d.setView(now)
 	d.setFacts(nil, "", now)
-	whom, isAllowed := d.findPrincipal(now, d.mayManageRequests)
+	onBehalfOf, isAllowed := d.findPrincipal(now, d.mayManageRequests)
 	if !isAllowed {
 		return nil
 	}
@@ -40,7 +40,7 @@ func requestOptions(
 	if len(d.extensibleChoices()) > 0 {
 		list = append(list, builtinOption(journal.EventRequestExtend))
 	}
-	if len(d.recallableChoices(whom)) > 0 {
+	if len(d.recallableChoices(onBehalfOf)) > 0 {
 		list = append(list, builtinOption(journal.EventRequestRecall))
 	}
 	return list
@@ -171,18 +171,18 @@ func (d *decider) recallRequestForm(o *Option, refused error, now time.Time) err
 func (d *env) extensibleChoices() []Choice { return d.openRequestChoices(d.isExtensible) }
 
 // recallableChoices returns a form choice for each unanswered request to another office that the actor may withdraw.
-// The argument is the officer on whose behalf the actor acts, or "".
-func (d *decider) recallableChoices(whom string) []Choice {
+// onBehalfOf is the officer whom the actor represents, or "".
+func (d *decider) recallableChoices(onBehalfOf string) []Choice {
 	return d.openRequestChoices(func(ch *casefile.Child) bool {
-		return d.checkRecall(ch, cmp.Or(whom, d.cmd.Actor)) == nil
+		return d.checkRecall(ch, cmp.Or(onBehalfOf, d.cmd.Actor)) == nil
 	})
 }
 
 // openRequestChoices returns a form choice for each child case whose answer is still awaited, in the order of request.
-// The function argument is a filter: a child is listed only if it returns true.
-func (d *env) openRequestChoices(passes func(*casefile.Child) bool) (choices []Choice) {
+// A child is listed only if keep returns true for it.
+func (d *env) openRequestChoices(keep func(*casefile.Child) bool) (choices []Choice) {
 	for i := range d.c.Children {
-		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) && passes(child) {
+		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) && keep(child) {
 			choices = append(choices, Choice{Value: child.Name, Title: d.requestTitle(child)})
 		}
 	}

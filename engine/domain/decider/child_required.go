@@ -29,8 +29,8 @@ import (
 // the case's values require it, and it was never requested or its request was recalled. It is also missing if its
 // request timed out unfairly, for example while this case was suspended; see isCrossed.
 //
-// The argument is the state that the case is about to enter, or nil. Opinions that will be requested on entry to that
-// state are left out.
+// entering is the state that the case is about to enter, or nil. Opinions that will be requested on entry to that state
+// are left out.
 func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedure.Child) {
 	for _, state := range d.m.States {
 		for i := range state.Opens {

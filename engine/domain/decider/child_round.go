@@ -133,8 +133,8 @@ func (d *env) unitsToAsk(ch *procedure.Child) []string {
 	return objectors
 }
 
-// pickUnitToAsk returns the unit that is to receive a request (a child case that asks for an opinion or for work). The
-// second argument holds the unit that the officer has picked, if any.
+// pickUnitToAsk returns the unit that is to receive a request (a child case that asks for an opinion or for work).
+// choice holds the unit that the officer has picked, if any.
 //
 // The same request may have been sent before, and answered with an objection. Until that objection is resolved,
 // pickUnitToAsk refuses a different unit, so that an officer cannot get round the objection by asking somebody else.

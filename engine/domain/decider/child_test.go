@@ -106,8 +106,8 @@ func TestFirstChildCaseToObjectTriggersParentsObjectionTransition(t *testing.T) 
 	}
 }
 
-// joined returns a parent case after both of its children have agreed. The parameters give the times at which the
-// children ended, at which their ends were delivered, and at which the parent was swept.
+// joined returns a parent case after both of its children have agreed. ended says when the children ended, delivered
+// when their ends were delivered, and sweeps when the parent was swept.
 func joined(tb testing.TB, ended, delivered [2]time.Time, sweeps []time.Time) *world {
 	w, fire, water := consulting(tb)
 	steps := []step{{at: at("2026-03-12 15:00")}}

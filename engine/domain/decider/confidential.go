@@ -113,8 +113,8 @@ func (d *env) isColleagueOfOpener(officer string) bool {
 // checkSomebodyIsLeft prevents a confidential case from getting stuck where nobody can see it. It returns a refusal if
 // the assignee's unit has officers in the assignee's role, but none of them would have access.
 //
-// It is called before the case is handed over, and before an officer is excluded from the case. The second argument is
-// the officer about to be excluded, or "".
+// It is called before the case is handed over, and before an officer is excluded from the case. excluding is the
+// officer about to be excluded, or "".
 func (d *env) checkSomebodyIsLeft(assignee journal.Assignee, excluding string) error {
 	if !d.m.Confidential {
 		return nil

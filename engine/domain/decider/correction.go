@@ -324,8 +324,8 @@ type Preview struct {
 // previewCorrection validates a correction and returns what it would do and who must confirm it, without changing the
 // case. It is called both to build a form and before a correction is requested or carried out.
 //
-// The argument is the journal entry that would record the correction. previewCorrection fills it in from the command,
-// and tries it on a copy of the case.
+// e is the journal entry that would record the correction. previewCorrection fills it in from the command, and tries it
+// on a copy of the case.
 func (d *decider) previewCorrection(e *journal.Entry) (*Preview, error) {
 	if err := d.draftCorrection(e); err != nil {
 		return nil, err

@@ -49,8 +49,8 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
 		}
-	} else if whom, ok := d.findPrincipal(now, mayAnswer); ok {
-		return whom, d.checkNotAsker(whom)
+	} else if onBehalfOf, ok := d.findPrincipal(now, mayAnswer); ok {
+		return onBehalfOf, d.checkNotAsker(onBehalfOf)
 	}
 
 	// The refusal names who could confirm. If there is no head above the requester, that is the requester.

@@ -23,10 +23,10 @@ import (
 // guard sent the case to a short review because an area was small, and the correction makes the area large.
 // Contradictions that existed before this correction are ignored.
 //
-// The receiver holds the case before the correction, and the argument holds the corrected case.
-func (d *env) checkNoNewWrongTurn(after *env) error {
+// d holds the case before the correction, and corrected holds the case after it.
+func (d *env) checkNoNewWrongTurn(corrected *env) error {
 	known := d.wrongTurns()
-	for _, turn := range after.wrongTurns() {
+	for _, turn := range corrected.wrongTurns() {
 		if !slices.ContainsFunc(known, func(other casefile.PastTransition) bool { return other.Seq == turn.Seq }) {
 			return d.refuseWrongTurn(turn)
 		}

@@ -239,8 +239,8 @@ func correctedAmount(c *journal.Correction, granted *casefile.GrantedTime) calen
 }
 
 // gainOfStep recomputes the current step's extra time when an extension is corrected. Extending one of a case's overall
-// timers can also extend its current step. The last two arguments are such an extension and its corrected amount, which
-// is zero if the extension is removed.
+// timers can also extend its current step. granted is such an extension, and amount is its corrected amount, which is
+// zero if the extension is removed.
 //
 // The result is in a unit that can be added to the step's limit.
 func (d *decider) gainOfStep(
@@ -317,8 +317,8 @@ func (d *decider) stepInDraft(e *journal.Entry) *sla.Timer {
 }
 
 // changeStep updates the current step's time limit when an extension is corrected. Entry seq granted the extension, and
-// entry e records the correction. The step parameter is a copy of the step timer that already has the new limit. The
-// last argument is the time that the corrected extension adds directly to the step, or zero.
+// entry e records the correction. step is a copy of the step timer that already has the new limit. added is the time
+// that the corrected extension adds directly to the step, or zero.
 //
 // It does nothing if the limit is unchanged. Nor does it lengthen the limit of an expired step, because that would hide
 // the lateness.

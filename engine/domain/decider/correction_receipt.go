@@ -230,13 +230,13 @@ func (d *env) isMinorBacklog(e *journal.Entry) bool {
 	return isFirstStatement && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
 }
 
-// isBacklogOpen reports whether an application can still be entered as backlog. The two arguments say when the
-// application was received and when it is being entered.
+// isBacklogOpen reports whether an application can still be entered as backlog. receipt is when the application was
+// received, and entered is when it is being entered.
 //
 // An application is backlog if it was received before the district first adopted the procedure. It must be entered
 // within backlogWithin (10 working days) of the adoption. For example, with a five-day week and an adoption on Monday 2
 // March, the last day is Monday 16 March.
-func (d *env) isBacklogOpen(receipt, at time.Time) bool {
+func (d *env) isBacklogOpen(receipt, entered time.Time) bool {
 	wasAdoptedBefore := len(d.org.VersionsBefore(d.m.Name, receipt)) > 0
 	if wasAdoptedBefore {
 		return false
@@ -258,7 +258,7 @@ func (d *env) isBacklogOpen(receipt, at time.Time) bool {
 	if err != nil { // the calendar does not cover those days, so the case cannot be shown to be backlog
 		return false
 	}
-	return d.cal.DateOf(at) <= d.cal.DueDate(last) // the last day counts in full, even after closing time
+	return d.cal.DateOf(entered) <= d.cal.DueDate(last) // the last day counts in full, even after closing time
 }
 
 // declineReceipt emits the journal entry e, which declines a request to correct the application's time of receipt.
@@ -408,8 +408,8 @@ func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 // recalculateFromReceipt recalculates the due dates of the named timer when a time of receipt is corrected. It adds the
 // changes to the correction's entry, e. A due date can move only in the same direction as the time of receipt.
 //
-// Each start of a timer begins a new run, numbered from 1. The last argument says which run started or resumed at the
-// time of receipt.
+// Each start of a timer begins a new run, numbered from 1. run says which run started or resumed at the time of
+// receipt.
 //
 // If the timer counts the case's total time, the current step's due date may change too; see refitRest. Release 0.4.0
 // (isEdition4) left the step alone.

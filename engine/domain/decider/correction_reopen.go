@@ -191,21 +191,21 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 }
 
 // gapSinceEnding is used when a case that was ended by mistake is reopened. It returns the period from that ending
-// until now. The first argument is the case just before it ended.
+// until now. snapshot is the case just before it ended.
 //
 // Responsibility for the period goes to the officer who ended the case or, if no officer did, to the last assignee. The
 // period counts as waiting rather than working time if the case was waiting or suspended, or if the applicant ended it.
-func (d *env) gapSinceEnding(before *casefile.Case, now time.Time) journal.Gap {
-	gap := journal.Gap{From: d.c.StepTimer.Stopped, To: now, Assignee: before.Assignee, Wait: string(before.Wait)}
+func (d *env) gapSinceEnding(snapshot *casefile.Case, now time.Time) journal.Gap {
+	gap := journal.Gap{From: d.c.StepTimer.Stopped, To: now, Assignee: snapshot.Assignee, Wait: string(snapshot.Wait)}
 
 	switch endedBy := d.c.Fold.Ending.Actor; {
 	case endedBy == journal.Applicant:
 		gap.Wait = string(procedure.WaitsForApplicant)
 	case journal.IsOfficer(endedBy):
-		gap.Assignee = d.postAtEnding(endedBy, before.Assignee, gap.From)
+		gap.Assignee = d.postAtEnding(endedBy, snapshot.Assignee, gap.From)
 	}
 
-	if before.Suspended() {
+	if snapshot.Suspended() {
 		gap.Wait = journal.WaitSuspended
 	}
 	return gap
@@ -239,23 +239,23 @@ func awaitsApplicant(m *procedure.Machine, c *casefile.Case) bool {
 }
 
 // checkSupply validates an entry e that reopens a case because the applicant had brought the requested documents after
-// all. The second argument is the case just before it ended.
+// all. snapshot is the case just before it ended.
 //
 // e must include every requested document. Their time of arrival, e.Correction.Stated, must lie within the wait for
 // them. A reopening with neither documents nor a time always passes.
-func (d *env) checkSupply(e *journal.Entry, before *casefile.Case) error {
+func (d *env) checkSupply(e *journal.Entry, snapshot *casefile.Case) error {
 	stated := e.Correction.Stated
 	if stated.IsZero() && len(e.Documents) == 0 {
 		return nil
 	}
 
-	from, until := d.supplyBounds(before, e.At)
+	from, until := d.supplyBounds(snapshot, e.At)
 	if stated.Before(from) || stated.After(until) {
 		return d.refuse(casefile.CodeNeeds, textOutsideWait(d.minute(from), d.minute(until)), casefile.StatedName)
 	}
 
 	isBrought := func(name string) bool { return journal.FindDocument(e.Documents, name) != nil }
-	if missing := slices.DeleteFunc(slices.Clone(before.Lacks), isBrought); len(missing) > 0 {
+	if missing := slices.DeleteFunc(slices.Clone(snapshot.Lacks), isBrought); len(missing) > 0 {
 		return d.refuseMissing(missing...)
 	}
 	return nil

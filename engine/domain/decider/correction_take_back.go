@@ -53,25 +53,25 @@ func (d *env) checkTakeBack(now time.Time) error {
 	return d.checkRestorable(last.Before, now)
 }
 
-// checkRestorable returns a refusal if it is no longer safe to undo the last transition. The first argument is the case
-// as it was before that transition.
+// checkRestorable returns a refusal if it is no longer safe to undo the last transition. earlier is the case as it was
+// before that transition.
 //
 // Undoing is refused if a reorganisation has since removed the earlier assignee. It is also refused if a timer or an
 // automatic transition of the earlier state would have fallen due by now, because undoing could then turn punctual work
 // into late work.
-func (d *env) checkRestorable(before *casefile.Case, now time.Time) error {
+func (d *env) checkRestorable(earlier *casefile.Case, now time.Time) error {
 	snapshot := *d
-	snapshot.c = before
+	snapshot.c = earlier
 	trial := snapshot.fork()
 
 	// Find what would have fallen due next in the earlier state. Ignore warnings about deadlines, because they make
 	// nobody late.
-	trial.setFacts(nil, "", before.At)
+	trial.setFacts(nil, "", earlier.At)
 	next, err := trial.nextAlarm(false)
 	trial.setView(now)
 
 	// The unit has been dissolved, or the officer has lost the role. This takes precedence over nextAlarm's error.
-	if trial.reorganisedAssignee() != before.Assignee {
+	if trial.reorganisedAssignee() != earlier.Assignee {
 		return d.refuse(casefile.CodeFinal, textReorganised)
 	}
 	if err != nil {

@@ -367,8 +367,8 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 // The given timer is a copy that already has the new limit. oldDue is the due date before the correction, ignoring
 // pauses.
 //
-// Some limits are computed, for example as a share of the case's total time. The base argument is that computed limit
-// without extensions, or zero if the limit comes straight from the procedure.
+// Some limits are computed, for example as a share of the case's total time. base is that computed limit without
+// extensions, or zero if the limit comes straight from the procedure.
 func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base sla.Limit, oldDue time.Time) error {
 	newDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
 	if err != nil {

@@ -147,12 +147,12 @@ func (d *env) checkExpect() error {
 	return nil
 }
 
-// stampCommand records in e which command caused it, who sent the command and how it arrived. The last argument is the
-// person on whose behalf the sender acts, or "".
-func (d *env) stampCommand(e *journal.Entry, whom string) {
+// stampCommand records in e which command caused it, who sent the command and how it arrived. onBehalfOf is the person
+// whom the sender represents, or "".
+func (d *env) stampCommand(e *journal.Entry, onBehalfOf string) {
 	e.Event = d.cmd.Event
 	e.Actor = d.cmd.Actor
-	e.For = whom
+	e.For = onBehalfOf
 	e.Command = d.cmd.ID
 	e.Digest = d.cmd.Digest
 	e.Channel = d.cmd.Channel

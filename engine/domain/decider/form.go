@@ -521,9 +521,9 @@ func guardsRead(trans *procedure.Transition, field string) bool {
 	return trans.When.Reads(field) || slices.ContainsFunc(trans.Branches, branchReads)
 }
 
-// unitField returns a required form field for choosing one of the listed units. The last argument is the user's choice
-// so far, or "". The field counts as filled in only if that choice is still on the list, because editing another field
-// can change the list.
+// unitField returns a required form field for choosing one of the listed units. named is the user's choice so far, or
+// "". The field counts as filled in only if that choice is still on the list, because editing another field can change
+// the list.
 func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []string, named string) Field {
 	field := Field{Name: name, Title: title, kind: kind, Need: Required}
 	field.Filled = slices.Contains(bound, d.view.CurrentUnit(named))

@@ -140,46 +140,45 @@ func (d *env) migrationReason() journal.Commitment {
 	return d.cmd.Inputs[0].Commitment
 }
 
-// administers reports whether a person may migrate the district's cases to another procedure version, which requires
-// the administrator role. The argument is an officer's ID, or "district:id" for an officer of another district. An
-// empty string means the server's operator, who is always allowed.
-func (d *env) administers(by string) bool {
-	if isOperator := by == ""; isOperator {
+// administers reports whether person may migrate the district's cases to another procedure version, which requires the
+// administrator role. person is an officer's ID, or "district:id" for an officer of another district. An empty string
+// means the server's operator, who is always allowed.
+func (d *env) administers(person string) bool {
+	if isOperator := person == ""; isOperator {
 		return true
 	}
 
 	// This district's configuration does not list the officers of other districts, so check only that the administrator
 	// role is delegated to another district.
 	isOfOtherDistrict := func(id string) bool { return strings.Contains(id, ":") }
-	if isOfOtherDistrict(by) {
+	if isOfOtherDistrict(person) {
 		return slices.ContainsFunc(d.view.BoundUnits("", organisation.Administrator), isOfOtherDistrict)
 	}
 
 	return slices.ContainsFunc(d.view.Units(), func(unit organisation.Unit) bool {
-		return d.view.HasRole(by, unit.ID, organisation.Administrator)
+		return d.view.HasRole(person, unit.ID, organisation.Administrator)
 	})
 }
 
 // migrateTimers fills in the Migrated entry e, which moves the case to another procedure version. It sets e.Migration,
 // and adds a change for each of the case's timers with its new limit and due date.
 //
-// d.m must already be the new version. The last two arguments are the old version and the ID of the person who migrates
-// the case.
-func (d *decider) migrateTimers(e *journal.Entry, from *procedure.Machine, by string) error {
+// d.m must already be the new version. person is the ID of whoever migrates the case from oldVersion.
+func (d *decider) migrateTimers(e *journal.Entry, oldVersion *procedure.Machine, person string) error {
 	e.Migration = &journal.Migration{
-		From:      from.Version,
+		From:      oldVersion.Version,
 		Version:   d.m.Version,
 		RulesHash: d.m.RulesHash,
 		TextsHash: d.m.TextsHash,
 		Tightened: d.tightenedLimits(),
-		By:        by,
+		By:        person,
 	}
 	d.draftLimits = &e.Migration.Tightened // migrateTarget needs these limits before e is applied
 	d.setFacts(nil, "", e.At)
 
-	was := env{m: from, c: d.c}
+	old := env{m: oldVersion, c: d.c}
 	for _, timer := range slices.Concat([]sla.Timer{d.c.StepTimer}, d.c.Timers, d.c.Periods) {
-		change, err := d.migrateLimit(&timer, &was)
+		change, err := d.migrateLimit(&timer, &old)
 		if err != nil {
 			return err
 		}
@@ -190,7 +189,7 @@ func (d *decider) migrateTimers(e *journal.Entry, from *procedure.Machine, by st
 
 		// If the warnings of an active timer have changed, they are given afresh. A stopped timer gives no more
 		// warnings.
-		if timer.Active && !slices.Equal(was.warnings(timer.Name), d.warnings(timer.Name)) {
+		if timer.Active && !slices.Equal(old.warnings(timer.Name), d.warnings(timer.Name)) {
 			e.Migration.NewWarnings = append(e.Migration.NewWarnings, timer.Name)
 		}
 	}
@@ -206,23 +205,23 @@ func (d *env) warnings(name string) []sla.Warning {
 	return d.m.Timer(name).WarnAt
 }
 
-// migrateLimit returns how a timer changes when the case migrates to another procedure version. The receiver has the
-// new version, and the last argument has the old version.
+// migrateLimit returns how a timer changes when the case migrates to another procedure version. d has the new version,
+// and old has the previous one.
 //
 // The new limit is counted from the same start, with the same pauses and extensions. For example, if a limit of 10 days
 // was extended to 13 and the new version allows 15, the timer gets 18 days.
 //
 // A stopped or expired timer keeps its limit, so that the migration cannot change whether it was late. An applicant
 // also keeps the time that they were given, even if the new limit is shorter.
-func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
+func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 	budget := d.budget(timer.Name)
 	kept := sla.Change{
 		Timer:      timer.Name,
 		Kind:       sla.Migrate,
 		Limit:      timer.Limit,
 		LimitIndex: max(0, min(timer.LimitIndex, len(budget.Limits)-1)), // the new version may declare fewer limits
-		BaseLimit:  was.baseLimit(timer),
-		FirstLimit: was.firstLimit(timer),
+		BaseLimit:  old.baseLimit(timer),
+		FirstLimit: old.firstLimit(timer),
 		OldDue:     timer.Due,
 		OldTarget:  timer.Target,
 		Due:        timer.Due,
@@ -234,7 +233,7 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 		return kept, nil
 	}
 
-	index, newBase, err := d.migratedBaseLimit(timer, was)
+	index, newBase, err := d.migratedBaseLimit(timer, old)
 	if err != nil {
 		return sla.Change{}, err
 	}
@@ -281,22 +280,22 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 }
 
 // migratedBaseLimit returns the time limit, without extensions, that timer t gets when the case migrates to another
-// procedure version. It also returns the limit's index among those declared for the timer. The receiver has the new
-// version, and the last argument has the old version.
+// procedure version. It also returns the limit's index among those declared for the timer. d has the new version, and
+// old has the previous one.
 //
 // A limit that is a share of the case's total time is converted to working minutes. Time used in earlier visits to the
 // same step is deducted.
-func (d *decider) migratedBaseLimit(t *sla.Timer, was *env) (int, sla.Limit, error) {
+func (d *decider) migratedBaseLimit(t *sla.Timer, old *env) (int, sla.Limit, error) {
 	// If both versions declare the same limits, do not evaluate their guards again. The case may have changed since the
 	// timer started, and the guards could select another limit for that reason alone.
 	budget := d.budget(t.Name)
-	if budget.Equal(*was.budget(t.Name)) {
+	if budget.Equal(*old.budget(t.Name)) {
 		index := max(0, min(t.LimitIndex, len(budget.Limits)-1))
 		isShare := len(budget.Limits) > 0 && budget.Limits[index].Limit.IsShare()
 		if !isShare || d.isBeforeEdition6() {
-			return index, was.baseLimit(t), nil
+			return index, old.baseLimit(t), nil
 		}
-		limit, err := d.refitShare(t, budget.Limits[index].Limit, was)
+		limit, err := d.refitShare(t, budget.Limits[index].Limit, old)
 		return index, limit, err
 	}
 
@@ -305,7 +304,7 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, was *env) (int, sla.Limit, err
 		return 0, sla.Limit{}, err
 	}
 	if limit.IsShare() {
-		total, err := d.migratedTotal(was)
+		total, err := d.migratedTotal(old)
 		if err != nil {
 			return 0, sla.Limit{}, err
 		}
@@ -316,13 +315,13 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, was *env) (int, sla.Limit, err
 
 // refitShare returns the current step's time limit, without extensions, after a migration to another procedure version.
 // It is used when both versions give the step the same share of the case's total time limit, so the limit changes only
-// if the total does. The receiver has the new version, and the last argument has the old version.
-func (d *decider) refitShare(step *sla.Timer, share sla.Limit, was *env) (sla.Limit, error) {
-	total, err := d.migratedTotal(was)
+// if the total does. d has the new version, and old has the previous one.
+func (d *decider) refitShare(step *sla.Timer, share sla.Limit, old *env) (sla.Limit, error) {
+	total, err := d.migratedTotal(old)
 	if err != nil {
 		return sla.Limit{}, err
 	}
-	limit := was.baseLimit(step)
+	limit := old.baseLimit(step)
 	oldTotal := d.c.DeclaredTimer(d.m.TotalName())
 	if oldTotal == nil || oldTotal.Limit == total.Limit {
 		return limit, nil
@@ -339,14 +338,14 @@ func (d *decider) recalculateMigrated(t *sla.Timer, change *sla.Change) (sla.Dat
 }
 
 // migratedTotal returns a copy of the timer for the case's total time limit, as it will be after a migration. The copy
-// has its new limit and due date, or is the zero Timer if the timer has not started. The receiver has the new procedure
-// version, and the argument has the old version.
-func (d *decider) migratedTotal(was *env) (sla.Timer, error) {
+// has its new limit and due date, or is the zero Timer if the timer has not started. d has the new procedure version,
+// and old has the previous one.
+func (d *decider) migratedTotal(old *env) (sla.Timer, error) {
 	timer := d.c.DeclaredTimer(d.m.TotalName())
 	if timer == nil {
 		return sla.Timer{}, nil
 	}
-	change, err := d.migrateLimit(timer, was)
+	change, err := d.migrateLimit(timer, old)
 	if err != nil {
 		return sla.Timer{}, err
 	}

@@ -56,10 +56,10 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	return "", i18n.Text{}
 }
 
-// refuseMigration returns an error saying that the case cannot move to another version of its procedure. The arguments
-// give the cause, as a machine-readable code and as a message.
-func (d *env) refuseMigration(obstacle string, why i18n.Text) error {
-	return withArg(d.refuse(casefile.CodeNotMigrated, why), "obstacle", obstacle)
+// refuseMigration returns an error saying that the case cannot move to another version of its procedure. obstacle is a
+// machine-readable code for the cause, and message explains it.
+func (d *env) refuseMigration(obstacle string, message i18n.Text) error {
+	return withArg(d.refuse(casefile.CodeNotMigrated, message), "obstacle", obstacle)
 }
 
 // stepObstacle returns why the case's current step prevents migration to a new procedure version, or the zero Text. The
@@ -82,11 +82,11 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// opensMore reports whether the new version of a state (the first argument) opens a child case that the old version did
-// not. A case that went through the old state lacks that child, so a migration must not count the new state as visited.
-func opensMore(is, was *procedure.State) bool {
-	return slices.ContainsFunc(is.Opens, func(c procedure.Child) bool {
-		return !slices.ContainsFunc(was.Opens, func(o procedure.Child) bool { return o.Name == c.Name })
+// opensMore reports whether newState, the new version of a state, opens a child case that oldState did not. A case that
+// went through the old state lacks that child, so a migration must not count the new state as visited.
+func opensMore(newState, oldState *procedure.State) bool {
+	return slices.ContainsFunc(newState.Opens, func(c procedure.Child) bool {
+		return !slices.ContainsFunc(oldState.Opens, func(o procedure.Child) bool { return o.Name == c.Name })
 	})
 }
 
@@ -197,8 +197,8 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 }
 
 // keepsSeparationOfDuties reports whether a transition keeps its separation of duties in a new procedure version. For
-// example, whoever drafted a decision may be barred from signing it. The last two arguments are the transition's old
-// and new declarations. The new declaration must bar everybody whom the old declaration barred.
+// example, whoever drafted a decision may be barred from signing it. old and trans are the transition's old and new
+// declarations. The new declaration must bar everybody whom the old declaration barred.
 func (d *env) keepsSeparationOfDuties(to *procedure.Machine, old, trans *procedure.Transition) bool {
 	for _, event := range old.NotBy {
 		if !d.stillBars(to, trans, event) {
@@ -303,7 +303,7 @@ func (d *env) formerTransitions(
 
 func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().Waived(b.To) != "" }
 
-// keepsConditions reports whether a transition keeps its guards (conditions) in a new procedure version. The arguments
+// keepsConditions reports whether a transition keeps its guards (conditions) in a new procedure version. old and trans
 // are the transition's old and new declarations. A transition that had no guard of its own may gain one.
 //
 // If there are several branches, each must also keep its destination, because otherwise the same guard would decide
@@ -388,30 +388,31 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// runsAlike reports whether a timer would behave the same for this case after migrating to a new procedure version. The
-// first two arguments are the timer's old and new declarations.
+// runsAlike reports whether a timer would behave the same for this case after migrating to a new procedure version.
+// oldTimer and newTimer are its declarations in the two versions.
 //
 // The timer must pause and stop in the same steps, and both versions must agree on whether it has started. If the timer
 // has stopped and the case has since moved on, the start rules must match too, because different rules might have
 // restarted it.
-func (d *env) runsAlike(was, is *procedure.Timer, to *procedure.Machine) bool {
+func (d *env) runsAlike(oldTimer, newTimer *procedure.Timer, to *procedure.Machine) bool {
 	// Compare only the steps that both versions have.
 	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
 	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }
 	areSame := func(a, b []string) bool { return slices.Equal(shared(a), shared(b)) }
-	if !areSame(was.PausedIn, is.PausedIn) || !areSame(was.Stops, is.Stops) {
+	if !areSame(oldTimer.PausedIn, newTimer.PausedIn) || !areSame(oldTimer.Stops, newTimer.Stops) {
 		return false
 	}
 
-	if d.hasPassedStartOf(was) != d.hasPassedStartOf(is) {
+	if d.hasPassedStartOf(oldTimer) != d.hasPassedStartOf(newTimer) {
 		return false
 	}
 
 	// If the case has moved on since the timer stopped, different start rules might have restarted the timer. That is
 	// impossible while the case is in a step that stops the timer, because stopping takes precedence over starting.
-	timer := d.c.DeclaredTimer(was.Name)
-	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
-	startsAlike := areSame(was.Starts, is.Starts) && slices.Equal(was.StartTransitions, is.StartTransitions)
+	timer := d.c.DeclaredTimer(oldTimer.Name)
+	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(oldTimer.Stops, d.c.State)
+	startsAlike := areSame(oldTimer.Starts, newTimer.Starts) &&
+		slices.Equal(oldTimer.StartTransitions, newTimer.StartTransitions)
 	return !isBetweenRuns || startsAlike
 }
 
@@ -464,16 +465,17 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// acceptsOldValues reports whether a field can keep its stored values in a new procedure version. The arguments are the
-// field's old and new declarations. The type and the Personal flag must match, and no enum value may have been removed.
-// It returns false if either declaration is nil.
-func acceptsOldValues(was, is *procedure.Field) bool {
-	if was == nil || is == nil {
+// acceptsOldValues reports whether a field can keep its stored values in a new procedure version. oldField and newField
+// are its declarations in the two versions. The type and the Personal flag must match, and no enum value may have been
+// removed. It returns false if either declaration is nil.
+func acceptsOldValues(oldField, newField *procedure.Field) bool {
+	if oldField == nil || newField == nil {
 		return false
 	}
 
-	isRemoved := func(value string) bool { return !slices.Contains(is.Values, value) }
-	return is.Type == was.Type && is.Personal == was.Personal && !slices.ContainsFunc(was.Values, isRemoved)
+	isRemoved := func(value string) bool { return !slices.Contains(newField.Values, value) }
+	return newField.Type == oldField.Type && newField.Personal == oldField.Personal &&
+		!slices.ContainsFunc(oldField.Values, isRemoved)
 }
 
 // timerTitle returns the display name of the named timer, which is a declared timer or sla.StepTimer.

@@ -53,10 +53,10 @@ type departure struct {
 // departureBy works out which officer counts as having held the case in the step or unit that it is leaving. The case
 // can return to that officer later. The result's heldBy is "" if no officer counts.
 //
-// The arguments are the person who makes the transition, the person on whose behalf they act (or ""), and the roles and
-// other parties that may make it.
-func (d *decider) departureBy(actor, whom string, by []string) departure {
-	left := departure{makers: [...]string{actor, whom}}
+// actor makes the transition, and onBehalfOf is the person whom actor represents, or "". allowed lists the roles and
+// other parties that may make the transition.
+func (d *decider) departureBy(actor, onBehalfOf string, allowed []string) departure {
+	left := departure{makers: [...]string{actor, onBehalfOf}}
 
 	assignee := d.c.Assignee
 	// A case has no assignee before it is opened. During a wait for the applicant, any officer at the counter may serve
@@ -72,8 +72,8 @@ func (d *decider) departureBy(actor, whom string, by []string) departure {
 	//
 	// A substitute for an officer on leave does not count, so that the case returns to the absent officer. Look
 	// substitutes up in the organisation, because one who has the same role can act without naming the absent officer.
-	person := cmp.Or(whom, actor)
-	isAssigneeTransition := slices.Contains(by, procedure.ByAssignee) || slices.Contains(by, assignee.Role)
+	person := cmp.Or(onBehalfOf, actor)
+	isAssigneeTransition := slices.Contains(allowed, procedure.ByAssignee) || slices.Contains(allowed, assignee.Role)
 	standsIn := assignee.MayBeTakenOver() && d.view.IsSubstitute(actor, assignee.Officer, d.facts.Instant)
 	if isAssigneeTransition && journal.IsOfficer(person) && d.isAssignee(person) && !standsIn {
 		left.heldBy = person
@@ -91,8 +91,8 @@ func (d *env) recordDeparture(e *journal.Entry, left departure) {
 	}
 }
 
-// withLastOfficer gives a returning case to somebody who knows it. The argument names the unit and role that get the
-// case next. The result adds the officer who last held the case in that unit and role.
+// withLastOfficer gives a returning case to somebody who knows it. next names the unit and role that get the case. The
+// result adds the officer who last held the case in that unit and role.
 //
 // No officer is added if there was none, if that officer cannot work on the next step, or if the next state waits for
 // the applicant.

@@ -221,12 +221,12 @@ func exhaustedOptions(m *procedure.Machine, c *casefile.Case, actor string, now 
 }
 
 // OptionsFor returns the actions that one person is authorised to take on a case now, sorted by event. It filters
-// [Options] by roles and by the separation of duties. The argument after actor is the person on whose behalf the actor
-// acts, or ""; see [Command.For].
+// [Options] by roles and by the separation of duties. onBehalfOf is the person whom actor represents, or ""; see
+// [Command.For].
 func OptionsFor(
-	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, actor, whom string, now time.Time,
+	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, actor, onBehalfOf string, now time.Time,
 ) []Option {
-	return optionsFor(m, org, c, Command{Actor: actor, For: whom}, now)
+	return optionsFor(m, org, c, Command{Actor: actor, For: onBehalfOf}, now)
 }
 
 // optionsFor returns the actions that the sender of a command is authorised to take, as [OptionsFor] does. It takes a

@@ -108,10 +108,10 @@ func textEnded(m *procedure.Machine, c *casefile.Case) i18n.Text {
 }
 
 // ContinuedReason returns the message for [casefile.CodeContinued], which refuses a new case in a district that has
-// been merged into another. The parameters name the old district and its successor. [Decide] knows only their IDs, so a
-// caller can use this function to rebuild the message with their display names.
-func ContinuedReason(district, by i18n.Text) i18n.Text {
-	return i18n.T("“%s” is now part of “%s”; open new cases there", district, by)
+// been merged into another. district and successor name the old and the new district. [Decide] knows only their IDs, so
+// a caller can use this function to rebuild the message with their display names.
+func ContinuedReason(district, successor i18n.Text) i18n.Text {
+	return i18n.T("“%s” is now part of “%s”; open new cases there", district, successor)
 }
 
 func textStale(c *casefile.Case) i18n.Text {
@@ -144,10 +144,10 @@ func textFinal(m *procedure.Machine) i18n.Text {
 }
 
 // textNotYours returns the message for an actor who may not make a transition. The message says who is allowed to make
-// it. The last argument lists those parties, as roles or as special actors such as the applicant.
-func textNotYours(m *procedure.Machine, by []string) i18n.Text {
+// it. allowed lists those parties, as roles or as special actors such as the applicant.
+func textNotYours(m *procedure.Machine, allowed []string) i18n.Text {
 	var titles []i18n.Text
-	for _, actor := range by {
+	for _, actor := range allowed {
 		switch role := m.Role(actor); {
 		case role != nil:
 			titles = append(titles, role.Title)

@@ -45,8 +45,8 @@ func (d *env) isSentBy(way string) bool {
 }
 
 // checkAddress refuses a command that asks for the case's result to be sent by post, if neither the case nor the
-// command has an address. The arguments list the inputs that the command accepts. The command is not refused if the
-// actor has no way to include an address.
+// command has an address. needs lists the inputs that the command accepts. The command is not refused if the actor has
+// no way to include an address.
 func (d *env) checkAddress(needs ...[]procedure.Need) error {
 	choosesPost := d.hasInput(procedure.ResultBy) && d.isSentBy(procedure.ResultByPost)
 	if !choosesPost || d.cmd.Recipient.HasAddress || d.hasInput(procedure.Address) {
@@ -121,8 +121,8 @@ func (d *env) checkOnlineFile(name string) error {
 }
 
 // checkCorrectedDelivery refuses a correction that would make the case's result impossible to deliver. Delivery by post
-// requires an address. Online delivery requires the signed file, once the result has been issued. The argument lists
-// the inputs that the correction accepts.
+// requires an address. Online delivery requires the signed file, once the result has been issued. needs lists the
+// inputs that the correction accepts.
 func (d *env) checkCorrectedDelivery(needs []procedure.Need) error {
 	isAffected := d.hasInput(procedure.ResultBy) || d.hasInput(procedure.Signed)
 	isIssuedOnline := d.m.Settles(d.c.State) && d.isSentBy(procedure.ResultOnline)

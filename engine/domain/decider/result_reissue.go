@@ -14,7 +14,7 @@ import (
 // the transition can issue a new result, the withdrawn documents and result number must be replaced, so those inputs
 // become required.
 //
-// For any other case or transition, it returns the list unchanged. The argument is never modified.
+// For any other case or transition, it returns needs unchanged. It never modifies needs.
 func currentNeeds(
 	m *procedure.Machine, c *casefile.Case, trans *procedure.Transition, needs []procedure.Need,
 ) []procedure.Need {

@@ -220,10 +220,10 @@ func (d *env) checkLackedAtOpening() error {
 }
 
 // checkRequestFollows checks a command that opens a case although some documents are missing. It refuses the command
-// unless the case's first state, given as the argument, has a transition that asks the applicant for them. For any
-// other command, it returns nil.
-func (d *env) checkRequestFollows(to *procedure.State) error {
-	if isIncompleteOpening(d.m, d.c, d.cmd) && SupplementRequest(d.m, to) == nil {
+// unless first, the case's initial state, has a transition that asks the applicant for them. For any other command, it
+// returns nil.
+func (d *env) checkRequestFollows(first *procedure.State) error {
+	if isIncompleteOpening(d.m, d.c, d.cmd) && SupplementRequest(d.m, first) == nil {
 		return d.refuseNotNeeded(procedure.NeedLacks)
 	}
 	return nil
@@ -241,10 +241,10 @@ func (d *env) completesOpening(trans *procedure.Transition) bool {
 //
 // An officer who opens a case with documents missing must next ask the applicant for them. That officer may make the
 // request even if the opening assigned the case to somebody else.
-func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (whom string, err error) {
-	whom, err = d.authorise(trans.By, now)
+func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (onBehalfOf string, err error) {
+	onBehalfOf, err = d.authorise(trans.By, now)
 	if err == nil {
-		return whom, nil
+		return onBehalfOf, nil
 	}
 	if d.completesOpening(trans) {
 		return "", nil

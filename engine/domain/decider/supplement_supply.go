@@ -82,15 +82,15 @@ func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) erro
 // The time of the visit is d.cmd.Stated. stateSupply sets e.Gap to the period from then until the journal entry e, so
 // that the timers count from the visit. No unit head has to confirm this, because it gives the office no extra time.
 //
-// The last argument is the next state, or nil if the case stays in its state.
-func (d *env) stateSupply(e *journal.Entry, to *procedure.State) error {
+// destination is the next state, or nil if the case stays in its state.
+func (d *env) stateSupply(e *journal.Entry, destination *procedure.State) error {
 	stated := d.cmd.Stated
 	if stated.IsZero() {
 		return nil
 	}
 
 	e.Gap = journal.Gap{From: stated, To: e.At}
-	if staysInWait := to == nil; staysInWait {
+	if staysInWait := destination == nil; staysInWait {
 		// Blame nobody for the gap yet. The next entry (journal.Supplied) will end the wait for the applicant, and make
 		// the assignee responsible from the time of the visit.
 		return d.checkCompletesSupply()

@@ -242,7 +242,7 @@ func (d *env) afterTimeToAnswer(timeout time.Time) time.Time {
 // current state.
 //
 // Some transitions can fire once for each child case that ends, or once for each due date that expires. For those, pass
-// the child's ID or the due date. Otherwise leave the last two arguments zero.
+// the child's ID or the due date. Otherwise leave child and due zero.
 func (d *env) isUsed(event, child string, due time.Time) bool {
 	for _, used := range d.c.Fold.UsedTransitions {
 		if used.Event == event && used.Child == child && used.Due.Equal(due) {

@@ -164,8 +164,7 @@ func (d *decider) startTimer(
 }
 
 // pauseTimer pauses t, unless it is paused already, and records that in the journal entry e. The timer must be a copy
-// made by draftTimer. If t is the timer of a single step, the last argument names that step's state. Otherwise the
-// argument is ignored.
+// made by draftTimer. If t is the timer of a single step, state names that step. Otherwise state is ignored.
 func (d *decider) pauseTimer(e *journal.Entry, t *sla.Timer, state string) error {
 	if t.Paused() {
 		return nil

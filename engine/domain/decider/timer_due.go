@@ -37,14 +37,14 @@ func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
 }
 
 // recalculate computes the due dates of t from its start, limit and pauses. To see the effect of changing one of those,
-// set it in t first. If t measures a single step of the procedure, the second argument names that step.
+// set it in t first. If t measures a single step of the procedure, state names that step.
 func (d *decider) recalculate(t *sla.Timer, state string) (sla.Dates, error) {
 	return d.counter().Dates(t, d.terms(t, state))
 }
 
 // valueDue converts a field's value to a deadline. An instant is returned as it is. A date gives the end of that day in
-// the working calendar. The second argument says when a day ends, such as at closing time or at midnight. The result is
-// zero for any other type of value, and for a date outside the calendar.
+// the working calendar. ending says when a day ends, such as at closing time or at midnight. The result is zero for any
+// other type of value, and for a date outside the calendar.
 func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, error) {
 	switch v.Type {
 	case procedure.Instant:
@@ -105,11 +105,11 @@ func (d *env) firstLimit(t *sla.Timer) sla.Limit {
 }
 
 // declaredLimit returns a timer's limit without extensions. For the current limit, pass t.BaseLimit and t.LimitIndex as
-// the last two arguments. For the original limit, pass t.FirstLimit and t.FirstLimitIndex.
+// kept and index. For the original limit, pass t.FirstLimit and t.FirstLimitIndex.
 //
-// If the given limit is non-zero, as after an extension or a migration, it is the result. Otherwise the result is the
-// procedure's limit at the given index. If that limit is a share of the case's total time, the result is t.Limit
-// instead, which holds the share in minutes.
+// If kept is non-zero, as after an extension or a migration, it is the result. Otherwise the result is the procedure's
+// limit at the given index. If that limit is a share of the case's total time, the result is t.Limit instead, which
+// holds the share in minutes.
 func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index int) sla.Limit {
 	if index >= len(budget.Limits) || t.Limit == (sla.Limit{}) {
 		return kept

@@ -169,14 +169,14 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 }
 
 // endsInSilence reports whether an automatic transition ends a child case because nobody answered in time. The parent
-// case may treat such silence as an answer. The last argument is the transition's destination, or nil.
+// case may treat such silence as an answer. destination is the state that the transition leads to, or nil.
 //
 // A state that only waits for a date expects no answer, so its timeout does not count.
-func (d *env) endsInSilence(a *alarm, to *procedure.State) bool {
+func (d *env) endsInSilence(a *alarm, destination *procedure.State) bool {
 	isTimeout := a.transition.Automatic() &&
 		(a.transition.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.transition) != nil)
 	isChild := d.c.Parent.Case != ""
-	endsCase := to != nil && to.Final()
+	endsCase := destination != nil && destination.Final()
 	return isTimeout && isChild && endsCase && d.c.Wait != procedure.WaitsForDate
 }
 

@@ -102,7 +102,7 @@ func (d *env) recalculateLateWork(former *calendar.Calendar) (recalculations []s
 // appends a change to the given slice for each due date that becomes later. It covers the timer's earlier limits, which
 // a restart or an extension replaced, and also its last limit if it has stopped.
 //
-// The last argument lists the days that the correction affected, such as a newly recorded office closure.
+// changed lists the days that the correction affected, such as a newly recorded office closure.
 func (d *env) recalculateLateLimits(
 	recalculations []sla.Change, timer *sla.Timer, changed []calendar.Date,
 ) ([]sla.Change, error) {

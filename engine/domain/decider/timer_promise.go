@@ -233,8 +233,8 @@ func (d *env) addPromise(e *journal.Entry, timer *sla.Timer, promised time.Time)
 }
 
 // correctPromise handles a correction that changes the date promised in an apology for a delay. For other corrections
-// it does nothing. The argument is the correction's journal entry, which is still being built. correctPromise adds
-// timer changes to it, because printed forms and the applicant's pages read the promised date from the timers.
+// it does nothing. draft is the correction's journal entry, which is still being built. correctPromise adds timer
+// changes to it, because printed forms and the applicant's pages read the promised date from the timers.
 //
 // It refuses the correction if the old promise has passed or no longer applies. The new date must be in the future, and
 // after the due date.

@@ -9,8 +9,8 @@ import (
 )
 
 // limitOfShare returns the limit, in working minutes (at least 1), of a step that gets a share of the case's total
-// time. Shares come from a published table that divides the total among the steps; see [sla.Limit]. The arguments are
-// the share, the timer for the whole case, and the step's start time.
+// time. Shares come from a published table that divides the total among the steps; see [sla.Limit]. limit is the share,
+// total is the timer for the whole case, and start is when the step starts.
 //
 // If the case has less working time than the shares add up to, each share shrinks in proportion, rounded down. For
 // example, if the shares add up to 40 hours and the case has 32, a share of 10 hours becomes 8.
@@ -43,11 +43,11 @@ func (d *env) limitOfShare(limit sla.Limit, total *sla.Timer, start time.Time) s
 }
 
 // shareOfNewTotal recalculates the limit of the current step, which the procedure declares as a share of the case's
-// total time. It is needed when a correction or a migration changes that total. The arguments are, in order:
+// total time. It is needed when a correction or a migration changes that total. Its inputs are:
 //
-//   - the declared share
-//   - the step's limit before the change
-//   - the timer for the whole case, before and after the change
+//   - share: the declared share
+//   - base: the step's limit before the change
+//   - oldTotal and total: the timer for the whole case, before and after the change
 //
 // Neither the old limit nor the result includes the step's extensions.
 func (d *decider) shareOfNewTotal(share, base sla.Limit, oldTotal, total *sla.Timer) sla.Limit {

@@ -25,16 +25,16 @@ func hasOneBudget(state *procedure.State) bool {
 	return (state.Works() || state.At != "") && !slices.ContainsFunc(state.Transitions, endsAtExpiry)
 }
 
-// visitLimit returns the time limit for a step that the case is entering. The arguments are the journal entry being
-// built, the procedure's limit for the step, and the step itself.
+// visitLimit returns the time limit for step, which the case is entering. draft is the journal entry being built, and
+// declared is the procedure's limit for the step.
 //
 // A case that returns to a step may get only the time that its earlier visits left unused. The second result then
 // records the time allowed and the time used. Otherwise it is zero.
 func (d *decider) visitLimit(
-	draft *journal.Entry, declared sla.Limit, to *procedure.State,
+	draft *journal.Entry, declared sla.Limit, step *procedure.State,
 ) (sla.Limit, sla.Balance, error) {
-	if earlier := d.visitsToCount(draft, declared, to); earlier != nil {
-		whole, err := d.stepLimit(draft, declared, to, earlier[0].Started)
+	if earlier := d.visitsToCount(draft, declared, step); earlier != nil {
+		whole, err := d.stepLimit(draft, declared, step, earlier[0].Started)
 		if err != nil {
 			return sla.Limit{}, sla.Balance{}, err
 		}
@@ -43,7 +43,7 @@ func (d *decider) visitLimit(
 		}
 	}
 
-	limit, err := d.stepLimit(draft, declared, to, draft.EffectiveAt())
+	limit, err := d.stepLimit(draft, declared, step, draft.EffectiveAt())
 	return limit, sla.Balance{}, err
 }
 

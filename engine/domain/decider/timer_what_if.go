@@ -339,8 +339,8 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 // noteStart records that a timer starts while [WhatIf] replays a journal. It appends a run, which covers the time from
 // this start to the timer's stop, to w.runs.
 //
-// The last argument is the same timer's preceding run, or nil. If that run has not ended yet, it ends when the entry
-// takes effect.
+// previous is the same timer's preceding run, or nil. If that run has not ended yet, it ends when the entry takes
+// effect.
 func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous *recordedRun) {
 	if change.IsPeriod { // this timer sets no deadline, so it can never be late
 		return

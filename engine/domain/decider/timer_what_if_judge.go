@@ -139,8 +139,8 @@ func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (ti
 }
 
 // wasTimelyThen reports whether the extension run.extensions[index] was granted before the timer expired, under the
-// limit that applied at that moment. It is used by [WhatIf], which recomputes timers under different assumptions. The
-// last argument is the timer's final limit.
+// limit that applied at that moment. It is used by [WhatIf], which recomputes timers under different assumptions. last
+// is the timer's final limit.
 //
 // For example, a timer of 10 days is extended on day 8, and a correction later cuts the 10 days to 5. Against the final
 // limit the extension looks too late, but WhatIf must still count it.
@@ -176,8 +176,8 @@ func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limi
 }
 
 // limitAt returns the limit that a timer would have had in a [WhatIf] simulation at the time of the given extension.
-// The result includes no extensions. The last argument is the timer's final limit, which may differ because of a later
-// migration or correction.
+// The result includes no extensions. last is the timer's final limit, which may differ because of a later migration or
+// correction.
 //
 // If the simulation tries another procedure version, the result is normally that version's limit. The limit recorded in
 // the journal is returned if:

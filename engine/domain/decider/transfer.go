@@ -67,8 +67,8 @@ func (d *env) checkDistrictIsNamed(time.Time) error {
 	return nil
 }
 
-// transferForm adds the field for the receiving district at the top of the form for a transfer. The error argument says
-// why the actor may not transfer the case, or is nil. It is returned unchanged.
+// transferForm adds the field for the receiving district at the top of the form for a transfer. refused says why the
+// actor may not transfer the case, or is nil. It is returned unchanged.
 func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
 	field := Field{Name: journal.DistrictName, Title: labelDistrict, kind: valueField, Need: Required}
 	field.Filled = d.cmd.District != ""
@@ -126,7 +126,7 @@ func (d *env) transferBreaksOriginalDue(at time.Time) bool {
 // returns 0 if no due date has been given. If there are several timers it returns the longest time, because the others
 // cover only part of the work.
 //
-// The argument is the time at which the application was received. It is used as the start only if the case has no
+// received is the time at which the office received the application. It is used as the start only if the case has no
 // timers yet, but has inherited a due date from an earlier case.
 func (d *env) originalDueLimit(received time.Time) (longest time.Duration) {
 	for i := range d.c.Timers {
@@ -201,8 +201,8 @@ func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 }
 
 // countsFromArrival reports whether the case's deadlines count from its arrival in this district, and not from when the
-// office accepts it. That applies to a case that was transferred from another district. The argument is the journal
-// entry being built, which may be the case's first.
+// office accepts it. That applies to a case that was transferred from another district. draft is the journal entry
+// being built, which may be the case's first.
 //
 // For compatibility, it returns false for a transferred case that was opened by release 0.5.0. Such a case has no
 // Origin.

@@ -78,13 +78,13 @@ type transitionPlan struct {
 // sender's rights and the input, chooses the destination and the next assignee, and adds the resulting entry to the
 // decision. It returns a refusal if the transition is not allowed.
 func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) error {
-	whom, err := d.checkMover(trans, now)
+	onBehalfOf, err := d.checkMover(trans, now)
 	if err != nil {
 		return err
 	}
 
 	draft := d.draft(now, journal.Moved)
-	d.stampCommand(draft, whom)
+	d.stampCommand(draft, onBehalfOf)
 	next, err := d.resolveTransition(draft, trans)
 	if err != nil {
 		return d.refuseTransition(draft, next, err)
@@ -103,16 +103,16 @@ func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) e
 
 // checkMover returns a refusal if the command's actor may not make trans. Otherwise it returns the person on whose
 // behalf the actor acts, such as a colleague on leave, or "" if the actor acts for themselves.
-func (d *env) checkMover(trans *procedure.Transition, now time.Time) (whom string, err error) {
-	whom = d.cmd.For
+func (d *env) checkMover(trans *procedure.Transition, now time.Time) (onBehalfOf string, err error) {
+	onBehalfOf = d.cmd.For
 	// A preview, such as that of a due date, sets WaiveBy so that any actor can make any declared transition.
 	if d.waive&WaiveBy == 0 {
-		whom, err = d.authoriseTransition(trans, now)
+		onBehalfOf, err = d.authoriseTransition(trans, now)
 		if err != nil {
 			return "", err
 		}
 	}
-	return whom, d.checkRestrictions(trans, whom)
+	return onBehalfOf, d.checkRestrictions(trans, onBehalfOf)
 }
 
 // resolveTransition validates the command's input, copies it into draft (the entry being built), and returns the
@@ -336,10 +336,11 @@ func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 	return g.Eval(&d.facts)
 }
 
-// setFacts prepares d.facts, the data that guards (conditions) read along with the case. The arguments are the journal
-// entry that holds the new input (or nil), the name of the state being entered (or ""), and the time of evaluation.
-func (d *decider) setFacts(e *journal.Entry, to string, instant time.Time) {
-	d.facts = casefile.Facts{Case: d.c, Draft: e, To: to, Instant: instant}
+// setFacts prepares d.facts, the data that guards (conditions) read along with the case. e is the journal entry that
+// holds the new input, or nil. destination names the state being entered, or is "". The guards are evaluated at
+// instant.
+func (d *decider) setFacts(e *journal.Entry, destination string, instant time.Time) {
+	d.facts = casefile.Facts{Case: d.c, Draft: e, To: destination, Instant: instant}
 }
 
 // refuseFailedGuard returns the refusal for a transition whose guard (its condition) failed to evaluate with err.

@@ -203,8 +203,8 @@ func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 	return nil
 }
 
-// NoFileToIssue returns the refusal for a transition that must issue a document for which the case has no file. The
-// last two arguments name the transition and the document.
+// NoFileToIssue returns the refusal for a transition that must issue a document for which the case has no file. event
+// and document are their names.
 //
 // It is exported because [Decide] cannot tell that a stored file has been erased. The caller checks for that, and then
 // returns the same refusal.

@@ -104,8 +104,8 @@ func (d *env) checkWaitBeforeInput(trans *procedure.Transition, now time.Time) e
 	return nil
 }
 
-// checkWait keeps a transition from cutting short a mandatory waiting period, such as a public posting. The arguments
-// are the journal entry that would record the transition, and the route that it would take.
+// checkWait keeps a transition from cutting short a mandatory waiting period, such as a public posting. e is the
+// journal entry that would record the transition, and way is the route that it would take.
 //
 // It returns a refusal if the route would skip the rest of the period, or if the entry's data would make the period end
 // earlier.

@@ -22,8 +22,8 @@ func (s *search) actor(e *history.Entry) Party {
 // If the findings all blame the same party, the result keeps the message and period of the first one added. A detector
 // should therefore add its most serious finding first.
 //
-// If they blame different parties, none of their messages fits. The result then gets the message passed as the
-// argument, and covers all their periods.
+// If they blame different parties, none of their messages fits. The result then gets shared as its message, and covers
+// all their periods.
 func (s *search) mergeEpisode(shared i18n.Text) {
 	parts := s.found[s.first:]
 	if len(parts) < 2 {

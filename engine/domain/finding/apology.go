@@ -91,8 +91,8 @@ func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Cha
 }
 
 // findLate adds a finding if the applicant's first apology for a delay was sent after the deadline for apologising.
-// Entry e issued the apology, and the promise argument records the new date that it gave. The finding blames whoever
-// should have apologised in time, who may not be the officer who finally did.
+// Entry e issued the apology, and promise records the new date that it gave. The finding blames whoever should have
+// apologised in time, who may not be the officer who finally did.
 func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change) {
 	timer := e.Before.DeclaredTimer(promise.Timer)
 	if promise.Timely || hasApologised(s.lastApology(e), timer) {
@@ -157,8 +157,8 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 	}
 }
 
-// owedApology returns who is to blame for not apologising to the applicant for a delay, or false if nobody is. The
-// arguments are the name of the timer concerned, the last moment for apologising, and the entry that revealed the
+// owedApology returns who is to blame for not apologising to the applicant for a delay, or false if nobody is. name
+// identifies the timer concerned, and deadline is the last moment for apologising. e is the entry that revealed the
 // omission: the timer's expiry or a late apology.
 //
 // The first of these rules that applies decides:
@@ -317,8 +317,8 @@ func (s *search) lastApology(before *history.Entry) *history.Entry {
 	return nil
 }
 
-// hasApologised reports whether the office has apologised to the applicant since timer t most recently started. The
-// first argument is the entry with the case's latest apology, or nil if there is none.
+// hasApologised reports whether the office has apologised to the applicant since timer t most recently started. last is
+// the entry with the case's latest apology, or nil if there is none.
 func hasApologised(last *history.Entry, t *sla.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
 }

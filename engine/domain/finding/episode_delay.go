@@ -17,8 +17,8 @@ type delayEpisode struct {
 	state *casefile.Case // the case when the delay arose
 }
 
-// addDelay adds f, a finding that a unit delayed the case. Its At and Since fields must be set. The argument c is a
-// snapshot of the case during the delay.
+// addDelay adds f, a finding that a unit delayed the case. Its At and Since fields must be set. c is a snapshot of the
+// case during the delay.
 //
 // A unit gets only one finding of delay for each run of a case timer, from its start to its stop or restart. If the
 // unit already has one, addDelay merges f's evidence and times into it.
@@ -55,8 +55,8 @@ func (s *search) markIndirect(f *Finding) {
 // findingOfEpisode looks for an existing finding that already blames the given unit for a delay, so that the delay is
 // not reported twice. It returns nil if there is none.
 //
-// The argument c is a snapshot of the case during the delay. A finding matches if one of the case's timers stayed
-// active, without a restart, between that finding and c. It also matches if none was active at either time.
+// c is a snapshot of the case during the delay. A finding matches if one of the case's timers stayed active, without a
+// restart, between that finding and c. It also matches if none was active at either time.
 func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
 	for _, episode := range s.delays {
 		f := &s.found[episode.index]

@@ -108,9 +108,9 @@ func (d idle) stalls(s *search) []stall {
 // The period must be longer than the given limit. It must also last at least until the step's due date, which is passed
 // as allowedUntil. Pass the zero time to skip that check.
 //
-// The condition argument is the sentence that explains the stall to the user. A remark is appended if the case is still
-// idle, or if the step was already out of time when the assignee got the case. Cases from another system's log
-// (s.Machine is nil) get no remarks.
+// condition is the sentence that explains the stall to the user. A remark is appended if the case is still idle, or if
+// the step was already out of time when the assignee got the case. Cases from another system's log (s.Machine is nil)
+// get no remarks.
 func (s *search) stallIn(period span, condition i18n.Text, limit calendar.Limit, allowedUntil time.Time) (stall, bool) {
 	if limit.N == 0 { // the indicator does not set this optional limit
 		return stall{}, false

@@ -223,8 +223,8 @@ func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 // build constructs the detector or statistic with the given name, using an indicator's parameters. It returns nil if
 // none of the known kinds has that name.
 //
-// It records an unknown name as an error at namePath, and invalid parameters as errors at paramsPath. The last argument
-// completes the error message "there is no ...". It is "detector" for a detector, and "reading" for a statistic.
+// It records an unknown name as an error at namePath, and invalid parameters as errors at paramsPath. noun completes
+// the error message "there is no ...". It is "detector" for a detector, and "reading" for a statistic.
 func (c *checker) build(
 	known []kind, name, namePath, paramsPath string, given []indicator.Parameter, noun i18n.Text,
 ) any {

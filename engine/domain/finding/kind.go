@@ -129,7 +129,7 @@ func (p *params) percent(name string) int {
 // the range [least, most].
 //
 // If the parameter is missing or invalid, number records an error and returns the lower bound. For an invalid value,
-// the error message is "must be " followed by the last argument.
+// the error message is "must be " followed by expected.
 func (p *params) number(name, suffix string, least, most int, expected i18n.Text) int {
 	text, ok := p.value(name)
 	if !ok {

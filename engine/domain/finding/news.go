@@ -11,8 +11,8 @@ import (
 // so that they can be announced. An existing finding also counts as new if it now reports a different kind of problem,
 // or names another party.
 //
-// After r, the arguments are the case's history, its current findings, and its journal up to the earlier point.
-// NewSince returns an error if that journal cannot be replayed, or if related cases cannot be loaded.
+// h is the case's history, found holds its current findings, and earlier is its journal up to that point. NewSince
+// returns an error if that journal cannot be replayed, or if related cases cannot be loaded.
 func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry) (indexes []int, err error) {
 	var known []Finding
 	if len(found) > 0 && len(earlier) > 0 {

@@ -247,7 +247,7 @@ func (u *lateUnit) firstMissed(a *attribution.Breakdown) *sla.Miss {
 // breakdown.
 //
 // The delay began when the step exceeded its time budget, or when the unit got the case if that was later. If the step
-// never exceeded its budget, delayedFrom returns its second argument, the due date that the case missed.
+// never exceeded its budget, delayedFrom returns due, the due date that the case missed.
 func (u *lateUnit) delayedFrom(row *attribution.Row, due time.Time) time.Time {
 	if row.Overrun == 0 {
 		return due
@@ -472,8 +472,8 @@ func (u *lateUnit) hadCaseAt(at time.Time) bool {
 }
 
 // gapCondition returns the sentence that explains a delay caused by a gap. A gap is a period in which the case had no
-// assignee because of a mistake, such as entering the application late. The argument is the kind of the journal entry
-// that revealed the mistake.
+// assignee because of a mistake, such as entering the application late. gap is the kind of the journal entry that
+// revealed the mistake.
 func gapCondition(gap journal.Kind) i18n.Text {
 	switch gap {
 	case journal.Voided:
@@ -489,7 +489,7 @@ func gapCondition(gap journal.Kind) i18n.Text {
 }
 
 // timeToNextNaming returns how much working time can pass before the list of parties blamed for an open, late case
-// could change. The case must be checked again then. The holdingUnit argument is the unit that has the case now.
+// could change. The case must be checked again then. holdingUnit is the unit that has the case now.
 //
 // A party is blamed (named) once its share of the delay reaches a threshold; see namedShares. The result is a lower
 // bound on the time until any share crosses a threshold. It relies on two facts about each working second:

@@ -43,8 +43,8 @@ func PassersOf(h *History, found []Finding) (passers []Passer) {
 // f.Parties, and f.Passes lists how it sent the case away.
 func (f *Finding) NamesPasser() bool { return len(f.Passes) > 0 && len(f.Parties) > 0 }
 
-// isExplained reports whether a head has accepted an explanation for f, a finding of buck-passing. The arguments are
-// the case's history and all of its findings. Three conditions must hold:
+// isExplained reports whether a head has accepted an explanation for f, a finding of buck-passing. h is the case's
+// history, and found holds all of its findings. Three conditions must hold:
 //
 //   - The explanation came from the blamed officer, or from the head of the blamed party's unit.
 //   - It was given after that party last passed the case on.

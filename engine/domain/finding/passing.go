@@ -89,8 +89,8 @@ func (s *search) reportPasses(judgement loop.Judgement) {
 	}
 }
 
-// firstJudgedAt returns the earliest time at which the given instance of buck-passing could have been detected. The
-// second argument holds the sequence numbers of the journal entries that are the evidence, and must be sorted.
+// firstJudgedAt returns the earliest time at which the given instance of buck-passing could have been detected.
+// evidence holds the sequence numbers of the journal entries that show the buck-passing, and must be sorted.
 //
 // It checks the case as it stood after each of those entries, until it finds the same pattern with the same party to
 // blame. If there is no match, it returns the zero time.

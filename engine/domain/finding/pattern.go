@@ -92,8 +92,8 @@ func advances(e *history.Entry) bool {
 }
 
 // overtake detects a unit that finishes easy cases and neglects harder ones, meaning those with a longer time limit. It
-// is called when the unit finishes a case. The second argument lists the unit's unfinished cases that arrived before
-// that one. Each of them that is harder counts as overtaken once more.
+// is called when the unit finishes a case. earlier lists the unit's unfinished cases that arrived before that one. Each
+// of them that is harder counts as overtaken once more.
 //
 // Once the number of neglected, unreported cases among them reaches the threshold d.hard, they are reported together in
 // one finding.

@@ -162,8 +162,7 @@ func (c chain) evidenceOfPingPong(r pingPong, x exchange) []int64 {
 // pingPongAt checks whether the case has now gone back and forth between two assignees often enough to report. It
 // returns that series of handovers, or the zero pingPong if neither of the detector's thresholds is reached.
 //
-// The first argument lists the case's successive assignees so far. The second summarises the handovers between the last
-// two of them.
+// periods lists the case's successive assignees so far. x summarises the handovers between the last two of them.
 func (d pingPongs) pingPongAt(periods chain, x exchange) pingPong {
 	// The first threshold, d.returns, applies to the number of times in a row that the case is sent back without
 	// progress. In such a series, every second handover sends it back.

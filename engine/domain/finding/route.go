@@ -13,9 +13,9 @@ import (
 // naming anybody. Such a finding is just a note: it asks for no answer, and never counts as buck-passing.
 func (f *Finding) IsRoute() bool { return len(f.Passes) > 0 && len(f.Parties) == 0 }
 
-// Title returns the finding's heading for display. The argument must be the detection rule that produced f, and the
-// heading is normally that rule's title. If f blames nobody (see [Finding.IsRoute]), it gets the neutral title "Loop"
-// or "Long route".
+// Title returns the finding's heading for display. foundBy must be the detection rule that produced f, and the heading
+// is normally that rule's title. If f blames nobody (see [Finding.IsRoute]), it gets the neutral title "Loop" or "Long
+// route".
 func (f *Finding) Title(foundBy *Indicator) i18n.Text {
 	switch {
 	case !f.IsRoute():
@@ -52,9 +52,9 @@ func (f *Finding) UnitsToDecideBetween() (units []string) {
 	return units
 }
 
-// disputingUnits returns the units that still disagree about which of them should handle the case. The argument lists
-// the actions by which the case was passed back and forth. The result is sorted. If the dispute is between districts,
-// the result includes "", which stands for the case's own district; see [Finding.DisputingUnits].
+// disputingUnits returns the units that still disagree about which of them should handle the case. route lists the
+// actions by which the case was passed back and forth. The result is sorted. If the dispute is between districts, the
+// result includes "", which stands for the case's own district; see [Finding.DisputingUnits].
 //
 // A dispute is over once the case changes state. A dispute between units is also over once their common superior has
 // forwarded or assigned the case.
@@ -100,10 +100,10 @@ func (s *search) lastChangeOfState() int64 {
 }
 
 // hasCommonHeadDecided reports whether a dispute between the given units, about which of them should handle the case,
-// has been settled. It is settled once a head who oversees all of them forwards or assigns the case. The second
-// argument is the sequence number of the first entry to consider.
-func (s *search) hasCommonHeadDecided(units []string, from int64) bool {
-	for _, e := range s.Entries[from-1:] {
+// has been settled. It is settled once a head who oversees all of them forwards or assigns the case. firstSeq is the
+// sequence number of the first entry to consider.
+func (s *search) hasCommonHeadDecided(units []string, firstSeq int64) bool {
+	for _, e := range s.Entries[firstSeq-1:] {
 		if e.Kind != journal.Forwarded && e.Kind != journal.Assigned {
 			continue
 		}

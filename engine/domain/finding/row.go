@@ -108,8 +108,7 @@ func flowOf(received, ended time.Time, result Settlement, from, to time.Time) Fl
 // late when the void was requested is counted, unless one of these holds:
 //
 //   - It was a duplicate of another case.
-//   - A new case replaced it and is counted instead. The replacement argument says whether that is so; see
-//     [ReplacementBy].
+//   - A new case replaced it and is counted instead. replacement says whether that is so; see [ReplacementBy].
 //   - It was first handled on paper, and was late only because of the time before it was entered into the system.
 func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 	final := judge(hist, dueInForce, hist.Until)

@@ -287,8 +287,8 @@ func atMost(e *history.Entry) int {
 // chain lists, in order, the periods for which each unit held a case, or the periods for which each officer held it.
 type chain []history.HoldingPeriod
 
-// party returns the unit or officer that held the case during the given period, as a participant in a finding. The
-// level argument says whether period.Assignee is an officer or a unit.
+// party returns the unit or officer that held the case during the given period, as a participant in a finding. level
+// says whether period.Assignee is an officer or a unit.
 func party(level history.Level, part Part, period *history.HoldingPeriod) Party {
 	if level == history.Officers {
 		return Party{Part: part, Unit: period.Unit, Officer: period.Assignee}

@@ -246,12 +246,12 @@ var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
 const surveyPage = 500
 
 // finishEnded limits memory use while s scans a district's log. It takes the oldest batch of ended cases, computes
-// their results, and discards their histories. The argument is the time of the log entry being read.
+// their results, and discards their histories. entryTime is the time of the log entry being read.
 //
 // An ended case can be reopened for a limited time, so finishEnded does nothing until that time is over for a full
 // batch (surveyPage cases). Even then, a case may have corrections later in the log. These are fetched with
 // s.ReadAhead, so nothing is done if that is nil.
-func (s *Survey) finishEnded(at time.Time) error {
+func (s *Survey) finishEnded(entryTime time.Time) error {
 	if s.ReadAhead == nil || len(s.ended) < surveyPage {
 		return nil
 	}
@@ -260,7 +260,7 @@ func (s *Survey) finishEnded(at time.Time) error {
 	// that reopens a case just before its deadline.
 	oldest := s.ended[:surveyPage]
 	for _, ended := range slices.Backward(oldest) {
-		if !ended.until.Add(history.LogSkew).Before(at) {
+		if !ended.until.Add(history.LogSkew).Before(entryTime) {
 			return nil
 		}
 	}
@@ -322,8 +322,8 @@ func (s *Survey) addEntriesAhead(page []*History) error {
 	return nil
 }
 
-// hasEndedForGood reports whether an ended case can be treated as final, so that the survey can stop tracking it. The
-// seq argument is the sequence number of the entry that ended the case.
+// hasEndedForGood reports whether an ended case can be treated as final, so that the survey can stop tracking it. seq
+// is the sequence number of the entry that ended the case.
 //
 // It returns false if that ending was undone, or if a correction is awaiting approval. It also returns false if the
 // working calendar has been corrected since, and the case's due dates have yet to be recalculated.

@@ -167,13 +167,13 @@ const (
 	endedLate
 )
 
-// judge returns whether a case was early, on time or late as of the given time. The second argument selects the date to
-// compare with: the current due date, or a new date promised in an apology for delay.
+// judge returns whether a case was early, on time or late as of the given time. basis selects the date to compare with:
+// the current due date, or a new date promised in an apology for delay.
 //
 // A case can have several timers, and is late if any of them was late. Otherwise it gets the verdict of the timer that
 // ran last, because only that one shows whether the case finished early. In a tie, the worse verdict applies. If no
 // timer has a limit, the result is [unlimited].
-func judge(h *History, by dueKind, now time.Time) verdict {
+func judge(h *History, basis dueKind, now time.Time) verdict {
 	result := unlimited
 	var lastEnd time.Time // the latest end so far among the timers that have a limit
 	for i := range h.Case.Timers {
@@ -185,7 +185,7 @@ func judge(h *History, by dueKind, now time.Time) verdict {
 			end = timer.Stopped
 		}
 
-		ofTimer := judgeDeadline(h, timer, by, end)
+		ofTimer := judgeDeadline(h, timer, basis, end)
 		switch {
 		case ofTimer == endedLate:
 			return endedLate

@@ -92,8 +92,8 @@ func (h *History) HandedOver() time.Time {
 }
 
 // UndoesHandOver reports whether a case was reopened only because its result had been wrongly recorded as collected.
-// The office had already finished its work, so the mistaken ending delayed nothing, and nobody is blamed for it. The
-// argument must be a Reopened entry.
+// The office had already finished its work, so the mistaken ending delayed nothing, and nobody is blamed for it.
+// reopening must be a Reopened entry.
 func (h *History) UndoesHandOver(reopening *Entry) bool {
 	undone := reopening.TakesBack - 1
 	if !isHandedOverBy(h.Entries[undone].Actor) {

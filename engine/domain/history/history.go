@@ -97,8 +97,8 @@ type History struct {
 // Of builds the history of a case from its journal, up to and including the given time. The history keeps pointers into
 // the entries slice, so the caller must not modify it afterwards.
 //
-// The machine parameter is the case's current version of the procedure. If the case has been migrated, pass its earlier
-// versions as the final arguments, oldest first. Errors come from [History.Append] or [History.FireTimers].
+// machine is the case's current version of the procedure. If the case has been migrated, former must list its earlier
+// versions, oldest first. Errors come from [History.Append] or [History.FireTimers].
 func Of(
 	configLog ConfigLog, machine *procedure.Machine, entries []journal.Entry, until time.Time,
 	former ...*procedure.Machine,

@@ -272,9 +272,9 @@ func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []
 	return all
 }
 
-// isCovered reports whether a case had a confirmed reason to miss its original due date. The argument is the delay, in
-// working time. The case's postponements must add up to at least that much, not counting those that rest only on the
-// office's word. For example, a delay of 8 hours is covered by a wait of 16 hours that the applicant confirmed.
+// isCovered reports whether a case had a confirmed reason to miss its original due date. miss is the delay, in working
+// time. The case's postponements must add up to at least that much, not counting those that rest only on the office's
+// word. For example, a delay of 8 hours is covered by a wait of 16 hours that the applicant confirmed.
 //
 // If the case ended without a decision, as by withdrawal, isCovered reports only whether that ending was independently
 // confirmed.

@@ -59,9 +59,9 @@ type ChildRequest struct {
 // AskersIn returns the officers of a district who may not answer the request r, because they made it themselves. It
 // filters r.Askers, and removes any "district:" prefix from the ids.
 //
-// The first argument lists the district, and any others that share its staff after a merger. The second is the parent
-// case's district, to which ids without a prefix belong. For example, if r.Askers is ["an", "west:binh"], the arguments
-// ["west"] and "east" give ["binh"].
+// lineage lists the district, and any others that share its staff after a merger. parent is the parent case's district,
+// to which ids without a prefix belong. For example, if r.Askers is ["an", "west:binh"], lineage ["west"] and parent
+// "east" give ["binh"].
 func (r *ChildRequest) AskersIn(lineage []string, parent string) []string {
 	var askers []string
 	for _, asker := range r.Askers {

@@ -141,8 +141,8 @@ func parseTextBody(body string) (string, error) {
 	return ParseBody[string](body)
 }
 
-// addSuccessor records that a unit takes over the cases of a dissolved unit. Both arguments are unit ids, with the
-// dissolved unit first. The link is permanent, even if a later district file no longer mentions it.
+// addSuccessor records that unit takes over the cases of old, a dissolved unit. Both are unit ids. The link is
+// permanent, even if a later district file no longer mentions it.
 func (v *View) addSuccessor(old, unit string) {
 	var units []string
 	if known := v.successors.find("", old); known != nil {

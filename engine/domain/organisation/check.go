@@ -131,7 +131,7 @@ func (c *checker) addError(path string, msg i18n.Msg, args ...any) {
 }
 
 // unknown records an error for a name that the file uses but does not declare. The path locates the name in the file.
-// The second argument is the kind of name, such as "unit" or "officer".
+// text is the kind of name, such as "unit" or "officer".
 func (c *checker) unknown(path string, text i18n.Text, name string) {
 	c.diagnostics = append(c.diagnostics, Diagnostic{
 		Path: path, Unknown: name,

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Conflicts finds the conflicts in a three-way merge of a district's configuration. The second and third arguments are
-// independent edits of the first. Conflicts returns a sorted description of each thing that they changed in different
-// ways, such as "the unit “desk”".
+// Conflicts finds the conflicts in a three-way merge of a district's configuration. edited and current are independent
+// edits of base. Conflicts returns a sorted description of each thing that they changed in different ways, such as "the
+// unit “desk”".
 //
 // It is also a conflict if one file changes an officer, a unit or a procedure that the other file removes. If there are
 // no conflicts, [Merge] keeps the changes of both files.
@@ -35,8 +35,8 @@ func Differences(file, current *File) []i18n.Text {
 }
 
 // differing compares two district files, each flattened into a map by [File.parts]. It returns sorted, unique
-// descriptions of the things whose values differ, such as "the unit “desk”". The last argument is a filter, which
-// returns true for the differences to include.
+// descriptions of the things whose values differ, such as "the unit “desk”". counts is a filter, which returns true for
+// the differences to include.
 func differing(edited, current map[part]any, counts func(p part, inEdited, inCurrent any) bool) (names []i18n.Text) {
 	for _, parts := range []map[part]any{edited, current} {
 		for _, p := range slices.SortedFunc(maps.Keys(parts), func(x, y part) int { return byEnglish(x.of, y.of) }) {
@@ -69,8 +69,8 @@ const wholePart = "*"
 // parts flattens a district file into a map, so that two files can be compared value by value to find merge conflicts.
 // Sets, such as the units that perform a role, are left out because they can always be merged.
 //
-// The argument is an earlier revision of the file, or nil. If f omits a procedure's version to leave it unchanged, the
-// version is taken from that revision.
+// base is an earlier revision of the file, or nil. If f omits a procedure's version to leave it unchanged, the version
+// is taken from that revision.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
 		{i18n.T("the district's title"), ""}:              f.Title,

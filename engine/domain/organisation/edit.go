@@ -128,7 +128,7 @@ func (f *File) RemoveOfficer(officer string) {
 // the successor has no head, it also gets the removed unit's head. The removed unit's children become children of its
 // parent.
 //
-// Both arguments are unit ids. Dissolve does nothing if they are equal, or if either unit does not exist.
+// unit and successor are unit ids. Dissolve does nothing if they are equal, or if either unit does not exist.
 func (f *File) Dissolve(unit, successor string) {
 	old, successorUnit := f.Unit(unit), f.Unit(successor)
 	if old == nil || successorUnit == nil || old == successorUnit {

@@ -85,14 +85,14 @@ func (f *File) HasOfficer(officer string) bool {
 // The cases stay in the former district, but the new district's officers now handle them. The former district's
 // configuration must therefore list the new units, staff, role bindings and leave.
 //
-// The arguments are the former district's id and its current view.
-func (f *File) ForContinued(district string, before *View) *File {
+// district is the former district's id, and current is its view.
+func (f *File) ForContinued(district string, current *View) *File {
 	g := *f
 	g.Revision = 0
 	g.District = district
 	g.ContinuedBy = f.District
-	g.Continues = before.Continues()
-	g.Wards = before.Wards()
+	g.Continues = current.Continues()
+	g.Wards = current.Wards()
 	return &g
 }
 

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// HeadsOver chooses who should be told of a problem, such as a delay, and returns their ids, sorted. The first two
-// arguments list the units and the officers that are involved in the problem.
+// HeadsOver chooses who should be told of a problem, such as a delay, and returns their ids, sorted. units lists the
+// units that are involved in the problem, and named lists the officers.
 //
 // It chooses the nearest head who oversees all those units and is not involved. If that head is on leave, it chooses
 // the head's uninvolved substitutes or, if none is present, looks higher up. The highest head is the last resort.

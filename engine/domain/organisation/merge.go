@@ -10,15 +10,15 @@ import (
 )
 
 // Merge performs a three-way merge of district files. It is needed when a file was prepared in advance and the
-// district's configuration has changed since. The arguments are the common original, the edited file and the current
-// configuration.
+// district's configuration has changed since. base is the common original, edited is the prepared file, and current is
+// the configuration now.
 //
 // If both sides changed the same value, the edited file wins. An officer whom either side removed is removed from the
 // whole result.
 //
 // Merge returns an [i18n.Error] if the two sides gave the same new id to different people. It does not validate the
-// result; call [File.Check] for that. The arguments must not be used again, because Merge modifies them and the result
-// shares their memory.
+// result; call [File.Check] for that. The three files must not be used again, because Merge modifies them and the
+// result shares their memory.
 func Merge(base, edited, current *File) (*File, error) {
 	return mergeFiles(false, base, edited, current)
 }
@@ -30,7 +30,7 @@ func MergeYielding(base, edited, current *File) (*File, error) {
 }
 
 // mergeFiles implements the three-way merge of district files for [Merge] and [MergeYielding]. In a conflict the edited
-// file wins, unless the first argument is true.
+// file wins, unless yields is true.
 func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 	// Personal details are merged separately from the units. Read them now, because ignoreSpelling clears them.
 	basePeople := base.People()
@@ -66,7 +66,7 @@ func mergeFiles(yields bool, base, edited, current *File) (*File, error) {
 }
 
 // mergeFileFields performs a three-way merge of district files, field by field. The officers' personal details are left
-// to the caller. In a conflict the edited file wins, unless the first argument is true.
+// to the caller. In a conflict the edited file wins, unless yields is true.
 //
 // Four fields of the result stay zero. Revision and Base describe only one edition of a file, and ContinuedBy and
 // Membership are never written by a file's author.
@@ -131,7 +131,7 @@ func ignoreSpelling(base, edited *File) {
 }
 
 // pick performs a three-way merge of a single value. It returns the version that differs from the base, if any. If both
-// versions differ, the edited one wins, unless the first argument is true.
+// versions differ, the edited one wins, unless yields is true.
 func pick[T any](yields bool, base, edited, current T) T {
 	if reflect.DeepEqual(base, edited) {
 		return current
@@ -145,8 +145,8 @@ func pick[T any](yields bool, base, edited, current T) T {
 // mergeList performs a three-way merge of two lists, an edited one and the current one, that are derived from the same
 // base. Items are matched by key. If one list removes an item and the other changes it, the edited list wins.
 //
-// The last argument merges the two versions of an item that is in both lists. It is called with a zero base if the item
-// is new. It also receives mergeList's first argument, which is true if the current item should win a conflict.
+// merge combines the two versions of an item that is in both lists. It is called with a zero base if the item is new.
+// It also receives yields, which is true if the current item should win a conflict.
 func mergeList[T any, K comparable](
 	yields bool, base, edited, current []T, key func(T) K, merge func(yields bool, base, edited, current T) T,
 ) (merged []T) {

@@ -48,8 +48,8 @@ func (v *View) Membership() *Membership { return v.membership }
 // IsWard reports whether the district is a member of a province and is not a provincial department.
 func (v *View) IsWard() bool { return v.membership != nil && !v.membership.IsDepartment }
 
-// NewMembership returns the configuration that a district copies from its province. The first two arguments are the
-// province's id and its organisation.
+// NewMembership returns the configuration that a district copies from its province. province is the province's id, and
+// org is its organisation.
 //
 // The province's administrators and auditors always get the same roles in the district. If the district is a provincial
 // department, nothing more is copied. A ward (a district at the lowest level) also gets the units and role bindings
@@ -117,7 +117,7 @@ func (w *Wards) fixes(role string) bool {
 }
 
 // Follow updates a district's file with the given units and role bindings, which its province now prescribes. It
-// removes the bindings that the province prescribed before, and stores its argument in f.Membership.
+// removes the bindings that the province prescribed before, and stores next in f.Membership.
 //
 // If the province has dropped a unit without naming a successor, the unit stays in the file, because it may still have
 // officers and cases.

@@ -202,16 +202,17 @@ func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, change
 // WithPosition returns a copy of t that accounts for one more record in the district's configuration log. Use it
 // instead of [Timeline.With] for a record that does not change the organisation.
 //
-// The arguments are the record's position and time. The caller must ensure that they follow those of the previous
-// record.
-func (t *Timeline) WithPosition(position int64, at time.Time) *Timeline {
+// position and recordedAt come from that record. The caller must ensure that they follow those of the previous record.
+func (t *Timeline) WithPosition(position int64, recordedAt time.Time) *Timeline {
 	var moments []moment
 	if t != nil {
 		moments = t.moments
 	}
 	view := *t.Latest()
 	view.position = position
-	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: &view, isIdle: true}), facts: t.Facts()}
+	idle := moment{at: recordedAt, view: &view, isIdle: true}
+
+	return &Timeline{moments: append(slices.Clip(moments), idle), facts: t.Facts()}
 }
 
 // DiffFile returns the changes that turn the district's latest configuration into the configuration in f. The file must

@@ -97,9 +97,9 @@ func (v *View) Answers() []string {
 	return names
 }
 
-// ConsentsTo reports whether this district accepts work from another district, such as a request for an opinion. The
-// arguments are the other district's id and view. The other district needs this consent to open child cases here, or to
-// bind its roles to this district's units.
+// ConsentsTo reports whether this district accepts work from another district, such as a request for an opinion.
+// district is the other district's id, and asker is its view. The other district needs this consent to open child cases
+// here, or to bind its roles to this district's units.
 //
 // Consent is given if both districts are in the same province, if [View.Answers] lists the other district, or if a
 // merger links the two districts.
@@ -444,8 +444,7 @@ func (v *View) Tightened(procedure, name string) []TightenedLimit {
 // the role, or every such officer was on leave with no substitute present. The periods are sorted and do not overlap.
 // Time during which the unit did not exist is not a vacancy.
 //
-// The optional last arguments name officers to disregard. For example, an officer who asked for an opinion may not also
-// give it.
+// barred names any officers to disregard. For example, an officer who asked for an opinion may not also give it.
 func (t *Timeline) Vacancies(unit, role string, from, to time.Time, barred ...string) []calendar.Pause {
 	isBarred := func(officer string) bool { return slices.Contains(barred, officer) }
 	return t.periodsWithout(from, to, (*View).IsCovered, func(v *View) []string {
@@ -545,9 +544,9 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 	return slices.CompactFunc(bounds, time.Time.Equal)
 }
 
-// File converts the view back to a district file, for example to export or edit the configuration. The arguments are
-// the district's id and the officers' personal details. The title and calendar stay empty, because a view does not hold
-// them.
+// File converts the view back to a district file, for example to export or edit the configuration. district is the
+// district's id, and people holds the officers' personal details. The title and calendar stay empty, because a view
+// does not hold them.
 //
 // The caller may modify the result, except for the parts that it shares with the view: the values that Wards and
 // Membership point to, and each leave's Hours.

@@ -310,7 +310,7 @@ func (c *compiler) checkEventNames(prefix string, transitions []TransitionDef) {
 // repeatsOpinion reports whether a child case legitimately has the same name as one that an earlier state opens. That
 // is allowed only if both ask another office for its opinion. Such children have an empty Procedure field.
 //
-// The arguments are the children that one state opens, and the index of the child to test.
+// opens lists the children that one state opens, and opens[i] is the child to test.
 func (d *Definition) repeatsOpinion(opens []ChildDef, i int) bool {
 	child := &opens[i]
 	hasSameName := func(other ChildDef) bool { return other.Name == child.Name }

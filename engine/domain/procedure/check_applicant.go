@@ -46,7 +46,7 @@ func (c *compiler) checkApplicantsInput(transition *Transition) {
 //     by marking the field "by: applicant".
 //   - A field is required, but applicants are not allowed to fill it in.
 //
-// The last argument lists the inputs to check, which belong to the transition or to one of its branches.
+// needs lists the inputs to check, which belong to the transition or to one of its branches.
 func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, needs []Need) {
 	for _, need := range needs {
 		field := c.m.Field(need.Name)
@@ -205,11 +205,11 @@ func (m *Machine) limitReads(field string) bool {
 
 // checkIssuedBeforeWait reports warning C71 if the office adds a document to the case and then waits for the applicant
 // to act, without issuing the document to the applicant. For example, the applicant might be asked to pay without
-// seeing the fee notice. The arguments are a state and one of its transitions.
-func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
+// seeing the fee notice. transition is one of the transitions of state.
+func (c *compiler) checkIssuedBeforeWait(state *State, transition *Transition) {
 	// Skip documents that come from the applicant. Either the applicant can make this transition, or the case was
 	// waiting for the applicant and the office is recording what they brought.
-	if from.WaitsFor == WaitsForApplicant || slices.Contains(transition.By, ByApplicant) {
+	if state.WaitsFor == WaitsForApplicant || slices.Contains(transition.By, ByApplicant) {
 		return
 	}
 
@@ -251,8 +251,8 @@ func (m *Machine) asksApplicant(state *State) bool {
 	})
 }
 
-// issuesDocument reports whether a transition sends the named document to the applicant. The first argument is the
-// transition's "issues" list, which says what the applicant receives.
+// issuesDocument reports whether a transition sends the named document to the applicant. issues is the transition's
+// list of what the applicant receives.
 //
 // The document is sent if the list names it. It is also sent if the list includes a result or a refusal, because those
 // come with all of the transition's documents.

@@ -63,8 +63,8 @@ func (c *compiler) checkKnown(flow *graph) {
 // days if a case is urgent, and 10 days otherwise. The choice is made once, when the timer starts, so marking the case
 // urgent afterwards has no effect.
 //
-// The problem is reported as C46. It is an error if the field can never be filled in time, and otherwise a warning. The
-// last argument gives, for each timer, the states in which it may be active.
+// The problem is reported as C46. It is an error if the field can never be filled in time, and otherwise a warning.
+// spans gives, for each timer, the states in which it may be active.
 func (c *compiler) checkLateFacts(g *graph, spans []timerSpan) {
 	known := g.knownNames()
 
@@ -102,7 +102,7 @@ type runningLimit struct {
 // conditions is chosen once, when it starts. If a field in those conditions is filled in only afterwards, its value has
 // no effect. That is reported as C46.
 //
-// The second argument lists, for each state, the fields and documents that always have a value there.
+// known lists, for each state, the fields and documents that always have a value there.
 func (c *compiler) checkLateFactsOf(flow *graph, known []nameSet, limit runningLimit) {
 	limits := limit.budget.Limits
 	for _, field := range c.m.Fields {
@@ -268,8 +268,8 @@ type knownCheck struct {
 }
 
 // checkTransition reports error C21 if a transition uses a field that may not have a value yet. It checks the
-// transition's conditions and dates, and the time limits of the timers that the transition starts. The last argument
-// lists the fields and documents that are sure to have a value beforehand.
+// transition's conditions and dates, and the time limits of the timers that the transition starts. known lists the
+// fields and documents that are sure to have a value beforehand.
 func (kc knownCheck) checkTransition(transition *Transition, known nameSet) {
 	if transition.After != nil && transition.After.Limit.Until != "" {
 		kc.require(transition.path+".after", known, transition.After.Limit.Until)
@@ -295,8 +295,8 @@ func (kc knownCheck) checkTransition(transition *Transition, known nameSet) {
 }
 
 // checkBudget reports error C21 if the time limits of a state or timer use a field that may not have a value yet. A
-// limit can use a field in its condition, or as its end date. The last argument lists the fields and documents that are
-// sure to have a value.
+// limit can use a field in its condition, or as its end date. known lists the fields and documents that are sure to
+// have a value.
 func (kc knownCheck) checkBudget(path string, budget Budget, known nameSet) {
 	for i, guarded := range budget.Limits {
 		at := itemPath(path, i, len(budget.Limits))
@@ -307,8 +307,8 @@ func (kc knownCheck) checkBudget(path string, budget Budget, known nameSet) {
 	}
 }
 
-// checkChild reports error C21 if opening a child case needs a value that the parent may not have yet. The last
-// argument lists the parent's fields and documents that are sure to have a value.
+// checkChild reports error C21 if opening a child case needs a value that the parent may not have yet. known lists the
+// parent's fields and documents that are sure to have a value.
 //
 // What is needed depends on the child:
 //
@@ -349,8 +349,8 @@ func (kc knownCheck) checkGuard(path string, guard *Guard, known nameSet) {
 	visitReads(guard.expr, known, func(name string, knownThere nameSet) { kc.require(path, knownThere, name) })
 }
 
-// require reports error C21 if a procedure uses the named field or document where it may not have a value yet. The
-// first argument is the location in the procedure file. The second holds the names that are sure to have a value there.
+// require reports error C21 if a procedure uses the named field or document where it may not have a value yet. path is
+// the location in the procedure file. known holds the names that are sure to have a value there.
 //
 // To help the author, the message shows a shortest route through the states on which the value is never supplied.
 func (kc knownCheck) require(path string, known nameSet, name string) {

@@ -121,8 +121,8 @@ func (c *compiler) checkOfficeSteps(path string, steps []OfficeStepDef) {
 // checkStepLimits validates the time limit of one step that is delegated to another office. The limits of all the steps
 // are added together, so each must be an amount of time, such as "4 working hours".
 //
-// A step may have different limits for different conditions. All such steps of a state must use the same conditions,
-// which are passed as the last argument.
+// A step may have different limits for different conditions. All such steps of a state must use the same list, given in
+// conditions.
 func (c *compiler) checkStepLimits(path string, step OfficeStepDef, conditions []string) {
 	within := step.Within
 	if within.hasUntil() || within.As != "" || !within.Reason.IsZero() {

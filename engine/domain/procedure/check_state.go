@@ -204,8 +204,8 @@ func (c *compiler) checkChild(path string, child *ChildDef) {
 	}
 }
 
-// coversOpening reports whether a parent passes the right inputs to open a child case. The arguments are the parent's
-// declaration of the child, and the child's procedure.
+// coversOpening reports whether a parent passes the right inputs to open a child case. child is the parent's
+// declaration of the child, and childDef is the child's procedure.
 //
 // Every required input must be supplied. Each value must go to an input that the child accepts, and must have a
 // compatible type. No input may be supplied twice.

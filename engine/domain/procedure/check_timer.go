@@ -60,7 +60,7 @@ func (c *compiler) checkTimerSpans(g *graph) []timerSpan {
 // checkExpiryTriggers reports error C16 if a state has a transition that fires when a timer expires, but that timer is
 // never active in the state. It skips a timer that never starts at all, because that is reported as C24.
 //
-// The second argument is the state's index. The third gives, for each timer, the states in which it may be active.
+// s is the state's index. spans gives, for each timer, the states in which it may be active.
 func (c *compiler) checkExpiryTriggers(state *State, s int, spans []timerSpan) {
 	for _, transition := range state.Transitions {
 		if !transition.triggeredBy(TriggerExpiryOf) {
@@ -117,25 +117,24 @@ func (k *Timer) isStartedBy(transition *Transition) bool {
 	return slices.Contains(k.StartTransitions, transition.Event)
 }
 
-// isOnAfter reports whether the timer is on (running or paused) after a case enters the given state. The second
-// argument says whether the timer was on before. A state that stops or pauses the timer never starts it, even if it is
-// also listed in k.Starts.
-func (k *Timer) isOnAfter(s *State, on bool) bool {
+// isOnAfter reports whether the timer is on (running or paused) after a case enters the given state. wasOn says whether
+// the timer was on before. A state that stops or pauses the timer never starts it, even if it is also listed in
+// k.Starts.
+func (k *Timer) isOnAfter(s *State, wasOn bool) bool {
 	switch {
 	case s.Final() || slices.Contains(k.Stops, s.Name):
 		return false
 	case slices.Contains(k.PausedIn, s.Name):
-		return on
+		return wasOn
 	default:
-		return on || slices.Contains(k.Starts, s.Name)
+		return wasOn || slices.Contains(k.Starts, s.Name)
 	}
 }
 
 // checkUntimed reports warning C41 if a timer stops in a state where the office still has work, and no other timer runs
 // there. A delay in that state could never make the case late.
 //
-// Timers that set no deadline are ignored. The last argument gives, for each timer, the states in which it may be
-// active.
+// Timers that set no deadline are ignored. spans gives, for each timer, the states in which it may be active.
 func (c *compiler) checkUntimed(g *graph, spans []timerSpan) {
 	var deadlines []timerSpan
 	for i, timer := range c.m.Timers {
@@ -232,8 +231,8 @@ func (ps *pathSearch) starts() []int {
 // visit is one step of a depth-first search through the states that ps.timer covers. The search finds the path with the
 // largest sum of time limits, and gives up after maxSteps calls.
 //
-// visit appends the state with index s to the current path, and saves the path if it is the longest so far. The second
-// argument is the path's total time before that state.
+// visit appends the state with index s to the current path, and saves the path if it is the longest so far. length is
+// the path's total time before that state.
 func (ps *pathSearch) visit(s int, length int64) {
 	ps.steps++
 	if ps.steps > maxSteps {
@@ -511,8 +510,8 @@ func isAmount(l sla.Limit) bool {
 }
 
 // checkWarnings validates the "warn_at" key of a state or timer, which says when to warn that time is running out. Each
-// warning must be a percentage of the time limit, or an amount of time such as "2 working days". The last argument
-// holds the time limits. Violations are error C04.
+// warning must be a percentage of the time limit, or an amount of time such as "2 working days". budget holds the time
+// limits. Violations are error C04.
 func (c *compiler) checkWarnings(path string, warnings []sla.Warning, budget BudgetDef) {
 	// A waiting state may give a reason instead of a limit. It then has no due date to warn about.
 	if len(warnings) > 0 && !budget.Reason.IsZero() {

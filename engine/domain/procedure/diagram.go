@@ -91,24 +91,24 @@ func (t arc) label(m *Machine, lang i18n.Lang) []string {
 	return lines
 }
 
-// timerLabels returns diagram labels that say which timers start, pause, resume or stop when a case goes from one state
-// to another. The from argument is "" for the transition that opens the case.
+// timerLabels returns diagram labels that say which timers start, pause, resume or stop when a case goes from state
+// source to state destination. source is "" for the transition that opens the case.
 //
 // The labels depend only on the two states, so a label may mention a timer that is not running at that point.
-func timerLabels(m *Machine, from, to string, lang i18n.Lang) []string {
+func timerLabels(m *Machine, source, destination string, lang i18n.Lang) []string {
 	var lines []string
 	for _, timer := range m.Timers {
 		var change i18n.Text
 		switch {
-		case slices.Contains(timer.Stops, to): // show an explicit stop even at a final state
+		case slices.Contains(timer.Stops, destination): // show an explicit stop even at a final state
 			change = i18n.T("stops")
-		case m.State(to).Final():
+		case m.State(destination).Final():
 			continue // every timer ends there, so the arrow need not say so
-		case slices.Contains(timer.PausedIn, to):
+		case slices.Contains(timer.PausedIn, destination):
 			change = i18n.T("pauses")
-		case slices.Contains(timer.PausedIn, from):
+		case slices.Contains(timer.PausedIn, source):
 			change = i18n.T("resumes")
-		case slices.Contains(timer.Starts, to), timer.StartsAtOpening() && from == "":
+		case slices.Contains(timer.Starts, destination), timer.StartsAtOpening() && source == "":
 			change = timer.startLabel()
 		default:
 			continue

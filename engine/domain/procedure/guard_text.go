@@ -344,8 +344,8 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	return i18n.T("%s and %s", left, right)
 }
 
-// operand describes e, one side of a CEL comparison, in plain words. The second argument is the opposite side, which
-// decides how to format a literal, for example as money.
+// operand describes e, one side of a CEL comparison, in plain words. other is the opposite side, which decides how to
+// format a literal, for example as money.
 //
 // Only literals, fields and counters (such as count.sign) can be described. For anything else, operand sets d.failed.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
@@ -362,9 +362,9 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	return d.fail()
 }
 
-// literal formats e, a literal in a CEL comparison, for display. The second argument is the opposite side of the
-// comparison. If that side is a field, its type decides the format. For example, in "data.kind == 'shop'", the literal
-// is shown as the title of that enum value.
+// literal formats e, a literal in a CEL comparison, for display. other is the opposite side of the comparison. If that
+// side is a field, its type decides the format. For example, in "data.kind == 'shop'", the literal is shown as the
+// title of that enum value.
 func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	value := e.AsLiteral().Value()
 	written := fmt.Sprint(value)
@@ -393,7 +393,7 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 // counted turns a sum of CEL counters into a list of titles, for display. A counter says how often an event happened or
 // a state was entered. For example, "count.a + count.b + count.c" becomes "“A”, “B” and “C”".
 //
-// The parameter named last is the separator before the final title, such as " and ".
+// last is the separator before the final title, such as " and ".
 func (d *describer) counted(e ast.Expr, last i18n.Text) i18n.Text {
 	if e.Kind() == ast.SelectKind {
 		selection := e.AsSelect()

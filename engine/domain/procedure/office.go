@@ -74,12 +74,14 @@ func (s *State) IsOfficeTransition(transition *Transition) bool {
 	return request != nil && slices.Contains(request.Answers, transition.Event)
 }
 
-// OfficeTitle returns the display title of another office that the procedure sends work to. The argument is a value of
+// OfficeTitle returns the display title of another office that the procedure sends work to. office is a value of
 // [State.At] or [Child.At], and so names a role or a field.
-func (m *Machine) OfficeTitle(at string) i18n.Text { return officeTitle(m.Roles, m.Fields, at) }
+func (m *Machine) OfficeTitle(office string) i18n.Text { return officeTitle(m.Roles, m.Fields, office) }
 
 // OfficeTitle is like [Machine.OfficeTitle], but for a procedure that has not been compiled.
-func (d *Definition) OfficeTitle(at string) i18n.Text { return officeTitle(d.Roles, d.Data, at) }
+func (d *Definition) OfficeTitle(office string) i18n.Text {
+	return officeTitle(d.Roles, d.Data, office)
+}
 
 // officeTitle returns the display title of another office to which a procedure sends work. A procedure identifies such
 // an office by the name of a role or of a field, so the result is the title of that role or field. A role takes

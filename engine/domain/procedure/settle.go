@@ -9,8 +9,8 @@ import "slices"
 func (m *Machine) Settles(state string) bool { return m.settles(state, nil) }
 
 // settles implements [Machine.Settles]. It reports whether the offices' work is finished once a case is in the named
-// state. That is so if the state and every state reachable from it are final or wait for the applicant. The second
-// argument lists the states on the current search path, so that a cycle ends the recursion.
+// state. That is so if the state and every state reachable from it are final or wait for the applicant. seen lists the
+// states on the current search path, so that a cycle ends the recursion.
 func (m *Machine) settles(name string, seen []string) bool {
 	state := m.State(name)
 	if state == nil { // unknown in this version, so do not assume that the work is done

@@ -221,19 +221,19 @@ func (t *Timer) MoveStart(run int, start time.Time) {
 }
 
 // MoveResumption corrects the time at which the timer resumed after a pause. It is used when an officer corrects the
-// time at which an applicant responded. The last two arguments are the recorded time and the correct time.
+// time at which an applicant responded. It moves that time from recorded to corrected.
 //
-// A timer can be restarted, and each start begins a new run. The first argument says which run had the pause, counting
+// A timer can be restarted, and each start begins a new run. run is the number of the run that had the pause, counting
 // from 1. MoveResumption also corrects the copies of the pause in t.Past. It does not recalculate due dates.
-func (t *Timer) MoveResumption(run int, from, to time.Time) {
+func (t *Timer) MoveResumption(run int, recorded, corrected time.Time) {
 	if t.Run == run {
-		t.Pauses = withResumption(t.Pauses, from, to)
+		t.Pauses = withResumption(t.Pauses, recorded, corrected)
 	}
 
 	t.Past = slices.Clone(t.Past) // copies of the timer share the slice
 	for i := range t.Past {
-		if past := &t.Past[i]; past.Run == run && past.Stopped.After(calendar.Earliest(from, to)) {
-			past.Pauses = withResumption(past.Pauses, from, to)
+		if past := &t.Past[i]; past.Run == run && past.Stopped.After(calendar.Earliest(recorded, corrected)) {
+			past.Pauses = withResumption(past.Pauses, recorded, corrected)
 		}
 	}
 }

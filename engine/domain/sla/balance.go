@@ -70,9 +70,9 @@ func (t *Timer) AsVisit(step string, end time.Time) StateVisit {
 // Balance is called when a case comes back to a step. It calculates the step's time budget, and how much of it the
 // case's earlier visits have used.
 //
-// The first element of visits must be the case's first visit to this step; visits to other steps are ignored. The
-// second argument is the step's full time limit. That limit is the budget, unless an earlier visit was given more time.
-// Balance returns the zero Balance if the limit cannot be converted to working minutes.
+// The first element of visits must be the case's first visit to this step; visits to other steps are ignored. whole is
+// the step's full time limit. That limit is the budget, unless an earlier visit was given more time. Balance returns
+// the zero Balance if the limit cannot be converted to working minutes.
 func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 	first := &visits[0]
 	balance := Balance{Since: first.Started, Whole: whole}

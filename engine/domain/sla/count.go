@@ -101,17 +101,17 @@ func (c Counter) updateDates(t *Timer, kind Kind, terms Terms, at time.Time) (Ch
 // start. For example, adding 3 days to a limit of 10 days makes t due 13 days after its start.
 //
 // The amount must have the same unit as the limit, except that any unit can be added to a limit in working minutes. The
-// office's own tighter limit, terms.Target, is not extended. The last argument is when the extension is granted.
-func (c Counter) Extend(t *Timer, added calendar.Limit, terms Terms, at time.Time) (Change, error) {
+// office's own tighter limit, terms.Target, is not extended. grantedAt is when the extension is granted.
+func (c Counter) Extend(t *Timer, added calendar.Limit, terms Terms, grantedAt time.Time) (Change, error) {
 	if err := c.RaiseLimit(t, added); err != nil {
 		return Change{}, err
 	}
-	change, err := c.WithDates(t, Change{Kind: Extend, Limit: t.Limit, Added: added, OldDue: t.Due}, terms, at)
+	change, err := c.WithDates(t, Change{Kind: Extend, Limit: t.Limit, Added: added, OldDue: t.Due}, terms, grantedAt)
 	if err != nil {
 		return Change{}, err
 	}
 
-	change.DueAhead = change.Due.After(at)
+	change.DueAhead = change.Due.After(grantedAt)
 	t.setDates(&change)
 	return change, nil
 }

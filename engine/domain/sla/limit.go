@@ -53,7 +53,7 @@ func (l Limit) OfficeMinutes() int64 {
 }
 
 // PublishedMinutes returns a step's time limit in working minutes, as written in the procedure. It is for limits that
-// are a share of the whole case's limit, which is passed as the argument.
+// are a share of total, the whole case's limit.
 //
 // For example, "8 of 40 working hours" always gives 480 (8 hours), even if this case is allowed less than 40. "Rest of
 // the total" gives the whole case's limit in minutes.

@@ -98,9 +98,9 @@ func (t *Timer) PastLimitOf(run int, seq int64) *PastLimit {
 // ClearLateness stops one of the timer's former limits from counting as missed, by setting its due date in t.Past to
 // zero. It is needed when that limit's expiry turns out to be wrong, for example because the calendar was corrected.
 //
-// The arguments identify the limit: the timer's run number, which increases at each restart, and the sequence number of
-// the journal entry that recorded the expiry. ClearLateness does nothing if t.Past has no such limit, or if the limit
-// was not missed.
+// run and seq identify the limit. run is the timer's run number, which increases at each restart, and seq is the
+// sequence number of the journal entry that recorded the expiry. ClearLateness does nothing if t.Past has no such
+// limit, or if the limit was not missed.
 func (t *Timer) ClearLateness(run int, seq int64) {
 	if past := t.PastLimitOf(run, seq); past == nil || !past.EndedLate() {
 		return

@@ -126,7 +126,7 @@ func Amend(published, base, draft []byte, version int) Amendment {
 }
 
 // amendedSteps builds [Amendment.Steps] after imported steps have been merged into an existing procedure file. The
-// result says what became of each imported step. The first argument is the YAML map of steps in the updated file.
+// result says what became of each imported step. steps is the YAML map of steps in the updated file.
 //
 // Merging may rename steps. The step that was imported as draftNames[i] is now called names[i].
 func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedStep {
@@ -169,7 +169,7 @@ func comparableContent(root *node) string {
 }
 
 // assumeBase invents a base (common ancestor) for the three-way merge in [Amend], for use when the procedure has no
-// previous import. Its arguments are the published procedure file and the newly imported draft.
+// previous import. file is the published procedure file, and draft is the new import.
 //
 // The result is roughly the published file, reduced to the keys that the draft also has. The merge then sees those keys
 // as unedited, and gives them the draft's values. It sees the other keys as manual additions, and keeps them.
@@ -203,8 +203,7 @@ func assumeBase(file, draft *node) *node {
 
 // assumeStep guesses what a published step looked like before any manual edits. Importing a new version of a procedure
 // does a three-way merge, whose base is normally the previous import. If there was none, the guess serves as the base;
-// see [assumeBase]. The second argument is the newly imported version of the step, or nil if the import removes the
-// step.
+// see [assumeBase]. row is the newly imported version of the step, or nil if the import removes the step.
 //
 // The result is a copy of the step without the YAML keys that seem to have been edited by hand. The merge silently
 // replaces keys that are in the result, but warns the user if it discards any other key.

@@ -232,8 +232,8 @@ func rowSimilarity(old, row pair) int {
 	return 0
 }
 
-// editSimilarity scores how likely it is that one step is a hand-edited version of another. The first argument is a
-// step of the published procedure file. The second is a step as it was imported from an official table.
+// editSimilarity scores how likely it is that one step is a hand-edited version of another. step comes from the
+// published procedure file. row is a step as it was imported from an official table.
 //
 // The score is that of [rowSimilarity], plus a bonus if the names are equal. A score of 0 means that the steps must not
 // be matched.

@@ -129,8 +129,8 @@ func areMaps(nodes ...*node) bool {
 // ignores the order of map keys and the spelling of time limits ("02 days" equals "2 days"). A nil value equals only
 // nil.
 //
-// The order of the arguments matters for texts, because the first may have an added translation. For example, "Ký |
-// Sign" as the first argument equals "Ký" or "Sign" as the second.
+// The order of a and b matters for texts, because a may have an added translation. For example, a = "Ký | Sign" equals
+// b = "Ký" or b = "Sign".
 func isSameValue(a, b *node) bool {
 	switch {
 	case a == nil || b == nil:
@@ -271,8 +271,8 @@ func (n *node) entry(key string) pair {
 	return pair{}
 }
 
-// stepOrder returns the order of a procedure's steps after they have been imported again from an official table. The
-// parameters are the maps of steps in the published file, the previous import (base) and the new import (draft).
+// stepOrder returns the order of a procedure's steps after they have been imported again from an official table.
+// published, base and draft are the maps of steps in the published file, the previous import and the new import.
 //
 // The result names every step of the published file or the new import. It keeps the published order, unless the table's
 // own order has changed between the two imports.
@@ -305,9 +305,8 @@ func decidingStepOf(steps *node) string {
 // mergeDecision marks the step that decides the case, after a procedure has been imported again from an official table.
 // Only one step may have "decides: true", so the flag cannot be merged step by step like other keys.
 //
-// The last three parameters name the deciding step in the published file (present), the previous import (former) and
-// the new import (next). The published choice is kept, unless the two imports differ or the published step has been
-// removed.
+// present names the deciding step in the published file, former in the previous import, and next in the new import. The
+// published choice is kept, unless the two imports differ or the published step has been removed.
 func (m *merger) mergeDecision(steps *node, present, former, next string) {
 	chosen := present
 	if next != former || !steps.hasKey(present) {
@@ -330,7 +329,7 @@ func (m *merger) mergeDecision(steps *node, present, former, next string) {
 //   - manual edits of the step;
 //   - separation-of-duties rules (not_by) of other steps that refer to the step.
 //
-// The arguments are the removed step, the same step as it was last imported, and the remaining steps.
+// dropped is the removed step, former is the same step as it was last imported, and steps holds the remaining steps.
 func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	switch {
 	// Always report a removed waiting step. Its time may not count towards the procedure's total, so the loss is easy
@@ -372,7 +371,7 @@ func (p pair) isEndedBy(event string) bool {
 // fields that only that step used. Otherwise applicants could be asked for them when a case is opened, which is the
 // default for items that no step uses.
 //
-// The arguments are the whole file, its remaining steps, and the items that the removed step used.
+// root is the whole file, steps holds its remaining steps, and needs lists the items that the removed step used.
 func dropNeeds(root, steps *node, needs []string) {
 	for _, need := range needs {
 		name := strings.TrimSuffix(need, "?")
@@ -404,8 +403,8 @@ func listsNeed(n *node, name string) bool {
 var declarationSections = []string{"roles", "documents", "data"}
 
 // restoreDeclarations repairs a procedure file after a merge has removed a role, document or field that a step still
-// uses. It copies the missing declarations from its second argument, which holds the [declarationSections] as saved
-// before the merge. If a name occurs there twice, the first declaration wins.
+// uses. It copies the missing declarations from declared, which holds the [declarationSections] as saved before the
+// merge. If a name occurs there twice, the first declaration wins.
 func restoreDeclarations(file, declared *node) {
 	steps := file.get("steps")
 	used := roleNamesUsedBy(steps)

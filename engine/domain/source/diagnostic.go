@@ -39,8 +39,8 @@ const Generated = "(generated)"
 // has no code, and is formatted as "file: message".
 func (f Diagnostic) In(l i18n.Lang) string { return f.line(f.Text().In(l)) }
 
-// line formats the diagnostic as one line of output, such as "permit.yaml:3:1 title: C05 message". The argument is the
-// message, already translated.
+// line formats the diagnostic as one line of output, such as "permit.yaml:3:1 title: C05 message". text is the message,
+// already translated.
 //
 // For a generated file, the position and code are omitted, because the user cannot open the file. They are also omitted
 // from a warning about a whole file.

@@ -321,7 +321,7 @@ func (r *reader) hours(n *node, path string) []calendar.Session {
 }
 
 // closureKeys returns a decoder that stores a closure (a holiday or other time when the office is closed) in c. If the
-// closure lasts several days, its final date (the key "to") is stored in the second argument.
+// closure lasts several days, its final date (the key "to") is stored in last.
 func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 	return mapping{
 		required("date", date(&c.Date)),

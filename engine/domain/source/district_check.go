@@ -89,9 +89,9 @@ func (d DistrictFile) Check(
 	return check.diagnostics.sorted()
 }
 
-// newCheck returns the initial state for validating the district file; see [DistrictFile.Check]. The first argument
-// looks up a district's current configuration. The second lists procedure versions that are not in the file, but whose
-// roles the file may use.
+// newCheck returns the initial state for validating the district file; see [DistrictFile.Check]. inForce looks up a
+// district's current configuration. others lists procedure versions that are not in the file, but whose roles the file
+// may use.
 //
 // The file's diagnostics are copied, so that the check does not modify d.
 func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machine) *districtCheck {
@@ -375,30 +375,30 @@ func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bo
 	return org.ConsentsTo(c.file.District, own) || org.ConsentsTo(c.file.District, c.current)
 }
 
-// warnOfMissingDistrict warns that a role is assigned to a unit in a district that is not loaded. The first argument is
-// the path of the assignment in the district file. Each district is reported only once. The file's own district is
-// never reported, because this file will load it.
-func (c *districtCheck) warnOfMissingDistrict(at, district string) {
+// warnOfMissingDistrict warns that a role is assigned to a unit in a district that is not loaded. path locates the
+// assignment in the district file. Each district is reported only once. The file's own district is never reported,
+// because this file will load it.
+func (c *districtCheck) warnOfMissingDistrict(path, district string) {
 	isReported := slices.ContainsFunc(c.diagnostics, func(f Diagnostic) bool { return f.MissingDistrict() == district })
 	if isReported || district == c.file.District {
 		return
 	}
 
-	diag := c.report(at, "district “%s” is not loaded, so nobody there has this role yet; load its file, or correct the name",
+	diag := c.report(path, "district “%s” is not loaded, so nobody there has this role yet; load its file, or correct the name",
 		excerpt(district))
 	diag.setMissingDistrict(district)
 }
 
 // warnOfMissingUnit warns that a role is assigned to a unit of another district, but that district has no such unit.
-// The warning lists the valid units from org, the other district's organisation. The first argument is the path of the
-// assignment in the district file.
-func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organisation.View) {
+// The warning lists the valid units from org, the other district's organisation. path locates the assignment in the
+// district file.
+func (c *districtCheck) warnOfMissingUnit(path, district, unit string, org *organisation.View) {
 	var ids []string
 	for _, existing := range org.Units() {
 		ids = append(ids, existing.ID)
 	}
 
-	diag := c.report(at, "“%s” has no unit “%s”; its units are: %s",
+	diag := c.report(path, "“%s” has no unit “%s”; its units are: %s",
 		district, unit, strings.Join(ids, ", "))
 	diag.Warning = true
 }

@@ -81,8 +81,8 @@ func (s Staffing) VacantUnits(role string, units []string, find func(string) *or
 }
 
 // reportVacant reports that a unit is assigned a role that none of its officers has. This is an error, or a warning if
-// isWarning is true. The first argument is the path of the assignment in the district file.
-func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, isWarning bool) {
+// isWarning is true. path locates the assignment in the district file.
+func (c *districtCheck) reportVacant(path, role string, unit *organisation.Unit, isWarning bool) {
 	advice := i18n.T("add an officer with this role, or bind another unit")
 	if len(unit.Officers) > 0 {
 		var officers []string
@@ -96,7 +96,7 @@ func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, i
 	}
 
 	rank, _ := procedure.SplitRole(role) // for the role "head@kinh_te", officers are listed only as "head"
-	c.report(at, "nobody in unit “%s” has role “%s”; %s", unit.ID, rank, advice).Warning = isWarning
+	c.report(path, "nobody in unit “%s” has role “%s”; %s", unit.ID, rank, advice).Warning = isWarning
 }
 
 // unit returns the unit with the given ID in the district file, or nil.
@@ -148,7 +148,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 // rule may forbid one person to both draft and approve, for example. If the only officer who may approve has also
 // drafted, nobody can approve.
 //
-// The last two arguments are the titles of the actions: in this example, "Approve" and then "Draft".
+// transition and earlier are the titles of the actions: in this example, "Approve" and then "Draft".
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
 	diag := c.report(pathOf(p), "only %s may take the transition “%s”, but may not do so after taking “%s” in the same case, so such a case would get stuck; give the role to a second officer",
 		c.file.Mention(officer), transition, earlier)
@@ -207,9 +207,9 @@ func (c *districtCheck) officersForTransition(
 // checkSuccessors records an error if a new district file removes a unit without naming a successor (with the key
 // "succeeds"). The unit's open cases would otherwise have no assignee.
 //
-// The arguments are a district's name and its current organisation. That district is either the file's own, or one that
-// is merged into it.
-func (c *districtCheck) checkSuccessors(district string, before *organisation.View) {
+// current is the present organisation of the named district. That district is either the file's own, or one that is
+// merged into it.
+func (c *districtCheck) checkSuccessors(district string, current *organisation.View) {
 	keptOrSucceeded := map[string]bool{}
 	for _, unit := range c.file.Units {
 		keptOrSucceeded[unit.ID] = true
@@ -218,7 +218,7 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 		}
 	}
 
-	for _, unit := range before.Units() {
+	for _, unit := range current.Units() {
 		// The file may refer to a former unit by its plain ID, or as district:unit.
 		qualifiedID := district + ":" + unit.ID
 		if keptOrSucceeded[unit.ID] || keptOrSucceeded[qualifiedID] {
@@ -323,13 +323,12 @@ func (c *districtCheck) checkSharedIDs(
 // that officer's cases and history. It records an error for such an ID in the district file. Two people count as the
 // same if they have the same name or the same login.
 //
-// The arguments are the path in the file at which to report errors, the name of the district being absorbed, and that
-// district's officers by ID.
-func (c *districtCheck) checkReusedIDs(at, district string, before map[string]organisation.Person) {
+// Errors are reported at path. district names the district being absorbed, and officers holds its staff by ID.
+func (c *districtCheck) checkReusedIDs(path, district string, officers map[string]organisation.Person) {
 	people := c.file.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		here := people[id]
-		earlier := before[id]
+		earlier := officers[id]
 		if here.Name == "" || earlier.Name == "" {
 			continue
 		}
@@ -337,7 +336,7 @@ func (c *districtCheck) checkReusedIDs(at, district string, before map[string]or
 		namesDiffer := i18n.Fold(here.Name) != i18n.Fold(earlier.Name)
 		hasSameLogin := here.Login != "" && here.Login == earlier.Login
 		if namesDiffer && !hasSameLogin && !c.hasDiagnostic("continues", "continues") {
-			c.report(at, "the id “%s” already belongs to the officer %s in the district “%s”; give the officer %s another id", id, earlier.Name, district, here.Name)
+			c.report(path, "the id “%s” already belongs to the officer %s in the district “%s”; give the officer %s another id", id, earlier.Name, district, here.Name)
 		}
 	}
 }

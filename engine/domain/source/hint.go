@@ -171,7 +171,7 @@ func hasUnclosedBracket(s string) bool {
 
 // hintFor returns advice to append to a diagnostic from [procedure.Compile], or the zero Text. For a misspelt name, it
 // suggests the closest valid name. If the diagnostic refers to another procedure whose own file has errors, the advice
-// says so. The last argument is the set of such procedures, by name.
+// says so. broken is the set of such procedures, by name.
 func hintFor(d *procedure.Definition, f procedure.Diagnostic, broken map[string]bool) i18n.Text {
 	switch {
 	case f.Code == "C03": // an undeclared name

@@ -11,8 +11,8 @@ import (
 // The file name is used only in error messages. If the file is invalid, the error is an *[Error] that lists the
 // problems.
 //
-// The last argument validates the parsed data, for example each detector's parameters. Outside this module, write its
-// type as func(finding.IndicatorSetData) []finding.Diagnostic.
+// check validates the parsed data, for example each detector's parameters. Outside this module, write its type as
+// func(finding.IndicatorSetData) []finding.Diagnostic.
 //
 // A file looks like this:
 //

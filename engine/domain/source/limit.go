@@ -16,8 +16,8 @@ import (
 // budget parses the key "within", which gives the time allowed for a timer, state or step. The value is a time limit, a
 // list of limits with conditions, or a sentence that explains why there is no limit.
 //
-// The last argument describes the valid values in error messages. For a state or step, pass the description wantReason,
-// which also enables two more forms:
+// want describes the valid values in error messages. For a state or step, pass the description wantReason, which also
+// enables two more forms:
 //
 //   - "as NAME", which reuses the limit of another state or timer;
 //   - a share of the total time, such as "8 of 40 working hours".
@@ -210,8 +210,8 @@ func parseWarning(s string) (sla.Warning, bool) {
 }
 
 // expectedLimit records an error because n is not a valid time limit, and adds a hint if the mistake is a common one.
-// The last argument is the part of the message that says what was expected. A node of kind invalidNode is skipped,
-// because the parser has already reported it.
+// want is the part of the message that says what was expected. A node of kind invalidNode is skipped, because the
+// parser has already reported it.
 func (r *reader) expectedLimit(n *node, path, want string) {
 	if n.kind != invalidNode {
 		n.reported = true

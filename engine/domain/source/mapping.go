@@ -78,8 +78,8 @@ func (m mapping) decode(r *reader, n *node, path string) {
 	m.reportMissing(r, path, given)
 }
 
-// reportMissing records an error for each required key that the YAML map at path lacks. The last argument lists the
-// keys that the map has.
+// reportMissing records an error for each required key that the YAML map at path lacks. given lists the keys that the
+// map has.
 func (m mapping) reportMissing(r *reader, path string, given []string) {
 	for _, f := range m {
 		if f.required && !slices.Contains(given, f.key) {
@@ -223,8 +223,8 @@ func only(value string, isSet *bool) decoder {
 	})
 }
 
-// textValue returns a decoder that parses a string with v.UnmarshalText. The second argument describes the valid
-// values, for use in an error message.
+// textValue returns a decoder that parses a string with v.UnmarshalText. want describes the valid values, for use in an
+// error message.
 func textValue(v encoding.TextUnmarshaler, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { r.unmarshal(n, path, want, v) })
 }

@@ -95,7 +95,7 @@ func soleRole(m *procedure.Machine, event string, states ...*procedure.State) *p
 }
 
 // titleAtOffice returns the display title of a role at another office. When a case asks another office for work, that
-// office follows a generated child procedure, which is the first argument.
+// office follows request, a generated child procedure.
 //
 // A standard role such as "signer" gets its generic title, "Signatory". The procedure may have its own title for the
 // role, such as "Chairman of the ward", but that describes the requesting district and not the other office.

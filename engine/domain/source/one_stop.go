@@ -448,8 +448,8 @@ func (x *expansion) askAtReception() {
 }
 
 // addHandOver adds the state in which the result waits for the applicant to collect it. The procedure file may have a
-// step that describes this hand-over. The argument is that step, whose settings override the defaults, or the zero step
-// if there is none.
+// step that describes this hand-over. described is that step, whose settings override the defaults, or the zero step if
+// there is none.
 func (x *expansion) addHandOver(described step) {
 	giveResult := procedure.TransitionDef{
 		Event: cmp.Or(described.transition.Event, "give_result"),
@@ -479,8 +479,8 @@ func (x *expansion) addRefusalHandOver(ofResult step) {
 // waitForCollection returns a state that waits, without a time limit, for the applicant to collect the result or the
 // refusal. By default the front desk owns the state.
 //
-// The first argument is the procedure file's step for handing over the result, or the zero step. That step can override
-// the owner, and the text that explains why there is no time limit.
+// described is the procedure file's step for handing over the result, or the zero step. That step can override the
+// owner, and the text that explains why there is no time limit.
 func waitForCollection(
 	described step, name string, duty i18n.Text, transitions ...procedure.TransitionDef,
 ) procedure.StateDef {

@@ -35,9 +35,11 @@ func (x *expansion) refuse(i int) procedure.TransitionDef {
 }
 
 // refusal returns a transition that requires a reason and issues a written refusal to the applicant. vi and en are its
-// title in Vietnamese and English. The to parameter names the next state.
-func refusal(event, vi, en, to string) procedure.TransitionDef {
-	transition := procedure.TransitionDef{Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: to}
+// title in Vietnamese and English. destination names the next state.
+func refusal(event, vi, en, destination string) procedure.TransitionDef {
+	transition := procedure.TransitionDef{
+		Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: destination,
+	}
 	return decide(transition, procedure.Refusal, "refused")
 }
 

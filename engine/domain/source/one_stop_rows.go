@@ -160,8 +160,8 @@ func (s *shortForm) joinRow(run *step, row step) {
 }
 
 // addRequestStep adds a step that another office carries out. Such steps run in a child case, while the parent case
-// waits in a single step of its own. The first argument is that waiting step. The second is the other office's step, as
-// read from the procedure file; it is converted and appended to run.state.Steps.
+// waits in a single step of its own. run is that waiting step. row is the other office's step, as read from the
+// procedure file; it is converted and appended to run.state.Steps.
 func (s *shortForm) addRequestStep(run *step, row step) {
 	// countRowTimes has rewritten the row's time limit as a share of the parent's total, such as "8 of 40 working
 	// hours". Keep only the 8 hours, because the child case works out its own shares. Omit a limit that is not a single

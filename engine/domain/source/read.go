@@ -119,8 +119,8 @@ func (r *reader) reportCommaSplit(p pair, base *node, at string) {
 	}
 }
 
-// expected adds an error saying that the YAML value n is of the wrong kind. The last argument describes the right kind,
-// such as "a list". If n has already been rejected as invalid, no second error is added.
+// expected adds an error saying that the YAML value n is of the wrong kind. want describes the right kind, such as "a
+// list". If n has already been rejected as invalid, no second error is added.
 func (r *reader) expected(n *node, path, want string) {
 	if n.kind != invalidNode {
 		r.addError("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)

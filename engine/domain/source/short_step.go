@@ -112,8 +112,8 @@ func (t timesByClass) set(r *reader, class, path string, time procedure.BudgetDe
 	}
 }
 
-// rowTime reads a step's time limit from the YAML value n. If n is invalid, the error message uses the last argument to
-// say what was expected; see [reader.budget].
+// rowTime reads a step's time limit from the YAML value n. If n is invalid, the error message uses want to say what was
+// expected; see [reader.budget].
 //
 // Procedures are copied from official tables, which often write "hours" or "days" when they mean working time. rowTime
 // therefore treats hours and minutes as working time. It also treats "ngày" (days) as working days if the time limit of

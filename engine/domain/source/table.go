@@ -124,8 +124,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	return table
 }
 
-// readSteps fills in t.Roles and t.Steps from a procedure file. The arguments are the file's top-level map and its YAML
-// comments. The comments above a step are appended to the step's Note.
+// readSteps fills in t.Roles and t.Steps from a procedure file. root is the file's top-level map, and notes holds its
+// YAML comments. The comments above a step are appended to the step's Note.
 func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {

@@ -11,9 +11,9 @@ import (
 // This file reads and writes the cells of a [Table] that concern other offices, classes of districts and issued
 // documents.
 
-// officesOf returns the outside offices that can be chosen to do a step of a procedure. The argument is the procedure
-// file's top-level map. The file's "roles" section lists both offices and officers' roles, so they are told apart by
-// how the steps use them. The result includes:
+// officesOf returns the outside offices that can be chosen to do a step of a procedure. root is the procedure file's
+// top-level map. The file's "roles" section lists both offices and officers' roles, so they are told apart by how the
+// steps use them. The result includes:
 //
 //   - each role that appears in a step's "at" key
 //   - each role that does not appear in any step's "owner" key

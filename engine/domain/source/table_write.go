@@ -173,8 +173,8 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 // takeRows returns the YAML entry for each element of t.Steps. An existing step keeps its entry, a new step gets an
 // entry with a generated name, and an empty row gets the zero pair.
 //
-// The argument is the file's map of steps before the edit. takeRows removes the entries that it reuses, which leaves
-// only the steps that were deleted from the table.
+// old is the file's map of steps before the edit. takeRows removes the entries that it reuses, which leaves only the
+// steps that were deleted from the table.
 func (t *Table) takeRows(old *node) []pair {
 	// Do not reuse the name of a step that this edit removes, because versions are compared by step name.
 	taken := &node{pairs: slices.Clone(old.pairs)}
@@ -213,7 +213,7 @@ func (t *Table) canBeHandOver(i int) bool {
 // step's YAML map.
 //
 // A limit such as "as step 2" refers to another step by number, but the file must refer to it by name. The names come
-// from the last argument, which lists the file's steps as they were before the edit.
+// from asRead, which lists the file's steps as they were before the edit.
 func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
 	within := cells.Within
 	for i, other := range asRead {
@@ -476,8 +476,8 @@ func putItem(section *node, item TableItem, isField bool) {
 // which name the inputs of each step and of opening a case. A new or changed item that no list mentions becomes an
 // input for opening a case.
 //
-// The second argument holds the names of all the documents and fields. The changes map gives the new list entry of each
-// changed item: "name" if required, "name?" if optional, or "" if removed.
+// all holds the names of all the documents and fields. The changes map gives the new list entry of each changed item:
+// "name" if required, "name?" if optional, or "" if removed.
 func putNeeds(root *node, all []string, changes map[string]string) {
 	hadOpeningList := root.hasKey("needs")
 	isListed := map[string]bool{}

@@ -318,15 +318,15 @@ func collect[T any](t testing.TB, stream iter.Seq2[T, error]) []T {
 	return all
 }
 
-// same fails the test unless got and want are deeply equal. A nil slice or map equals an empty one. The string argument
-// labels the failure message.
-func same[T any](t testing.TB, what string, got, want T) {
+// same fails the test unless got and want are deeply equal. A nil slice or map equals an empty one. label identifies
+// the value in the failure message.
+func same[T any](t testing.TB, label string, got, want T) {
 	t.Helper()
 	if reflect.DeepEqual(got, want) { // much faster than cmp.Diff
 		return
 	}
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
-		t.Fatalf("%s (-want +got):\n%s", what, diff)
+		t.Fatalf("%s (-want +got):\n%s", label, diff)
 	}
 }
 

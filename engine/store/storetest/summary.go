@@ -166,7 +166,7 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 	_, err := db.Summaries(ctx, store.SummaryQuery{District: "d1"}) // a query needs a limit
 	wantError(t, err, store.ErrInvalid)
 
-	// The last argument is the expected number of groups:
+	// The expected numbers of groups are:
 	//
 	//   - 2: open and granted cases are always counted separately. Month and Found are the same in all rows.
 	//   - 4: the two procedures split each of those groups.
