@@ -43,7 +43,7 @@ func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, erro
 // version's latest wording, and lists the districts that use the version for new cases. With [Client.InDistrict], no
 // other district is listed.
 //
-// Any officer may call Procedures. An external program ([view.Service]) gets ErrDenied unless it acts for an officer.
+// Any officer may call Procedures. A [view.Service] gets ErrDenied unless it acts for an officer.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	return query.Procedures(ctx, c.scope())
 }

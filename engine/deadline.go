@@ -8,14 +8,14 @@ import (
 )
 
 // Deadlines returns a case's due dates, the earliest first, and shows day by day how each was calculated where the
-// calendar allows. The ref parameter is the case's ID, number or key.
+// calendar allows. ref is the case's ID, number or key.
 //
 // A case has one timer for its current step, named "visit", and the timers that its procedure declares under "timers:".
 // To select one, pass its name or title as timer; the error is ErrNotFound if that timer has never run. Pass "" to get
 // all active timers or, for an ended case, the last run of each timer.
 //
 // The caller needs the permission [auth.OpCaseShow], or must work at a front desk that received the case on behalf of
-// another district. An external program ([view.Service]) gets ErrDenied unless it acts for an officer.
+// another district. A [view.Service] gets ErrDenied unless it acts for an officer.
 //
 // # What overdue means
 //

@@ -20,10 +20,9 @@ type Client struct {
 	who      snapshot.Applicant
 }
 
-// WithLogin returns a client for an applicant who has signed in to a service (an external program, such as a portal).
-// The id parameter is any text that identifies the applicant uniquely within the service. The ID is personal data, so
-// it is stored outside the journal. If id is empty, the client can only list districts and the procedures that they
-// offer.
+// WithLogin returns a client for an applicant who has signed in to a [view.Service]. id is any text that identifies the
+// applicant uniquely within the service. The ID is personal data, so it is stored outside the journal. If id is empty,
+// the client can only list districts and the procedures that they offer.
 //
 // The service must have ForApplicants set, and must not be modified afterwards. The client is limited to the service's
 // districts and procedures, and can never open or see a confidential case.

@@ -13,8 +13,8 @@
 // replaced. The client follows these changes, so the applicant keeps using the original number, code and key.
 //
 // A portal needs no knowledge of particular procedures. [Client.Offer] and each [Action] supply a form, and the portal
-// passes the completed form to [Client.Apply] or [Client.Do]. If a child case (work delegated to another office) needs
-// something from the applicant, the request appears in the applicant's own case.
+// passes the completed form to [Client.Apply] or [Client.Do]. If a child case needs something from the applicant, the
+// request appears in the applicant's own case.
 //
 // Responses and errors are safe to show to the applicant in full. They contain none of the office's internal notes,
 // values or files, and nothing about other people's cases. Asking for somebody else's case, action or document returns

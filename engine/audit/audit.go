@@ -116,9 +116,9 @@ type Options struct {
 	// Attachments holds the submitted files. The audit compares each file with the hash in the journal, and fails if a
 	// file is missing.
 	Attachments store.Attachments
-	// Checkpoints holds the signed hashes of the districts' logs that a witness (an independent party) has saved. The
-	// audit checks that the history covered by each checkpoint is unchanged. It also checks that no later command or
-	// configuration record is dated more than five minutes before the witness received the checkpoint.
+	// Checkpoints holds the signed hashes of the districts' logs that a witness has saved. The audit checks that the
+	// history covered by each checkpoint is unchanged. It also checks that no later command or configuration record is
+	// dated more than five minutes before the witness received the checkpoint.
 	//
 	// If a database restore has lost history that a checkpoint covers, the audit fails until [auditview.Audit.Accept]
 	// is called for that loss.

@@ -41,7 +41,7 @@ type CheckpointSizes struct {
 	Records int64 `json:"config_log_size"`
 }
 
-// CheckpointedLogs lists the districts for which a checkpoint (a signed hash of the district's logs) can be requested.
+// CheckpointedLogs lists the districts for which a checkpoint can be requested.
 type CheckpointedLogs struct {
 	// Districts holds the district IDs, sorted. It includes districts that have been merged into another.
 	Districts []string `json:"districts"`

@@ -27,8 +27,7 @@ const progressInterval = 5 * time.Second
 // Plugin runs the audits queued by [Client.Request] in the background, one at a time per engine. To enable it, add it
 // to the Plugins of [engine.Config].
 //
-// If an engine dies during an audit, another engine restarts the audit once the dead engine's lease (its time-limited
-// lock) has expired.
+// If an engine dies during an audit, another engine restarts the audit once the dead engine's lease has expired.
 type Plugin struct {
 	// Release is the version of the program, which each result records. It is optional.
 	Release string

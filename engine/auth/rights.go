@@ -45,15 +45,14 @@ const (
 	OpNotificationChoose Operation = "notification.choose"
 )
 
-// opsForServices lists every operation that a service (an external program with its own API token) can ever be allowed.
-// A service gets all of them only when it acts for an officer.
+// opsForServices lists every operation that a service can ever be allowed. A service gets all of them only when it acts
+// for an officer.
 var opsForServices = []Operation{
 	OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo,
 	OpDistrictList, OpDistrictShow, OpWorkList,
 }
 
-// IsOpenToServices reports whether a service (an external program with its own API token) can ever be allowed to
-// perform op.
+// IsOpenToServices reports whether an external program with its own API token can ever be allowed to perform op.
 func IsOpenToServices(op Operation) bool { return slices.Contains(opsForServices, op) }
 
 // Reach is the scope of a permission, such as the officer's own work or the whole district. The values are ordered from
@@ -79,8 +78,8 @@ func (r Reach) String() string {
 }
 
 // Right is one row of the permission table, [Rights]. It says whose data an operation may be applied to. There is one
-// [Reach] for each kind of post (job): ordinary officer, head of a unit, auditor and administrator. Somebody with
-// several posts gets the widest of their reaches.
+// [Reach] for each kind of post: ordinary officer, head of a unit, auditor and administrator. Somebody with several
+// posts gets the widest of their reaches.
 type Right struct {
 	Operation Operation
 	Title     i18n.Text

@@ -64,7 +64,7 @@ type Result struct {
 //   - [errs.ErrNotFound] if opts.District is unknown;
 //   - [errs.ErrInvalid] if the destination already has a district;
 //   - [errs.ErrInvalid] if opts.Leave is set without a district, or for an audit copy;
-//   - [errs.ErrInvalid] if one store has a virtual (simulated) clock and the other has a real clock;
+//   - [errs.ErrInvalid] if one store has a virtual clock and the other has a real clock;
 //   - [errs.ErrInvalid] for an audit copy if the destination is not a [store.CopyMarker];
 //   - [errs.ErrConflict] if a leaving district has unfinished work with a district that stays, such as an open request
 //     or an undelivered answer;
@@ -133,10 +133,9 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 }
 
 // checkDestinationClock returns ErrInvalid unless the destination of a backup has the same kind of clock as the
-// engine's store: real or virtual (simulated). With the wrong kind, the copied timestamps would fail the integrity
-// check (audit).
+// engine's store: real or virtual. With the wrong kind, the copied timestamps would fail the audit.
 //
-// The source parameter describes the engine's store if that store is itself a backup. Otherwise source.At is zero.
+// source describes the engine's store if that store is itself a backup. Otherwise source.At is zero.
 func checkDestinationClock(ctx context.Context, host *apicall.Engine, source store.Copy, to store.Store) error {
 	needsVirtual := host.Districts.IsVirtual
 	if !source.At.IsZero() { // the store is itself a backup, so use the kind of clock that its original had

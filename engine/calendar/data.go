@@ -423,9 +423,9 @@ func checkHours(list []Session) error {
 	return nil
 }
 
-// checkDates validates a calendar's closures (such as holidays) and worked days (days off that are worked in exchange
-// for another day). It returns an *InputError if a date is outside the calendar's range or appears twice, or if a
-// closure has invalid hours. A worked day may have the same date as a closure that covers only some hours.
+// checkDates validates a calendar's closures (such as holidays) and worked days. It returns an *InputError if a date is
+// outside the calendar's range or appears twice, or if a closure has invalid hours. A worked day may have the same date
+// as a closure that covers only some hours.
 func checkDates(data *Data) error {
 	taken := map[Date]bool{}
 	take := func(date Date) error {

@@ -97,7 +97,7 @@ func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	return alerts, nil
 }
 
-// tokenHolder identifies the owner of an API token: an officer or a service (an external program) in a district.
+// tokenHolder identifies the owner of an API token: an officer or a service in a district.
 type tokenHolder struct{ district, officer, service string }
 
 // tokensByHolder decodes stored API tokens, and groups them by the officer or service that owns them. It skips a token

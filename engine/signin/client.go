@@ -18,9 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view/authview"
 )
 
-// Client manages API tokens and invitations (links for setting a password) on behalf of one caller, and checks that
-// caller's rights. Create a Client with [Access.As] for an officer, or with [Access.Operator] for the server's
-// operator, who has unrestricted rights.
+// Client manages API tokens and invitations on behalf of one caller, and checks that caller's rights. Create a Client
+// with [Access.As] for an officer, or with [Access.Operator] for the server's operator, who has unrestricted rights.
 //
 // In its methods, an empty district parameter means the caller's own district. When the operator lists or revokes
 // tokens, it means all districts.
@@ -77,8 +76,7 @@ func (c *Client) NewToken(
 }
 
 // isOperator reports whether the client was made by [Access.Operator], and so has unrestricted rights. It also returns
-// true for a service (an external program) that acts for no officer. Call it only after a permission check that rejects
-// services.
+// true for a service that acts for no officer. Call it only after a permission check that rejects services.
 func (c *Client) isOperator() bool { return c.who.Officer == "" }
 
 // issueToken stores a new API token, and returns its description together with its secret. The caller must have checked

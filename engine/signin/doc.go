@@ -2,8 +2,8 @@
 // token. Front ends, such as the HTTP API and the web pages, call it before they use the engine.
 //
 // It turns a credential into a [view.Identity], from which the front end makes an [engine.Client]. The engine then
-// decides what the caller may do, using the table [auth.Rights]. An officer's rights come from their post (job), and
-// end with that post, because each request looks the officer up in the district's configuration log.
+// decides what the caller may do, using the table [auth.Rights]. An officer's rights come from their post, and end with
+// that post, because each request looks the officer up in the district's configuration log.
 //
 //	a, err := New(eng, Config{})
 //	token, err := a.Operator(i18n.EN).NewToken(ctx, "borough", "alice", 90*24*time.Hour)

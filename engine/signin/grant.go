@@ -23,8 +23,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// grant is the stored form of an expiring credential: an API token, a browser session or an invitation (a link for
-// setting a password). The type is also reused for other expiring records, such as a session's last activity.
+// grant is the stored form of an expiring credential: an API token, a browser session or an invitation. The type is
+// also reused for other expiring records, such as a session's last activity.
 type grant struct {
 	Officer string        `json:"officer"`
 	Created time.Time     `json:"made"`
@@ -48,7 +48,7 @@ type grant struct {
 // is a prefix of the secret's hash.
 func (g *grant) id() string { return g.name[:idLength] }
 
-// identity returns the officer or the service (an external program) that the credential authenticates.
+// identity returns the officer or the service that the credential authenticates.
 func (g *grant) identity() view.Identity {
 	who := view.Identity{District: g.district, Officer: g.Officer}
 	if g.Service == nil {
@@ -71,9 +71,8 @@ func (g *grant) isOfProvince() bool { return g.Service != nil && g.Service.Provi
 // hasHolder reports whether the owner of a credential is still entitled to use it. The roster must be the staff list of
 // g.district.
 //
-// An officer must have been on the staff without a break since the credential was issued. The token of a service (an
-// external program) stops working if its district is merged into another. A token for a whole province survives such a
-// merger.
+// An officer must have been on the staff without a break since the credential was issued. The token of a service stops
+// working if its district is merged into another. A token for a whole province survives such a merger.
 func (g *grant) hasHolder(roster Roster) bool {
 	if g.Service != nil {
 		return roster.Organisation != nil && (roster.Organisation.ContinuedBy() == "" || g.isOfProvince())
@@ -243,8 +242,8 @@ func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district stri
 // secretOf formats the secret of a new credential as the district ID, a dot and the encoded random bytes. The secret of
 // an API token or a session has all 256 bits.
 //
-// An invitation (a link for setting a password) may be typed from paper, and lasts only days. Its secret therefore has
-// only 100 bits, and avoids characters that look alike, as in "borough.7kqm-x3fa-9hwc-2ntd-p5ze".
+// An invitation may be typed from paper, and lasts only days. Its secret therefore has only 100 bits, and avoids
+// characters that look alike, as in "borough.7kqm-x3fa-9hwc-2ntd-p5ze".
 func secretOf(table kv.Table, district string, random [32]byte) string {
 	if table != kv.Invitation {
 		return district + "." + base64.RawURLEncoding.EncodeToString(random[:])
@@ -289,9 +288,9 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, err
 	}
 
-	// A restore may bring back credentials that had been revoked. So each restore starts a new epoch (generation) of
-	// the database, and sessions and invitations from other epochs are invalid. Tokens are exempt, so that programs
-	// work again once the restore is approved; checkToken checks their epoch.
+	// A restore may bring back credentials that had been revoked. So each restore starts a new epoch of the database,
+	// and sessions and invitations from other epochs are invalid. Tokens are exempt, so that programs work again once
+	// the restore is approved; checkToken checks their epoch.
 	isEndedByEpoch := g.Epoch != roster.Epoch && table != kv.Token
 	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()
@@ -482,9 +481,9 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 	return a.deleteGrants(ctx, kv.Session, session.district, func(g *grant) bool { return g.name == session.name })
 }
 
-// AuthenticateToken checks a bearer token, and returns the officer or the service (an external program) that owns it.
-// It returns ErrUnauthenticated if the token is invalid. It returns [ErrUnapproved] if the database was restored or
-// relocated, and an administrator has not approved it yet.
+// AuthenticateToken checks a bearer token, and returns the officer or the service that owns it. It returns
+// ErrUnauthenticated if the token is invalid. It returns [ErrUnapproved] if the database was restored or relocated, and
+// an administrator has not approved it yet.
 //
 // A service may act on behalf of a person. The caller must then add that person to the returned identity, and the
 // engine checks whether the service may act for them.
@@ -520,9 +519,8 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 		return errUnauthenticated()
 	}
 
-	// An officer's token depends on whether the officer now needs a second factor. A service (an external program) has
-	// no second factor. Its token depends instead on the administrator who issued it, because that person has seen its
-	// secret.
+	// An officer's token depends on whether the officer now needs a second factor. A service has no second factor. Its
+	// token depends instead on the administrator who issued it, because that person has seen its secret.
 	if token.Service != nil {
 		err = a.checkIssuer(ctx, token)
 	} else {

@@ -329,8 +329,8 @@ func errBadCredentials() error {
 }
 
 const (
-	// firstInvitationLifetime is how long an invitation (a link for setting a password) is valid if the officer has no
-	// password yet. It is long enough to outlast a long weekend.
+	// firstInvitationLifetime is how long an invitation is valid if the officer has no password yet. It is long enough
+	// to outlast a long weekend.
 	firstInvitationLifetime = 7 * 24 * time.Hour
 	// resetLifetime is how long an invitation is valid if the officer already has a password. It is shorter, because
 	// the link can take over a login that is in use.
@@ -340,8 +340,8 @@ const (
 	setupLifetime = 3 * 24 * time.Hour
 )
 
-// invitationLifetime returns how long a new invitation (a link for setting a password) should be valid. The time is
-// shorter if the officer already has a password, because the link could then take over a login that is in use.
+// invitationLifetime returns how long a new invitation should be valid. The time is shorter if the officer already has
+// a password, because the link could then take over a login that is in use.
 func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (time.Duration, error) {
 	_, err := a.loadCredentials(ctx, who)
 	if errors.Is(err, errs.ErrUnauthenticated) {
@@ -584,8 +584,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 }
 
 // saveCredentials hashes an officer's new password with a fresh salt, and saves the hash together with the rest of the
-// given credentials, such as the second factor. It also cancels the officer's invitations (links for setting a
-// password) and ends their sessions.
+// given credentials, such as the second factor. It also cancels the officer's invitations and ends their sessions.
 func (a *Access) saveCredentials(ctx context.Context, who view.Identity, password string, stored credentials) error {
 	stored.Passes = cost.Passes
 	stored.Memory = cost.Memory

@@ -12,12 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/view/authview"
 )
 
-// newProvinceToken creates an API token that is valid in every district of service.Province. With it, a service (an
-// external program, such as a portal) can act for applicants. Only the server's operator may create such a token. The
-// service's name is then reserved in the province, so that district administrators cannot use it.
+// newProvinceToken creates an API token that is valid in every district of service.Province. With it, a service can act
+// for applicants. Only the server's operator may create such a token. The service's name is then reserved in the
+// province, so that district administrators cannot use it.
 //
-// Every token is stored under one district. The keeper parameter selects that district; "" means the province's first
-// district by ID.
+// Every token is stored under one district. keeper selects that district; "" means the province's first district by ID.
 func (c *Client) newProvinceToken(
 	ctx context.Context, keeper string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {

@@ -47,8 +47,8 @@ func encodeSecret(secret []byte) string {
 // matchCode checks a one-time code (TOTP) against an officer's secret. It returns the 30-second time step to which the
 // code belongs, or 0 if the code is wrong.
 //
-// The now parameter is the engine's time. If the engine runs on a virtual (simulated) clock, a code for the real time
-// is accepted too, because the user's phone shows real time.
+// now is the engine's time. If the engine runs on a virtual clock, a code for the real time is accepted too, because
+// the user's phone shows real time.
 func (a *Access) matchCode(secret []byte, code string, now time.Time) int64 {
 	step := matchStep(secret, code, now)
 	if step == 0 && a.host.Districts.IsVirtual {

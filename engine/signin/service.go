@@ -53,9 +53,9 @@ func (c *Client) NewServiceToken(
 	return c.newServiceToken(ctx, district, service, lifetime)
 }
 
-// newServiceToken creates an API token for a service (an external program, such as a portal), and stores it under the
-// given district. It first checks the caller's rights, the service's description and its name. It implements
-// [Client.NewServiceToken] for both district and province-wide tokens.
+// newServiceToken creates an API token for a service, and stores it under the given district. It first checks the
+// caller's rights, the service's description and its name. It implements [Client.NewServiceToken] for both district and
+// province-wide tokens.
 func (c *Client) newServiceToken(
 	ctx context.Context, district string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
@@ -97,16 +97,15 @@ func (c *Client) newServiceToken(
 
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
-// isOnlyForApplicants reports whether a service (an external program with an API token) may act for applicants and do
-// nothing else.
+// isOnlyForApplicants reports whether a service may act for applicants and do nothing else.
 func isOnlyForApplicants(service *view.Service) bool {
 	actsForStaff := service.ForOfficers || service.ForHeads
 	return service.ForApplicants && !actsForStaff && len(service.Tasks) == 0
 }
 
-// checkService validates the description of a service (an external program) before an API token is issued for it. It
-// returns ErrInvalid if the name is malformed, if the service would have nothing to do, or if a procedure or task is
-// unknown. It also rejects confidential procedures, which no service may access.
+// checkService validates the description of a service before an API token is issued for it. It returns ErrInvalid if
+// the name is malformed, if the service would have nothing to do, or if a procedure or task is unknown. It also rejects
+// confidential procedures, which no service may access.
 func checkService(ctx context.Context, client *engine.Client, service *view.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
 		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T(msg, args...)}

@@ -6,9 +6,9 @@ import (
 	"github.com/google/uuid"
 )
 
-// District describes the current state of one district (tenant) in a store, and is also called the district's head. It
-// tells the engine in one read where the district's logs end, and whether any background work is pending. All fields
-// are read atomically.
+// District describes the current state of one district in a store, and is also called the district's head. It tells the
+// engine in one read where the district's logs end, and whether any background work is pending. All fields are read
+// atomically.
 type District struct {
 	Name string
 	// Log is the position of the last entry in the district's log, which lists the entries of all its cases. ConfigLog
@@ -162,8 +162,8 @@ type Copy struct {
 	// ForAudit means that the copy is for auditors, and has no personal values, attachments or secrets. Such a copy
 	// cannot be written to.
 	ForAudit bool
-	// Virtual means that the original store has a virtual (simulated) clock. If the copy is later written to, it has a
-	// virtual clock too.
+	// Virtual means that the original store has a virtual clock. If the copy is later written to, it has a virtual
+	// clock too.
 	Virtual bool
 }
 

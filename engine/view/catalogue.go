@@ -14,7 +14,7 @@ type Catalogue struct {
 	// Titles maps district ids to names.
 	//
 	// Provinces and Departments hold district ids. A province publishes a shared configuration, called a standard, for
-	// its wards (local districts). A department also follows a standard, but is above the level of a ward.
+	// its wards. A department also follows a standard, but is above the level of a ward.
 	Titles                 map[string]string `json:"-"`
 	Provinces, Departments []string          `json:"-"`
 	// Divisions lists the units that the provinces' standards define for every ward, so that imported procedures can be
@@ -65,7 +65,7 @@ type ProcedureChange struct {
 // Adoption describes the rollout of a version of a procedure: which districts use the version for new cases, and during
 // which period.
 type Adoption struct {
-	// the ids of the districts; omitted if the rollout covers all the province's wards (local districts)
+	// the ids of the districts; omitted if the rollout covers all the province's wards
 	Districts []string      `json:"districts,omitempty"`
 	From      calendar.Date `json:"from,omitzero"`  // the date on which it starts; omitted if it has started
 	Until     calendar.Date `json:"until,omitzero"` // the date from which it is withdrawn; omitted if there is none

@@ -40,8 +40,8 @@ type Epoch struct {
 }
 
 // NewEpoch is the event that tells a subscriber or a webhook that a district's history was rolled back, as happens when
-// the database is restored from a backup. Each such rollback begins a new epoch (a generation of the district's data).
-// Events that the receiver got earlier for positions after Position may describe work that no longer exists.
+// the database is restored from a backup. Each such rollback begins a new epoch. Events that the receiver got earlier
+// for positions after Position may describe work that no longer exists.
 type NewEpoch struct {
 	ID       string `json:"id"`       // the id of the event, which is the same if it is delivered again
 	District string `json:"district"` // the id of the district whose log was rolled back

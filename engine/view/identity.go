@@ -69,8 +69,8 @@ type Service struct {
 	District string `json:"-"`
 }
 
-// Serves reports whether the service (an external program, such as a portal) may act for applicants in the given
-// district. The province parameter is the district's province, or "" if it has none.
+// Serves reports whether the service may act for applicants in the given district. province is the district's province,
+// or "" if it has none.
 func (s *Service) Serves(district, province string) bool {
 	switch {
 	case !s.ForApplicants:

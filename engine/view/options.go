@@ -46,7 +46,7 @@ type Option struct {
 	// commands:
 	//
 	//   - A correction, once every input except the reason is filled in.
-	//   - A ruling (a head's decision on who caused a delay), once the form is complete.
+	//   - A ruling, once the form is complete.
 	//   - Confirming a pending correction.
 	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`

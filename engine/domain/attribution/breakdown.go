@@ -14,8 +14,8 @@ type Breakdown struct {
 	// Spans divides the case's time into consecutive intervals, with no gaps or overlaps. They run from when the
 	// application was received to the result, or to the end of the history if the case is not yet resolved.
 	Spans []Span
-	// Visits lists each stay in a state, in order, even after the result. If this case replaces voided (cancelled)
-	// cases, their stays are included.
+	// Visits lists each stay in a state, in order, even after the result. If this case replaces voided cases, their
+	// stays are included.
 	Visits []*StateVisit
 	// Rows totals the spans for each step or wait, in the order in which they began.
 	Rows []*Row

@@ -14,9 +14,9 @@ type extension struct {
 	allowedBefore time.Duration
 }
 
-// keepOverrun stops an extension from erasing a step's overrun (time over budget) if the case was already late when the
-// extension was granted. Those who caused the delay then remain responsible for it. row holds the step's totals, and
-// earlier those of the preceding steps.
+// keepOverrun stops an extension from erasing a step's overrun if the case was already late when the extension was
+// granted. Those who caused the delay then remain responsible for it. row holds the step's totals, and earlier those of
+// the preceding steps.
 //
 // For example, a step with a budget of 8 hours has used 12, so it is 4 hours over. It is then extended to 16 hours, and
 // finishes after 14. keepOverrun lowers the budget (row.Allowed) to 10 hours, so that the step is still 4 hours over.

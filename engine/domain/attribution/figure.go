@@ -256,8 +256,8 @@ func (f *figures) addStep(row *Row) {
 }
 
 // addParties adds the time of one step or wait to the figures of the parties involved. Each unit that spent time in the
-// step is counted once. Each party's figure also gains the overrun (time over budget) that the row charges to it.
-// Officers are merged into their units.
+// step is counted once. Each party's figure also gains the overrun that the row charges to it. Officers are merged into
+// their units.
 func (f *figures) addParties(row *Row) {
 	isStepOf := func(p Party) bool { return row.Step != "" && p.Unit != "" }
 

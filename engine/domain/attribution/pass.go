@@ -363,9 +363,8 @@ func (r *passReader) askedParty(request *casefile.Child) Holder {
 	return Holder{Unit: journal.Office{Name: r.officeName(request), District: request.District}.ID()}
 }
 
-// officeName returns a name for the office that was asked to answer a request (a child case). A procedure normally
-// names that office with the "at" key where it declares the request. If it does not, officeName returns the request's
-// own name.
+// officeName returns a name for the office that was asked to answer a request. A procedure normally names that office
+// with the "at" key where it declares the request. If it does not, officeName returns the request's own name.
 func (r *passReader) officeName(request *casefile.Child) string {
 	for _, state := range r.Machine.States {
 		for _, declared := range state.Opens {

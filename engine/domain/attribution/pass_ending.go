@@ -24,7 +24,7 @@ var endingKinds = map[procedure.Outcome]loop.Kind{
 //   - a withdrawal that an officer recorded, if the application was then filed again;
 //   - a refusal, once two districts have refused the application.
 //
-// Each is returned as a pass (an action that sends a case away) that achieved nothing.
+// Each is returned as a [Pass] that achieved nothing.
 func (r *passReader) endings() (passes []Pass) {
 	if r.Case.Parent.Case != "" { // a child case ends by answering its parent
 		return nil

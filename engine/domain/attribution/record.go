@@ -14,7 +14,7 @@ import (
 )
 
 // recorder performs the first stage of computing a [Breakdown]. It reads a case's entries, with all corrections
-// applied, and divides the case's time into spans (intervals with one responsible party).
+// applied, and divides the case's time into spans.
 //
 // It also collects rulings. A ruling is a head's decision on which unit, if any, is to blame for a delay. The caller
 // then applies the rulings and sets each span's Time.
@@ -37,8 +37,8 @@ type recorder struct {
 }
 
 // record reads the entries of h, and adds to r what is needed for the case's time breakdown. Chiefly it divides the
-// case's time into spans, which are intervals with one responsible party. If the case replaces a voided (cancelled)
-// case, the voided case is recorded first.
+// case's time into spans, which are intervals with one responsible party. If the case replaces a voided case, the
+// voided case is recorded first.
 func (r *recorder) record(h *history.History) {
 	if !h.Case.Predecessor.ReceivedAt.IsZero() { // the case replaces a voided case, and inherits its time of receipt
 		r.recordReplaced(h)
@@ -156,9 +156,8 @@ func (r *recorder) markPassedOn(visit *StateVisit) {
 	}
 }
 
-// addPeriod divides the period [from, to) into spans (intervals with one responsible party), and appends them to
-// r.spans. It starts a new span wherever that party may change, as when an officer goes on leave. Nothing is added if
-// the case is not open.
+// addPeriod divides the period [from, to) into spans, and appends them to r.spans. It starts a new span wherever that
+// party may change, as when an officer goes on leave. Nothing is added if the case is not open.
 //
 // m and c are the procedure and the case as they were throughout the period. seq is the sequence number of the entry
 // that began the period.
@@ -325,9 +324,9 @@ func (r *recorder) addReopeningGap(reopening *history.Entry, gap Span) {
 	r.spans = append(r.spans, gap)
 }
 
-// isLateSilence reports whether the given entry automatically ended a request (child case) because its office did not
-// answer in time. It returns false if the office turns out not to have been late, for example because a holiday was
-// declared afterwards.
+// isLateSilence reports whether the given entry automatically ended a request because its office did not answer in
+// time. It returns false if the office turns out not to have been late, for example because a holiday was declared
+// afterwards.
 func (r *recorder) isLateSilence(ending *history.Entry) bool {
 	c := ending.Before
 	if ending.Actor != journal.Engine || c.Parent.Case == "" || c.Wait != "" {
@@ -359,9 +358,9 @@ func (r *recorder) unit(id string, at time.Time) Party {
 	return Party{Kind: UnitParty, District: r.history.DistrictAt(at), Unit: id}
 }
 
-// recordReplaced records the time that a case inherits from the voided (cancelled) case that it replaces. The
-// replacement keeps the original time of receipt, so its breakdown must start there. recordReplaced appends the voided
-// case's spans, and then a span for the time until the replacement was opened.
+// recordReplaced records the time that a case inherits from the voided case that it replaces. The replacement keeps the
+// original time of receipt, so its breakdown must start there. recordReplaced appends the voided case's spans, and then
+// a span for the time until the replacement was opened.
 func (r *recorder) recordReplaced(replacement *history.History) {
 	c := replacement.Case
 	voidedAt := whole(c.Predecessor.Ended)
@@ -403,8 +402,7 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 }
 
 // addCancelledRefusal records the time lost when an application was wrongly refused. To undo the refusal, the office
-// voided (cancelled) the case and opened a replacement. addCancelledRefusal does nothing if the voided case was not
-// refused.
+// voided the case and opened a replacement. addCancelledRefusal does nothing if the voided case was not refused.
 //
 // The replacement continues the original timer as if the refusal had never stopped it. The time from the refusal to the
 // voiding therefore counts, and is blamed on the unit that refused.

@@ -63,9 +63,8 @@ func (r *recorder) addRequest(e *history.Entry, made *journal.ChildRequest) {
 	r.requests = append(r.requests, request)
 }
 
-// isAwaitedIn reports whether the parent case was waiting for request r (a child case) during the given span. Normally
-// that is so if r was open and the parent was in a state that waits for child cases. Two kinds of open request have
-// other rules:
+// isAwaitedIn reports whether the parent case was waiting for request r during the given span. Normally that is so if r
+// was open and the parent was in a state that waits for child cases. Two kinds of open request have other rules:
 //
 //   - An opinion that an officer chose to ask for (IsAdvisory) counts only once it is overdue. It then counts in the
 //     step that asked for it, as well as in a waiting state.
@@ -153,8 +152,8 @@ func (s *Span) AwaitsLateOffice() bool {
 	return s.Wait == "" && (s.Unruled.Reason == Asked || s.Unruled.Reason == Outside)
 }
 
-// StepsRequestsIn returns the requests (child cases) through which another office was doing the case's current step
-// during the span, oldest first. There can be several if one request replaced another.
+// StepsRequestsIn returns the requests through which another office was doing the case's current step during the span,
+// oldest first. There can be several if one request replaced another.
 func (a *Breakdown) StepsRequestsIn(span *Span) (requests []*Request) {
 	for _, request := range a.Requests {
 		if request.IsSteps && request.isAwaitedIn(span) {
@@ -208,9 +207,9 @@ func (r *recorder) attributeWait(span *Span, fallback Cause) Cause {
 	return outside
 }
 
-// addRequests adds the details of a case's requests (child cases) to the breakdown of its time. It links each request
-// to the rows that show the time spent waiting for it, and computes a separate breakdown for the request. It sets
-// a.IsIncomplete if the journal of an awaited request could not be read.
+// addRequests adds the details of a case's requests to the breakdown of its time. It links each request to the rows
+// that show the time spent waiting for it, and computes a separate breakdown for the request. It sets a.IsIncomplete if
+// the journal of an awaited request could not be read.
 func (a *Breakdown) addRequests() {
 	// Drop the requests that were made after the end of the breakdown. The breakdown of a child case ends when its
 	// parent stops waiting, although the child may carry on.
@@ -244,13 +243,13 @@ func (a *Breakdown) addRequests() {
 	}
 }
 
-// chargeToRequests works out how much delay arose while the case waited for requests (child cases), and who caused it.
-// It sets Overrun and Charges in the row for that wait.
+// chargeToRequests works out how much delay arose while the case waited for requests, and who caused it. It sets
+// Overrun and Charges in the row for that wait.
 //
-// Requests run in parallel, so the wait's overrun (time over budget) is the largest overrun of any one request. It
-// cannot exceed the time spent waiting for that request. The blame is shared in proportion to the requests' overruns.
-// For example, if two requests overrun by 30 and 10 hours, the wait overruns by 30. The first request is blamed for
-// 22.5 hours, and the second for 7.5.
+// Requests run in parallel, so the wait's overrun is the largest overrun of any one request. It cannot exceed the time
+// spent waiting for that request. The blame is shared in proportion to the requests' overruns. For example, if two
+// requests overrun by 30 and 10 hours, the wait overruns by 30. The first request is blamed for 22.5 hours, and the
+// second for 7.5.
 func (a *Breakdown) chargeToRequests(wait *Row) {
 	var weights Charges
 	for _, request := range wait.Requests {
@@ -267,9 +266,9 @@ func (a *Breakdown) chargeToRequests(wait *Row) {
 	wait.Charges.divide(wait.Overrun, weights)
 }
 
-// ChargesElsewhere returns the part of a step's overrun (time over budget) that was caused by offices in other
-// districts. It returns nil unless the step waited for answers to requests (child cases). Each element names the office
-// that was asked, as if it were an outside body. This time is left out of the statistics of the case's own district.
+// ChargesElsewhere returns the part of a step's overrun that was caused by offices in other districts. It returns nil
+// unless the step waited for answers to requests. Each element names the office that was asked, as if it were an
+// outside body. This time is left out of the statistics of the case's own district.
 func (r *Row) ChargesElsewhere() (offices Charges) {
 	for _, request := range r.Requests {
 		for _, charge := range r.Charges {
@@ -304,8 +303,8 @@ func (r *Request) waitedEarlier() (sum time.Duration) {
 	return max(sum, 0)
 }
 
-// StepsAffectedByRequests returns the steps whose statistics depend on the journals of the case's requests (child
-// cases). An audit that lacks those journals cannot check these steps, and skips them.
+// StepsAffectedByRequests returns the steps whose statistics depend on the journals of the case's requests. An audit
+// that lacks those journals cannot check these steps, and skips them.
 //
 // The result includes each step in which the case waited for a request. It also includes any later step that gets
 // whatever remains of the case's total time, because that remainder depends on the wait.
@@ -334,8 +333,8 @@ func (r *Request) AskedUnit() Party {
 // IsConfidential reports whether the request's child case is confidential. r.Breakdown must not be nil.
 func (r *Request) IsConfidential() bool { return r.child.Machine.Confidential }
 
-// OwnCharge returns the whole overrun (time over budget) that a party caused in the request's child case. The parent's
-// breakdown may show less, because the child can continue after the parent has stopped waiting for it.
+// OwnCharge returns the whole overrun that a party caused in the request's child case. The parent's breakdown may show
+// less, because the child can continue after the parent has stopped waiting for it.
 //
 // The party must come from r.Wait.Charges, and r.Breakdown must not be nil.
 func (r *Request) OwnCharge(party Party) (sum time.Duration) {

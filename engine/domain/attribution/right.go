@@ -132,8 +132,8 @@ func (a *Breakdown) termsOf(ruling *journal.Ruling) *journal.Ruling {
 	return ruling
 }
 
-// refuseRevocation returns the error for an invalid attempt to revoke a ruling (a decision on who is to blame for a
-// delay). The error says either that journal entry seq has already been revoked, or that it is not a ruling.
+// refuseRevocation returns the error for an invalid attempt to revoke a ruling. The error says either that journal
+// entry seq has already been revoked, or that it is not a ruling.
 func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	if 0 < seq && seq <= int64(len(h.Entries)) {
 		if ruling := h.Entries[seq-1].Ruling; ruling != nil && ruling.Revokes == 0 {

@@ -14,7 +14,7 @@ import (
 // All visits to a step share one row, so returning, forwarding or reassigning the case does not renew the budget. A
 // step gets a new row only when its timer grants a new budget. Each of the following also has a row of its own:
 //
-//   - a wait for an outside body or for requests (child cases);
+//   - a wait for an outside body or for requests;
 //   - time outside any step, such as the delay in entering an application;
 //   - the extra time that a parent case grants to an overdue step;
 //   - the time spent on a delegated step after a unit head has taken it back from the other office.
@@ -52,7 +52,7 @@ type Row struct {
 	regained time.Duration
 }
 
-// IsAsked reports whether r is time spent waiting for other offices to answer requests (child cases).
+// IsAsked reports whether r is time spent waiting for other offices to answer requests.
 func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
 
 // rowKey identifies the [Row] in which a span of a case's time is totalled. Spans with equal keys share a row. Each
@@ -114,8 +114,8 @@ func (a *Breakdown) addRows() {
 
 		row.Spans = append(row.Spans, span)
 		row.Used += span.Time
-		// Link the span's visit (one stay in a state), if any, to its row. A visit has a second row if it waited for
-		// another office's overdue opinion. Do not link to that one.
+		// Link the span's visit, if any, to its row. A visit has a second row if it waited for another office's overdue
+		// opinion. Do not link to that one.
 		if span.Visit != nil && !span.AwaitsLateOffice() {
 			span.Visit.Row = row
 		}
@@ -405,9 +405,9 @@ func (r *Row) addHoldings() {
 	}
 }
 
-// chargeOfficers moves part of the blame for a step's overrun (time over budget) from a unit to its officers. An
-// officer is blamed only for personally holding the case longer than the step's whole time budget. The unit keeps the
-// rest, because its head decides who gets a case and when.
+// chargeOfficers moves part of the blame for a step's overrun from a unit to its officers. An officer is blamed only
+// for personally holding the case longer than the step's whole time budget. The unit keeps the rest, because its head
+// decides who gets a case and when.
 //
 // For example, with a budget of 32 hours, one officer holds the case for 60 hours and another for 20. Of the 48 hours
 // of overrun, the first officer's share is 28 and the unit keeps 20. The unit's share never becomes negative.

@@ -11,8 +11,8 @@ import (
 // unit. Revoked rulings are not represented.
 type ruling struct {
 	entry *journal.Entry
-	// terms is a copy of entry.Ruling. If the ruling was inherited from a voided (cancelled) case, its period is cut
-	// off at the time of the voiding.
+	// terms is a copy of entry.Ruling. If the ruling was inherited from a voided case, its period is cut off at the
+	// time of the voiding.
 	terms journal.Ruling
 	// district is the district of the unit in terms.Charge.
 	district string

@@ -84,8 +84,8 @@ func (c Charges) partyOfShare(p Party) Party {
 }
 
 // caseTimers returns the timers that decide whether the case as a whole is late. Normally these are the timers that the
-// procedure declares. A child case (a request to another office) may have none. The timer of its current step then
-// limits the whole case, and is returned instead.
+// procedure declares. A child case may have none. The timer of its current step then limits the whole case, and is
+// returned instead.
 func (a *Breakdown) caseTimers() []sla.Timer {
 	c := a.history.Case
 	if c.IsStepTimer(sla.StepTimer) {

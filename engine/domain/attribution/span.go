@@ -18,7 +18,7 @@ type Span struct {
 	// Time is the working time between From and To.
 	Time time.Duration
 	// Entry is the sequence number of the journal entry that began the span, or that recorded it afterwards. IsReplaced
-	// is true if the span was inherited from a voided (cancelled) case that this case replaces. Entry is then 1.
+	// is true if the span was inherited from a voided case that this case replaces. Entry is then 1.
 	Entry      int64
 	IsReplaced bool
 
@@ -84,8 +84,8 @@ const (
 	// request. It does not apply after a head has recalled the step from that office, because the front desk must then
 	// do the work.
 	Outside Reason = "outside"
-	// Asked means that the case was waiting for requests (child cases). The span has no party, because each request has
-	// its own breakdown.
+	// Asked means that the case was waiting for requests. The span has no party, because each request has its own
+	// breakdown.
 	Asked Reason = "asked"
 	// Vacant means that no officer who may do the work was in post and present. The parent unit is responsible.
 	Vacant Reason = "vacant"

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// staffedSpan is a [Span] (an interval of a case's time) together with the officer who held the case, and whether that
-// officer was on leave. [recorder.byStaff] splits spans so that neither fact changes within a span.
+// staffedSpan is a [Span] together with the officer who held the case, and whether that officer was on leave.
+// [recorder.byStaff] splits spans so that neither fact changes within a span.
 type staffedSpan struct {
 	Span
 	// sample is an instant near the start of the span. The district's staff records are read as of this instant; see
@@ -90,9 +90,9 @@ func (r *recorder) byPresence(span Span, c *casefile.Case) (parts []staffedSpan)
 	return parts
 }
 
-// isUnfilled reports whether a post (a role in a unit) has no officers, although there is a head who could appoint one.
-// The appointing head is the head of the parent unit, or the unit's own head if it has no parent. Officers who are on
-// leave still fill their post.
+// isUnfilled reports whether a post has no officers, although there is a head who could appoint one. The appointing
+// head is the head of the parent unit, or the unit's own head if it has no parent. Officers who are on leave still fill
+// their post.
 func isUnfilled(view *organisation.View, post journal.Assignee) bool {
 	hasOfficers := len(view.OfficersInRole(post.Unit, post.Role)) > 0
 	return !hasOfficers && unitAbove(view, post.Unit).Head != ""

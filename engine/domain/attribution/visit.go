@@ -131,8 +131,8 @@ func recallOf(h *history.History, id string) time.Time {
 }
 
 // visitOf returns the record of a case's visit to its current state, and appends a new record to r.visits if there is
-// none yet. Each call also updates the visit's step, due date and time budget (the working time that it is allowed). m
-// and c are the procedure and the case at some point in the history.
+// none yet. Each call also updates the visit's step, due date and time budget. m and c are the procedure and the case
+// at some point in the history.
 //
 // Under the engine's oldest rules (journal.FirstRulesEdition), a case that returned to a step got the step's whole time
 // limit again. All visits under those rules are marked wasShownWholeLimit.
@@ -185,8 +185,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	return visit
 }
 
-// followTimer records the time limit of a new visit (stay in a state), using the timers of c, the case at the start of
-// the visit.
+// followTimer records the time limit of a new visit, using the timers of c, the case at the start of the visit.
 //
 // A case that returns to a step may get only the time that its earlier visits left unused. followTimer groups such
 // visits by pointing visit.first to the earliest of them. A visit with a fresh time limit points to itself.

@@ -146,9 +146,9 @@ func (c *Case) applyByKind(entry *journal.Entry) {
 	case journal.Resumed:
 		c.Suspension = journal.Suspension{}
 	case journal.RequestChanged:
-		// A request to another office (a child case) was made, extended or recalled. A new request to do this state's
-		// work replaces the previous one, and may go to a different office. The caller, applyInPlace, adds new children
-		// and records extensions.
+		// A request to another office was made, extended or recalled. A new request to do this state's work replaces
+		// the previous one, and may go to a different office. The caller, applyInPlace, adds new children and records
+		// extensions.
 		if entry.Event == journal.EventRequestRecall {
 			c.Child(entry.Child.ID).IsWithdrawn = true
 		}

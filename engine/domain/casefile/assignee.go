@@ -55,8 +55,8 @@ func ReceivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) [
 	return posts
 }
 
-// OpeningPosts returns the posts (roles in units) that entitle the given person to open a case of procedure m. The
-// result is empty if the person holds no such post in org.
+// OpeningPosts returns the posts that entitle the given person to open a case of procedure m. The result is empty if
+// the person holds no such post in org.
 func OpeningPosts(m *procedure.Machine, org *organisation.View, person string) (posts []RoleUnit) {
 	for _, role := range m.Open.By {
 		for _, unit := range org.BoundUnits(m.Name, role) {

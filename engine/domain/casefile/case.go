@@ -206,8 +206,8 @@ func (c *Case) Relatives() (all []journal.CaseRef) {
 }
 
 // Sources returns the other cases whose journals are needed to work out who spent time on this case. These are its
-// child cases. If this case replaces a voided (cancelled) case and inherited its time of receipt, the voided case is
-// included too, and comes first.
+// child cases. If this case replaces a voided case and inherited its time of receipt, the voided case is included too,
+// and comes first.
 func (c *Case) Sources() (all []journal.CaseRef) {
 	if !c.Predecessor.ReceivedAt.IsZero() {
 		all = append(all, journal.CaseRef{Case: c.Follows, District: c.Predecessor.District})

@@ -12,9 +12,9 @@ import (
 // is inclusive.
 const TakeBackWithin = 10 * time.Minute
 
-// LastTransition describes the transition that a person has just made, so that it can be undone ("taken back"). It is
-// cleared by the next journal entry, unless that entry only records the passing of time, as a warning does. Seq is 0 if
-// there is no such transition.
+// LastTransition describes the transition that a person has just made, so that it can be taken back. It is cleared by
+// the next journal entry, unless that entry only records the passing of time, as a warning does. Seq is 0 if there is
+// no such transition.
 type LastTransition struct {
 	Seq       int64
 	At        time.Time
@@ -70,10 +70,10 @@ func (c *Case) recordLastTransition(e *journal.Entry) {
 	c.Fold.LastTransition.Before = before
 }
 
-// MayTakeBack reports whether the case's last transition can still be undone ("taken back") at the given time. A person
-// must have made the transition, and at most [TakeBackWithin] may have passed since. Some transitions can never be
-// taken back, such as those that end the case or issue its result. MayTakeBack does not check who wants to take the
-// transition back.
+// MayTakeBack reports whether the case's last transition can still be taken back at the given time. A person must have
+// made the transition, and at most [TakeBackWithin] may have passed since. Some transitions can never be taken back,
+// such as those that end the case or issue its result. MayTakeBack does not check who wants to take the transition
+// back.
 func (c *Case) MayTakeBack(now time.Time) bool {
 	last := &c.Fold.LastTransition
 	return last.Seq > 0 && !last.IsFinal && !now.After(last.At.Add(TakeBackWithin))
@@ -97,9 +97,8 @@ func (c *Case) takeBack(e *journal.Entry) {
 	c.recordActivity(e)
 }
 
-// checkTakenBackEntry validates e, an entry that undoes ("takes back") a transition. Only the case's most recent
-// transition can be undone, and only if it is not marked final. It returns a description of the problem, or "" if e is
-// valid.
+// checkTakenBackEntry validates e, an entry that takes back a transition. Only the case's most recent transition can be
+// undone, and only if it is not marked final. It returns a description of the problem, or "" if e is valid.
 func checkTakenBackEntry(c *Case, e *journal.Entry) string {
 	last := &c.Fold.LastTransition
 	if last.Seq == 0 || e.TakesBack != last.Seq || last.IsFinal {

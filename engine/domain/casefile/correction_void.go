@@ -32,7 +32,7 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 	c.applyAssignee(e)
 }
 
-// IsDuplicate reports whether the case was voided (cancelled) because it duplicates another case.
+// IsDuplicate reports whether the case was voided because it duplicates another case.
 func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
 
 // ExpiredAwaitingVoid reports whether a voided case missed its due date only while the void was waiting for a head's
@@ -46,16 +46,16 @@ func (c *Case) ExpiredAwaitingVoid() bool {
 	return !requested.IsZero() && c.HasMissedLimit() && !slices.ContainsFunc(c.Timers, wasLate)
 }
 
-// IsVoidedReplacement reports whether the case replaced a voided (cancelled) case, taking over its time of receipt, and
-// was then voided too.
+// IsVoidedReplacement reports whether the case replaced a voided case, taking over its time of receipt, and was then
+// voided too.
 //
 // One reason for the second voiding is that the office linked the two cases by mistake, because their applicants have
 // the same name. Callers must therefore be careful with such a case: it may hold another person's data, and two people
 // may have its receipt.
 func (c *Case) IsVoidedReplacement() bool { return c.Voided && !c.Predecessor.ReceivedAt.IsZero() }
 
-// MayBeReplaced reports whether the case was voided (cancelled as a mistake) at most 10 working days before the given
-// time. A new case that is opened within that period can take over the voided case's time of receipt.
+// MayBeReplaced reports whether the case was voided at most 10 working days before the given time. A new case that is
+// opened within that period can take over the voided case's time of receipt.
 //
 // A case that was voided as a duplicate is never replaced, but the caller must check that separately.
 func (c *Case) MayBeReplaced(cal *calendar.Calendar, at time.Time) bool {
@@ -63,9 +63,9 @@ func (c *Case) MayBeReplaced(cal *calendar.Calendar, at time.Time) bool {
 	return c.Voided && p.TakesOver(cal, at)
 }
 
-// WentBackToPaper reports whether the case was voided (cancelled) so that an old application could be finished on
-// paper. An old application can look overdue as soon as it is typed in, because the journal lacks the pauses that were
-// recorded on paper. Reports do not count such a case as late.
+// WentBackToPaper reports whether the case was voided so that an old application could be finished on paper. An old
+// application can look overdue as soon as it is typed in, because the journal lacks the pauses that were recorded on
+// paper. Reports do not count such a case as late.
 //
 // All of the following must be true:
 //

@@ -8,9 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// Facts implements [procedure.Facts]. It supplies the data that guards (the conditions in a procedure) read while a new
-// journal entry is being decided. Guards see the case as if the new entry's values were already applied, and its
-// destination state already entered.
+// Facts implements [procedure.Facts]. It supplies the data that guards read while a new journal entry is being decided.
+// Guards see the case as if the new entry's values were already applied, and its destination state already entered.
 type Facts struct {
 	Case    *Case
 	Draft   *journal.Entry // the entry being decided; nil if there is no input

@@ -54,8 +54,8 @@ type OriginalDueLedger struct {
 	waitDue time.Time        // the date that the case is waiting for, or zero
 	// answerDue is when another district must answer the request that the case is waiting for, or zero.
 	answerDue time.Time
-	// isWaitRepeated reports that the case is repeating a wait for a date. That happens if it replaces a voided
-	// (cancelled) case that had already been in the same state.
+	// isWaitRepeated reports that the case is repeating a wait for a date. That happens if it replaces a voided case
+	// that had already been in the same state.
 	isWaitRepeated bool
 }
 

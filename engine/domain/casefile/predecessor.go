@@ -15,7 +15,7 @@ import (
 
 // PredecessorBuilder computes a [journal.Predecessor], the summary of an earlier case that is stored in the first entry
 // of a new case which follows it. A case follows another when the application is filed again or transferred, or when a
-// voided (cancelled) case is replaced.
+// voided case is replaced.
 //
 // The builder replays the earlier case's journal into its field c, and notes who had the case and how it ended. Pass
 // each entry to [PredecessorBuilder.Step], and then call [PredecessorBuilder.Predecessor].
@@ -74,8 +74,8 @@ func (p *PredecessorBuilder) noteAssignee(e *journal.Entry) {
 // noteEnding records what entry e says about how a case ended, for use by a later case that follows it. It notes
 // whether a refusal was issued, and who ended the case.
 //
-// If e voids the case (cancels it as a mistake), the person who asked for that counts as having ended it. noteEnding
-// then also records which timers e stopped, because they continue in a replacement case.
+// If e voids the case, the person who asked for that counts as having ended it. noteEnding then also records which
+// timers e stopped, because they continue in a replacement case.
 func (p *PredecessorBuilder) noteEnding(e *journal.Entry) {
 	if slices.Contains(e.Issued, procedure.Refusal) {
 		p.isRefused = true
@@ -165,8 +165,8 @@ func (p *PredecessorBuilder) matchesOrigin(opening *journal.Entry) bool {
 // Predecessor summarises an earlier case from the journal entries that were given to p. The summary is stored in a new
 // case that follows the earlier one, as when the applicant applies again. procedureName is the new case's procedure.
 //
-// If the two cases run different procedures, the result is zero unless the earlier case was voided (cancelled as a
-// mistake). Being voided as a duplicate does not count.
+// If the two cases run different procedures, the result is zero unless the earlier case was voided. Being voided as a
+// duplicate does not count.
 func (p *PredecessorBuilder) Predecessor(procedureName string) journal.Predecessor {
 	return p.predecessorUnder(journal.RulesEdition, procedureName)
 }
@@ -244,8 +244,8 @@ func (p *PredecessorBuilder) predecessorUnder(edition int, procedureName string)
 	return pred
 }
 
-// earliestReceipt returns when the application of a voided case (one cancelled as a mistake) counts as received. A new
-// case that replaces the voided case inherits this time.
+// earliestReceipt returns when the application of a voided case counts as received. A new case that replaces the voided
+// case inherits this time.
 //
 // The result is normally the time at which the voided case was opened. It is earlier if the voided case had itself
 // inherited a time of receipt, or if one of its timers was backdated to before the opening.
@@ -259,8 +259,8 @@ func (p *PredecessorBuilder) earliestReceipt() time.Time {
 	return receipt
 }
 
-// addInheritance adds to pred what a new case inherits when it replaces a voided case (one cancelled as a mistake), so
-// that voiding gains the office no time. The new case always inherits the time of receipt.
+// addInheritance adds to pred what a new case inherits when it replaces a voided case, so that voiding gains the office
+// no time. The new case always inherits the time of receipt.
 //
 // procedureName is the new case's procedure. If both cases run that procedure, the new case also inherits the timers,
 // the time used in each step, and the number of suspensions and requests for documents.
@@ -280,8 +280,8 @@ func (p *PredecessorBuilder) addInheritance(pred *journal.Predecessor, procedure
 	pred.Timers = p.timersToInherit()
 }
 
-// timersToInherit returns copies of the timers of a voided case (one cancelled as a mistake), for the new case that
-// replaces it. A timer that should keep running (see runsOn) is made active again.
+// timersToInherit returns copies of the timers of a voided case, for the new case that replaces it. A timer that should
+// keep running (see runsOn) is made active again.
 func (p *PredecessorBuilder) timersToInherit() []sla.Timer {
 	timers := copyTimers(nil, p.c.Timers)
 	for i := range timers {
@@ -305,9 +305,9 @@ func (p *PredecessorBuilder) timersToInherit() []sla.Timer {
 	return timers
 }
 
-// endedStops returns how often a voided case (one cancelled as a mistake) requested documents or was suspended. Each
-// such interruption is called a stop. The result has one count for each transition that caused a stop, and the
-// replacement of the voided case inherits it as Predecessor.Stops.
+// endedStops returns how often a voided case requested documents or was suspended. Each such interruption is called a
+// stop. The result has one count for each transition that caused a stop, and the replacement of the voided case
+// inherits it as Predecessor.Stops.
 //
 // The counts include those that the voided case had itself inherited. A stop that was still in progress is left out,
 // because the replacement may have to repeat it.
@@ -328,8 +328,7 @@ func (p *PredecessorBuilder) endedStops() []journal.Tally {
 	return stops
 }
 
-// runsOn reports whether the named timer keeps running when a voided case (one cancelled as a mistake) is replaced by a
-// new case. That is true of:
+// runsOn reports whether the named timer keeps running when a voided case is replaced by a new case. That is true of:
 //
 //   - every timer that was running when the case was voided;
 //   - the timer that stopped last, if the voided case had refused the application.
@@ -405,8 +404,7 @@ func (v assigneeVisit) absences(org *organisation.Timeline, until time.Time) []c
 // element is the case that p has read, and pred says how that case ended. The result is nil unless that case was
 // refused, withdrawn or transferred, or lapsed.
 //
-// A voided case (one cancelled as a mistake) is not an attempt. For such a case, chain returns only the attempts before
-// it.
+// A voided case is not an attempt. For such a case, chain returns only the attempts before it.
 func (p *PredecessorBuilder) chain(pred *journal.Predecessor) []journal.EarlierCase {
 	earlier := &p.c
 	if earlier.Voided { // voiding a case must not erase the cases before it

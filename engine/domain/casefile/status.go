@@ -154,8 +154,8 @@ func (c *Case) ResultTimer() *sla.Timer {
 	if c.Ended() {
 		return nil
 	}
-	// A child case (work that another case has requested) may have only a step timer, which then gives the date of its
-	// result. The timer is not used while the case is waiting, because it then counts somebody else's time.
+	// A child case may have only a step timer, which then gives the date of its result. The timer is not used while the
+	// case is waiting, because it then counts somebody else's time.
 	if !c.IsStepTimer(sla.StepTimer) && c.Wait == "" {
 		return &c.StepTimer
 	}
@@ -174,8 +174,7 @@ func (c *Case) ResultTimer() *sla.Timer {
 }
 
 // IsResultOverdue reports whether the case is open and has missed the date on which the applicant was due to get the
-// result. It returns false for a child case (work that another case has requested), because a late child is only a late
-// step of its parent's application.
+// result. It returns false for a child case, because a late child is only a late step of its parent's application.
 func (c *Case) IsResultOverdue() bool {
 	t := c.ResultTimer()
 	return t != nil && t.Expired && c.Parent.Case == ""
@@ -184,8 +183,7 @@ func (c *Case) IsResultOverdue() bool {
 // IsStepTimer reports whether the named timer limits only a single step, and not the whole case. Normally that means
 // that the name is [sla.StepTimer].
 //
-// The exception is a child case (work that another case has requested) with no other timer. Its one timer limits the
-// whole case, so the result is false.
+// The exception is a child case with no other timer. Its one timer limits the whole case, so the result is false.
 func (c *Case) IsStepTimer(name string) bool {
 	return name == sla.StepTimer && (c.Parent.Case == "" || len(c.Timers) > 0)
 }

@@ -11,8 +11,8 @@ import (
 )
 
 // GrantedTime records one extension of a timer, so that an officer can later correct or remove the extension. A case
-// that replaces a voided (cancelled) case inherits that case's extensions. The run field says which start of the timer
-// the extension belongs to, counting from 1.
+// that replaces a voided case inherits that case's extensions. The run field says which start of the timer the
+// extension belongs to, counting from 1.
 type GrantedTime struct {
 	Seq   int64  // the entry that granted the extension, or the opening entry if the extension was inherited
 	event string // the event of the transition that granted the extension
@@ -62,9 +62,9 @@ func CorrectableExtension(m *procedure.Machine, c *Case, timer string) (*Granted
 	return granted, rule
 }
 
-// InheritedExtensions returns the number of deadline extensions that c inherits from the voided (cancelled) cases that
-// it replaces. Only extensions granted by the given event are counted. If several timers were extended, the result is
-// the highest count for any one timer.
+// InheritedExtensions returns the number of deadline extensions that c inherits from the voided cases that it replaces.
+// Only extensions granted by the given event are counted. If several timers were extended, the result is the highest
+// count for any one timer.
 //
 // These extensions count towards c's maximum, so that voiding a case and entering it again does not reset the count.
 func (c *Case) InheritedExtensions(event string) (most int64) {
@@ -109,7 +109,7 @@ func (c *Case) FollowOf(seq int64) *GrantedTime {
 //
 //   - [sla.Extend]: t is extended.
 //   - [sla.Follow]: another timer was extended, and the current step's timer gets the extra time too.
-//   - [sla.Inherit]: t and its extensions are taken over from a voided (cancelled) case.
+//   - [sla.Inherit]: t and its extensions are taken over from a voided case.
 //   - [sla.CorrectExtension]: an extension is changed or removed.
 func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry) {
 	// Copies of the case share the list, so clip it before appending.

@@ -39,8 +39,7 @@ func (c *Case) Application(number string) journal.Origin {
 	return origin
 }
 
-// CountsAsApplication reports whether statistics should count the case as an application. A child case (work that
-// another case has requested) never counts.
+// CountsAsApplication reports whether statistics should count the case as an application. A child case never counts.
 //
 // An application that is transferred between districts has several cases, and must be counted only once. Normally its
 // last case counts. But if a case was already late when it was transferred, the first such case counts instead. A
@@ -57,7 +56,7 @@ func (c *Case) CountsAsApplication() bool {
 //
 // An application that is transferred between districts has one case in each, and only one case is responsible. Normally
 // that is the last. But once a district transfers the application too late, its case stays responsible, and the later
-// cases have Origin.HadOriginalDue set. A child case (work that another case has requested) is never responsible.
+// cases have Origin.HadOriginalDue set. A child case is never responsible.
 func (c *Case) AnswersForOriginalDue() bool {
 	if c.Parent.Case != "" || c.Origin.HadOriginalDue {
 		return false

@@ -19,8 +19,8 @@ const (
 	StatusMissing     Status = "missing"     // no checkpoint could be obtained
 )
 
-// Witnessed is the result of one attempt to obtain, verify and save a district's checkpoint (a signed hash of its
-// logs). Verification looks for a contradiction between the new checkpoint and the previous one.
+// Witnessed is the result of one attempt to obtain, verify and save a district's checkpoint. Verification looks for a
+// contradiction between the new checkpoint and the previous one.
 type Witnessed struct {
 	District string     `json:"district"`         // the district's ID
 	Status   Status     `json:"status"`           // the outcome of the comparison with the previous checkpoint

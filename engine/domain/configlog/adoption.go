@@ -26,7 +26,7 @@ type Adoption struct {
 	Until time.Time `json:"until,omitzero"`
 	// Districts limits the adoption to these districts and to any district that they merge into. If it is nil:
 	//
-	//   - a procedure version applies to the province's local districts (wards), but not to its departments
+	//   - a procedure version applies to the province's wards, but not to its departments
 	//   - a calendar applies to the district that adopted it and, if that is a province, to all its members
 	Districts []string `json:"districts,omitempty"`
 	// IsFaulty means that the adoption was ended because this version is defective. No new case then gets the version,
@@ -48,8 +48,7 @@ func (a Adoption) HasEnded(at time.Time) bool {
 // IsInForce reports whether the given time is in the adoption's period, which includes From and excludes Until.
 func (a Adoption) IsInForce(at time.Time) bool { return !a.From.After(at) && !a.HasEnded(at) }
 
-// Covers reports whether the adoption (a decision to use a procedure version or a calendar) applies to a district,
-// regardless of dates:
+// Covers reports whether the adoption applies to a district, regardless of dates:
 //
 //   - An adoption that lists districts covers those, and their predecessors and successors in a merger.
 //   - Any other adoption of a calendar covers every district.
@@ -83,17 +82,16 @@ func (s *State) Adopted() []string {
 // Pass [BaseCalendar] to get the adoptions of calendars. The caller must not modify the result.
 func (s *State) Adoptions(procedure string) []Adoption { return s.adoptions[procedure] }
 
-// WithAdoptions returns a hypothetical copy of s in which all adoptions (decisions to use a procedure version) are
-// replaced by the given ones, keyed by procedure name. It is used to check a change before recording it. Records must
-// not be appended to the copy.
+// WithAdoptions returns a hypothetical copy of s in which all adoptions are replaced by the given ones, keyed by
+// procedure name. It is used to check a change before recording it. Records must not be appended to the copy.
 func (s *State) WithAdoptions(adoptions map[string][]Adoption) *State {
 	imagined := *s
 	imagined.adoptions = maps.Clone(adoptions)
 	return &imagined
 }
 
-// IsAdopted reports whether the district has ever recorded a dated decision (an [Adoption]) about which version of the
-// procedure it will run. If so, those decisions determine the version. Otherwise its configuration file does.
+// IsAdopted reports whether the district has ever recorded an [Adoption] of a version of the procedure. If so, those
+// decisions determine the version. Otherwise its configuration file does.
 //
 // Release 0.4.0 recorded adoptions without any details. They appear in s.adoptions as a nil list, and count too.
 func (s *State) IsAdopted(procedure string) bool {
@@ -108,8 +106,8 @@ func (s *State) HasAdoptionFor(district *State, procedure string) bool {
 	return slices.ContainsFunc(s.adoptions[procedure], func(a Adoption) bool { return a.Covers(district) })
 }
 
-// AdoptionFor returns the decision ([Adoption]) that says which version of a procedure a district uses at the given
-// time. s is the configuration of the authority that makes these decisions, such as the district's province.
+// AdoptionFor returns the [Adoption] that says which version of a procedure a district uses at the given time. s is the
+// configuration of the authority that makes these decisions, such as the district's province.
 //
 // If several adoptions apply, the highest version wins, and then the latest start. If none applies, AdoptionFor returns
 // the zero Adoption.
@@ -142,9 +140,9 @@ func (s *State) VersionFor(district *State, procedure string, at time.Time) int 
 	}
 }
 
-// CommonVersion returns the version of a procedure that a province has chosen for all its wards (local districts) at
-// the given time. The receiver is the province's state. Versions that were chosen only for named districts are ignored.
-// If several versions are in force the highest wins, and if none is, the result is 0.
+// CommonVersion returns the version of a procedure that a province has chosen for all its wards at the given time. The
+// receiver is the province's state. Versions that were chosen only for named districts are ignored. If several versions
+// are in force the highest wins, and if none is, the result is 0.
 func (s *State) CommonVersion(procedure string, at time.Time) (version int) {
 	for _, a := range s.adoptions[procedure] {
 		if a.Districts == nil && a.IsInForce(at) {
@@ -155,7 +153,7 @@ func (s *State) CommonVersion(procedure string, at time.Time) (version int) {
 }
 
 // IsWithdrawn reports whether a version of a procedure has been taken out of use by the given time. That is so if the
-// version was once chosen for use (adopted), and all its adoptions have ended or were cancelled.
+// version was once adopted, and all its adoptions have ended or were cancelled.
 func (s *State) IsWithdrawn(procedure string, version int, at time.Time) bool {
 	isWithdrawn := s.IsFaulty(procedure, version) // release 0.4.0 recorded withdrawals, but not the ends of adoptions
 	for _, a := range s.adoptions[procedure] {

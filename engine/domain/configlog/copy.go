@@ -144,7 +144,7 @@ func (s *State) addCopy(r *Record) (reason i18n.Text) {
 
 // noteStandard tracks changes to the standard, the configuration that a province shares with its member districts. It
 // is called for every record that is applied. The standard covers the calendar, the choice of procedure versions, the
-// units and roles of the wards (local districts), and who administers and audits them.
+// units and roles of the wards, and who administers and audits them.
 //
 // If the record changes the standard, noteStandard saves the record's position, hash and author, so that the members
 // can tell that they are out of date. If this district joins or leaves a province, or absorbs another district,

@@ -87,9 +87,8 @@ func (s *State) Epoch() Epoch {
 	return s.epochs[len(s.epochs)-1]
 }
 
-// LastSignOut returns the latest epoch (a break such as a database restore) that signed out all users, or the zero
-// Epoch if there is none. Every epoch signs users out unless its cause is [Promoted], a failover with no known loss of
-// data.
+// LastSignOut returns the latest epoch that signed out all users, or the zero Epoch if there is none. Every epoch signs
+// users out unless its cause is [Promoted], a failover with no known loss of data.
 func (s *State) LastSignOut() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.Cause != Promoted })
 }
@@ -112,8 +111,8 @@ func (s *State) lastEpoch(matches func(Epoch) bool) Epoch {
 	return Epoch{}
 }
 
-// IsApproved reports whether the epoch e (a break such as a database restore) has been approved by an administrator, or
-// needs no approval. One approval covers all earlier epochs.
+// IsApproved reports whether the epoch e has been approved by an administrator, or needs no approval. One approval
+// covers all earlier epochs.
 func (s *State) IsApproved(e Epoch) bool { return !e.NeedsApproval || e.Record < s.approval }
 
 // AwaitsApproval reports whether the district is waiting for an administrator to confirm, for example after a restore,

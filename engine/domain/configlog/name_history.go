@@ -13,8 +13,8 @@ type naming struct {
 	commitment string // the salted hash of the name, or "" if the name was erased
 }
 
-// NameHistory holds one officer's current and earlier names, indexed by their commitments (salted hashes). It has no
-// dates; pass it to [State.NameAt] to find the name that applied at a given time.
+// NameHistory holds one officer's current and earlier names, indexed by their commitments. It has no dates; pass it to
+// [State.NameAt] to find the name that applied at a given time.
 type NameHistory struct {
 	names       map[string]string // names by commitment
 	first, last string            // the commitments of the oldest and the newest name

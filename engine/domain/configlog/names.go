@@ -42,8 +42,8 @@ func (n Name) Commitment() string {
 	return n.commitmentAfter(previous)
 }
 
-// commitmentAfter returns the salted hash (commitment) of one name in an officer's history of names, in hex. The hashes
-// form a chain: previous is the hash of the preceding name, or "" for the first name.
+// commitmentAfter returns the commitment of one name in an officer's history of names, in hex. The hashes form a chain:
+// previous is the hash of the preceding name, or "" for the first name.
 func (n Name) commitmentAfter(previous string) string {
 	// Put a different number of separators before each optional part, so that one part cannot be mistaken for another.
 	value := withoutSeparator(n.Name)
@@ -68,8 +68,7 @@ func (n Name) commitmentAfter(previous string) string {
 // NULs could otherwise pass for several fields, and so hide the removal of earlier names.
 func withoutSeparator(field string) string { return strings.ReplaceAll(field, "\x00", "\uFFFD") }
 
-// Names returns the commitments (salted hashes) of the officers' current names, by officer id. The caller must not
-// modify the result.
+// Names returns the commitments of the officers' current names, by officer id. The caller must not modify the result.
 func (s *State) Names() Names { return s.names }
 
 // WithNames extends a list of unwritten records with one more, which holds changes to officers' names. The list must
@@ -87,8 +86,8 @@ func (s *State) WithNames(records []Record, changes Names, by string, at time.Ti
 	return s.chain(append(slices.Clip(records), Record{Kind: NamesKind, Body: string(body)}), by, at)
 }
 
-// addNames applies a record that sets or erases officers' names, which the log holds only as commitments (salted
-// hashes). It returns why the record is invalid, or the zero Text.
+// addNames applies a record that sets or erases officers' names, which the log holds only as commitments. It returns
+// why the record is invalid, or the zero Text.
 func (s *State) addNames(r *Record) (reason i18n.Text) {
 	var changes Names
 	if reason := r.readBody(&changes); !reason.IsZero() {

@@ -25,9 +25,8 @@ type Plan struct {
 	By     string `json:"by,omitempty"`     // the author under whose name the change will be recorded
 }
 
-// PlanKey returns the key of a scheduled change (plan) in a [Schedule], in the form "DISTRICT/ID". The district is
-// needed because a log can mention another district's plan: before a merger, an old district records the plan that will
-// create the new one.
+// PlanKey returns the key of a [Plan] in a [Schedule], in the form "DISTRICT/ID". The district is needed because a log
+// can mention another district's plan: before a merger, an old district records the plan that will create the new one.
 func PlanKey(district, id string) string { return district + "/" + id }
 
 // PlanDate returns the date for which a configuration change is scheduled. It parses the start of the change's id,
@@ -37,8 +36,8 @@ func PlanDate(id string) calendar.Date {
 	return on
 }
 
-// PlanDigest returns the SHA-256, in hex, of the stored bytes of a plan (a configuration change that is scheduled for a
-// later date). Plans are stored outside the configuration log, so the log records this digest to detect tampering.
+// PlanDigest returns the SHA-256, in hex, of the stored bytes of a plan. Plans are stored outside the configuration
+// log, so the log records this digest to detect tampering.
 func PlanDigest(value []byte) string {
 	sum := sha256.Sum256(value)
 	return hex.EncodeToString(sum[:])

@@ -14,15 +14,15 @@ import (
 )
 
 // Parser parses the JSON bodies of the two kinds of configuration records that are expensive to read. These are
-// calendars and indicator sets (rules for detecting problems in cases). It is an interface so that results can be
-// cached; see [Pool]. Each method's second result says why the body is invalid, and is the zero Text on success.
+// calendars and indicator sets. It is an interface so that results can be cached; see [Pool]. Each method's second
+// result says why the body is invalid, and is the zero Text on success.
 type Parser interface {
 	Calendar(body string) (*calendar.Calendar, i18n.Text)
 	IndicatorSet(body string) (*finding.IndicatorSet, i18n.Text)
 }
 
-// IsEditionOf reports whether a district uses some version of a shared indicator set (rules for detecting problems in
-// cases). recorded is the set that the district has recorded, and common is the current version of the shared set.
+// IsEditionOf reports whether a district uses some version of a shared indicator set. recorded is the set that the
+// district has recorded, and common is the current version of the shared set.
 //
 // If the shared set is named "standard" or "general", like the built-in sets, the recorded content must equal the
 // current or an earlier released version. The name is not enough, because anybody can record a set under any name. For
@@ -38,9 +38,9 @@ func IsEditionOf(recorded, common *finding.IndicatorSet) bool {
 	return recorded.JSON() == common.JSON() || slices.Contains(earlier, hex.EncodeToString(sum[:]))
 }
 
-// earlierEditions holds the SHA-256 hashes of earlier releases of the built-in indicator sets (rules for detecting
-// problems in cases), keyed by name. When you change a released set, add its old hash here. Otherwise an audit would
-// report every district that recorded the old version as having altered the rules.
+// earlierEditions holds the SHA-256 hashes of earlier releases of the built-in indicator sets, keyed by name. When you
+// change a released set, add its old hash here. Otherwise an audit would report every district that recorded the old
+// version as having altered the rules.
 var earlierEditions = map[string][]string{
 	"standard": {
 		"8f1ddeb4ef68901b0350b67c0de1ccfed74d4672f9b4dbfe77c6cdb66458cc40", // 0.4.0
@@ -69,9 +69,8 @@ func (p *Pool) Calendar(body string) (_ *calendar.Calendar, reason i18n.Text) {
 	return cal, i18n.Text{}
 }
 
-// IndicatorSet parses an indicator set (rules for detecting problems in cases) from the JSON body of a record. It
-// implements [Parser], and returns the same cached value for equal bodies. To limit memory use, it empties the cache
-// when the cache is full.
+// IndicatorSet parses an indicator set from the JSON body of a record. It implements [Parser], and returns the same
+// cached value for equal bodies. To limit memory use, it empties the cache when the cache is full.
 func (p *Pool) IndicatorSet(body string) (_ *finding.IndicatorSet, reason i18n.Text) {
 	if pooled := p.indicatorSets[body]; pooled != nil {
 		return pooled, i18n.Text{}

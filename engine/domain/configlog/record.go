@@ -10,8 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Kinds of records that replace the district's calendar or its indicator set (the rules for detecting problems in
-// cases).
+// Kinds of records that replace the district's calendar or its indicator set.
 const (
 	CalendarKind     = "calendar"   // the body is the new calendar
 	IndicatorSetKind = "indicators" // the body is the new indicator set
@@ -50,7 +49,7 @@ type Record struct {
 	Key string
 	// Body is the item's new value in JSON. For an organisation.Kind, an empty Body removes the item.
 	Body string
-	// Virtual is set in a district's first record if its database has a virtual (simulated) clock.
+	// Virtual is set in a district's first record if its database has a virtual clock.
 	Virtual bool
 	// Overrides is set only in a calendar record. It describes in JSON what the district has changed in its base
 	// calendar, such as extra days off, so that the district's configuration file can be reconstructed.
@@ -151,7 +150,7 @@ func (r *Record) readBody(into any) (reason i18n.Text) {
 type Change struct {
 	Record
 	// Before is the body of the previous record with the same kind and key, or "" if there is none. The key is ignored
-	// for calendars and indicator sets (detection rules), because each new version replaces the last.
+	// for calendars and indicator sets, because each new version replaces the last.
 	Before string
 }
 

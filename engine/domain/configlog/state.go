@@ -37,8 +37,8 @@ type State struct {
 	Title i18n.Text
 	// Timeline gives the district's units, officers and procedure versions at any time.
 	Timeline *organisation.Timeline
-	// Virtual means that the district was created on a virtual (simulated) clock. Set it on an empty State to have it
-	// stored in the first record.
+	// Virtual means that the district was created on a virtual clock. Set it on an empty State to have it stored in the
+	// first record.
 	Virtual bool
 	// Parser, if not nil, parses the calendars and indicator sets of new records. States derived from this one inherit
 	// it.
@@ -294,8 +294,8 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// addIndicatorSet applies a record that gives the district a new indicator set (rules for detecting problems in cases).
-// It returns why the record is invalid, or the zero Text.
+// addIndicatorSet applies a record that gives the district a new indicator set. It returns why the record is invalid,
+// or the zero Text.
 func (s *State) addIndicatorSet(r *Record) (reason i18n.Text) {
 	indicatorSet, reason := s.parser().IndicatorSet(r.Body)
 	if !reason.IsZero() {
@@ -420,8 +420,8 @@ func (s *State) Organisation() *organisation.Timeline { return s.Timeline }
 // DistrictTitle returns s.Title, for callers that use the state through an interface.
 func (s *State) DistrictTitle() i18n.Text { return s.Title }
 
-// IndicatorSet returns the indicator set (rules for detecting problems in cases) that was in force at a position of the
-// configuration log. That is the last set recorded at or before the position. It returns nil if there is none.
+// IndicatorSet returns the indicator set that was in force at a position of the configuration log. That is the last set
+// recorded at or before the position. It returns nil if there is none.
 func (s *State) IndicatorSet(position int64) *finding.IndicatorSet {
 	for i := len(s.indicatorSets) - 1; i >= 0; i-- {
 		if s.indicatorSets[i].position <= position {
@@ -434,8 +434,8 @@ func (s *State) IndicatorSet(position int64) *finding.IndicatorSet {
 // LatestIndicatorSet returns the most recently recorded indicator set, or nil if there is none.
 func (s *State) LatestIndicatorSet() *finding.IndicatorSet { return s.IndicatorSet(s.Position) }
 
-// IndicatorSetVersion returns the given version of the district's indicator set (its rules for detecting problems in
-// cases). It also finds versions that have been replaced. It returns nil if the district never had that version.
+// IndicatorSetVersion returns the given version of the district's indicator set. It also finds versions that have been
+// replaced. It returns nil if the district never had that version.
 func (s *State) IndicatorSetVersion(version string) *finding.IndicatorSet {
 	for i := range s.indicatorSets {
 		if s.indicatorSets[i].indicatorSet.Version() == version {
@@ -481,9 +481,9 @@ func (s *State) RecordsForFile(
 	}
 	changes = append(changes, s.indicatorSetChange(indicatorSet)...)
 
-	// An independent district can set a procedure's version in its file, or by a separate dated decision (an adoption).
-	// If there is an adoption, ignore the file's version. Check this here, because an adoption may have been recorded
-	// after the file was validated.
+	// An independent district can set a procedure's version in its file, or by an [Adoption]. If there is an adoption,
+	// ignore the file's version. Check this here, because an adoption may have been recorded after the file was
+	// validated.
 	keepsOwnStandard := f.Membership == nil && f.ContinuedBy == ""
 	facts := slices.DeleteFunc(s.Timeline.DiffFile(f), func(change organisation.Fact) bool {
 		return keepsOwnStandard && change.Kind == organisation.ProcedureFact && s.IsAdopted(change.Key)
@@ -500,7 +500,7 @@ func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Ti
 }
 
 // RecordsForCalendar is like [State.RecordsForFacts], but also replaces the district's calendar. It returns the records
-// to append to the configuration log: one for the calendar, if it has changed, and one for each other change (fact).
+// to append to the configuration log: one for the calendar, if it has changed, and one for each other change.
 func (s *State) RecordsForCalendar(
 	cal *calendar.Calendar, facts []organisation.Fact, by string, at time.Time,
 ) ([]Record, error) {
@@ -534,8 +534,8 @@ func (s *State) calendarChange(cal *calendar.Calendar) []Record {
 	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal}}
 }
 
-// indicatorSetChange returns a record that replaces the district's indicator set (its rules for detecting problems in
-// cases). It returns nil if indicatorSet is nil or is already the latest set.
+// indicatorSetChange returns a record that replaces the district's indicator set. It returns nil if indicatorSet is nil
+// or is already the latest set.
 func (s *State) indicatorSetChange(indicatorSet *finding.IndicatorSet) []Record {
 	if indicatorSet == nil {
 		return nil

@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// WithTitle sets a district's title (display name) as part of a configuration change. It takes the change's records,
-// author and time, and returns the records with the title included. The records must come from [State.RecordsForFile],
-// and may be modified.
+// WithTitle sets a district's title as part of a configuration change. It takes the change's records, author and time,
+// and returns the records with the title included. The records must come from [State.RecordsForFile], and may be
+// modified.
 //
 // If the title is zero, the district's id is used. If the title has not changed, the records are returned as they are.
 func (s *State) WithTitle(records []Record, title i18n.Text, by string, at time.Time) ([]Record, error) {

@@ -223,8 +223,8 @@ func (d *env) mayNote(person string) bool {
 	return false
 }
 
-// isConcerned reports whether person may respond to q, a request to explain a finding (a detected problem, such as
-// buck-passing). The person must be on the district's staff, and must be named in q or head a unit that is named in q.
+// isConcerned reports whether person may respond to q, a request to explain a finding. The person must be on the
+// district's staff, and must be named in q or head a unit that is named in q.
 func (d *env) isConcerned(person string, q *journal.Question) bool {
 	return d.view.IsServing(person) && slices.ContainsFunc(q.Parties, func(h journal.Assignee) bool {
 		return h.Officer == person || d.view.Leads(person, h.Unit)

@@ -19,9 +19,9 @@ type RulingInput struct {
 	journal.Ruling
 	// Unreadable names the form fields that the caller could not parse. If there are any, the command is refused.
 	Unreadable []string
-	// Refusal is set by the caller if the case's time breakdown (who used how much time) does not allow the ruling, as
-	// when the period belongs to a unit that the actor does not supervise. Decide cannot check that, because it needs
-	// the case's whole history. Only Code, Reason and Names are used.
+	// Refusal is set by the caller if the case's time breakdown does not allow the ruling, as when the period belongs
+	// to a unit that the actor does not supervise. Decide cannot check that, because it needs the case's whole history.
+	// Only Code, Reason and Names are used.
 	Refusal *casefile.Refusal
 }
 

@@ -83,8 +83,7 @@ func (d *decider) askRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// declaresRequest reports whether any state of m declares a request to another office (a child case) with the given
-// name.
+// declaresRequest reports whether any state of m declares a request to another office with the given name.
 func declaresRequest(m *procedure.Machine, name string) bool {
 	return slices.ContainsFunc(m.States, func(state *procedure.State) bool { return state.Child(name) != nil })
 }

@@ -11,10 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// This file keeps the timers of a request (a child case that asks another office for work) in step with its parent.
-// When the parent is suspended or resumed, or extends the request, the parent's entry carries a notice for the request.
-// The notice is delivered later, and perhaps more than once. The request records the change with effect from the time
-// of the parent's entry.
+// This file keeps the timers of a request in step with its parent. When the parent is suspended or resumed, or extends
+// the request, the parent's entry carries a notice for the request. The notice is delivered later, and perhaps more
+// than once. The request records the change with effect from the time of the parent's entry.
 //
 // The request may time out while a notice is still on its way. To detect this race, the parent counts the changes that
 // it has sent, and a request that times out reports how many changes it had received. If the request's count is lower,

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// The time limit of a request (a child case that asks another office for work) may depend on values that only the
-// parent has. The parent therefore works out the limit and sends it with the request. The request counts that limit in
-// its own calendar, in place of the limit that its own procedure declares.
+// The time limit of a request may depend on values that only the parent has. The parent therefore works out the limit
+// and sends it with the request. The request counts that limit in its own calendar, in place of the limit that its own
+// procedure declares.
 
 // resolveLimit works out how long another office has to answer req, and sets req.Limit and req.Due. It selects one of
 // the limits that the procedure declares. The given journal entry is the one that will make the request.

@@ -103,8 +103,8 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 	return hasSameValues && slices.Equal(again.Documents, current.SentDocuments)
 }
 
-// unitsToAsk returns the units that may receive a request (a child case). Normally these are all units that have the
-// role ch.At. The result is nil if the request instead goes to a district that is named in one of the case's fields.
+// unitsToAsk returns the units that may receive a request. Normally these are all units that have the role ch.At. The
+// result is nil if the request instead goes to a district that is named in one of the case's fields.
 //
 // The list is narrower if a unit has objected to an earlier request of the same name. Until that objection is resolved,
 // only that unit or its successors can be asked, provided that any of them still has the role.
@@ -133,8 +133,8 @@ func (d *env) unitsToAsk(ch *procedure.Child) []string {
 	return objectors
 }
 
-// pickUnitToAsk returns the unit that is to receive a request (a child case that asks for an opinion or for work).
-// choice holds the unit that the officer has picked, if any.
+// pickUnitToAsk returns the unit that is to receive a request. choice holds the unit that the officer has picked, if
+// any.
 //
 // The same request may have been sent before, and answered with an objection. Until that objection is resolved,
 // pickUnitToAsk refuses a different unit, so that an officer cannot get round the objection by asking somebody else.

@@ -70,9 +70,9 @@ func (d *env) isShutOut(officer string) bool {
 	return d.c.IsExcluded(officer) || !d.isOpenTo(officer)
 }
 
-// hasHadSinceOpening reports whether the officer has held the given post (a role in a unit) without a break since the
-// case was opened. If the unit replaced a dissolved unit, time in the old unit counts too. Automatic access to a
-// confidential case requires this, so that nobody gains access by being appointed later.
+// hasHadSinceOpening reports whether the officer has held the given post without a break since the case was opened. If
+// the unit replaced a dissolved unit, time in the old unit counts too. Automatic access to a confidential case requires
+// this, so that nobody gains access by being appointed later.
 func (d *env) hasHadSinceOpening(officer string, post casefile.RoleUnit) bool {
 	atOpening := d.org.At(d.c.Opened)
 	return slices.ContainsFunc(atOpening.BoundUnits(d.m.Name, post.Role), func(unit string) bool {
@@ -125,7 +125,7 @@ func (d *env) nameReaders(e *journal.Entry) {
 }
 
 // nameFirstReaders decides who has access to a new confidential case, and records them in its opening entry e. Access
-// goes to all holders of these posts (a post is a role in a unit):
+// goes to all holders of these posts:
 //
 //   - each post that entitles the opening officer to open the case;
 //   - the post to which the case is first assigned.

@@ -29,9 +29,9 @@ import (
 //   - Later Warned, Expired, TargetMissed and Flagged entries do not make a transition final, because they only record
 //     that time has passed. Any other entry does, such as a claim, a note, the end of a child case or a reorganisation.
 
-// checkTakeBack returns a refusal unless the case's last transition can be taken back (undone) at now. A transition can
-// be taken back for ten minutes, unless the case has ended, somebody has acted since, or others already rely on the
-// transition. authoriseTakeBack checks who may do it.
+// checkTakeBack returns a refusal unless the case's last transition can be taken back at now. A transition can be taken
+// back for ten minutes, unless the case has ended, somebody has acted since, or others already rely on the transition.
+// authoriseTakeBack checks who may do it.
 func (d *env) checkTakeBack(now time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(casefile.CodeClosed, textEndingIsFinal)
@@ -85,9 +85,9 @@ func (d *env) checkRestorable(earlier *casefile.Case, now time.Time) error {
 	return d.refuse(casefile.CodeFinal, textRanOut(d.cal.Local(ranOut)))
 }
 
-// authoriseTakeBack returns a refusal unless the command's actor may take back (undo) the last transition. The actor
-// must have made that transition, and neither the actor nor the person for whom they acted may have lost a role since.
-// It returns the person for whom they acted, or "" if they acted for themselves.
+// authoriseTakeBack returns a refusal unless the command's actor may take back the last transition. The actor must have
+// made that transition, and neither the actor nor the person for whom they acted may have lost a role since. It returns
+// the person for whom they acted, or "" if they acted for themselves.
 func (d *env) authoriseTakeBack(time.Time) (string, error) {
 	last := &d.c.Fold.LastTransition
 	namesOtherPrincipal := d.cmd.For != "" && d.cmd.For != last.Principal

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// checkVoid returns why c cannot be voided (cancelled because it was entered by mistake), or the zero Text if it can.
+// checkVoid returns why c cannot be voided, or the zero Text if it can.
 func checkVoid(c *casefile.Case) i18n.Text {
 	switch {
 	case c.Voided:
@@ -23,8 +23,8 @@ func checkVoid(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// voidFields returns the extra field of the form that voids (cancels) a case entered by mistake. If the case is a
-// duplicate, the officer can use this field to give the number of the original case.
+// voidFields returns the extra field of the form that voids a case entered by mistake. If the case is a duplicate, the
+// officer can use this field to give the number of the original case.
 func (d *env) voidFields(time.Time) []Field {
 	return []Field{{
 		Name:   casefile.DuplicateOfName,

@@ -116,8 +116,8 @@ func DecideIn(
 	return DecideUnder(journal.RulesEdition, m, calendars, org, c, cmd, now, buf)
 }
 
-// DecideUnder is like [DecideIn], but uses the given edition (version) of the engine's decision rules. An audit uses it
-// to replay an old entry under the edition that the entry records. It returns an error if edition is not between
+// DecideUnder is like [DecideIn], but uses the given edition of the engine's decision rules. An audit uses it to replay
+// an old entry under the edition that the entry records. It returns an error if edition is not between
 // [journal.FirstRulesEdition] and [journal.RulesEdition].
 func DecideUnder(
 	edition int, m *procedure.Machine, calendars casefile.Calendars, org *organisation.Timeline,

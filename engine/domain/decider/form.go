@@ -107,9 +107,9 @@ const (
 // isMissing reports whether the field is required and not filled in.
 func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms returns the actions (options) that can be taken on case c, each with the fields of its form, so that a user
-// interface can display and validate them. cmd holds the actor and whatever they have entered so far. If cmd.Event is
-// set, only the option for that event is returned. The other arguments are as for [DecideIn].
+// Forms returns the options that can be taken on case c, each with the fields of its form, so that a user interface can
+// display and validate them. cmd holds the actor and whatever they have entered so far. If cmd.Event is set, only the
+// option for that event is returned. The other arguments are as for [DecideIn].
 //
 // An option has a Refusal if the actor may not choose it, or if its input is invalid. Once all required fields are
 // filled in, Forms also makes a dry run of the command, and reports any refusal in the same way. A refusal is never
@@ -375,9 +375,9 @@ func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) erro
 	return d.addUnitFields(option, draft.At, way)
 }
 
-// addBranchFields completes a transition's input form once it is known which branch (possible result) the transition
-// will take. It adds the inputs of way.branch to option.Fields, and marks the documents that must be uploaded as files.
-// buildForm has already added the inputs of the transition itself.
+// addBranchFields completes a transition's input form once it is known which branch the transition will take. It adds
+// the inputs of way.branch to option.Fields, and marks the documents that must be uploaded as files. buildForm has
+// already added the inputs of the transition itself.
 func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 	for _, need := range currentNeeds(d.m, d.c, option.Transition, way.branch.Needs) {
 		if !d.mayFill(need.Name) {
@@ -514,8 +514,7 @@ func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choic
 	return choice
 }
 
-// guardsRead reports whether the named field is used in a guard (condition) of the transition or of any of its
-// branches.
+// guardsRead reports whether the named field is used in a guard of the transition or of any of its branches.
 func guardsRead(trans *procedure.Transition, field string) bool {
 	branchReads := func(b procedure.Branch) bool { return b.When.Reads(field) }
 	return trans.When.Reads(field) || slices.ContainsFunc(trans.Branches, branchReads)

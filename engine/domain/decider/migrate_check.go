@@ -174,9 +174,8 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 // transitionObstacle returns why the case's remaining transitions prevent migration to a new procedure version, or the
 // zero Text.
 //
-// Each transition that the new version keeps must keep its guards (conditions) and its separation of duties (not_by).
-// Stricter rules are allowed in two ways: a transition without a guard may gain one, and a transition may bar more
-// people.
+// Each transition that the new version keeps must keep its guards and its separation of duties (not_by). Stricter rules
+// are allowed in two ways: a transition without a guard may gain one, and a transition may bar more people.
 func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.statesAhead() {
 		for _, trans := range slices.Concat(transitionsOf(to, was.Name), d.relocatedTransitions(to, was)) {
@@ -303,8 +302,8 @@ func (d *env) formerTransitions(
 
 func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().Waived(b.To) != "" }
 
-// keepsConditions reports whether a transition keeps its guards (conditions) in a new procedure version. old and trans
-// are the transition's old and new declarations. A transition that had no guard of its own may gain one.
+// keepsConditions reports whether a transition keeps its guards in a new procedure version. old and trans are the
+// transition's old and new declarations. A transition that had no guard of its own may gain one.
 //
 // If there are several branches, each must also keep its destination, because otherwise the same guard would decide
 // something else. There are two exceptions: a branch may now lead to a newly added step, or the migration may let the

@@ -13,8 +13,8 @@ import (
 )
 
 // Option is an action that can be taken on a case now: a transition of its procedure, or a built-in event such as
-// claim. The command may still be refused, because the transition's guards (conditions) can depend on the command's
-// input and have not been evaluated.
+// claim. The command may still be refused, because the transition's guards can depend on the command's input and have
+// not been evaluated.
 type Option struct {
 	// Event is the value of Command.Event that selects the option.
 	Event string
@@ -62,8 +62,8 @@ const (
 	ByReader = "reader"
 	// ByReceiver is an officer of the unit that received the case.
 	ByReceiver = "receiver"
-	// ByRespondent is a person who may respond to a finding (a detected problem, such as a delay): an officer named in
-	// the finding, the head of a unit named in it, or anyone who was asked for an explanation.
+	// ByRespondent is a person who may respond to a finding: an officer named in the finding, the head of a unit named
+	// in it, or anyone who was asked for an explanation.
 	ByRespondent = "respondent"
 )
 
@@ -177,8 +177,8 @@ func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
 		return false
 	}
 
-	// If c replaces a case that was voided (cancelled as a mistake), voiding must not reset the count. So also count
-	// these transitions of the voided case:
+	// If c replaces a case that was voided, voiding must not reset the count. So also count these transitions of the
+	// voided case:
 	//
 	//   - Suspensions and requests for documents (Predecessor.Stops).
 	//   - Extensions of time limits. An extension that also changes the state is not counted, because c may have to

@@ -14,8 +14,8 @@ import (
 // updateInheritedTimer starts, pauses, resumes or stops an inherited timer when the case enters the given state. It
 // records the changes in the journal entry e.
 //
-// A timer is inherited when a case replaces one that was voided (cancelled as a mistake). The new case continues the
-// old case's timers, so that voiding gains the office no time.
+// A timer is inherited when a case replaces one that was voided. The new case continues the old case's timers, so that
+// voiding gains the office no time.
 func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer, to *procedure.State) error {
 	isOpening := !d.c.Started()
 	if isOpening {
@@ -43,8 +43,8 @@ func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer,
 	return d.updateDeclaredTimer(e, timer, to)
 }
 
-// inheritTimer lets a new case continue a timer of the voided (cancelled) case that it replaces. It appends the change
-// to the opening entry e.
+// inheritTimer lets a new case continue a timer of the voided case that it replaces. It appends the change to the
+// opening entry e.
 //
 // The due date of an active timer is recalculated, because the time since the voiding counts and the calendar may have
 // changed. A limit that is a fixed date keeps its due date.
@@ -89,8 +89,8 @@ func (d *env) wouldFirstStart(timer *procedure.Timer, to *procedure.State) bool 
 }
 
 // chooseInheritedLimit rechecks the limit of a timer that was carried over from another case, one that was transferred
-// here or voided (cancelled as a mistake). That case may have chosen the limit from a wrong field value or procedure
-// version. The check is made when this case reaches the point where the timer would normally start.
+// here or voided. That case may have chosen the limit from a wrong field value or procedure version. The check is made
+// when this case reaches the point where the timer would normally start.
 //
 // If the limit differs, it appends a correction to the given journal entry. Any extensions are kept.
 func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure.Timer) error {
@@ -144,7 +144,7 @@ func isSameLimit(a, b sla.Limit) bool {
 	return a == b
 }
 
-// unmatchedReceipt returns a fallback start time for the timers of a case that replaces a voided (cancelled) case.
+// unmatchedReceipt returns a fallback start time for the timers of a case that replaces a voided case.
 //
 // Normally the new case continues the old case's timers, matching them by name. If an old timer has no match, and
 // counted from the time at which the application was received, the result is that time. Otherwise the result is zero.

@@ -202,8 +202,8 @@ func (d *env) listAllowed(r *casefile.Refusal, now time.Time) {
 // titleOf returns the display title of a field, a document, a timer, or a built-in input such as the reason. Refusals
 // and forms use it. An unknown name is returned as its own title.
 func (d *env) titleOf(name string) i18n.Text {
-	// The inputs "from" and "to" are built in only for a ruling (a head's decision on who is responsible for a period
-	// of delay). In other commands they may be the procedure's own fields. d.cmd is nil when only timers are fired.
+	// The inputs "from" and "to" are built in only for a ruling. In other commands they may be the procedure's own
+	// fields. d.cmd is nil when only timers are fired.
 	isRuling := d.cmd != nil && d.cmd.Ruling != nil
 	switch {
 	case isRuling && name == casefile.RulingFrom:

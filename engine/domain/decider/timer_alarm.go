@@ -137,9 +137,8 @@ func (d *env) offer(first *alarm, a alarm) {
 // rankOfAlarm maps each kind of timer alarm to its rank, which orders alarms that are due at the same time.
 var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.MissedTarget: rankTarget, sla.Warn: rankWarning}
 
-// offerTimerAlarms finds the next event of an active timer: its expiry, the passing of its target (the district's own
-// earlier deadline), or a warning that has not been given yet. It stores that alarm in *first, unless *first holds an
-// alarm that fires sooner.
+// offerTimerAlarms finds the next event of an active timer: its expiry, the passing of its target, or a warning that
+// has not been given yet. It stores that alarm in *first, unless *first holds an alarm that fires sooner.
 func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Warning) error {
 	if t.Paused() && t.Due.IsZero() && !d.isEdition4() { // there is no due date to warn about until the timer resumes
 		warnings = nil
@@ -216,8 +215,8 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	return nil
 }
 
-// answerWithin is the grace period after an office reopens a request (a child case). The request cannot time out during
-// that period, so that the office can answer it.
+// answerWithin is the grace period after an office reopens a request. The request cannot time out during that period,
+// so that the office can answer it.
 var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
 // afterTimeToAnswer postpones a timeout so that a reopened request does not expire at once. A request is a child case

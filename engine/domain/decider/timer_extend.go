@@ -18,9 +18,9 @@ import (
 // An extension raises the limit, which is still counted from the timer's start and with the same pauses. For example,
 // adding 3 days to a 10-day limit gives 13 days from the start, no matter when the extension is granted.
 func (d *decider) extendTimers(draft *journal.Entry, way route) error {
-	// A case that replaces a voided (cancelled) case may have to repeat transitions to reach the same step. Do not
-	// extend the timers again, because the inherited timers already include that time. A transition that stays in its
-	// state never needs repeating, so it is a new extension.
+	// A case that replaces a voided case may have to repeat transitions to reach the same step. Do not extend the
+	// timers again, because the inherited timers already include that time. A transition that stays in its state never
+	// needs repeating, so it is a new extension.
 	transition := way.transition
 	isRepeated := !staysInState(transition) &&
 		casefile.CountOf(d.c.EventCounts, transition.Event) < d.c.InheritedExtensions(transition.Event)

@@ -54,9 +54,9 @@ func (d *decider) fireTimers(now time.Time) error {
 	return fmt.Errorf("decider: case %q never finishes firing timers in state %q", d.c.ID, d.c.State)
 }
 
-// draftAlarm starts the journal entry for a scheduled event (alarm), such as an expiry. The entry is normally dated at
-// the alarm's time. If the case already has a later entry, the new one gets that entry's time, to keep the journal in
-// order. Its Effective field then holds the alarm's time.
+// draftAlarm starts the journal entry for an alarm, such as an expiry. The entry is normally dated at the alarm's time.
+// If the case already has a later entry, the new one gets that entry's time, to keep the journal in order. Its
+// Effective field then holds the alarm's time.
 func (d *decider) draftAlarm(a *alarm, kind journal.Kind) *journal.Entry {
 	if !a.at.Before(d.c.At) {
 		return d.draft(a.at, kind)

@@ -9,8 +9,8 @@ import (
 )
 
 // This file gives each step a single time budget across all visits. A case that enters a step again gets only the time
-// that its earlier visits left unused. The same applies to a case that replaces a voided (cancelled) case. Every step
-// gets its full time again when a deadline timer restarts or the result is reissued.
+// that its earlier visits left unused. The same applies to a case that replaces a voided case. Every step gets its full
+// time again when a deadline timer restarts or the result is reissued.
 
 // hasOneBudget reports whether repeated visits to the given state share a single time budget, so that a case which
 // comes back gets only the unused time. That applies to states in which work is done on the case, whether by its own

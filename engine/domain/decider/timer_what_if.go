@@ -421,8 +421,8 @@ func (w *whatIfCounter) isOfFinishedTimer(change sla.Change) bool {
 	return t != nil && (t.Expired || !t.Active)
 }
 
-// inherit adds a timer to [WhatIf]'s records when a new case takes it over from a voided (cancelled) case. A timer that
-// had already stopped is skipped, because it is judged as part of the voided case.
+// inherit adds a timer to [WhatIf]'s records when a new case takes it over from a voided case. A timer that had already
+// stopped is skipped, because it is judged as part of the voided case.
 //
 // The limit and its extensions are recorded separately. For example, a limit of 10 days that the voided case extended
 // to 13 is recorded as 10 days plus an extension of 3.

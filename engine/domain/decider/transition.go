@@ -264,9 +264,9 @@ func leavesBranchUnknown(trans *procedure.Transition, refused error) bool {
 	})
 }
 
-// chooseRoute decides where a transition leads, by evaluating its guards (conditions) at the given instant. It returns
-// the first branch whose guard is true, with its destination state. A branch's guard sees that destination as already
-// entered. If e is not nil, it is the journal entry being built, and the guards can read the new input in it.
+// chooseRoute decides where a transition leads, by evaluating its guards at the given instant. It returns the first
+// branch whose guard is true, with its destination state. A branch's guard sees that destination as already entered. If
+// e is not nil, it is the journal entry being built, and the guards can read the new input in it.
 //
 // chooseRoute returns a refusal if:
 //
@@ -336,21 +336,19 @@ func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 	return g.Eval(&d.facts)
 }
 
-// setFacts prepares d.facts, the data that guards (conditions) read along with the case. e is the journal entry that
-// holds the new input, or nil. destination names the state being entered, or is "". The guards are evaluated at
-// instant.
+// setFacts prepares d.facts, the data that guards read along with the case. e is the journal entry that holds the new
+// input, or nil. destination names the state being entered, or is "". The guards are evaluated at instant.
 func (d *decider) setFacts(e *journal.Entry, destination string, instant time.Time) {
 	d.facts = casefile.Facts{Case: d.c, Draft: e, To: destination, Instant: instant}
 }
 
-// refuseFailedGuard returns the refusal for a transition whose guard (its condition) failed to evaluate with err.
+// refuseFailedGuard returns the refusal for a transition whose guard failed to evaluate with err.
 func (d *env) refuseFailedGuard(err error) error {
 	return d.refuse(casefile.CodeGuardError, textGuardError(err.Error()))
 }
 
-// refuseFalseGuard returns the refusal for a transition whose guard (its condition) is false, or none of whose branches
-// applies. The refusal's argument "condition" is the source text of the transition's guard, or "false" if there is no
-// such guard.
+// refuseFalseGuard returns the refusal for a transition whose guard is false, or none of whose branches applies. The
+// refusal's argument "condition" is the source text of the transition's guard, or "false" if there is no such guard.
 func (d *env) refuseFalseGuard(trans *procedure.Transition) error {
 	condition := "false"
 	if trans.When != nil {

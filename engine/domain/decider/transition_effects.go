@@ -129,9 +129,8 @@ func (d *decider) stay(e *journal.Entry) error {
 // makeOpening turns e, the entry being built for a transition, into the first entry of a new case's journal. It sets
 // the kind to Opened, and fills in e.Opening with the case's identity, procedure version and links to other cases.
 func (d *decider) makeOpening(e *journal.Entry) {
-	// Predecessor is a snapshot of an earlier case that this case follows. If that case was voided (cancelled as a
-	// mistake), inherit its time of receipt and timers only if the voiding was recent. Then record whether the
-	// applicant has brought any new file.
+	// Predecessor is a snapshot of an earlier case that this case follows. If that case was voided, inherit its time of
+	// receipt and timers only if the voiding was recent. Then record whether the applicant has brought any new file.
 	d.c.Predecessor.DropUnlessTakenOver(d.cal, e.At)
 	casefile.CompleteChain(&d.c.Predecessor, e)
 

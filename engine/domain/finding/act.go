@@ -16,8 +16,8 @@ func (s *search) actor(e *history.Entry) Party {
 	return Party{Part: Held, Unit: unit, Officer: officer}
 }
 
-// mergeEpisode lets a detector report a case only once. It replaces the current detector's findings (detected problems)
-// with a single finding, which cites all their journal entries. A detector calls it last.
+// mergeEpisode lets a detector report a case only once. It replaces the current detector's findings with a single
+// finding, which cites all their journal entries. A detector calls it last.
 //
 // If the findings all blame the same party, the result keeps the message and period of the first one added. A detector
 // should therefore add its most serious finding first.

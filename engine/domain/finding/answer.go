@@ -20,8 +20,8 @@ import (
 // Buck-passing findings often cite the same entries too, so their ids always name the party: "ping-pong:2@land/binh"
 // for an officer, and "ping-pong:2@land" for a unit.
 
-// reference identifies a finding (a problem detected in a case) by the rule that detected it and some of the journal
-// entries that it cites. It is built from a finding's id, or from a journal entry's question about the finding.
+// reference identifies a finding by the rule that detected it and some of the journal entries that it cites. It is
+// built from a finding's id, or from a journal entry's question about the finding.
 type reference struct {
 	indicator string
 	evidence  []int64
@@ -29,8 +29,7 @@ type reference struct {
 	officer   string // the officer of that unit who passed the case on, or ""
 }
 
-// ID returns an id by which people can refer to found[i]. The slice must hold all the findings (detected problems) of
-// one case.
+// ID returns an id by which people can refer to found[i]. The slice must hold all the findings of one case.
 //
 // For example, "idle:7" is the finding of the rule "idle" whose evidence starts with journal entry 7. More entries are
 // listed only if needed to tell findings apart. An id may also name a unit and an officer, as in
@@ -174,9 +173,9 @@ func AnswerEntries(h *History) (answers []*journal.Entry) {
 	return answers
 }
 
-// withAnswer applies journal entry e to a list of officers' answers to findings (problems detected in the case). If e
-// is an answer, it is appended. If e records that a head rejected an earlier answer as inadequate, that answer is
-// removed. The list may be modified in place.
+// withAnswer applies journal entry e to a list of officers' answers to findings. If e is an answer, it is appended. If
+// e records that a head rejected an earlier answer as inadequate, that answer is removed. The list may be modified in
+// place.
 func withAnswer(answers []*journal.Entry, e *journal.Entry) []*journal.Entry {
 	switch e.Kind {
 	case journal.Answered:
@@ -187,8 +186,8 @@ func withAnswer(answers []*journal.Entry, e *journal.Entry) []*journal.Entry {
 	return answers
 }
 
-// ToFollowUp returns the indexes of the findings (detected problems) that a supervisor needs to follow up. It takes all
-// the findings of a case, and the case's answers from [AnswerEntries]. A finding is included if:
+// ToFollowUp returns the indexes of the findings that a supervisor needs to follow up. It takes all the findings of a
+// case, and the case's answers from [AnswerEntries]. A finding is included if:
 //
 //   - it blames somebody, and has not yet been answered with an explanation; or
 //   - units have passed the case back and forth, and nobody has yet decided which of them should handle it.
@@ -229,9 +228,8 @@ func (f *Finding) isCoveredBy(answer *journal.Entry, q journal.Question) bool {
 		return f.Indicator == q.Indicator
 	}
 
-	// A loop (a case passed back and forth) is more serious than a "passed-on" finding, so an answer about a loop
-	// covers both. Journals from release 0.6.0 need this, because its questions were about the loop even if the party
-	// had only passed the case on.
+	// A loop is more serious than a "passed-on" finding, so an answer about a loop covers both. Journals from release
+	// 0.6.0 need this, because its questions were about the loop even if the party had only passed the case on.
 	isSameOrLesser := f.Indicator == q.Indicator || IsLoop(q.Indicator)
 	return isSameOrLesser && f.coversPasser(answer)
 }
@@ -262,9 +260,9 @@ func isQuestionAbout(found []Finding, i int, q journal.Question) bool {
 	return at == i || (isSameEvidence && found[at].Family != Delay)
 }
 
-// AnswersTo returns the journal entries in which somebody explained one finding (a detected problem). It takes all the
-// findings of a case, the index of that finding, and the case's answers from [AnswerEntries]. An answer's Questions
-// field says which findings it explains.
+// AnswersTo returns the journal entries in which somebody explained one finding. It takes all the findings of a case,
+// the index of that finding, and the case's answers from [AnswerEntries]. An answer's Questions field says which
+// findings it explains.
 //
 // Unlike [IsAnswered], AnswersTo includes answers that no longer suffice because the finding has since become more
 // serious.

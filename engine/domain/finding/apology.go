@@ -189,8 +189,8 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 		return Party{}, false
 	}
 
-	// Find the span (interval of the case's time) in which the deadline fell. There is none before the application was
-	// received or after the case was resolved, when nobody had work to do.
+	// Find the span in which the deadline fell. There is none before the application was received or after the case was
+	// resolved, when nobody had work to do.
 	a := s.breakdown()
 	last := a.SpanBefore(deadline)
 	if last == nil {

@@ -21,9 +21,9 @@
 // Time is charged to whoever used it, and an action to whoever performed it (law 4). The detectors of delay take their
 // parties and hours from the case's time breakdown, as every page and report does.
 //
-// To detect buck-passing, package loop judges the same passes (actions that send a case away) that the time breakdown
-// reads from the journal and from the application's earlier cases. A finding is not an accusation. The parties
-// can answer it with an explanation, but answers never change what is found.
+// To detect buck-passing, package loop judges the same passes that the time breakdown reads from the journal and from
+// the application's earlier cases. A finding is not an accusation. The parties can answer it with an explanation, but
+// answers never change what is found.
 //
 // The API of this package may change in any release.
 //

@@ -85,8 +85,8 @@ func isSameRun(a, b *casefile.Case) bool {
 // Without a limit, a unit could explain the loop and then shelve the case indefinitely.
 var loopLifetime = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isInLoop reports whether a unit's delay is already covered by a finding that the unit passed the case back and forth
-// (a loop). Such a delay is not reported separately. The two times are the start and the end of the delay.
+// isInLoop reports whether a unit's delay is already covered by a finding that the unit passed the case back and forth.
+// Such a delay is not reported separately. The two times are the start and the end of the delay.
 //
 // A loop covers the delay if all of these hold:
 //

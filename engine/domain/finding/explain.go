@@ -33,9 +33,9 @@ type Names interface {
 	Zone() calendar.Zone
 }
 
-// Explain returns a description of the finding for display, in lang. The given indicator (detection rule) must be the
-// one that produced f. Explain fills in the placeholders of its message template, such as {holder} and {lost}. A part
-// of the template in square brackets is dropped if a placeholder in it is empty.
+// Explain returns a description of the finding for display, in lang. The given indicator must be the one that produced
+// f. Explain fills in the placeholders of its message template, such as {holder} and {lost}. A part of the template in
+// square brackets is dropped if a placeholder in it is empty.
 func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) string {
 	valueOf := func(placeholder string) string {
 		return f.placeholderText(strings.Trim(placeholder, "{}"), names).In(lang)

@@ -2,8 +2,8 @@ package finding
 
 import "github.com/motcua/motcua/engine/i18n"
 
-// Family is a group of related indicators (the rules that produce findings). One incident produces only one finding
-// within a family. For example, a unit's delay is reported as "idle" or as "overdue", but not as both.
+// Family is a group of related indicators. One incident produces only one finding within a family. For example, a
+// unit's delay is reported as "idle" or as "overdue", but not as both.
 type Family string
 
 // The families of indicators. An indicator is a rule that detects a possible problem in the handling of cases.
@@ -14,7 +14,7 @@ const (
 	OfficePatterns Family = "office-habits"
 )
 
-// Families returns the groups of related indicators (rules that detect problems), in display order.
+// Families returns the groups of related indicators, in display order.
 func Families() []Family { return []Family{BuckPassing, Delay, Applicants, OfficePatterns} }
 
 var familyTitles = map[Family]i18n.Text{

@@ -103,7 +103,7 @@ const (
 )
 
 // ConfigLog gives detectors access to a district's configuration over time: its calendars, its staff and its indicator
-// sets (detection rules). The engine implements it with the district's configuration log.
+// sets. The engine implements it with the district's configuration log.
 type ConfigLog interface {
 	history.ConfigLog
 	// IndicatorSet returns the indicator set that was in force at the given position in the configuration log, or nil
@@ -111,8 +111,8 @@ type ConfigLog interface {
 	IndicatorSet(position int64) *IndicatorSet
 }
 
-// Of returns the findings (detected problems) of one case as they stood at the given time, in the order in which they
-// arose. It returns an error if the journal cannot be replayed.
+// Of returns the findings of one case as they stood at the given time, in the order in which they arose. It returns an
+// error if the journal cannot be replayed.
 //
 // Pass the case's journal and the current version of its procedure. If the case was migrated, pass its earlier versions
 // too, oldest first, as in casefile.Case.Former. Entries after the given time are ignored. The detection rules are
@@ -174,8 +174,8 @@ func FindWithNext(r ConfigLog, h *History) (found []Finding, next time.Time) {
 	return found, next
 }
 
-// keepsIndicators reports whether a case stays under its previous indicator set (the detection rules) after entry e,
-// even if the district has adopted a newer set.
+// keepsIndicators reports whether a case stays under its previous indicator set after entry e, even if the district has
+// adopted a newer set.
 //
 // Work on a case brings it under the set that is in force at the time. Two kinds of entry are not work, and so keep the
 // previous set: annotations, such as an answer to a finding, and calendar corrections to a case that has ended.
@@ -216,9 +216,9 @@ func (s *search) run(configLog ConfigLog) []Finding {
 	return s.found
 }
 
-// indicatorSetOfCase returns the indicator set (the rules for detecting findings) that applies to a case, or nil if
-// there is none. That is the set that was in force at the case's last entry. Entries that are not work on the case,
-// such as an answer to a finding, are skipped; see keepsIndicators.
+// indicatorSetOfCase returns the indicator set that applies to a case, or nil if there is none. That is the set that
+// was in force at the case's last entry. Entries that are not work on the case, such as an answer to a finding, are
+// skipped; see keepsIndicators.
 func indicatorSetOfCase(configLog ConfigLog, h *History) *IndicatorSet {
 	if len(h.Entries) == 0 {
 		return nil

@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// kind is a built-in algorithm that an indicator (a configured rule) can select by name. It is either a detector, which
-// looks for a pattern in cases, or a statistic for reports. The build function parses the indicator's parameters, and
-// returns a caseDetector, an officeDetector or a statistic.
+// kind is a built-in algorithm that an indicator can select by name. It is either a detector, which looks for a pattern
+// in cases, or a statistic for reports. The build function parses the indicator's parameters, and returns a
+// caseDetector, an officeDetector or a statistic.
 type kind struct {
 	name  string
 	build func(*params) any
@@ -44,8 +44,8 @@ var detectorKinds = []kind{
 	}},
 }
 
-// readingKinds lists the statistics (readings) that an indicator can select by name, in the order in which reports show
-// them. Each is documented on the type that its function returns.
+// readingKinds lists the readings that an indicator can select by name, in the order in which reports show them. Each
+// is documented on the type that its function returns.
 //
 // A result of unreported{} marks a statistic that reports do not show. Its name must stay valid because stored
 // indicator sets use it.
@@ -69,14 +69,14 @@ var readingKinds = []kind{
 }
 
 // unreported is a placeholder for a statistic that reports do not show. The statistic's name must still be accepted,
-// because configuration logs hold detection rules (indicator sets) that refer to it.
+// because configuration logs hold indicator sets that refer to it.
 type unreported struct{}
 
-// DetectorNames returns the sorted names of the built-in detectors. A detector is the code with which an indicator (a
-// configured rule) finds problems in cases.
+// DetectorNames returns the sorted names of the built-in detectors. A detector is the code with which an indicator
+// finds problems in cases.
 func DetectorNames() []string { return kindNames(detectorKinds) }
 
-// ReadingNames returns the sorted names that an indicator can give as its reading (the statistic that it computes).
+// ReadingNames returns the sorted names that an indicator can give as its reading.
 func ReadingNames() []string { return kindNames(readingKinds) }
 
 func kindNames(kinds []kind) (names []string) {

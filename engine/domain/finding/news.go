@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
-// NewSince returns the indexes of the findings (detected problems) that have appeared since an earlier point in a case,
-// so that they can be announced. An existing finding also counts as new if it now reports a different kind of problem,
-// or names another party.
+// NewSince returns the indexes of the findings that have appeared since an earlier point in a case, so that they can be
+// announced. An existing finding also counts as new if it now reports a different kind of problem, or names another
+// party.
 //
 // h is the case's history, found holds its current findings, and earlier is its journal up to that point. NewSince
 // returns an error if that journal cannot be replayed, or if related cases cannot be loaded.

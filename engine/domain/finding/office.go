@@ -98,8 +98,8 @@ func (s *officeScan) add(h *history.History) {
 	}
 }
 
-// report adds the finding f (a suspicious pattern) to the scan's results. It first fills in the district, and the
-// details of the detection rule (indicator) that is being run.
+// report adds the finding f to the scan's results. It first fills in the district, and the details of the indicator
+// that is being run.
 func (s *officeScan) report(f OfficeFinding) {
 	f.District = s.district
 	f.Indicator = s.indicator.ID

@@ -366,8 +366,8 @@ func (s *search) proofOf(missed *sla.Miss) *history.Entry {
 // unsorted and may have duplicates.
 //
 // Each period of delay contributes the entry in its Entry field. A period within a step also contributes the entries at
-// which that step ran out of time or ended. These are omitted if the period belongs to a voided (cancelled) case that
-// this case replaces.
+// which that step ran out of time or ended. These are omitted if the period belongs to a voided case that this case
+// replaces.
 func (u *lateUnit) evidence() (evidence []int64) {
 	for _, span := range u.spans {
 		evidence = append(evidence, span.Entry)

@@ -50,9 +50,8 @@ func (d buckPassing) find(s *search) {
 	}
 }
 
-// reportPasses adds a finding of buck-passing (sending a case on instead of working on it) for one result of
-// [loop.Judge]. The finding lists each time that the case was sent away. It either blames the sender, or blames nobody
-// and only shows where the case went.
+// reportPasses adds a finding of buck-passing for one result of [loop.Judge]. The finding lists each time that the case
+// was sent away. It either blames the sender, or blames nobody and only shows where the case went.
 func (s *search) reportPasses(judgement loop.Judgement) {
 	f := Finding{Count: len(judgement.Evidence)}
 	for _, evidence := range judgement.Evidence {

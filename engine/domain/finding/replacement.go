@@ -8,7 +8,7 @@ import (
 )
 
 // inheritedRun returns timer t as it was when this case inherited it. A case inherits timers when it replaces a voided
-// (cancelled) case. The result is nil if t was not inherited, or has since been restarted.
+// case. The result is nil if t was not inherited, or has since been restarted.
 func (s *search) inheritedRun(t *sla.Timer) *sla.Timer {
 	timers := s.Case.Predecessor.Timers
 	i := slices.IndexFunc(timers, func(k sla.Timer) bool { return k.Name == t.Name && k.Run == t.Run })
@@ -26,9 +26,9 @@ func (s *search) hasApologisedBeforeVoid(t *sla.Timer) bool {
 	return run != nil && !run.Promised.IsZero()
 }
 
-// wasApologyOwedBeforeVoid reports whether this case inherits the blame for a missing apology from the voided
-// (cancelled) case that it replaces. An office that will miss a timer's due date must apologise by the given deadline.
-// The function is for deadlines that passed before this case was opened.
+// wasApologyOwedBeforeVoid reports whether this case inherits the blame for a missing apology from the voided case that
+// it replaces. An office that will miss a timer's due date must apologise by the given deadline. The function is for
+// deadlines that passed before this case was opened.
 //
 // It returns true if the voided case:
 //

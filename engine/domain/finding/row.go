@@ -104,8 +104,8 @@ func flowOf(received, ended time.Time, result Settlement, from, to time.Time) Fl
 // The history must extend to the present, even for a past period. A later correction, such as a reopening, then affects
 // all periods consistently: the cases remaining at the end of one period are exactly those carried over into the next.
 //
-// A voided (cancelled) case normally gets the zero Row. But voiding must not hide lateness, so a voided case that was
-// late when the void was requested is counted, unless one of these holds:
+// A voided case normally gets the zero Row. But voiding must not hide lateness, so a voided case that was late when the
+// void was requested is counted, unless one of these holds:
 //
 //   - It was a duplicate of another case.
 //   - A new case replaced it and is counted instead. replacement says whether that is so; see [ReplacementBy].
@@ -199,8 +199,8 @@ const (
 	ReplacementCounts
 )
 
-// ReplacementBy decides whether statistics count case c instead of the voided (cancelled) case that it replaces. Pass
-// the result to [RowOf] when counting the voided case.
+// ReplacementBy decides whether statistics count case c instead of the voided case that it replaces. Pass the result to
+// [RowOf] when counting the voided case.
 //
 // The result is [NotReplaced] if c replaces no case. It is [ReplacementCounts] if c is open, was granted or refused, or
 // was late. It is [ReplacementDropped] if c was a duplicate, or was abandoned while still on time.

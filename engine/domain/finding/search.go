@@ -16,8 +16,8 @@ import (
 // method adds a [Finding] to the search for each match.
 type caseDetector interface{ find(*search) }
 
-// search holds the state for examining one case's history for suspicious patterns. It applies each rule (indicator) of
-// an indicator set in turn, and collects the results in search.found.
+// search holds the state for examining one case's history for suspicious patterns. It applies each indicator of an
+// indicator set in turn, and collects the results in search.found.
 //
 // The indicator field is the rule being applied. The delays field tracks which units have already been reported for
 // delay, so that their further delays can be merged into the same findings.
@@ -86,9 +86,8 @@ func (s *search) leaveChangesAt(at time.Time) bool {
 	})
 }
 
-// lacksVoidedCase reports whether the case replaces a voided (cancelled) case whose journal is not available. Without
-// that journal, the time used and the time allowed in each step are unknown, so detectors that depend on them must not
-// blame anybody.
+// lacksVoidedCase reports whether the case replaces a voided case whose journal is not available. Without that journal,
+// the time used and the time allowed in each step are unknown, so detectors that depend on them must not blame anybody.
 func (s *search) lacksVoidedCase() bool {
 	return !s.Case.Predecessor.ReceivedAt.IsZero() && s.Relatives[s.Case.Follows].History == nil
 }
@@ -128,7 +127,7 @@ func (s *search) reportOngoing(e *history.Entry, f Finding) {
 }
 
 // supersede removes the earlier versions of f from s.found, so that a pattern that keeps growing is reported only once.
-// An earlier version is a finding of the current indicator (detection rule) whose Evidence is a subset of f.Evidence.
+// An earlier version is a finding of the current indicator whose Evidence is a subset of f.Evidence.
 //
 // It sorts f.Evidence, and sets f.Since to the earliest non-zero Since among f and the removed findings.
 func (s *search) supersede(f *Finding) {
@@ -153,7 +152,7 @@ func (s *search) supersede(f *Finding) {
 }
 
 // add appends finding f to s.found, given the time at which it became true. It fills in the details of the current
-// indicator (detection rule) and sorts f.Evidence, which must not be empty.
+// indicator and sorts f.Evidence, which must not be empty.
 //
 // If f.Since is zero, it defaults to the given time. If f.Lost is zero, it defaults to the working time from f.From to
 // f.To.

@@ -109,7 +109,7 @@ func (r ageingReading) Values(s *Sum) []Value {
 }
 
 // onTimeReading is the statistic for the on-time rate, as shown in the overview report. It also counts the period's new
-// cases by whether they met their original due date (the earliest date given to the applicant).
+// cases by whether they met their original due date.
 type onTimeReading struct{}
 
 // Values returns the on-time rate for the period. It also counts the period's new cases by whether they met their

@@ -72,8 +72,8 @@ func (s *Sum) countExtraDocuments(h *History) {
 	}
 }
 
-// noteReplacement records in s.replacements whether c takes the place of a voided (cancelled) case. [Sum.countVoided]
-// needs this to avoid counting the same application twice.
+// noteReplacement records in s.replacements whether c takes the place of a voided case. [Sum.countVoided] needs this to
+// avoid counting the same application twice.
 func (s *Sum) noteReplacement(c *casefile.Case) {
 	replacement := ReplacementBy(c)
 	// Several cases may replace the same voided case. Keep the greatest value, so that ReplacementCounts takes
@@ -100,8 +100,8 @@ type countedCase struct {
 	isSelected bool
 }
 
-// count adds c to the totals. A voided (cancelled) case is set aside for [Sum.countVoided] instead, because its
-// replacement may appear later in the log, and the two must not both be counted.
+// count adds c to the totals. A voided case is set aside for [Sum.countVoided] instead, because its replacement may
+// appear later in the log, and the two must not both be counted.
 func (s *Sum) count(c countedCase) {
 	row := RowOf(c.History, NotReplaced, s.From, s.To)
 	if c.Case.Voided && row.IsCounted() {
@@ -111,8 +111,8 @@ func (s *Sum) count(c countedCase) {
 	s.addRow(c, row)
 }
 
-// countVoided adds the voided (cancelled) cases that [Sum.count] deferred. Call it after all other cases have been
-// counted, when it is known which voided cases were replaced.
+// countVoided adds the voided cases that [Sum.count] deferred. Call it after all other cases have been counted, when it
+// is known which voided cases were replaced.
 func (s *Sum) countVoided() {
 	for _, c := range s.voided {
 		s.addRow(c, RowOf(c.History, s.replacements[c.Case.ID], s.From, s.To))
@@ -230,7 +230,7 @@ func (s *Sum) queueOf(m *procedure.Machine, c *casefile.Case) *Queue {
 }
 
 // awaitedOffices returns the titles of the offices that c is waiting for: either one outside body, or the offices that
-// have not yet answered c's requests (child cases). An office is omitted if the procedure does not name it.
+// have not yet answered c's requests. An office is omitted if the procedure does not name it.
 func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 	if c.RecalledSteps() != nil { // the step was taken back from the office that the state names
 		return nil
@@ -261,8 +261,8 @@ func awaitedOffices(m *procedure.Machine, c *casefile.Case) []i18n.Text {
 // somebody else. It is true even if c is suspended.
 func isWorkState(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Awaited() == "" }
 
-// askedRole returns the role that the procedure names as the recipient of a request (child case). It returns "" if
-// procedure m does not declare the request, or leaves the choice of unit to the child case's own procedure.
+// askedRole returns the role that the procedure names as the recipient of a request. It returns "" if procedure m does
+// not declare the request, or leaves the choice of unit to the child case's own procedure.
 func askedRole(m *procedure.Machine, child *casefile.Child) string {
 	// Search the state that made the request first, then all the others, because an opinion can be requested in a state
 	// that does not declare it.

@@ -282,8 +282,8 @@ func (d improperSupplement) findLate(search *search, request *history.Entry) {
 // receipt returns when the application was received, and the entry that proves it. If that was before the case was
 // opened, the third result is whoever had the application in the meantime.
 //
-// A case that replaces a voided (cancelled) case uses the voided case's time of receipt, if that is earlier. An
-// application that arrived before the district adopted the procedure counts as received when the case was opened.
+// A case that replaces a voided case uses the voided case's time of receipt, if that is earlier. An application that
+// arrived before the district adopted the procedure counts as received when the case was opened.
 func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 	opening := &s.Entries[0]
 	voided := &s.Case.Predecessor
@@ -301,7 +301,7 @@ func (s *search) receipt() (at time.Time, proof *history.Entry, earlier Party) {
 }
 
 // isBacklog reports whether the application was received on paper before the district adopted the procedure, and
-// entered into the system afterwards. It also considers the voided (cancelled) case that this case replaces, if any.
+// entered into the system afterwards. It also considers the voided case that this case replaces, if any.
 //
 // For such an application, [search.receipt] returns the time when it was entered. That is later than the real time of
 // receipt, which CountsFrom returns.

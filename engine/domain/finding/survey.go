@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// Survey computes the findings (suspicious patterns) and the case counts of a reporting period, in one pass over a
-// district's log of journal entries. The result is reproducible: it depends only on that log, the journals of related
-// cases, the configuration log and the period.
+// Survey computes the findings and the case counts of a reporting period, in one pass over a district's log of journal
+// entries. The result is reproducible: it depends only on that log, the journals of related cases, the configuration
+// log and the period.
 //
 // The fields Cases, Offices, Sum and Breakdowns are results, and the others are inputs. Set the inputs, add the entries
 // in order, and call Finish before reading the results:
@@ -75,8 +75,7 @@ type Survey struct {
 	office   *officeScan                 // the current search for patterns across cases, or nil
 }
 
-// CaseFinding is a [Finding] (a suspicious pattern in a case's journal), together with the case that it is about and
-// the responses that it has received.
+// CaseFinding is a [Finding], together with the case that it is about and the responses that it has received.
 type CaseFinding struct {
 	Finding
 	ID           string // unique within the case
@@ -91,9 +90,9 @@ type CaseFinding struct {
 	IsAnswered bool
 }
 
-// pendingFinding identifies a finding (a problem detected in a case) whose responses have not been attached yet. People
-// can respond to a finding long after the case has ended, so that work is left to [Survey.Finish]. The slice holds all
-// the findings of the case, and found[index] is the pending one.
+// pendingFinding identifies a finding whose responses have not been attached yet. People can respond to a finding long
+// after the case has ended, so that work is left to [Survey.Finish]. The slice holds all the findings of the case, and
+// found[index] is the pending one.
 type pendingFinding struct {
 	found []Finding
 	index int
@@ -136,7 +135,7 @@ func (s *Survey) Add(id string, entry *journal.Entry) error {
 // filtered out or released from memory:
 //
 //   - If e responds to a finding, it keeps the response.
-//   - If e opens a replacement for a voided (cancelled) case, it marks the voided case as replaced.
+//   - If e opens a replacement for a voided case, it marks the voided case as replaced.
 func (s *Survey) noteWithoutHistory(id string, e *journal.Entry) {
 	if e.Kind.IsAnnotation() && s.answers != nil {
 		s.answers[id] = withAnswer(s.answers[id], e)
@@ -211,8 +210,8 @@ func (withoutIndicators) IndicatorSet(int64) *IndicatorSet { return nil }
 // count adds a case to s.Sum, unless the survey is restricted to a different procedure. The history must extend to the
 // present.
 //
-// Whatever the procedure, count notes whether the case replaces a voided (cancelled) case, because that decides how the
-// voided case is counted.
+// Whatever the procedure, count notes whether the case replaces a voided case, because that decides how the voided case
+// is counted.
 func (s *Survey) count(h *History) {
 	s.Sum.noteReplacement(h.Case)
 	if s.Procedure == "" || h.Case.Procedure == s.Procedure {
@@ -407,8 +406,8 @@ func (s *Survey) Finish() error {
 }
 
 // finishCaseFindings completes s.Cases once the whole log has been read. It attaches people's responses to each
-// finding, and sorts the findings. If a voided (cancelled) case was replaced by a new case, it also drops the findings
-// that the new case takes over.
+// finding, and sorts the findings. If a voided case was replaced by a new case, it also drops the findings that the new
+// case takes over.
 func (s *Survey) finishCaseFindings() {
 	ofThisLog := s.Cases[len(s.Cases)-len(s.pending):]
 	for i, pending := range s.pending {
@@ -495,7 +494,7 @@ func (s *Survey) addFindings(h *history.History) {
 // many cases.
 //
 // The detectors restart with each calendar quarter, so that a finding does not depend on earlier parts of the log. They
-// also restart whenever the district's indicator set (its detection rules) changes.
+// also restart whenever the district's indicator set changes.
 func (s *Survey) scanOffices(h *history.History, e *journal.Entry) {
 	indicatorSet := s.ConfigLog.IndicatorSet(e.ConfigLog)
 	if scan := s.office; scan != nil {

@@ -139,9 +139,9 @@ func (h *History) classify(entry *Entry) {
 		hasFacts = hasFacts || byApplicant || len(entry.Data) > 0
 		entry.IsProgress = len(entry.TimerChanges) == 0
 	case journal.Moved:
-		// A case that bounces between units must not seem to advance. So if any branch (possible outcome) of this
-		// transition sends the case back, neither new values nor a new state count as progress. New values may merely
-		// say what is wrong, and a new state may merely escalate the case to the unit's head.
+		// A case that bounces between units must not seem to advance. So if any branch of this transition sends the
+		// case back, neither new values nor a new state count as progress. New values may merely say what is wrong, and
+		// a new state may merely escalate the case to the unit's head.
 		canReturn := false
 		// Keep the default route if the procedure has no such transition or branch. That can happen in a forged
 		// journal, which an audit may read before verifying it.
@@ -211,9 +211,8 @@ func (h *History) transitionOf(e *Entry) *procedure.Transition {
 	return nil
 }
 
-// routeOf classifies one branch (possible outcome) of a transition. The route is SentBack if the branch sends the case
-// back for more work, and otherwise Designed, meaning the normal path. Branches are numbered from 1, and 0 means the
-// only branch.
+// routeOf classifies one branch of a transition. The route is SentBack if the branch sends the case back for more work,
+// and otherwise Designed, meaning the normal path. Branches are numbered from 1, and 0 means the only branch.
 //
 // canReturn is true if any branch sends the case back. For example, a transition may send a case back twice, but take
 // another branch to the unit's head the third time.

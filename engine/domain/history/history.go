@@ -462,8 +462,8 @@ func (h *History) ValueBefore(field string, before int64) procedure.Value {
 	return procedure.Value{}
 }
 
-// FinalEntry returns the entry that ended the case, or nil if the case is open. For a case that was voided (cancelled
-// as a mistake), it returns the last change of state instead of the entry that voided it.
+// FinalEntry returns the entry that ended the case, or nil if the case is open. For a case that was voided, it returns
+// the last change of state instead of the entry that voided it.
 func (h *History) FinalEntry() *Entry {
 	if !h.Case.Ended() {
 		return nil

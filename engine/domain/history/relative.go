@@ -41,8 +41,8 @@ type Journal struct {
 type Loader func(cases []journal.CaseRef) ([]Journal, error)
 
 // Link loads the related cases of each history, and stores their histories in [History.Relatives]. The related cases
-// are the case's child cases, and any voided (cancelled) case that it replaces. No other case may affect its due dates
-// or its assessment. Each related history ends at the same time as the history that refers to it.
+// are the case's child cases, and any voided case that it replaces. No other case may affect its due dates or its
+// assessment. Each related history ends at the same time as the history that refers to it.
 //
 // Link works recursively, and calls the [Loader] once for each level of depth. It returns only the Loader's errors. If
 // a related history cannot be built, it is left nil, so that one damaged case does not hide the others.

@@ -78,7 +78,7 @@ type Parameter struct {
 	Value string `json:"value"`
 }
 
-// Severity says how serious a finding (a problem detected in a case) is.
+// Severity says how serious a finding is.
 type Severity string
 
 // The severities, most serious first.

@@ -15,8 +15,7 @@ var retiredDetectors = []string{
 // retiredPlaceholders matches the message placeholders that only the detectors of release 0.4.0 filled in.
 var retiredPlaceholders = regexp.MustCompile(`\{(receiver|hub|steps)\}`)
 
-// WithoutRetired returns a copy of an indicator set (the rules that detect problems in cases) without the parts that
-// are no longer supported:
+// WithoutRetired returns a copy of an indicator set without the parts that are no longer supported:
 //
 //   - It drops indicators whose detection algorithm has been removed.
 //   - It drops thresholds that are no longer configurable.

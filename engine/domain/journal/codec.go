@@ -183,9 +183,8 @@ func (c *codec) enter(tag uint64) bool {
 	return true
 }
 
-// end closes a group (a nested set of fields) that was opened by a call of begin() or each(). The group is written even
-// if it is empty, because it may be an element of a list. When decoding, any error inside the group is passed on to the
-// enclosing reader.
+// end closes a group that was opened by a call of begin() or each(). The group is written even if it is empty, because
+// it may be an element of a list. When decoding, any error inside the group is passed on to the enclosing reader.
 func (c *codec) end() {
 	c.depth--
 	if !c.isReading {
@@ -198,8 +197,8 @@ func (c *codec) end() {
 	c.next = c.reader().NextTag()
 }
 
-// endOptional closes the group (a nested set of fields) opened by [codec.begin]. Unlike [codec.end], it omits an empty
-// group when encoding, and rejects an empty group when decoding.
+// endOptional closes the group opened by [codec.begin]. Unlike [codec.end], it omits an empty group when encoding, and
+// rejects an empty group when decoding.
 func (c *codec) endOptional() {
 	if !c.isReading {
 		c.depth--

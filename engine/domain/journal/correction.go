@@ -47,7 +47,7 @@ type CorrectedExtension struct {
 	// Timer is the name of a timer that the procedure declares, or [sla.StepTimer].
 	Timer string
 	// Entry is the sequence number of the entry that granted the extension. It is 1 if the case inherited the extension
-	// from a voided (cancelled) case that it replaces.
+	// from a voided case that it replaces.
 	Entry int64
 	// Old is the amount that was granted, and New is the corrected amount. New is zero if the extension is removed.
 	Old, New calendar.Limit

@@ -344,7 +344,7 @@ func (c *codec) timerChange(change *sla.Change) {
 }
 
 // timer encodes or decodes the complete state of a timer. An entry contains such a state only in Predecessor.Timers,
-// when a new case inherits the timers of a case that was voided (cancelled as entered by mistake).
+// when a new case inherits the timers of a case that was voided.
 func (c *codec) timer(t *sla.Timer) {
 	str(c, 1, &t.Name)
 	c.boolean(2, &t.Active)

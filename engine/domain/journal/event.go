@@ -48,7 +48,7 @@ const (
 	// EventExplain gives the explanation that the actor was asked for.
 	EventExplain = "give_explanation"
 	// EventAcceptAnswer accepts the explanation that [decider.Command.Answer] identifies. The explanation may answer
-	// [EventAsk], or a finding (a suspicious pattern in the journal, such as a long delay).
+	// [EventAsk], or a finding.
 	EventAcceptAnswer = "accept_answer"
 	// EventReturnAnswer rejects such an explanation, so that it has to be given again.
 	EventReturnAnswer = "return_answer"

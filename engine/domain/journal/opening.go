@@ -29,8 +29,8 @@ type Opening struct {
 	// Follows is the id of the earlier case that this case corrects, repeats or appeals, or "".
 	Follows string
 	// Similar holds the ids of the cases that resembled this case when it was opened, apart from the case in Follows.
-	// Only an audit may use them: a resemblance must not affect a timer, a count or a finding (a reported suspicious
-	// pattern). Never show them to an applicant, because they may belong to another person of the same name.
+	// Only an audit may use them: a resemblance must not affect a timer, a count or a finding. Never show them to an
+	// applicant, because they may belong to another person of the same name.
 	Similar []string
 	// Tightened holds the time limits that the district had shortened when the case was opened.
 	Tightened []TightenedLimit
@@ -74,8 +74,8 @@ type TightenedLimit struct {
 }
 
 // Origin identifies the first case of an application that has had several cases. An application gets a new case when it
-// is transferred to another district, or when its case is voided (cancelled as a mistake) and it is entered again.
-// Every later case carries the Origin, which contains no personal data.
+// is transferred to another district, or when its case is voided and it is entered again. Every later case carries the
+// Origin, which contains no personal data.
 type Origin struct {
 	CaseRef
 	// Number is the first case's number, Key is the caller's own reference for it, and Service is the program that

@@ -9,8 +9,8 @@ import (
 )
 
 // Predecessor is a snapshot of an earlier case, stored in the first entry of a new case that follows it. For example,
-// an applicant applies again after a refusal, or a case is voided (cancelled as a mistake) and entered again. With the
-// snapshot, the new case's own journal shows how old the application really is.
+// an applicant applies again after a refusal, or a case is voided and entered again. With the snapshot, the new case's
+// own journal shows how old the application really is.
 //
 // There is no snapshot if the two cases run different procedures, as with an appeal, unless the new case replaces a
 // voided case. A child case uses only the field Excluded, which lists the officers who are barred from its parent.
@@ -105,7 +105,7 @@ func (p *Predecessor) OfNamesake(id string) Predecessor {
 }
 
 // InheritedTimer returns the inherited timer with the given name, or nil if there is none. A new case inherits timers
-// when it replaces a voided (cancelled) case.
+// when it replaces a voided case.
 func (p *Predecessor) InheritedTimer(name string) *sla.Timer {
 	for i := range p.Timers {
 		if p.Timers[i].Name == name {
@@ -115,9 +115,8 @@ func (p *Predecessor) InheritedTimer(name string) *sla.Timer {
 	return nil
 }
 
-// DropUnlessTakenOver removes what a new case would inherit from a voided (cancelled) case, if the new case is opened
-// too long after the voiding; see [Predecessor.TakesOver]. It clears the time of receipt, the timers and the related
-// fields.
+// DropUnlessTakenOver removes what a new case would inherit from a voided case, if the new case is opened too long
+// after the voiding; see [Predecessor.TakesOver]. It clears the time of receipt, the timers and the related fields.
 func (p *Predecessor) DropUnlessTakenOver(cal *calendar.Calendar, opened time.Time) {
 	if p.TakesOver(cal, opened) {
 		return

@@ -23,9 +23,8 @@ func (r *Ruling) HasTerms() bool {
 	return !r.From.IsZero() || !r.To.IsZero() || r.HeldBy != "" || r.Charge != ""
 }
 
-// Question identifies a finding (a suspicious pattern in a case's journal, such as a long delay) that the people
-// concerned are asked to explain. Indicator names the rule that detected the pattern. Evidence holds the sequence
-// numbers of the entries that show it.
+// Question identifies a finding that the people concerned are asked to explain. Indicator names the rule that detected
+// the pattern. Evidence holds the sequence numbers of the entries that show it.
 type Question struct {
 	Indicator string
 	Evidence  []int64

@@ -49,8 +49,8 @@ const (
 type NotTakenReason string
 
 const (
-	// GuardFalse means that the transition's guard (its condition) was false, or that the transition was refused for a
-	// reason not listed below.
+	// GuardFalse means that the transition's guard was false, or that the transition was refused for a reason not
+	// listed below.
 	GuardFalse NotTakenReason = "guard"
 	// GuardFailed means that a guard could not be evaluated.
 	GuardFailed NotTakenReason = "guard_error"

@@ -75,12 +75,12 @@ type Judgement struct {
 	// that the case went round a loop, and PassedOn means that it went through a long series of units.
 	Party   Party
 	Verdict Verdict
-	// Evidence lists the passes (acts of sending the case away) on which the judgement rests, in order.
+	// Evidence lists the passes on which the judgement rests, in order.
 	Evidence []Evidence
 }
 
-// Evidence identifies one act of sending a case away (a [Pass]) on which a [Judgement] is based. Index is the position
-// of that pass in the slice given to [Judge].
+// Evidence identifies a [Pass] on which a [Judgement] is based. Index is the position of that pass in the slice given
+// to [Judge].
 type Evidence struct {
 	Index int
 	Held  time.Duration // how long the blamed party had the case before the pass; 0 if nobody is blamed
@@ -160,8 +160,7 @@ func (m chain) judgeParties() []Judgement {
 //   - PingPong, if the case went round a loop between units.
 //   - PassedOn, if it only went through a long series of units that did no work on it.
 //
-// Evidence lists the passes (acts of sending the case away) involved. If it is empty, nothing was found and the verdict
-// must be ignored.
+// Evidence lists the passes involved. If it is empty, nothing was found and the verdict must be ignored.
 func (m chain) route() Judgement {
 	var loop []Evidence
 	for i, pass := range m {
@@ -208,8 +207,8 @@ func (m chain) longRoute() []Evidence {
 	return route
 }
 
-// partyToJudge decides whether a unit or an individual officer answers for a pass (an act of sending a case away). It
-// normally returns the unit that sent the case.
+// partyToJudge decides whether a unit or an individual officer answers for a pass. It normally returns the unit that
+// sent the case.
 //
 // If any officer of that unit has personally passed the buck, the unit is not judged as a whole. The result is then the
 // officer who sent the case, or the zero Party if that officer is unknown.
@@ -248,8 +247,8 @@ func (m chain) heldTooLong(party Party, pass Pass) bool {
 	return held > pass.Allowed/2 && held > Grace
 }
 
-// repeats reports whether the given pass shows that a party (a unit or officer) keeps sending the case away. Each act
-// of sending it away is one pass. The party must be responsible for this pass, and one of these must hold:
+// repeats reports whether the given pass shows that a party keeps sending the case away. Each act of sending it away is
+// one pass. The party must be responsible for this pass, and one of these must hold:
 //
 //   - This pass and another by the party have the same receiver and Kind, and neither added anything to the case.
 //     Giving the case to a colleague (Release) is exempt.
@@ -280,8 +279,8 @@ func (m chain) repeats(party Party, pass Pass) bool {
 	return twice || regardless
 }
 
-// isInLoop reports whether a pass (an act of sending a case away) is part of a dispute in which two units each decline
-// to handle the case. For example, unit A forwards the case to B, and B forwards it back. All of these must hold:
+// isInLoop reports whether a pass is part of a dispute in which two units each decline to handle the case. For example,
+// unit A forwards the case to B, and B forwards it back. All of these must hold:
 //
 //   - The pass is a forward, a transfer or a refusal.
 //   - Another unit made a pass of the same kind.

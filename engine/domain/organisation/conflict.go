@@ -129,7 +129,7 @@ func (f *File) addUnitParts(all map[part]any) {
 }
 
 // addOfficerParts adds the file's officers to a map of values that are compared to detect merge conflicts; see
-// [File.parts]. For each officer it adds their personal details and their posts (their roles in each unit).
+// [File.parts]. For each officer it adds their personal details and their posts.
 //
 // All of an officer's posts form a single value, so two files that move the officer to different units conflict.
 // Otherwise a merge would put the officer in both units, which neither file intended.

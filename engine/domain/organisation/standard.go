@@ -52,8 +52,8 @@ func (v *View) IsWard() bool { return v.membership != nil && !v.membership.IsDep
 // org is its organisation.
 //
 // The province's administrators and auditors always get the same roles in the district. If the district is a provincial
-// department, nothing more is copied. A ward (a district at the lowest level) also gets the units and role bindings
-// that the province prescribes, so for a ward org.Wards must not return nil.
+// department, nothing more is copied. A ward also gets the units and role bindings that the province prescribes, so for
+// a ward org.Wards must not return nil.
 func NewMembership(province string, org *View, isDepartment bool) *Membership {
 	membership := &Membership{IsDepartment: isDepartment}
 	if !isDepartment {
@@ -98,16 +98,16 @@ func WithBinding(bindings []Binding, role string, units []string) []Binding {
 }
 
 // File returns a district file that contains only the units and role bindings in w, which a province prescribes for its
-// wards (the lowest-level districts). The file has no staff or other settings.
+// wards. The file has no staff or other settings.
 func (w *Wards) File() *File {
 	file := new(File)
 	file.Follow(&Membership{Wards: *w})
 	return file
 }
 
-// fixes reports whether the province prescribes which units perform a role, so that its wards (the lowest-level
-// districts) cannot choose other units. A role such as "head@tax" (head of the tax office) is also fixed if the
-// province prescribes the units for "tax".
+// fixes reports whether the province prescribes which units perform a role, so that its wards cannot choose other
+// units. A role such as "head@tax" (head of the tax office) is also fixed if the province prescribes the units for
+// "tax".
 //
 // The administrator and auditor roles are never fixed, because a ward may add its own units to them.
 func (w *Wards) fixes(role string) bool {
@@ -239,7 +239,7 @@ func (m *Membership) Contradictions(f *File, current *View) []Diagnostic {
 }
 
 // checkWards validates the "wards" section of a province's file. That section prescribes units, role bindings and
-// procedures for all the province's wards (its lowest-level districts). It is checked as if it were the file of a ward.
+// procedures for all the province's wards. It is checked as if it were the file of a ward.
 //
 // The province's administrators and auditors have the same roles in its wards, but only if the file binds those roles
 // to units. So checkWards also reports an error if an officer has such a role and the binding is missing.

@@ -12,7 +12,7 @@ type nameSet []string
 func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 
 // checkKnown reports error C21 wherever a procedure uses a field or document that may not have a value yet. It checks
-// guards (conditions), time limits and the values passed to child cases.
+// guards, time limits and the values passed to child cases.
 //
 // A field or document is "known" in a state if it gets a value on every path to that state. For example, an earlier
 // transition may require it as input, or an earlier guard may test it with has(). A value that a child case returns is

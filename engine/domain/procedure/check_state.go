@@ -85,7 +85,7 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 }
 
 // checkRequiredKeys reports the keys that are missing from a state that is not final. Every such state needs an owner,
-// a duty (a description of the work) and transitions (error C06).
+// a duty and transitions (error C06).
 //
 // It also needs a time limit, under the key "within" (error C07). A waiting state may instead explain there why it has
 // no limit, unless:

@@ -273,8 +273,8 @@ func (ps *pathSearch) isDesigned(e edge) bool {
 // canTake reports whether a case that has the time limit ps.limit could follow edge e, one branch of a transition.
 //
 // For example, a timer may allow 5 days if a case is urgent, and 10 days otherwise. When checking that the procedure's
-// steps fit in 10 days, the search must skip a branch that only urgent cases take. Conditions (guards) are compared
-// only by their source text.
+// steps fit in 10 days, the search must skip a branch that only urgent cases take. Guards are compared only by their
+// source text.
 func (ps *pathSearch) canTake(e edge) bool {
 	trueGuard := ps.timer.Within.Limits[ps.index].When.source()
 	for i := range e.transition.Branches {
@@ -290,7 +290,7 @@ func (ps *pathSearch) canTake(e edge) bool {
 	return !ps.isFalse(e.transition.When) && !ps.isFalse(e.branch.When)
 }
 
-// isFalse reports whether a guard (condition) must be false for every case that has the time limit ps.limit.
+// isFalse reports whether a guard must be false for every case that has the time limit ps.limit.
 //
 // A timer uses the first of its limits whose guard is true. For example, it may allow 5 days if a case is urgent, and
 // 10 days otherwise. If ps.limit is the 10 days, the guard "urgent" must be false. Guards are compared only by their

@@ -313,9 +313,9 @@ type slipContent struct {
 	hasOneDate          bool
 }
 
-// slipContentOf works out which details a transition can print on a slip (a form for the applicant), given the
-// transition's inputs. It looks for grounds (a reason or a document), a list of missing documents, and exactly one
-// date. Optional inputs do not count, because they may be left empty.
+// slipContentOf works out which details a transition can print on a slip, given the transition's inputs. It looks for
+// grounds (a reason or a document), a list of missing documents, and exactly one date. Optional inputs do not count,
+// because they may be left empty.
 func (c *compiler) slipContentOf(needs []Need) slipContent {
 	var content slipContent
 	requiredDates := 0

@@ -248,7 +248,7 @@ func (c *compiler) buildTimer(def TimerDef) *Timer {
 // It also runs the checks that need the state's complete list of transitions.
 func (c *compiler) buildState(def *StateDef) *State {
 	path := "states." + def.Name
-	// An open state need not have a title, and then uses its duty (the description of its work) as the title.
+	// An open state need not have a title, and then uses its duty as the title.
 	state := &State{
 		Name:           def.Name,
 		Title:          cmp.Or(def.Title, def.Duty),

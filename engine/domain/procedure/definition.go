@@ -13,7 +13,7 @@ import (
 // that can run cases.
 //
 // The comment on each field names its YAML key. A zero value means that the key is absent. Lists keep the order of the
-// file, and a single name in place of a list becomes a list of one. Guards (conditions) are still source text.
+// file, and a single name in place of a list becomes a list of one. Guards are still source text.
 //
 // The parser in package source reports the mistakes that a Definition cannot represent, such as invalid YAML, unknown
 // keys and values of the wrong type. Compile reports everything else, including missing keys. It never panics, even on

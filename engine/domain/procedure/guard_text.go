@@ -81,8 +81,8 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 	return titles
 }
 
-// describer translates a guard (a condition written in CEL) into plain words, for [Guard.Text]. If any part of the
-// condition cannot be described, describer.failed becomes true, and the caller must discard the whole description.
+// describer translates a guard into plain words, for [Guard.Text]. If any part of the condition cannot be described,
+// describer.failed becomes true, and the caller must discard the whole description.
 type describer struct {
 	*guardEnv
 	failed bool

@@ -327,8 +327,7 @@ const Place = "place"
 // HasPlace reports whether the procedure has a "place" field of type [District], which says which district a case
 // concerns. Time limits can then depend on that district's classes (categories such as "remote").
 //
-// It returns false for the procedure of a request (a child case at another office), because a request inherits its
-// parent's classes.
+// It returns false for the procedure of a request, because a request inherits its parent's classes.
 func (m *Machine) HasPlace() bool {
 	field := m.Field(Place)
 	return field != nil && field.Type == District && !m.IsRequest()

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// visitsOfState matches an expression such as visits.review in a guard (a condition on a transition). That expression
-// counts how often the case has entered the state.
+// visitsOfState matches an expression such as visits.review in a guard. That expression counts how often the case has
+// entered the state.
 var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 
 // WithStatesRenamed returns a copy of the procedure with its states renamed. The rename function maps each old name to
@@ -17,8 +17,8 @@ var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 // state names have changed. The copy is only for that comparison: it keeps the original's rules hash, and cannot run a
 // case.
 //
-// State names are also replaced in the guards (conditions) of transitions. The guards of time limits and child cases
-// keep the old names, because a migration does not compare them.
+// State names are also replaced in the guards of transitions. The guards of time limits and child cases keep the old
+// names, because a migration does not compare them.
 func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	renamed := *m
 	renamed.fsms = nil // the compiled state machines still use the old names
@@ -56,7 +56,7 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 }
 
 // withStatesRenamed returns a copy of the transition in which the given function has renamed each state. This covers
-// the transition's destinations and its guards (conditions).
+// the transition's destinations and its guards.
 func (m *Transition) withStatesRenamed(rename func(string) string) *Transition {
 	renamed := *m
 	renamed.When = m.When.withStatesRenamed(rename)

@@ -26,9 +26,9 @@ const (
 	requestSeparator = "--"
 )
 
-// SplitRequest splits the procedure name of a request (a child case that asks another office for work) into the
-// parent's procedure name and the request's own name. For example, "permit--fire_police" yields "permit" and
-// "fire_police". For an ordinary procedure, parent is the whole name and child is "".
+// SplitRequest splits the procedure name of a request into the parent's procedure name and the request's own name. For
+// example, "permit--fire_police" yields "permit" and "fire_police". For an ordinary procedure, parent is the whole name
+// and child is "".
 func SplitRequest(name string) (parent, child string) {
 	parent, child, _ = strings.Cut(name, requestSeparator)
 	return parent, child
@@ -59,8 +59,8 @@ func (m *Machine) Request(child string) *Machine {
 	return nil
 }
 
-// Request generates the definition of the procedure for the named request (a child case that asks another office for
-// work). It returns nil if there is no such request. [Machine.Request] returns the same procedure in compiled form.
+// Request generates the definition of the procedure for the named request. It returns nil if there is no such request.
+// [Machine.Request] returns the same procedure in compiled form.
 func (d *Definition) Request(child string) *Definition {
 	if child == AdvisoryRequest && d.allowsAdvisoryOpinion() {
 		return d.deriveAdvisory()

@@ -46,7 +46,7 @@ func isRankOfBody(name string) bool {
 	return IsRank(rank) && isSlug(body, "_") && !IsRank(body) && len(name) <= maxName
 }
 
-// MayBeUnbound reports whether a district can run the procedure without assigning (binding) the role to a unit.
+// MayBeUnbound reports whether a district can run the procedure without binding the role to a unit.
 //
 // Most roles need a unit. The exception is a role that only stands for an outside office or its staff, when the
 // procedure asks that office for an opinion or for some steps of work. If the role has no unit, the district's front

@@ -39,8 +39,7 @@ type Alarm struct {
 type Given func(warning int) (forDue, inRun bool)
 
 // NextAlarm returns the next thing that will happen to an active timer if nobody acts. That may be the passing of its
-// due date, the passing of its target (the office's own, tighter deadline), or one of the warnings. The result has the
-// kind NoAlarm if nothing is pending.
+// due date, the passing of its target, or one of the warnings. The result has the kind NoAlarm if nothing is pending.
 //
 // The callback says which warnings have already been issued. An alarm that would fall before notBefore is postponed to
 // that time.

@@ -42,7 +42,7 @@ func nameAsPublished(base, draft, file *node) {
 			continue
 		}
 
-		// This step was added by hand. Match it with the first unmatched row that has the same duty (task description).
+		// This step was added by hand. Match it with the first unmatched row that has the same duty.
 		known = append(known, step)
 		for i, row := range rows {
 			if continued[i] < 0 && rowSimilarity(step, row) >= likeInDuty {
@@ -188,8 +188,8 @@ func alignInOrder(scores [][]int, rowCount int) []int {
 }
 
 // Similarity scores, which are used to match each step of a procedure with its counterpart in another version. Each
-// constant is named after what the two steps share: their name, their responsible role or their duty (task
-// description). Any bonuses that are added to break ties must total less than likeInRole.
+// constant is named after what the two steps share: their name, their responsible role or their duty. Any bonuses that
+// are added to break ties must total less than likeInRole.
 const (
 	likeInName        = 40
 	likeInRole        = 100
@@ -200,7 +200,7 @@ const (
 // rowSimilarity scores how likely it is that a newly imported step (row) is a new version of an old step. A score of 0
 // means that the steps must not be matched. From the highest score to the lowest, the steps have:
 //
-//   - the same duty (task description) and the same responsible role;
+//   - the same duty and the same responsible role;
 //   - the same duty only;
 //   - the same role only.
 //

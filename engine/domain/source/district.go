@@ -166,8 +166,7 @@ func districtKeys(f *organisation.File) mapping {
 }
 
 // wardKeys returns the decoder for the key "wards" in a province's file. That key defines the units, role assignments
-// and procedures that the province's wards (its local districts) share. The values are stored in f.Wards and
-// f.WardProcedures.
+// and procedures that the province's wards share. The values are stored in f.Wards and f.WardProcedures.
 func wardKeys(f *organisation.File) decoder {
 	procedures := func(r *reader, n *node, path string) []organisation.Procedure {
 		// Never return nil, because nil means that the key is absent.
@@ -320,8 +319,8 @@ func (r *reader) hours(n *node, path string) []calendar.Session {
 	return list
 }
 
-// closureKeys returns a decoder that stores a closure (a holiday or other time when the office is closed) in c. If the
-// closure lasts several days, its final date (the key "to") is stored in last.
+// closureKeys returns a decoder that stores a closure in c. If the closure lasts several days, its final date (the key
+// "to") is stored in last.
 func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 	return mapping{
 		required("date", date(&c.Date)),

@@ -8,14 +8,13 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// UnboundRoles returns the roles that a district must still assign to units before it can run a procedure. The org
-// parameter is the district's organisation.
+// UnboundRoles returns the roles that a district must still assign to units before it can run a procedure. org is the
+// district's organisation.
 //
 // A role whose officers work on the procedure's cases must be staffed locally. It is therefore also returned if it is
 // assigned to a unit of another district.
 //
-// For a ward (a district that inherits its configuration from a province), only roles that need local staff are
-// returned. A ward may assign the rest later.
+// For a ward, only roles that need local staff are returned. A ward may assign the rest later.
 func UnboundRoles(org *organisation.View, machine *procedure.Machine) (unbound []string) {
 	isForeign := func(unit string) bool { return strings.Contains(unit, ":") }
 	for _, role := range machine.Roles {

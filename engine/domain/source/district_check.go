@@ -191,8 +191,8 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	diag.Code = "C03"
 }
 
-// checkBindings validates one procedure's entry in a district file. The entry binds (assigns) the procedure's roles to
-// units. An error is recorded if:
+// checkBindings validates one procedure's entry in a district file. The entry binds the procedure's roles to units. An
+// error is recorded if:
 //
 //   - the entry binds a role that no known version of the procedure has;
 //   - a required role has no unit;
@@ -403,8 +403,8 @@ func (c *districtCheck) warnOfMissingUnit(path, district, unit string, org *orga
 	diag.Warning = true
 }
 
-// boundUnits returns the units that the district file assigns (binds) to a role of the procedure, and the path of that
-// assignment in the file. If there is no assignment, it returns the path of the procedure's entry, and no units.
+// boundUnits returns the units that the district file binds to a role of the procedure, and the path of that assignment
+// in the file. If there is no assignment, it returns the path of the procedure's entry, and no units.
 //
 // The procedure's own assignments are searched first, and then the district-wide ones. In a role such as
 // "head@kinh_te", the part after the @ is a department, called the body. Each list is searched for the whole role, and

@@ -91,8 +91,8 @@ func indicatorKeys(x *indicator.Indicator, name string) mapping {
 	}
 }
 
-// parameter returns a decoder that stores one parameter of an indicator (a rule that detects problems in cases) in p.
-// The YAML value must be an integer or a string. It is stored as text, and interpreted later.
+// parameter returns a decoder that stores one parameter of an indicator in p. The YAML value must be an integer or a
+// string. It is stored as text, and interpreted later.
 func parameter(p *indicator.Parameter, name string) decoder {
 	p.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {

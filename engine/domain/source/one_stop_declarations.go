@@ -11,8 +11,7 @@ import (
 
 // This file holds the parts of the [oneStop] template that declare roles, documents and fields.
 
-// addDeclarations completes a short-form procedure file (one that lists only steps) with the declarations that its
-// author may omit. It adds:
+// addDeclarations completes a short-form procedure file with the declarations that its author may omit. It adds:
 //
 //   - the predefined roles that the procedure uses
 //   - an optional document "application", if the file declares no documents

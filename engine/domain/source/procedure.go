@@ -33,10 +33,9 @@ func Published(
 	return parsed.Compile(file, parsing(lookup))
 }
 
-// Lint is like [Procedure], but adds warnings for the author of a short-form file (one that lists only steps). It warns
-// if a case is opened without asking for the applicant's name (C74), and if one person could both examine and decide a
-// case (C75). Both may be deliberate, so [Procedure] does not repeat these warnings on every load. They are not added
-// if the file has errors.
+// Lint is like [Procedure], but adds warnings for the author of a short-form file. It warns if a case is opened without
+// asking for the applicant's name (C74), and if one person could both examine and decide a case (C75). Both may be
+// deliberate, so [Procedure] does not repeat these warnings on every load. They are not added if the file has errors.
 func Lint(
 	file string, b []byte, lookup func(name string) ([]byte, error),
 ) (*procedure.Machine, *procedure.Definition, Diagnostics) {

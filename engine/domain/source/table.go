@@ -88,9 +88,9 @@ type TableItem struct {
 	IsPersonal bool   // for fields only: whether the value is personal data
 }
 
-// ReadTable converts b, a short-form procedure file (one that lists only steps), into a [Table] for editing. The table
-// shows texts in lang. ReadTable returns nil if a table cannot represent the file: the YAML has errors, the file is not
-// in the short form, a key has no value, or a section has an unexpected structure.
+// ReadTable converts b, a short-form procedure file, into a [Table] for editing. The table shows texts in lang.
+// ReadTable returns nil if a table cannot represent the file: the YAML has errors, the file is not in the short form, a
+// key has no value, or a section has an unexpected structure.
 func ReadTable(b []byte, lang i18n.Lang) *Table {
 	r, root := parseYAML("", b)
 	// Reject YAML with errors, because the parser may have skipped a part, such as a repeated key, that File would then
@@ -205,8 +205,8 @@ func (t *Table) decidingStep() int {
 	return i
 }
 
-// fitsTable reports whether a procedure file's YAML tree can be edited as a [Table]. The file must be in the short form
-// (a plain list of steps). Every key must have a value, and the sections that a Table edits must be maps.
+// fitsTable reports whether a procedure file's YAML tree can be edited as a [Table]. The file must be in the short
+// form. Every key must have a value, and the sections that a Table edits must be maps.
 func fitsTable(root *node) bool {
 	// Only the short form has a "follows" key. Reject a key without a value, because it may be the tail of a text that
 	// YAML split at a comma. The table would then show only the start of that text.

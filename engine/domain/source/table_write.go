@@ -209,8 +209,7 @@ func (t *Table) canBeHandOver(i int) bool {
 	return isLast && !hasLimit
 }
 
-// putTimeAndDuty copies a step's time limit and duty (the description of its work) from an edited table row into the
-// step's YAML map.
+// putTimeAndDuty copies a step's time limit and duty from an edited table row into the step's YAML map.
 //
 // A limit such as "as step 2" refers to another step by number, but the file must refer to it by name. The names come
 // from asRead, which lists the file's steps as they were before the edit.

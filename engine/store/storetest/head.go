@@ -109,8 +109,8 @@ func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	}
 
 	compare()
-	// Each step adds a summary with another edition (version) or refresh time. The last step has edition 0, which the
-	// store must not confuse with having no summaries.
+	// Each step adds a summary with another edition or refresh time. The last step has edition 0, which the store must
+	// not confuse with having no summaries.
 	steps := []struct {
 		edition   int64
 		refreshAt time.Time
@@ -121,8 +121,8 @@ func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	}
 }
 
-// setRenewal stores a summary for the sample case id(n), with the given Edition (version) and RefreshAt. These two
-// fields determine when the summary must be recomputed.
+// setRenewal stores a summary for the sample case id(n), with the given Edition and RefreshAt. These two fields
+// determine when the summary must be recomputed.
 func setRenewal(t testing.TB, s store.Store, district string, n int, edition int64, at time.Time) {
 	t.Helper()
 	row := summary(n, 1)

@@ -35,7 +35,7 @@ import (
 )
 
 // Open is a function that an adapter passes to [Run] to create an empty store for each check. If virtual is true, the
-// store must have a virtual (simulated) clock. Run closes the store.
+// store must have a virtual clock. Run closes the store.
 type Open func(t testing.TB, virtual bool) store.Store
 
 // Capabilities holds optional functions that let [Run] do things outside the store interface, such as reopening the
@@ -52,7 +52,7 @@ type Capabilities struct {
 type Check struct {
 	// Name states the guarantee as a sentence, and is used as the name of the subtest.
 	Name string
-	// Virtual means that the check needs a store with a virtual (simulated) clock.
+	// Virtual means that the check needs a store with a virtual clock.
 	Virtual bool
 	// Random means that the check is a property test, which may save failing inputs in testdata.
 	Random bool

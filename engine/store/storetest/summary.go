@@ -462,7 +462,7 @@ func countRows(rows []store.Summary, now time.Time, by store.Grouping) map[store
 }
 
 // checkOutdated checks that Outdated finds the case summaries that must be recomputed. These are the summaries of an
-// older edition (version), and the summaries of the current edition whose RefreshAt has been reached.
+// older edition, and the summaries of the current edition whose RefreshAt has been reached.
 func checkOutdated(t testing.TB, db store.Store) {
 	enrol(t, db, "d1")
 	row := func(n int, edition int64, refreshAt time.Time) store.Summary {

@@ -61,7 +61,7 @@ type ConfigLogChange struct {
 	Kind     string    `json:"kind"`              // what kind of thing changed, such as "unit" or "calendar"
 	Key      string    `json:"key"`               // which thing changed, such as a unit's ID or a calendar's version
 	// Before is the value before the change, or null if the thing did not exist. Its shape depends on Kind. For a
-	// calendar or an indicator set (the rules that detect patterns such as buck-passing), only the version is given.
+	// calendar or an indicator set, only the version is given.
 	Before json.RawMessage `json:"before"`
 	// After is the value after the change, in the same shape as Before, or null if the thing was removed.
 	After json.RawMessage `json:"after"`

@@ -134,8 +134,8 @@ type AuditFigures struct {
 	Daily DailyCounts `json:"-"`
 }
 
-// Passed counts the cases in which an audit found buck-passing (sending a case away without working on it), across all
-// districts. Each case is counted once, however many districts were involved.
+// Passed counts the cases in which an audit found buck-passing, across all districts. Each case is counted once,
+// however many districts were involved.
 type Passed struct {
 	// BuckPassing counts the cases in which the buck-passing has not been fully explained.
 	BuckPassing int64 `json:"buck_passing"`
@@ -150,7 +150,7 @@ type Loss struct {
 	// Code is what the auditor enters to accept the loss. It has 20 hexadecimal digits, and is derived from the record
 	// of the restore in the district's configuration log.
 	Code string `json:"code"`
-	// Epoch is the ID of the epoch (generation of the database) that began with the restore.
+	// Epoch is the ID of the epoch that began with the restore.
 	Epoch string `json:"epoch"`
 	// At is when the restore was recorded.
 	At time.Time `json:"at"`
@@ -235,7 +235,7 @@ type CheckpointCover struct {
 	Absent []string `json:"absent"`
 	// Uncheckpointed lists the IDs of the districts that have no valid checkpoint.
 	Uncheckpointed []string `json:"uncheckpointed"`
-	// Undated reports that a district runs on a virtual (simulated) clock, so checkpoints cannot confirm its dates.
+	// Undated reports that a district runs on a virtual clock, so checkpoints cannot confirm its dates.
 	Undated bool `json:"virtual_clock"`
 
 	// First and Last are when the auditor received the oldest and the newest of the matching checkpoints.
@@ -259,7 +259,7 @@ const (
 	CheckRules Check = "rules"
 	// CheckStorage verifies that the database's tables and indexes are intact and are those that motcua creates.
 	CheckStorage Check = "storage"
-	// CheckClock verifies that a district has not been switched between a real clock and a virtual (simulated) clock.
+	// CheckClock verifies that a district has not been switched between a real clock and a virtual clock.
 	CheckClock Check = "clock"
 	// CheckOrder detects commands that are dated before an entry that already existed.
 	CheckOrder Check = "order"
@@ -346,7 +346,7 @@ type AuditFinding struct {
 	Record int64 `json:"record,omitempty"`
 	// Count is normally the number of cases affected. If the finding is about journal entries, such as those made from
 	// the command line, it is the number of entries. For a database restore, it is the number of lost entries that the
-	// auditor's checkpoints (saved hashes of the logs) cover.
+	// auditor's checkpoints cover.
 	Count int64 `json:"count"`
 	// Cases lists the numbers of the affected cases, except confidential cases. The list is complete for a finding
 	// about an action or about original due dates, and otherwise has at most five cases.
@@ -359,7 +359,7 @@ type AuditFinding struct {
 }
 
 // Discrepancy is a mismatch that fails an audit. The database disagrees either with a replay of the journals, or with a
-// checkpoint (a signed hash of a district's logs that the auditor saved earlier).
+// checkpoint.
 type Discrepancy struct {
 	// Check is the check that failed.
 	Check Check `json:"check"`
@@ -468,9 +468,9 @@ func (v Audit) unacceptedLosses() i18n.Text {
 	return i18n.Join(texts, "; ")
 }
 
-// proved returns the headline for an audit in which the history matched the auditor's checkpoints (signed hashes of the
-// logs, saved earlier). An example is "Unchanged since 09:00 on 2 March 2026, according to 12 checkpoints". The
-// headline also mentions any missing districts, and any entries that were lost in a database restore.
+// proved returns the headline for an audit in which the history matched the auditor's checkpoints. An example is
+// "Unchanged since 09:00 on 2 March 2026, according to 12 checkpoints". The headline also mentions any missing
+// districts, and any entries that were lost in a database restore.
 func (c *CheckpointCover) proved() i18n.Text {
 	date := timetext.Format(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
 	checkpoints := i18n.T("%d {checkpoint|checkpoints}", c.Count)
@@ -491,8 +491,7 @@ func (c *CheckpointCover) proved() i18n.Text {
 }
 
 // caveats returns the sentences that follow the headline of an audit's verdict. They say where tampering could have
-// gone undetected despite the auditor's checkpoints (signed hashes of the logs, saved at intervals), such as between
-// two checkpoints or after the last checkpoint.
+// gone undetected despite the auditor's checkpoints, such as between two checkpoints or after the last checkpoint.
 func (c *CheckpointCover) caveats() i18n.Text {
 	gap := calendar.DurationText(time.Duration(c.LongestGapSeconds) * time.Second)
 	parts := []i18n.Text{i18n.T("Longest gap between checkpoints: %s; %s.", gap, i18n.T("%d {entry is|entries are} newer than the last checkpoint", c.Newer))}
