@@ -36,7 +36,7 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 // Districts that are unreachable, or have been merged into another, are omitted. A district that was added through
 // another engine on the same store appears within ten seconds.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
-	return e.core.Districts.Titles(ctx)
+	return e.impl.Districts.Titles(ctx)
 }
 
 // Procedures lists every published version of every procedure, sorted by procedure and version. Each item has the

@@ -114,7 +114,7 @@ func publicFeedError(err error) error {
 //
 // A restored district may need an administrator's approval; see package backup. Its events are held back until then.
 func (e *Engine) On(ctx context.Context, name string, h func(context.Context, view.Event) error) error {
-	return background.On(ctx, e.core, name, h)
+	return background.On(ctx, e.impl, name, h)
 }
 
 // Retry asks for failed event deliveries to be retried now, for example after you have fixed their handler. Pass the
@@ -128,5 +128,5 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 // Engines that are running [Engine.Run] make the retries within Config.Poll. If this engine is not running, Retry calls
 // its handlers directly before returning.
 func (e *Engine) Retry(ctx context.Context, name string) error {
-	return background.Retry(ctx, e.core, name)
+	return background.Retry(ctx, e.impl, name)
 }

@@ -291,8 +291,10 @@ func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Micros
 
 // Lease implements [store.Leases]. It acquires or renews the right of one engine instance (the owner) to do the named
 // district's background work. The result is a fencing token, which increases whenever the lease gets a new owner.
-func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
-	if err := store.CheckLease(owner, life); err != nil {
+func (s *Store) Lease(
+	ctx context.Context, name string, owner uuid.UUID, lifetime time.Duration,
+) (fence int64, err error) {
+	if err := store.CheckLease(owner, lifetime); err != nil {
 		return 0, err
 	}
 
@@ -308,7 +310,7 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 			d.lease.fence++ // makes the previous owner's commits fail
 		}
 
-		d.lease.until = now.Add(life)
+		d.lease.until = now.Add(lifetime)
 		fence = d.lease.fence
 		return nil
 	})

@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	// prepareAfter is how many times a connection sends a statement unprepared, within one planLife, before preparing
+	// prepareAfter is how many times a connection sends a statement unprepared, within one planTTL, before preparing
 	// it. A quiet connection therefore never pays for the extra round trips.
 	prepareAfter = 8
-	// planLife is how long a connection uses its prepared statements before discarding them. The server keeps a plan
+	// planTTL is how long a connection uses its prepared statements before discarding them. The server keeps a plan
 	// until the table is next analysed, and a plan made for a small table can be very slow once the table has grown.
-	planLife = 5 * time.Second
+	planTTL = 5 * time.Second
 )
 
 // mayPrepare reports whether a statement is safe to prepare, because one query plan suits all its parameter values.
@@ -67,7 +67,7 @@ const (
 )
 
 // statement counts how often a connection has run one SQL statement, so that frequent statements can be prepared. The
-// connection discards these records periodically; see planLife.
+// connection discards these records periodically; see planTTL.
 type statement struct {
 	uses     int
 	prepared driver.Stmt // nil until the statement has been prepared
@@ -87,7 +87,7 @@ func (c *preparingConn) QueryContext(ctx context.Context, query string, args []d
 }
 
 // preparedIfFrequent records one use of a query, and returns a prepared statement for it once it has been used more
-// than prepareAfter times within planLife. It returns nil if the caller should send the query unprepared. That is the
+// than prepareAfter times within planTTL. It returns nil if the caller should send the query unprepared. That is the
 // case if the query is still rare, or if preparing it would be unsafe, as behind a connection pooler.
 func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (driver.Stmt, error) {
 	// Preparing is turned off while the store opens the schema, and on Citus, which plans every call anyway.
@@ -96,7 +96,7 @@ func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (d
 	}
 
 	// Discard the statements periodically, because a plan made for a small table may no longer suit that table.
-	if now := time.Now(); now.Sub(c.since) > planLife {
+	if now := time.Now(); now.Sub(c.since) > planTTL {
 		if err := c.closeStatements(); err != nil {
 			return nil, err
 		}

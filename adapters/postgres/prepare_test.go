@@ -70,7 +70,7 @@ func TestFrequentStatementsArePreparedOnlyOnDirectConnections(t *testing.T) {
 		if n := count(); n != 1 {
 			t.Fatalf("%d statements are prepared, want 1", n)
 		}
-		c.since = c.since.Add(-2 * planLife)
+		c.since = c.since.Add(-2 * planTTL)
 		if _, err := s.Item(ctx, "kind", "d1", "none"); !errors.Is(err, store.ErrNotFound) || count() != 0 {
 			t.Errorf("a plan has outlived its time: %v", err)
 		}

@@ -179,12 +179,14 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 // Lease implements [store.Leases]. It acquires or renews the right of one engine instance (the owner) to do a
 // district's background work. It returns a fencing token, which increases whenever the lease gets a new owner. The
 // lifetime is measured by the database server's clock.
-func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
-	if err := store.CheckLease(owner, life); err != nil {
+func (s *Store) Lease(
+	ctx context.Context, name string, owner uuid.UUID, lifetime time.Duration,
+) (fence int64, err error) {
+	if err := store.CheckLease(owner, lifetime); err != nil {
 		return 0, err
 	}
 
-	fence, err = call[int64](ctx, s, sqlLease, sqlstore.DistrictID(name), owner, life.Microseconds())
+	fence, err = call[int64](ctx, s, sqlLease, sqlstore.DistrictID(name), owner, lifetime.Microseconds())
 	if err != nil {
 		return 0, err
 	}

@@ -92,11 +92,11 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 	acked := map[uuid.UUID]int64{} // acknowledged position, by command
 	for round := range rounds {
 		// Vary the moment of the kill, from during the migrations to well into the commits.
-		life := time.Duration(rnd.Int63n(int64(150 * time.Millisecond)))
+		ttl := time.Duration(rnd.Int63n(int64(150 * time.Millisecond)))
 		if round%4 == 0 {
-			life = time.Duration(rnd.Int63n(int64(25 * time.Millisecond)))
+			ttl = time.Duration(rnd.Int63n(int64(25 * time.Millisecond)))
 		}
-		told := killed(t, path, life)
+		told := killed(t, path, ttl)
 		for command, position := range told {
 			acked[command] = position
 		}
@@ -117,7 +117,7 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 // killed runs the child process for the duration life, kills it, and returns the acknowledged commands. A short life is
 // measured from the start of the process, so that opening and migrating are interrupted too. A longer life is measured
 // from the first acknowledgement, so that a slow machine gets that far.
-func killed(t *testing.T, path string, life time.Duration) map[uuid.UUID]int64 {
+func killed(t *testing.T, path string, ttl time.Duration) map[uuid.UUID]int64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), crashFile+"="+path)
@@ -160,13 +160,13 @@ func killed(t *testing.T, path string, life time.Duration) map[uuid.UUID]int64 {
 			}
 		}
 	}()
-	if life > 25*time.Millisecond {
+	if ttl > 25*time.Millisecond {
 		select {
 		case <-first:
 		case <-time.After(20 * time.Second):
 		}
 	}
-	time.Sleep(life)
+	time.Sleep(ttl)
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -55,8 +55,8 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	}
 	// A timer can stop while the applicant supplies what is missing. Its date then no longer binds the office.
 	result := summary.Result
-	isLifted := own.IsPending() && !result.Running && !result.Missed
-	if result.Due != nil && !isLifted {
+	isRetracted := own.IsPending() && !result.Running && !result.Missed
+	if result.Due != nil && !isRetracted {
 		row.Due = cal.DueDate(*result.Due)
 	}
 

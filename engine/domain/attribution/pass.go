@@ -19,9 +19,9 @@ import (
 // A pass that was made in an earlier case of the application, as before a transfer, cites this case's opening entry.
 type Pass struct {
 	Kind loop.Kind
-	By   Holder
+	By   Participant
 	// To is empty if the case went to the applicant, or if the journal does not say where it went.
-	To []Holder
+	To []Participant
 	// IsEmpty reports that the pass led to no recorded work.
 	IsEmpty bool
 
@@ -45,9 +45,9 @@ type Pass struct {
 	objection *casefile.Child
 }
 
-// Holder is the sender or a receiver of a [Pass]: a unit, an officer of a unit, or another office. For an office, Unit
-// is a [journal.Office.ID], and District may be set.
-type Holder struct{ District, Unit, Officer string }
+// Participant is the sender or a receiver of a [Pass]: a unit, an officer of a unit, or another office. For an office,
+// Unit is a [journal.Office.ID], and District may be set.
+type Participant struct{ District, Unit, Officer string }
 
 // Passes lists the passes of an application in journal order.
 type Passes []Pass
@@ -147,7 +147,7 @@ func (r *passReader) handsDownElsewhere(e *history.Entry) bool {
 // If the case later came back to the sending unit in the same step, readForward records when. The forward can be judged
 // without waiting for that, because the sender's work is over.
 func (r *passReader) readForward(e *history.Entry) {
-	sender, receiver := Holder{Unit: e.Before.Assignee.Unit}, Holder{Unit: e.Assignee.Unit}
+	sender, receiver := Participant{Unit: e.Before.Assignee.Unit}, Participant{Unit: e.Assignee.Unit}
 	if r.isForwardBySuperior(e) { // a superior who decides where the case belongs is not passing the buck
 		return
 	}
@@ -189,7 +189,7 @@ func (r *passReader) readRelease(e *history.Entry) {
 		return
 	}
 
-	p := r.newPass(loop.Release, e, Holder{Unit: e.Assignee.Unit, Officer: e.Assignee.Officer})
+	p := r.newPass(loop.Release, e, Participant{Unit: e.Assignee.Unit, Officer: e.Assignee.Officer})
 	p.Shown = e.Seq
 	p.Back = r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool {
 		return c.State == p.Step && c.Assignee.Officer == e.Actor
@@ -251,7 +251,7 @@ func (r *passReader) readSupplement(e *history.Entry) {
 //   - p.Shown is the entry that resubmits the case, to the returner or to another unit. By then it is clear whether the
 //     return led to any work.
 func (r *passReader) readReturn(e *history.Entry) {
-	p := r.newPass(loop.SendBack, e, Holder{Unit: e.Assignee.Party()})
+	p := r.newPass(loop.SendBack, e, Participant{Unit: e.Assignee.Party()})
 	returner := e.Before.Assignee
 	if p.To[0].Unit == p.By.Unit { // a return within one unit, so name the receiving officer
 		p.To[0].Officer = e.Assignee.Officer
@@ -275,7 +275,7 @@ func (r *passReader) readReturn(e *history.Entry) {
 // and was refused. It adds the attempt to r.list, to be checked later for buck-passing. The case never left the
 // officer, so it is treated as having come back at once.
 func (r *passReader) readBlocked(e *history.Entry) {
-	p := r.newPass(loop.Blocked, e, Holder{Unit: e.Handover.To})
+	p := r.newPass(loop.Blocked, e, Participant{Unit: e.Handover.To})
 	p.Back = e.Seq
 	p.Related = e.Evidence
 	r.list = append(r.list, p)
@@ -293,7 +293,7 @@ func (r *passReader) readObjection(e *history.Entry) {
 	}
 
 	p := Pass{
-		Kind: loop.SendBack, By: r.askedParty(request), To: []Holder{{Unit: e.Before.Assignee.Unit}},
+		Kind: loop.SendBack, By: r.askedParty(request), To: []Participant{{Unit: e.Before.Assignee.Unit}},
 		Seq: e.Seq, Since: request.RequestedAt, Step: request.Name, objection: request,
 	}
 	for i := range r.Entries {
@@ -351,16 +351,16 @@ func answeredBy(h *history.History, e *history.Entry) *casefile.Child {
 
 // askedParty returns the unit or office that was asked to answer a request. A request is a child case that asks for
 // some work, such as reviewing the application.
-func (r *passReader) askedParty(request *casefile.Child) Holder {
+func (r *passReader) askedParty(request *casefile.Child) Participant {
 	switch {
 	case request.AtDesk != "": // the office could not be sent the request; request.Unit only records its answer
-		return Holder{Unit: journal.Office{Name: r.officeName(request)}.ID()}
+		return Participant{Unit: journal.Office{Name: r.officeName(request)}.ID()}
 	case r.isOwnDistrict(request.District) && request.Unit != "":
-		return Holder{Unit: request.Unit}
+		return Participant{Unit: request.Unit}
 	case request.IsAdvisory():
 		return districtParty(request.District, request.Unit)
 	}
-	return Holder{Unit: journal.Office{Name: r.officeName(request), District: request.District}.ID()}
+	return Participant{Unit: journal.Office{Name: r.officeName(request), District: request.District}.ID()}
 }
 
 // officeName returns a name for the office that was asked to answer a request. A procedure normally names that office
@@ -397,7 +397,7 @@ func (r *passReader) firstAfter(e *history.Entry, matches func(*history.Entry, *
 //
 // To show how long the sender held the case, newPass also searches backwards for the entry with which the sender
 // received it.
-func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Holder) Pass {
+func (r *passReader) newPass(kind loop.Kind, e *history.Entry, to ...Participant) Pass {
 	p := Pass{Kind: kind, By: r.passer(e), To: to, Seq: e.Seq, Step: e.Before.State}
 
 	p.Got = e.Seq - 1
@@ -436,17 +436,17 @@ func (p *Pass) beginsWith(e *history.Entry) bool {
 // passer returns the party that is responsible for sending the case away with entry e. That is normally the assigned
 // unit and the acting officer. If the actor does not belong to that unit, only the unit is named. If another office had
 // the case and chose the transition, that office is named.
-func (r *passReader) passer(e *history.Entry) Holder {
+func (r *passReader) passer(e *history.Entry) Participant {
 	held := e.Before.Assignee
 	if isTransitionOfOffice(e) {
-		return Holder{Unit: held.Office.ID()}
+		return Participant{Unit: held.Office.ID()}
 	}
 
 	unit, officer := r.ActorOf(e)
 	if unit != held.Unit {
-		return Holder{Unit: held.Unit}
+		return Participant{Unit: held.Unit}
 	}
-	return Holder{Unit: held.Unit, Officer: officer}
+	return Participant{Unit: held.Unit, Officer: officer}
 }
 
 // isTransitionOfOffice reports whether entry e records a decision by another office, such as a tax office sending the

@@ -99,7 +99,7 @@ func (r *passReader) earlierEnding(earlier journal.EarlierCase, later []journal.
 	// is filed again, so it is checked with the next case.
 	p.isEarlier = p.Kind != loop.Withdrawal || len(later) > 0
 	// Name only the unit, because an EarlierCase does not separate the officer's hours from time in the queue.
-	p.By = Holder{Unit: earlier.Unit}
+	p.By = Participant{Unit: earlier.Unit}
 	if !r.isOwnDistrict(earlier.District) {
 		p.By = districtParty(earlier.District, earlier.Unit)
 	}
@@ -117,7 +117,7 @@ func (r *passReader) earlierEnding(earlier journal.EarlierCase, later []journal.
 	way = append(way, r.Case.District)
 
 	if p.Kind == loop.Transfer && way[0] != earlier.District {
-		p.To = []Holder{districtParty(way[0], "")}
+		p.To = []Participant{districtParty(way[0], "")}
 	}
 	isPassers := func(district string) bool { return r.lineageOf(district) == r.lineageOf(earlier.District) }
 	if slices.ContainsFunc(way, isPassers) {
@@ -133,7 +133,7 @@ func (r *passReader) ownEnding(chain []journal.EarlierCase) Pass {
 	p := r.newPass(endingKinds[r.Case.Outcome], ending)
 	if r.Case.IsTransferred() {
 		receiver := r.Case.TransferredTo.District
-		p.To = []Holder{districtParty(receiver, "")}
+		p.To = []Participant{districtParty(receiver, "")}
 		p.goesBack = slices.ContainsFunc(chain, func(earlier journal.EarlierCase) bool {
 			return earlier.District == receiver
 		})
@@ -148,8 +148,9 @@ func (r *passReader) ownEnding(chain []journal.EarlierCase) Pass {
 	return p
 }
 
-// districtParty returns a Holder for a whole district or, if unit is not empty, for one of its units. The Holder's Unit
-// has the form "district:unit", so that it cannot be confused with a unit id of the case's own district.
-func districtParty(district, unit string) Holder {
-	return Holder{Unit: journal.Office{District: district, Name: unit}.ID(), District: district}
+// districtParty returns a Participant for a whole district or, if unit is not empty, for one of its units. The
+// Participant's Unit has the form "district:unit", so that it cannot be confused with a unit id of the case's own
+// district.
+func districtParty(district, unit string) Participant {
+	return Participant{Unit: journal.Office{District: district, Name: unit}.ID(), District: district}
 }

@@ -489,7 +489,7 @@ func (c *Case) recordActivity(entry *journal.Entry) {
 	fold := &c.Fold
 	byPerson := journal.IsPerson(entry.Actor)
 
-	fold.rememberMover(entry)
+	fold.rememberActors(entry)
 	fold.trackRefusal(entry)
 	// Once the office has issued a result or a file, the case can no longer be voided.
 	if slices.Contains(entry.Issued, procedure.Result) || len(entry.IssuedFiles) > 0 {

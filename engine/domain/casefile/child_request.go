@@ -27,14 +27,14 @@ func (c *Case) WantsAnswer(ch *Child) bool {
 	return c.IsCurrent(ch) && !isOfEarlierVisit
 }
 
-// Mover identifies the officers behind a transition. Actor is the officer who made it, and Principal is the officer on
+// Actors identifies the officers behind a transition. Actor is the officer who made it, and Principal is the officer on
 // whose behalf it was made. Each is "" if there is no such officer.
-type Mover struct{ Actor, Principal string }
+type Actors struct{ Actor, Principal string }
 
-// MoverOf returns the officer who made entry e and the officer on whose behalf it was made. Anybody who is not an
+// ActorsOf returns the officer who made entry e and the officer on whose behalf it was made. Anybody who is not an
 // officer, such as the applicant, is left as "".
-func MoverOf(e *journal.Entry) Mover {
-	var m Mover
+func ActorsOf(e *journal.Entry) Actors {
+	var m Actors
 	if journal.IsOfficer(e.Actor) {
 		m.Actor = e.Actor
 	}
@@ -44,12 +44,12 @@ func MoverOf(e *journal.Entry) Mover {
 	return m
 }
 
-// rememberMover records in f.LastMover the officer who made e, if e is an opening or a transition. The record is needed
-// when an automatic transition later asks another office for an opinion. The recorded officer then counts as having
-// asked, and so may not give that opinion.
-func (f *FoldState) rememberMover(e *journal.Entry) {
+// rememberActors records in f.LastActors the officer who made e, if e is an opening or a transition. The record is
+// needed when an automatic transition later asks another office for an opinion. The recorded officer then counts as
+// having asked, and so may not give that opinion.
+func (f *FoldState) rememberActors(e *journal.Entry) {
 	if e.ByOfficer() && (e.Kind == journal.Opened || e.IsTransition()) {
-		f.LastMover = MoverOf(e)
+		f.LastActors = ActorsOf(e)
 	}
 }
 

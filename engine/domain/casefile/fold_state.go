@@ -45,7 +45,7 @@ type FoldState struct {
 	Returns        []loop.Handover  // every handover that sent the case back
 	Transitions    []PastTransition // every transition, starting with the opening
 	LastTransition LastTransition   // the transition that can still be undone
-	LastMover      Mover            // the last officer to open the case or make a transition
+	LastActors     Actors           // the last officer to open the case or make a transition
 
 	// isOutForSupplement reports that the case has asked the applicant for documents, and has not come back to its
 	// path yet. It may pass through other steps on the way, such as a check of the documents at the desk.

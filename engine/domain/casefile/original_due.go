@@ -69,13 +69,13 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 		l.OriginalDues = inheritedOriginalDues(c.Predecessor.OriginalDues)
 	}
 
-	move := journal.Postponement{Entry: e.Seq, AttestedBy: l.attesterOf(c, e)}
-	if move.AttestedBy == journal.AttestedByProcedure && !l.waitDue.IsZero() {
-		move.WaitDue = l.waitDue
-		move.WaitEnded = e.EffectiveAt()
+	postponement := journal.Postponement{Entry: e.Seq, AttestedBy: l.attesterOf(c, e)}
+	if postponement.AttestedBy == journal.AttestedByProcedure && !l.waitDue.IsZero() {
+		postponement.WaitDue = l.waitDue
+		postponement.WaitEnded = e.EffectiveAt()
 	}
 	for i := range c.Timers {
-		l.follow(&c.Timers[i], e, move)
+		l.follow(&c.Timers[i], e, postponement)
 	}
 
 	l.answerDue = c.answerDueFromOtherDistrict()
@@ -86,7 +86,7 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 			return v.Step == c.State
 		})
 	}
-	return move.AttestedBy
+	return postponement.AttestedBy
 }
 
 // follow keeps the history of one timer's due date up to date after entry e. The history holds the original (soonest)
@@ -94,7 +94,7 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 //
 // If e has made the due date later, the given postponement is recorded with the new date. If e undoes earlier entries,
 // their postponements are removed.
-func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move journal.Postponement) {
+func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, postponement journal.Postponement) {
 	i := slices.IndexFunc(l.OriginalDues, func(p journal.OriginalDue) bool { return p.Timer == timer.Name })
 	if i < 0 {
 		due := cmp.Or(timer.FirstDue, timer.Due)
@@ -105,26 +105,26 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 		l.OriginalDues = append(l.OriginalDues, journal.OriginalDue{Timer: timer.Name, Due: due})
 	}
 
-	promise := &l.OriginalDues[i]
+	original := &l.OriginalDues[i]
 	// Correcting the time of receipt to an earlier time brings the original due date forward. Read timer.FirstDue, the
 	// due date without any pauses, because a paused timer may have no Due.
-	promise.Due = calendar.Earliest(promise.Due, timer.FirstDue)
+	original.Due = calendar.Earliest(original.Due, timer.FirstDue)
 	if e.TakesBack > 0 {
 		isUndone := func(d journal.Postponement) bool { return d.Entry >= e.TakesBack }
-		promise.Postponements = slices.DeleteFunc(promise.Postponements, isUndone)
+		original.Postponements = slices.DeleteFunc(original.Postponements, isUndone)
 	}
 
 	switch {
 	case !timer.Due.IsZero():
-		move.To = timer.Due
-		move.AttestedBy = cmp.Or(promise.NextAttester, move.AttestedBy)
-		promise.MoveDate(move)
-		promise.NextAttester = ""
-	case timer.Paused() && move.AttestedBy == journal.AttestedByOffice && promise.GainsInPause(e):
+		postponement.To = timer.Due
+		postponement.AttestedBy = cmp.Or(original.NextAttester, postponement.AttestedBy)
+		original.MoveDate(postponement)
+		original.NextAttester = ""
+	case timer.Paused() && postponement.AttestedBy == journal.AttestedByOffice && original.GainsInPause(e):
 		// The office has given a paused timer more time, for example by an extension. That postponement can be recorded
 		// only when the pause ends and the new due date is known. Remember to attribute it to the office then, and not
 		// to whoever ends the pause.
-		promise.NextAttester = journal.AttestedByOffice
+		original.NextAttester = journal.AttestedByOffice
 	}
 }
 
@@ -214,15 +214,15 @@ func (c *Case) AttesterOfAnswer(child *Child) journal.Attester {
 // inheritedOriginalDues returns a deep copy of an earlier case's original due dates, for a new case that continues the
 // earlier case. Every postponement is attributed to entry 1, the new case's opening, because the earlier case's
 // sequence numbers mean nothing in the new journal.
-func inheritedOriginalDues(earlier []journal.OriginalDue) (promises []journal.OriginalDue) {
-	for _, promise := range earlier {
-		promise.Postponements = append([]journal.Postponement(nil), promise.Postponements...)
-		for i := range promise.Postponements {
-			promise.Postponements[i].Entry = 1
+func inheritedOriginalDues(earlier []journal.OriginalDue) (originals []journal.OriginalDue) {
+	for _, original := range earlier {
+		original.Postponements = append([]journal.Postponement(nil), original.Postponements...)
+		for i := range original.Postponements {
+			original.Postponements[i].Entry = 1
 		}
-		promises = append(promises, promise)
+		originals = append(originals, original)
 	}
-	return promises
+	return originals
 }
 
 // noteOriginalDues records how entry e affects the due dates that the applicant was first given. If e ends the case, it
@@ -251,11 +251,11 @@ func (p *PredecessorBuilder) originalDuesToInherit() []journal.OriginalDue {
 	if p.isRefused { // even if the applicant ended the case, that was only by collecting the office's refusal
 		attester = journal.AttestedByOffice
 	}
-	promises := inheritedOriginalDues(p.ledger.OriginalDues)
-	for i := range promises {
-		if promises[i].NextAttester != journal.AttestedByOffice {
-			promises[i].NextAttester = attester
+	originals := inheritedOriginalDues(p.ledger.OriginalDues)
+	for i := range originals {
+		if originals[i].NextAttester != journal.AttestedByOffice {
+			originals[i].NextAttester = attester
 		}
 	}
-	return promises
+	return originals
 }

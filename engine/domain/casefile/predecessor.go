@@ -461,10 +461,10 @@ func CompleteChain(p *journal.Predecessor, opening *journal.Entry) {
 //
 // inherited lists objections from earlier cases of the same application. Each is included unless c has sent the request
 // again and obtained an agreement.
-func (c *Case) effectiveObjections(inherited []journal.Objection) (standing []journal.Objection) {
+func (c *Case) effectiveObjections(inherited []journal.Objection) (effective []journal.Objection) {
 	for _, objection := range inherited {
 		if !c.hasAgreementTo(objection.Name) {
-			standing = append(standing, objection)
+			effective = append(effective, objection)
 		}
 	}
 
@@ -475,10 +475,10 @@ func (c *Case) effectiveObjections(inherited []journal.Objection) (standing []jo
 		}
 
 		// A unit that is asked again may object again. Keep only its later objection.
-		standing = slices.DeleteFunc(standing, func(earlier journal.Objection) bool {
+		effective = slices.DeleteFunc(effective, func(earlier journal.Objection) bool {
 			return earlier.Name == child.Name && earlier.District == child.District && earlier.Unit == child.Unit
 		})
-		standing = append(standing, journal.Objection{
+		effective = append(effective, journal.Objection{
 			ID:       child.ID,
 			Name:     child.Name,
 			District: child.District,
@@ -486,7 +486,7 @@ func (c *Case) effectiveObjections(inherited []journal.Objection) (standing []jo
 			At:       child.EndedAt,
 		})
 	}
-	return standing
+	return effective
 }
 
 // hasAgreementTo reports whether another office has expressly agreed to one of c's requests with the given name. A

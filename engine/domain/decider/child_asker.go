@@ -23,9 +23,9 @@ import (
 func (d *env) askersOf(e *journal.Entry, name string) []string {
 	// If no officer makes this transition, as when it is automatic, the last officer who made a transition counts as
 	// asking.
-	by := casefile.MoverOf(e)
+	by := casefile.ActorsOf(e)
 	if by.Actor == "" {
-		by = d.c.Fold.LastMover
+		by = d.c.Fold.LastActors
 	}
 
 	// The assigned officer counts too, because otherwise they could have a colleague ask, and then give the opinion

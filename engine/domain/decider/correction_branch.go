@@ -112,23 +112,23 @@ func (d *env) wrongTurns() []casefile.PastTransition {
 //
 // Entering a state again supersedes the earlier transitions from that state. Being sent back to a state also supersedes
 // every transition since. For example, after A to B, B to C, and a return from C to B, only A to B remains.
-func (d *env) effectiveTransitions() (standing []casefile.PastTransition) {
+func (d *env) effectiveTransitions() (effective []casefile.PastTransition) {
 	for _, transition := range d.c.Fold.Transitions {
-		standing = append(standing, transition)
+		effective = append(effective, transition)
 		isFromDestination := func(earlier casefile.PastTransition) bool { return earlier.From == transition.To }
-		first := slices.IndexFunc(standing, isFromDestination)
+		first := slices.IndexFunc(effective, isFromDestination)
 		if transition.To == "" || first < 0 {
 			continue
 		}
 
 		sendsBack := func(b procedure.Branch) bool { return b.SendsBack && b.To == transition.To }
 		if declared := d.declaredTransition(transition); declared != nil && slices.ContainsFunc(declared.Branches, sendsBack) {
-			standing = standing[:first]
+			effective = effective[:first]
 		} else {
-			standing = slices.DeleteFunc(standing, isFromDestination)
+			effective = slices.DeleteFunc(effective, isFromDestination)
 		}
 	}
-	return standing
+	return effective
 }
 
 // declaredTransition returns the procedure's declaration of a transition that the case made earlier. It returns nil if

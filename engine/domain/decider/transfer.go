@@ -141,9 +141,9 @@ func (d *env) originalDueLimit(received time.Time) (longest time.Duration) {
 
 	// The case continues an earlier case, and has no timers yet because the office has not accepted it. The earlier
 	// case's original due date still applies.
-	for _, promise := range d.c.Predecessor.OriginalDues {
-		if promise.Due.After(received) {
-			longest = max(longest, d.cal.Between(received, promise.Due))
+	for _, original := range d.c.Predecessor.OriginalDues {
+		if original.Due.After(received) {
+			longest = max(longest, d.cal.Between(received, original.Due))
 		}
 	}
 	return longest

@@ -78,7 +78,7 @@ type transitionPlan struct {
 // sender's rights and the input, chooses the destination and the next assignee, and adds the resulting entry to the
 // decision. It returns a refusal if the transition is not allowed.
 func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) error {
-	onBehalfOf, err := d.checkMover(trans, now)
+	onBehalfOf, err := d.checkTransitionActor(trans, now)
 	if err != nil {
 		return err
 	}
@@ -101,9 +101,9 @@ func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) e
 	return nil
 }
 
-// checkMover returns a refusal if the command's actor may not make trans. Otherwise it returns the person on whose
-// behalf the actor acts, such as a colleague on leave, or "" if the actor acts for themselves.
-func (d *env) checkMover(trans *procedure.Transition, now time.Time) (onBehalfOf string, err error) {
+// checkTransitionActor returns a refusal if the command's actor may not make trans. Otherwise it returns the person on
+// whose behalf the actor acts, such as a colleague on leave, or "" if the actor acts for themselves.
+func (d *env) checkTransitionActor(trans *procedure.Transition, now time.Time) (onBehalfOf string, err error) {
 	onBehalfOf = d.cmd.For
 	// A preview, such as that of a due date, sets WaiveBy so that any actor can make any declared transition.
 	if d.waive&WaiveBy == 0 {

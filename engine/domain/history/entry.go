@@ -297,10 +297,10 @@ func (h *History) trackAssignees(e *Entry) {
 	// If the case goes into a unit's queue, save in h.pool how it arrived, for example by being sent back. The officer
 	// who claims it is treated as having received it that way. A case that stays with the officer who moved it counts
 	// as queued too, if a colleague may still claim it.
-	staysWithMover := e.Assignee.MayBeTakenOver() && e.Assignee.Officer == e.HeldBy
+	staysWithActor := e.Assignee.MayBeTakenOver() && e.Assignee.Officer == e.HeldBy
 	isHandover := e.Kind.ChangesState() || e.Kind == journal.Forwarded
 	switch {
-	case isHandover && (e.Assignee.Officer == "" || staysWithMover):
+	case isHandover && (e.Assignee.Officer == "" || staysWithActor):
 		h.pool = handover{seq: e.Seq, route: e.Route}
 	// An officer has the case, so the next officer does not get it from the queue.
 	case isHandover || e.Assignee.IsLocked():

@@ -341,8 +341,8 @@ func blankEnding(ending *Entry) {
 
 // DistrictTitle returns the display name of the case's district, or the district's ID if no name is configured.
 func (h *History) DistrictTitle() i18n.Text {
-	if reg, hasTitle := h.ConfigLog.(titled); hasTitle && !reg.DistrictTitle().IsZero() {
-		return reg.DistrictTitle()
+	if configLog, hasTitle := h.ConfigLog.(titled); hasTitle && !configLog.DistrictTitle().IsZero() {
+		return configLog.DistrictTitle()
 	}
 	return i18n.Verbatim(h.Case.District)
 }

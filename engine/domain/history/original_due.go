@@ -77,8 +77,8 @@ func (h *History) OriginalDue() (shown *OriginalDue) {
 		if timer == nil && len(h.Case.Timers) > 0 {
 			continue
 		}
-		if promise := h.judgeOriginalDue(given, timer); shown == nil || promise.precedes(shown) {
-			shown = promise
+		if original := h.judgeOriginalDue(given, timer); shown == nil || original.precedes(shown) {
+			shown = original
 		}
 	}
 	return shown
@@ -87,8 +87,8 @@ func (h *History) OriginalDue() (shown *OriginalDue) {
 // OriginalDueStatus reports whether the office met the due date that the applicant was promised before any
 // postponements. It returns the Status of [History.OriginalDue], or "" if the case has no such date.
 func (h *History) OriginalDueStatus() casefile.OriginalDueStatus {
-	if promise := h.OriginalDue(); promise != nil {
-		return promise.Status
+	if original := h.OriginalDue(); original != nil {
+		return original.Status
 	}
 	return ""
 }
@@ -193,48 +193,48 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 		cal = h.Calendar
 	}
 
-	promise := &OriginalDue{Timer: given.Timer, Due: given.Due, Postponements: postponementsOf(&given, cal)}
-	for i, postponement := range promise.Postponements {
-		promise.Postponements[i].IsInherited = postponement.Entry == 1 &&
+	original := &OriginalDue{Timer: given.Timer, Due: given.Due, Postponements: postponementsOf(&given, cal)}
+	for i, postponement := range original.Postponements {
+		original.Postponements[i].IsInherited = postponement.Entry == 1 &&
 			!postponement.To.After(h.inheritedDate(given.Timer))
 		if postponement.Entry == 1 && h.wasRestartedByPromptTransfer(timer) {
-			promise.Postponements[i].AttestedBy = journal.AttestedByProcedure
+			original.Postponements[i].AttestedBy = journal.AttestedByProcedure
 		}
 	}
 	switch {
 	case last.IsAll:
 		last.Time = cal.Between(h.Case.Received(), calendar.Later(legal, end))
-		promise.Postponements = append(promise.Postponements, last)
+		original.Postponements = append(original.Postponements, last)
 	// The work went past even the postponed due date, yet is not late. This happens when the timer is paused, because a
 	// pause extends the date only once the timer resumes. List the overrun as a last postponement.
 	case end.After(legal) && !isLate:
 		last.Time = cal.Between(legal, end)
 		last.AttestedBy = cmp.Or(given.NextAttester, last.AttestedBy)
-		promise.Postponements = append(promise.Postponements, last)
+		original.Postponements = append(original.Postponements, last)
 	}
 
 	isWithin := !last.IsAll && !end.After(given.Due)
 	switch {
 	case isLate:
-		promise.Status = casefile.OriginalDueLate
+		original.Status = casefile.OriginalDueLate
 	case isWithin && h.Resolved.IsZero():
-		promise.Status = casefile.OriginalDuePending
+		original.Status = casefile.OriginalDuePending
 	case isWithin:
-		promise.Status = casefile.OriginalDueKept
-	case promise.isCovered(cal.Between(given.Due, end)):
-		promise.Status = casefile.OriginalDueConfirmed
+		original.Status = casefile.OriginalDueKept
+	case original.isCovered(cal.Between(given.Due, end)):
+		original.Status = casefile.OriginalDueConfirmed
 	default:
-		promise.Status = casefile.OriginalDueUnconfirmed
+		original.Status = casefile.OriginalDueUnconfirmed
 	}
-	return promise
+	return original
 }
 
 // inheritedDate is for a case that continues earlier cases, as after a transfer. It returns the named timer's last
 // legal due date in those cases, or zero if there is none.
 func (h *History) inheritedDate(timer string) time.Time {
-	for _, promise := range h.Case.Predecessor.OriginalDues {
-		if promise.Timer == timer {
-			return promise.LegalDate()
+	for _, original := range h.Case.Predecessor.OriginalDues {
+		if original.Timer == timer {
+			return original.LegalDate()
 		}
 	}
 	return time.Time{}
@@ -260,14 +260,15 @@ func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 // than timeToEndWait after the period ended, the move counts as the office's own doing (AttestedByOffice).
 func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []Postponement) {
 	from := given.Due
-	for _, move := range given.Postponements {
-		if !move.WaitDue.IsZero() && cal.Between(move.WaitDue, move.WaitEnded) > timeToEndWait {
-			move.AttestedBy = journal.AttestedByOffice
+	for _, postponement := range given.Postponements {
+		if !postponement.WaitDue.IsZero() && cal.Between(postponement.WaitDue, postponement.WaitEnded) > timeToEndWait {
+			postponement.AttestedBy = journal.AttestedByOffice
 		}
 		all = append(all, Postponement{
-			Entry: move.Entry, Time: cal.Between(from, move.To), AttestedBy: move.AttestedBy, To: move.To,
+			Entry: postponement.Entry, Time: cal.Between(from, postponement.To),
+			AttestedBy: postponement.AttestedBy, To: postponement.To,
 		})
-		from = move.To
+		from = postponement.To
 	}
 	return all
 }

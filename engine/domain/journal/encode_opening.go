@@ -138,11 +138,11 @@ func (c *codec) earlierCase(earlier *EarlierCase) {
 	c.pauses(22, &earlier.Absences)
 }
 
-func (c *codec) originalDue(promise *OriginalDue) {
-	str(c, 1, &promise.Timer)
-	c.instant(2, &promise.Due)
-	for i := 0; each(c, 3, &promise.Postponements, i); i++ {
-		postponement := &promise.Postponements[i]
+func (c *codec) originalDue(original *OriginalDue) {
+	str(c, 1, &original.Timer)
+	c.instant(2, &original.Due)
+	for i := 0; each(c, 3, &original.Postponements, i); i++ {
+		postponement := &original.Postponements[i]
 		num(c, 1, &postponement.Entry)
 		c.instant(2, &postponement.To)
 		str(c, 3, &postponement.AttestedBy)
@@ -150,7 +150,7 @@ func (c *codec) originalDue(promise *OriginalDue) {
 		c.instant(5, &postponement.WaitEnded)
 		c.end()
 	}
-	str(c, 4, &promise.NextAttester)
+	str(c, 4, &original.NextAttester)
 }
 
 // EncodeOrigin returns the canonical encoding of origin. An audit compares the encodings to check that a recorded

@@ -67,18 +67,18 @@ func (p *OriginalDue) LegalDate() time.Time {
 //
 // For example, suppose that the date was postponed from 5 June to 10 June and then to 15 June. Moving it to 12 June
 // leaves postponements to 10 and 12 June. Only the date of the second postponement changes; its other fields are kept.
-func (p *OriginalDue) MoveDate(move Postponement) {
-	p.Due = calendar.Earliest(p.Due, move.To)
-	to := move.To
+func (p *OriginalDue) MoveDate(postponement Postponement) {
+	p.Due = calendar.Earliest(p.Due, postponement.To)
+	to := postponement.To
 	for p.LegalDate().After(to) {
 		last := len(p.Postponements) - 1
-		move = p.Postponements[last]
-		move.To = to
+		postponement = p.Postponements[last]
+		postponement.To = to
 		p.Postponements = p.Postponements[:last]
 	}
 
 	if to.After(p.LegalDate()) {
-		p.Postponements = append(p.Postponements, move)
+		p.Postponements = append(p.Postponements, postponement)
 	}
 }
 

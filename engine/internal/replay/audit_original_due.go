@@ -32,8 +32,8 @@ func (ca *caseAudit) noteOriginalDue() {
 		ca.notePassing()
 	}
 
-	promise := ca.history.OriginalDue()
-	if promise == nil {
+	original := ca.history.OriginalDue()
+	if original == nil {
 		return
 	}
 	if status := ca.history.CountedOriginalDue(); status != "" && !ca.m.Confidential && !ca.isExcludedByVoid() {
@@ -41,13 +41,13 @@ func (ca *caseAudit) noteOriginalDue() {
 	}
 	// List the case even if it was not counted above, for example because it is confidential or was transferred. The
 	// district that receives a transferred case can also postpone the due date without confirmation.
-	if promise.Status != casefile.OriginalDueUnconfirmed {
+	if original.Status != casefile.OriginalDueUnconfirmed {
 		return
 	}
 
 	ca.unconfirmed.count++
-	ca.unconfirmed.list(ca, ca.postponedRow(promise))
-	for _, postponement := range promise.Postponements {
+	ca.unconfirmed.list(ca, ca.postponedRow(original))
+	for _, postponement := range original.Postponements {
 		if postponement.AttestedBy == journal.AttestedByOffice && !postponement.IsAll {
 			ca.postponed += postponement.Time
 		}
@@ -109,8 +109,8 @@ func (ca *caseAudit) notePassing() {
 // that is to blame. It must run after all districts have been audited, because one district can be to blame for another
 // district's case.
 func (a *audit) countPassing() {
-	count := func(standing record.ExplanationStatus, unexplained, explained *int64) {
-		switch standing {
+	count := func(status record.ExplanationStatus, unexplained, explained *int64) {
+		switch status {
 		case record.Unexplained:
 			*unexplained++
 		case record.Explained:

@@ -61,21 +61,21 @@ func (ca *caseAudit) passingRow(district string) auditview.AuditRow {
 
 // postponedRow describes a case that missed its original due date on the office's word alone. Of the postponements that
 // only the office attests, the row names the one that began last.
-func (ca *caseAudit) postponedRow(promise *history.OriginalDue) auditview.AuditRow {
+func (ca *caseAudit) postponedRow(original *history.OriginalDue) auditview.AuditRow {
 	cal := ca.history.Calendar
 	row := ca.plainRow()
-	row.Due = cal.DueDate(promise.Due)
+	row.Due = cal.DueDate(original.Due)
 
 	var latest time.Time
-	for _, postponement := range promise.Postponements {
+	for _, postponement := range original.Postponements {
 		if postponement.IsAll {
 			row.Ending = endingText(ca.history.Case, ca.history.Case.Outcome)
 		}
 
-		cause := ca.history.CauseOf(postponement, promise.Timer)
+		cause := ca.history.CauseOf(postponement, original.Timer)
 		at := cause.EffectiveAt()
 		if cause.Kind == journal.Opened && ca.earlier != nil { // the time was gained by ending the earlier case
-			at = cmp.Or(haltedAt(ca.earlier.DeclaredTimer(promise.Timer)), at)
+			at = cmp.Or(haltedAt(ca.earlier.DeclaredTimer(original.Timer)), at)
 		}
 		if postponement.AttestedBy != journal.AttestedByOffice || at.Before(latest) {
 			continue
@@ -85,7 +85,7 @@ func (ca *caseAudit) postponedRow(promise *history.OriginalDue) auditview.AuditR
 		row.What = actionTitle(cause)
 		row.On = cal.DateOf(cause.EffectiveAt())
 		row.Entry = cause.Seq
-		row.LimitUsed = limitUsed(cal, ca.c.Received(), at, promise.Due)
+		row.LimitUsed = limitUsed(cal, ca.c.Received(), at, original.Due)
 	}
 	return row
 }

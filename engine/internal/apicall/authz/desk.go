@@ -46,14 +46,14 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*conf
 		return nil, nil
 	}
 
-	reg, err := c.Today.Districts.ConfigLog(ctx, lineage)
+	configLog, err := c.Today.Districts.ConfigLog(ctx, lineage)
 	if err != nil {
 		return nil, err
 	}
-	if reg.HasLeft() { // relocated to another database, so no cases can be received by it or for it
+	if configLog.HasLeft() { // relocated to another database, so no cases can be received by it or for it
 		return nil, nil
 	}
-	return reg, nil
+	return configLog, nil
 }
 
 // ReceiverFor checks whether the front desk of the first given district may receive applications for the second. They

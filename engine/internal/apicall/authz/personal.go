@@ -91,7 +91,7 @@ func (c *Checker) accessOf(
 		file = current.Case
 	}
 
-	reg, err := today.Districts.ConfigLog(ctx, file.District)
+	configLog, err := today.Districts.ConfigLog(ctx, file.District)
 	if err != nil {
 		return decider.NoAccess, err
 	}
@@ -102,7 +102,7 @@ func (c *Checker) accessOf(
 
 	// The case's latest entry may come from a server whose clock is ahead of ours. Check against the staff as of that
 	// entry's time, if it is later.
-	return decider.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
+	return decider.AccessOf(m, configLog.Timeline, file, officer, calendar.Later(now, file.At)), nil
 }
 
 // now returns the current time, for permission checks. A query about the present reuses the time at which it began.

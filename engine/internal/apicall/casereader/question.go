@@ -82,7 +82,7 @@ func (q *longCaseQuestions) isValidFor(c *presenter.Case) bool {
 // Some findings only note that the case went round a loop or through many units (IsRoute). They blame nobody, and need
 // no explanation.
 func openQuestions(c *presenter.Case, found []finding.Finding) []journal.Question {
-	standing := finding.AnswerEntries(c.History)
+	answerEntries := finding.AnswerEntries(c.History)
 	returned := answersToRewrite(c.History)
 
 	var open []journal.Question
@@ -90,7 +90,7 @@ func openQuestions(c *presenter.Case, found []finding.Finding) []journal.Questio
 		if found[i].IsRoute() {
 			continue
 		}
-		if !finding.IsAnswered(found, i, standing) || finding.IsAnswered(found, i, returned) {
+		if !finding.IsAnswered(found, i, answerEntries) || finding.IsAnswered(found, i, returned) {
 			open = append(open, QuestionOf(&found[i]))
 		}
 	}

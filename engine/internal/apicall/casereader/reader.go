@@ -338,6 +338,6 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	// Report the cases that are corrupt or could not be brought up to date, without failing the response.
 	var damage error
 	doc.Damaged, damage = r.DamagedCases()
-	doc.Unsettled = errors.Join(r.ProjectionError(), damage)
+	doc.Unsettled = errors.Join(r.OverlayError(), damage)
 	return doc, nil
 }

@@ -177,15 +177,15 @@ func (b *builder) collectTakenInFor(ctx context.Context, log, home string, recei
 // hasDeskInProvince reports whether an officer could receive applications on behalf of other districts. That requires
 // the officer's district to belong to a province, and the officer to have a role that opens cases of some procedure.
 func (b *builder) hasDeskInProvince(ctx context.Context, district, officer string) (bool, error) {
-	reg, err := b.rights.LineageInProvince(ctx, district)
+	configLog, err := b.rights.LineageInProvince(ctx, district)
 	if err != nil {
 		return false, err
 	}
-	if reg == nil {
+	if configLog == nil {
 		return false, nil
 	}
 
-	org := reg.Timeline.Latest()
+	org := configLog.Timeline.Latest()
 	runs, err := b.Today.Districts.Procedures(ctx, org)
 	if err != nil {
 		return false, err

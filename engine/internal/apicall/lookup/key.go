@@ -236,11 +236,12 @@ func (f *Finder) CheckKey(ctx context.Context, district, key, commandID string) 
 			WithHint("leave out the command id; the external key already prevents a retry from creating a duplicate")
 	}
 
-	reg, err := f.Node.ConfigLogs.Get(ctx, district)
+	configLog, err := f.Node.ConfigLogs.Get(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
-	officeCode := cmp.Or(reg.Timeline.Latest().Code(), district) // without a code, numbers begin with the district's id
+	// Without a code, numbers begin with the district's id.
+	officeCode := cmp.Or(configLog.Timeline.Latest().Code(), district)
 
 	// Refuse anything that looks like the number of a confidential case, whatever its office code. Otherwise the answer
 	// would reveal whether that case exists.

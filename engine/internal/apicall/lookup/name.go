@@ -109,7 +109,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 		return false, nil
 	}
 
-	reg, err := f.Districts.ConfigLog(ctx, district)
+	configLog, err := f.Districts.ConfigLog(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
 		// If the district is only scheduled to be created, its ids are not known yet, so accept any text. The search in
 		// Resolve would fail, because it needs the district's configuration log.
@@ -123,7 +123,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 		return false, err
 	}
 
-	org := reg.Timeline.Latest()
+	org := configLog.Timeline.Latest()
 	switch noun {
 	case errs.NounUnit:
 		return org.Unit(typed) != nil, nil
@@ -302,7 +302,7 @@ func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure,
 // addStaff adds a district's units or its officers, as selected by noun, to the candidates for a typed name. Former
 // units and officers are included, and are marked as former.
 func (f *Finder) addStaff(ctx context.Context, candidates *namematch.Candidates, noun errs.Noun, district string) error {
-	reg, err := f.Districts.ConfigLog(ctx, district)
+	configLog, err := f.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -324,7 +324,7 @@ func (f *Finder) addStaff(ctx context.Context, candidates *namematch.Candidates,
 			candidates.Add(officer.ID, isFormer, i18n.Verbatim(person.Name), person.Login)
 		}
 	}
-	for _, unit := range reg.Timeline.Latest().Units() {
+	for _, unit := range configLog.Timeline.Latest().Units() {
 		add(&unit, false)
 	}
 
@@ -355,12 +355,12 @@ func (f *Finder) addStaff(ctx context.Context, candidates *namematch.Candidates,
 func (f *Finder) addInForce(
 	ctx context.Context, candidates *namematch.Candidates, noun errs.Noun, district, procedureName string,
 ) error {
-	reg, err := f.Node.ConfigLogs.Refresh(ctx, district)
+	configLog, err := f.Node.ConfigLogs.Refresh(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}
 
-	org := reg.Timeline.Latest()
+	org := configLog.Timeline.Latest()
 	for _, name := range org.Procedures() {
 		if procedureName != "" && procedureName != name {
 			continue

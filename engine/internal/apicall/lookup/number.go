@@ -252,8 +252,8 @@ func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, er
 // the child, whose district may be slow to respond.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
 	source := f.ForLookup()
-	if reg, err := source.Node.ConfigLogs.Get(ctx, parentDistrict); err == nil {
-		if neverRestored := len(reg.Epochs()) == 0; neverRestored {
+	if configLog, err := source.Node.ConfigLogs.Get(ctx, parentDistrict); err == nil {
+		if neverRestored := len(configLog.Epochs()) == 0; neverRestored {
 			return true
 		}
 	}

@@ -51,12 +51,12 @@ func (s *Source) caseNotFound(ctx context.Context, key store.Key, err error) err
 
 	// These reads only improve the message, so return the plain error if either fails.
 	current, caseErr := s.Today.LoadCase(ctx, key)
-	reg, configLogErr := s.Today.Districts.ConfigLog(ctx, key.District)
+	configLog, configLogErr := s.Today.Districts.ConfigLog(ctx, key.District)
 	if caseErr != nil || configLogErr != nil {
 		return err
 	}
 
-	opened := reg.LatestCalendar().Zone().Format(current.Opened, "{date} 15:04")
+	opened := configLog.LatestCalendar().Zone().Format(current.Opened, "{date} 15:04")
 	return errs.New(errs.ErrNotFound,
 		"the case “%s” had not been received at that time: it was opened on %s", current.Number, opened)
 }

@@ -40,11 +40,11 @@ func (s *Snapshot) District(ctx context.Context, name string) (*presenter.Distri
 // describeDistrict reads what responses need to know about a district: its configuration log, its display names, and
 // the configuration logs of the districts merged into it. [Snapshot.District] caches the result.
 func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presenter.District, error) {
-	reg, err := s.Districts.ConfigLog(ctx, name)
+	configLog, err := s.Districts.ConfigLog(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	district := &presenter.District{Lang: s.Lang, ConfigLog: reg}
+	district := &presenter.District{Lang: s.Lang, ConfigLog: configLog}
 	district.TitleOf = func(other string) i18n.Text { return s.TitleOf(ctx, other) }
 	district.UnitTitleOf = func(other, unit string, at time.Time) i18n.Text {
 		return s.unitTitleOf(ctx, other, unit, at)
@@ -86,11 +86,11 @@ func (s *Snapshot) unitTitleOf(ctx context.Context, district, unit string, at ti
 	if !s.Answers(ctx, district) {
 		return i18n.Verbatim(unit)
 	}
-	reg, err := s.Districts.ConfigLog(ctx, district)
+	configLog, err := s.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return i18n.Verbatim(unit)
 	}
-	if found := reg.Timeline.UnitAt(unit, at); found != nil {
+	if found := configLog.Timeline.UnitAt(unit, at); found != nil {
 		return found.Title
 	}
 	return i18n.Verbatim(unit)

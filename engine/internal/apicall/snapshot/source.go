@@ -201,10 +201,10 @@ func (s *Source) LabelsOf(m *procedure.Machine) *presenter.Labels {
 	return labels
 }
 
-// ProjectionError reports whether a query failed to bring some case up to date. A query applies in memory any work that
+// OverlayError reports whether a query failed to bring some case up to date. A query applies in memory any work that
 // is due but not recorded yet, such as an expired timer. If that fails, the response may show the case out of date, and
-// ProjectionError returns the cause. Otherwise it returns nil.
-func (s *Source) ProjectionError() error {
+// OverlayError returns the cause. Otherwise it returns nil.
+func (s *Source) OverlayError() error {
 	if s.projector == nil {
 		return nil
 	}

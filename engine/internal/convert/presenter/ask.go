@@ -139,7 +139,7 @@ func (c *Case) IsTakenUp() bool {
 	})
 }
 
-// StandingReason returns the explanation to show the applicant with the current status of the case, or "" if there is
+// CurrentReason returns the explanation to show the applicant with the current status of the case, or "" if there is
 // none. The explanation comes from:
 //
 //   - the refusal, if the application was refused
@@ -147,7 +147,7 @@ func (c *Case) IsTakenUp() bool {
 //   - the latest apology for delay, if the office still has work to do
 //
 // c.Private must be loaded.
-func (c *Case) StandingReason() string {
+func (c *Case) CurrentReason() string {
 	if refusal := c.refusal(); refusal != nil {
 		return c.reasonForApplicant(refusal)
 	}

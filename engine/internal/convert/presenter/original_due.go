@@ -32,19 +32,19 @@ var attesterTexts = map[journal.Attester]i18n.Text{
 // postponed. It returns nil if the case has no such date, or if responsibility for the date passed to another district
 // in a transfer. c.History must be loaded.
 func (c *Case) originalDue() *view.OriginalDue {
-	promise := c.History.OriginalDue()
-	if promise == nil || promise.Status == "" {
+	original := c.History.OriginalDue()
+	if original == nil || original.Status == "" {
 		return nil
 	}
 
-	due := view.FormatDue(promise.Due, c.Calendar().Zone())
+	due := view.FormatDue(original.Due, c.Calendar().Zone())
 	doc := &view.OriginalDue{
-		Due:           promise.Due,
-		Status:        promise.Status,
+		Due:           original.Due,
+		Status:        original.Status,
 		Postponements: []view.Postponement{},
-		Message:       c.tr("The original due date was %s. %s", due, c.originalDueOutcome(promise)),
+		Message:       c.tr("The original due date was %s. %s", due, c.originalDueOutcome(original)),
 	}
-	for _, delay := range promise.Postponements {
+	for _, delay := range original.Postponements {
 		doc.Postponements = append(doc.Postponements, view.Postponement{
 			Entry:      delay.Entry,
 			Seconds:    seconds(delay.Time),
@@ -58,22 +58,22 @@ func (c *Case) originalDue() *view.OriginalDue {
 // originalDueOutcome returns one sentence about the first due date that the applicant was given. If the date was
 // postponed or the case ended without a decision, the sentence says so and why. Otherwise it says whether the date was
 // met.
-func (c *Case) originalDueOutcome(promise *history.OriginalDue) i18n.Text {
+func (c *Case) originalDueOutcome(original *history.OriginalDue) i18n.Text {
 	var reasons []i18n.Text
-	for _, delay := range promise.Postponements {
+	for _, delay := range original.Postponements {
 		if !delay.IsAll {
-			for _, reason := range c.reasonsFor(promise.Timer, delay) {
+			for _, reason := range c.reasonsFor(original.Timer, delay) {
 				if !slices.Contains(reasons, reason) {
 					reasons = append(reasons, reason)
 				}
 			}
-		} else if promise.Status != casefile.OriginalDueLate {
+		} else if original.Status != casefile.OriginalDueLate {
 			// IsAll means that the case ended without a decision. Say so, unless it had already missed its due date.
 			return i18n.T("This case has ended without a result or a refusal (%s).", attesterTexts[delay.AttestedBy])
 		}
 	}
 	if len(reasons) == 0 {
-		return originalDueTexts[promise.Status]
+		return originalDueTexts[original.Status]
 	}
 
 	last := len(reasons) - 1

@@ -45,8 +45,8 @@ type Progress struct {
 func (c *Case) Progress() Progress {
 	doc := Progress{CountsFrom: c.File.CountsFrom(), Desk: c.desk()}
 
-	if promise := c.History.OriginalDue(); promise != nil {
-		doc.OriginalDue = &promise.Due
+	if original := c.History.OriginalDue(); original != nil {
+		doc.OriginalDue = &original.Due
 	}
 
 	// A case that has ended has no due date and waits for nothing.

@@ -22,8 +22,8 @@ func (c *Case) Arrival() string {
 	if reason := c.PrivateValue(procedure.NeedReason, c.Entries[0].Reason); len(reason) > 0 {
 		text += ": “" + string(reason) + "”"
 	}
-	if promise := c.History.OriginalDue(); promise != nil {
-		text += ". " + c.tr("Original due date: %s", c.FormatDue(promise.Due))
+	if original := c.History.OriginalDue(); original != nil {
+		text += ". " + c.tr("Original due date: %s", c.FormatDue(original.Due))
 	}
 	return text
 }
@@ -58,8 +58,8 @@ func (c *Case) TransferSlip(successor view.LinkedCase) view.Slip {
 		Day:           c.slipDay(cal.DateOf(transfer.At)),
 		TransferredTo: successor.DistrictTitle + textIf(successor.Number != "", ", "+successor.Number),
 	}
-	if promise := c.History.OriginalDue(); promise != nil {
-		slip.Before = c.slipDue(cal, promise.Due)
+	if original := c.History.OriginalDue(); original != nil {
+		slip.Before = c.slipDue(cal, original.Due)
 	}
 	c.addIssuer(&slip, transfer)
 	return slip

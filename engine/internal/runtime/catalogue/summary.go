@@ -21,7 +21,7 @@ func (m *Machines) Summary(ctx context.Context, name string, number int) (*sourc
 		return summary, nil
 	}
 
-	outline, err := m.Unchecked(ctx, name, number)
+	unchecked, err := m.Unchecked(ctx, name, number)
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +29,7 @@ func (m *Machines) Summary(ctx context.Context, name string, number int) (*sourc
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	if cache.summaries[version] == nil { // keep a summary that was cached meanwhile, because it may have newer wording
-		cache.summaries[version] = source.Summarise(outline.Machine)
+		cache.summaries[version] = source.Summarise(unchecked.Machine)
 	}
 	return cache.summaries[version], nil
 }

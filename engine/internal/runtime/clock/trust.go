@@ -307,11 +307,11 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 		return true, nil // too short to be too many working days in any calendar
 	}
 
-	reg, err := c.configLogs.Refresh(ctx, last.Name)
+	configLog, err := c.configLogs.Refresh(ctx, last.Name)
 	if err != nil {
 		return false, err
 	}
-	days, err := reg.LatestCalendar().OpenDays(item.At, seen)
+	days, err := configLog.LatestCalendar().OpenDays(item.At, seen)
 	if err != nil {
 		return false, nil // the calendar does not cover the gap, so the downtime cannot be checked
 	}

@@ -182,7 +182,7 @@ func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown ma
 func (p *Projector) projectAll(ctx context.Context, keys []store.Key) error {
 	todo := slices.DeleteFunc(slices.Clone(keys), func(key store.Key) bool { return p.done[key] })
 	for page := range slices.Chunk(todo, txn.PageSize) {
-		if err := p.loadForProjection(ctx, page); err != nil {
+		if err := p.prefetchPage(ctx, page); err != nil {
 			return err
 		}
 		for _, key := range page {
@@ -194,13 +194,13 @@ func (p *Projector) projectAll(ctx context.Context, keys []store.Key) error {
 	return nil
 }
 
-// loadForProjection prefetches what is needed to bring a page of cases up to date: the cases, their related cases, and
+// prefetchPage prefetches what is needed to bring a page of cases up to date: the cases, their related cases, and
 // some personal data.
 //
 // Personal data is needed when a pending message will copy it. That happens in two situations. A parent passes data to
 // a child case that has not been opened yet. An ended child returns data to a parent that is still waiting for the
 // result.
-func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) error {
+func (p *Projector) prefetchPage(ctx context.Context, page []store.Key) error {
 	loaded := map[string]*casefile.Case{} // by case id
 	err := p.visitWithRelatives(ctx, page, func(read *txn.Read) { loaded[read.Case.ID] = read.Case })
 	if err != nil {

@@ -18,37 +18,37 @@ import (
 //
 // Peek refreshes the district's configuration first, and does not lock or create the case.
 func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
-	reg, err := cs.configLogs.Refresh(ctx, target.District)
+	configLog, err := cs.configLogs.Refresh(ctx, target.District)
 	if err != nil {
 		return nil, err
 	}
-	return cs.newCase(ctx, &target, reg)
+	return cs.newCase(ctx, &target, configLog)
 }
 
 // load returns the target case, ready for deciding a command. If mustRead is false, load avoids reading the case from
 // the store where it can: it trusts the cache, and assumes that a case being opened does not exist yet. A wrong guess
 // is harmless, because [Txn.Commit] detects it and loads again with mustRead set.
 func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*LoadedCase, error) {
-	reg, err := cs.configLogs.Get(ctx, target.District)
+	configLog, err := cs.configLogs.Get(ctx, target.District)
 	if err != nil {
 		return nil, err
 	}
 
 	if !mustRead {
 		if written, isCached := cs.written.Get(target.Key); isCached {
-			return cs.cachedCase(ctx, target, reg, written)
+			return cs.cachedCase(ctx, target, configLog, written)
 		}
 		if target.Open != nil {
-			return cs.newCase(ctx, target, reg)
+			return cs.newCase(ctx, target, configLog)
 		}
 	}
 
 	// A case being opened may already exist, as when the opening is a retry. It is then loaded like any other case.
 	loaded, err := cs.ReadCase(ctx, target.Key)
 	if target.Open != nil && errors.Is(err, store.ErrNotFound) {
-		loaded, err = cs.newCase(ctx, target, reg)
+		loaded, err = cs.newCase(ctx, target, configLog)
 	} else if err == nil {
-		err = cs.addCalendar(ctx, target.Key, loaded, reg)
+		err = cs.addCalendar(ctx, target.Key, loaded, configLog)
 	}
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 // cachedCase builds a LoadedCase from the state that this node cached when it last committed to the case, adding the
 // procedure and calendar. The result may be stale if another node has changed the case since.
 func (cs *Cases) cachedCase(
-	ctx context.Context, target *Target, reg *configlog.State, written writtenCase,
+	ctx context.Context, target *Target, configLog *configlog.State, written writtenCase,
 ) (*LoadedCase, error) {
 	machine, err := cs.machines.Of(ctx, written.file)
 	if err != nil {
@@ -74,7 +74,7 @@ func (cs *Cases) cachedCase(
 		head:      written.head,
 		fromCache: true,
 	}
-	if err := cs.addCalendar(ctx, target.Key, loaded, reg); err != nil {
+	if err := cs.addCalendar(ctx, target.Key, loaded, configLog); err != nil {
 		return nil, err
 	}
 	return loaded, nil
@@ -85,18 +85,20 @@ func (cs *Cases) cachedCase(
 //
 // The reg parameter is the configuration as last read. If it lacks the case's calendar version, addCalendar reads the
 // configuration again. If the version is still missing, the case is reported as corrupt.
-func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedCase, reg *configlog.State) (err error) {
+func (cs *Cases) addCalendar(
+	ctx context.Context, key store.Key, loaded *LoadedCase, configLog *configlog.State,
+) (err error) {
 	// The node that wrote the case may have seen a newer configuration than this node has.
 	version := loaded.Case.Calendar
-	if reg.Calendar(version) == nil {
-		reg, err = cs.configLogs.Refresh(ctx, key.District)
+	if configLog.Calendar(version) == nil {
+		configLog, err = cs.configLogs.Refresh(ctx, key.District)
 		if err != nil {
 			return err
 		}
 	}
 
-	loaded.configLog = reg
-	loaded.Calendar = reg.Calendar(version)
+	loaded.configLog = configLog
+	loaded.Calendar = configLog.Calendar(version)
 	if loaded.Calendar == nil {
 		why := i18n.T("calendar %s is not in the district's configuration log", version)
 		return &store.CorruptError{District: key.District, Case: key.Case, Why: why}
@@ -110,30 +112,30 @@ func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedC
 //
 // Case numbering can change after a database restore, so that the numbers of lost cases are not reused. If target.At is
 // before the latest restore, newCase may therefore move it to just after the restore.
-func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.State) (_ *LoadedCase, err error) {
-	now := directory.AfterLastRecord(reg, target.At)
-	version := cmp.Or(target.Version, reg.Timeline.At(now).Version(target.Procedure))
+func (cs *Cases) newCase(ctx context.Context, target *Target, configLog *configlog.State) (_ *LoadedCase, err error) {
+	now := directory.AfterLastRecord(configLog, target.At)
+	version := cmp.Or(target.Version, configLog.Timeline.At(now).Version(target.Procedure))
 	if version == 0 { // the procedure may have been adopted since reg was read
-		reg, err = cs.configLogs.Refresh(ctx, target.District)
+		configLog, err = cs.configLogs.Refresh(ctx, target.District)
 		if err != nil {
 			return nil, err
 		}
-		now = directory.AfterLastRecord(reg, target.At)
-		version = reg.Timeline.At(now).Version(target.Procedure)
+		now = directory.AfterLastRecord(configLog, target.At)
+		version = configLog.Timeline.At(now).Version(target.Procedure)
 	}
 
 	// Each break in the district's history, such as a restore, starts a new epoch. A case's number can depend on the
 	// epoch in which it is opened. So if the opening is dated before the current epoch, move it into that epoch. A
 	// child case already has its number, and is not affected.
-	epochBegan := reg.Epoch().At
+	epochBegan := configLog.Epoch().At
 	needsNumber := target.Number.Count == 0
 	predatesEpoch := !epochBegan.IsZero() && !now.After(epochBegan)
 	if needsNumber && predatesEpoch {
 		target.At = epochBegan.Add(calendar.Tick)
-		return cs.newCase(ctx, target, reg)
+		return cs.newCase(ctx, target, configLog)
 	}
 
-	cal := reg.CalendarAt(now)
+	cal := configLog.CalendarAt(now)
 	if cal == nil { // the time is before the district's first calendar, so the district did not exist yet
 		return nil, fmt.Errorf("%q had no calendar at %s: %w", target.District, now, directory.ErrNoDistrict)
 	}
@@ -142,5 +144,5 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.Sta
 	}
 
 	published, err := cs.machines.Find(ctx, target.Procedure, version)
-	return &LoadedCase{Case: target.Open.Clone(), Machine: published.Machine, Calendar: cal, configLog: reg}, err
+	return &LoadedCase{Case: target.Open.Clone(), Machine: published.Machine, Calendar: cal, configLog: configLog}, err
 }

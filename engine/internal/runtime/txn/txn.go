@@ -121,11 +121,11 @@ func (tx *Txn) Close() {
 // error.
 func (tx *Txn) Decide(cmd *decider.Command) {
 	loaded := tx.Loaded
-	reg := loaded.configLog
-	now := directory.AfterLastRecord(reg, tx.target.At)
+	configLog := loaded.configLog
+	now := directory.AfterLastRecord(configLog, tx.target.At)
 
 	tx.command = cmd
-	tx.rejected = decider.DecideIn(loaded.Machine, reg, reg.Timeline, loaded.Case, cmd, now, &tx.decision)
+	tx.rejected = decider.DecideIn(loaded.Machine, configLog, configLog.Timeline, loaded.Case, cmd, now, &tx.decision)
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 

@@ -164,12 +164,12 @@ func (l List) NotificationStatus(ctx context.Context, c *presenter.Case) (*view.
 			continue
 		}
 
-		told, err := hooks.NotificationStatus(ctx, c)
+		status, err := hooks.NotificationStatus(ctx, c)
 		if err != nil {
-			return told, err
+			return status, err
 		}
-		if told != nil {
-			return told, nil
+		if status != nil {
+			return status, nil
 		}
 	}
 	return nil, nil

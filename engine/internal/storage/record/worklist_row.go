@@ -42,9 +42,9 @@ type WorklistRow struct {
 // loading them. WorklistRowOf returns false if the row is missing or malformed, or if the summary's version is too old
 // to trust. The caller must then load the case itself.
 func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
-	outline := new(WorklistRow)
-	err := json.Unmarshal([]byte(summary.WorklistRow), outline)
-	return outline, err == nil && summary.Edition >= LowestSummaryEdition
+	row := new(WorklistRow)
+	err := json.Unmarshal([]byte(summary.WorklistRow), row)
+	return row, err == nil && summary.Edition >= LowestSummaryEdition
 }
 
 // encodeWorklistRow returns a case's [WorklistRow] as JSON. The text is stored in the case's summary, so that lists of
@@ -62,7 +62,7 @@ func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string,
 	}
 
 	status := ListedStatus(machine, file)
-	outline := WorklistRow{
+	row := WorklistRow{
 		Role:        file.Assignee.Role,
 		IsUnlocked:  file.Assignee.Returned || file.Assignee.AutoAssigned,
 		Askers:      file.Askers,
@@ -73,18 +73,18 @@ func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string,
 		Limit:       status.Limit.UTC(),
 		IsLate:      file.IsOverdue(machine),
 	}
-	if outline.WaitsFor == procedure.WaitsForDate {
-		outline.WaitsUntil = status.StepDue.UTC()
+	if row.WaitsFor == procedure.WaitsForDate {
+		row.WaitsUntil = status.StepDue.UTC()
 	}
 	if status.IsTarget {
-		outline.Target = status.Due.UTC()
+		row.Target = status.Due.UTC()
 	}
 	if file.IsResultOverdue() {
-		outline.IsOverdue = true
-		outline.ResultDue = file.ResultTimer().Due.UTC()
+		row.IsOverdue = true
+		row.ResultDue = file.ResultTimer().Due.UTC()
 	}
 
-	text, err := json.Marshal(outline)
+	text, err := json.Marshal(row)
 	return string(text), err
 }
 

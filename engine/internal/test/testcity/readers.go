@@ -71,10 +71,10 @@ func (r readers) agrees(reader string, isLate bool, at time.Time) {
 func (r readers) compareVerdicts() {
 	h := r.History
 	r.agrees("the case", h.Case.HasMissedLimit(), h.Until)
-	if promise := h.OriginalDue(); promise != nil {
-		r.agrees("the original due date", promise.Status == casefile.OriginalDueLate, h.Until)
-		if told := r.Progress().OriginalDue; told == nil || !told.Equal(promise.Due) {
-			r.t.Errorf("the original due date is %v for the applicant, but %v for the office", told, promise.Due)
+	if original := h.OriginalDue(); original != nil {
+		r.agrees("the original due date", original.Status == casefile.OriginalDueLate, h.Until)
+		if shown := r.Progress().OriginalDue; shown == nil || !shown.Equal(original.Due) {
+			r.t.Errorf("the original due date is %v for the applicant, but %v for the office", shown, original.Due)
 		}
 	}
 }

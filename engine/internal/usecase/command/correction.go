@@ -42,8 +42,8 @@ func (x executor) findOriginal(ctx context.Context, sub *submission) error {
 	if err != nil {
 		return err
 	}
-	settled := described.History.Resolved
-	wasSettledBefore := !settled.IsZero() && settled.Before(duplicate.Opened)
+	resolved := described.History.Resolved
+	wasResolvedBefore := !resolved.IsZero() && resolved.Before(duplicate.Opened)
 
 	// Compare confidentiality too, since it can differ between versions of a procedure. The duplicate's journal will
 	// name the original, and an ordinary case must not reveal a confidential one.
@@ -56,7 +56,7 @@ func (x executor) findOriginal(ctx context.Context, sub *submission) error {
 	switch number := original.Number; {
 	case originalKey == sub.key, original.Opened.After(duplicate.Opened):
 		why = i18n.T("case %s was not opened before this one; of two duplicate cases, void the one that was opened later", number)
-	case !isSameProcedure || original.Voided || wasSettledBefore:
+	case !isSameProcedure || original.Voided || wasResolvedBefore:
 		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was resolved before this one was opened", number)
 	default:
 		sub.duplicateOf = number

@@ -39,7 +39,7 @@ func send(ctx context.Context, scope snapshot.Scope, ref string, cmd Command, fi
 	// scheduled change falls due. Background work normally refreshes it; if none is running, do that here.
 	known := exec.Node.ConfigLogs.Cached(sub.key.District)
 	if known != nil && known.Copy().HasExpired(sub.now) && !exec.Node.Health.IsRunning() {
-		exec.followStandard(ctx, sub, sub.key.District)
+		exec.syncWithProvince(ctx, sub, sub.key.District)
 	}
 
 	// From here on, an error could reveal that a confidential case exists, so filter it through UnlessHidden.

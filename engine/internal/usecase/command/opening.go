@@ -44,7 +44,7 @@ func OpenCase(ctx context.Context, scope snapshot.Scope, opening Opening, filing
 	if err != nil {
 		return Result{}, err
 	}
-	sub.followsStandard = true
+	sub.needsProvinceSync = true
 	district, err := exec.beginOpening(ctx, sub, &opening)
 	if err != nil {
 		return Result{}, err
@@ -139,8 +139,8 @@ func (x executor) beginOpening(ctx context.Context, sub *submission, opening *Op
 		return "", err
 	}
 
-	if sub.followsStandard {
-		x.followStandard(ctx, sub, district)
+	if sub.needsProvinceSync {
+		x.syncWithProvince(ctx, sub, district)
 	}
 
 	// The command comes from another district's desk if actAsOtherDesk marked it so, or if the operator wrote its actor

@@ -53,9 +53,9 @@ type submission struct {
 	// isFromOutside is true if the applicant sent the command personally. It is false if the operator only named the
 	// applicant as the actor.
 	isFromOutside bool
-	// followsStandard is true if the district must first be updated from its standard, the shared configuration of its
-	// province. It is set when opening a case, but not in a preview.
-	followsStandard bool
+	// needsProvinceSync is true if the district must first be updated from its standard, the shared configuration of
+	// its province. It is set when opening a case, but not in a preview.
+	needsProvinceSync bool
 	// private holds the personal data to store with the command's entry. It is kept outside the journal, so that it can
 	// be erased.
 	private []store.PrivateValue
@@ -123,10 +123,10 @@ func (x executor) timeAfterPlans(ctx context.Context, requested time.Time) (time
 	return now, nil
 }
 
-// followStandard updates a district from its standard, the shared configuration that a province maintains for its
+// syncWithProvince updates a district from its standard, the shared configuration that a province maintains for its
 // districts. If the district was out of date, it may move sub.now and x.At forward, so that the command sees the new
 // configuration.
-func (x executor) followStandard(ctx context.Context, sub *submission, district string) {
+func (x executor) syncWithProvince(ctx context.Context, sub *submission, district string) {
 	// If the caller chose a time that the virtual clock has not reached, record the update just before that time.
 	if !sub.cmd.At.IsZero() {
 		if clock, err := x.Node.Clock.Now(ctx); err == nil && clock.Before(sub.now) {

@@ -86,7 +86,7 @@ type upload struct {
 func (r *Receiver) receiveWithinQuota(
 	ctx context.Context, sender string, quota int64, content io.Reader, from uploader,
 ) (Attachment, error) {
-	config := r.Core.Config
+	config := r.Engine.Config
 	if config.Attachments == nil { // the content is discarded, so no quota is needed
 		return receive(ctx, content, nil, config.Random, from)
 	}
@@ -126,7 +126,7 @@ func (r *Receiver) receiveWithinQuota(
 // have handled that command, so releaseUploads asks the store. It does so only if the officer has used over a quarter
 // of the quota.
 func (r *Receiver) releaseUploads(ctx context.Context, own *uploads, quota int64, from uploader) error {
-	now := r.Core.Config.Now()
+	now := r.Engine.Config.Now()
 
 	// Only collect the names here, so that the store is not called with the lock held.
 	var toCheck []string
@@ -144,7 +144,7 @@ func (r *Receiver) releaseUploads(ctx context.Context, own *uploads, quota int64
 	// An upload no longer counts once it has been submitted or removed.
 	gone := map[string]bool{}
 	for _, name := range toCheck {
-		file, err := r.Core.Config.Attachments.Open(ctx, name)
+		file, err := r.Engine.Config.Attachments.Open(ctx, name)
 		if errors.Is(err, store.ErrNotFound) {
 			gone[name] = true
 			continue

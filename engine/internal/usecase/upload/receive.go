@@ -24,7 +24,7 @@ import (
 // Receiver stores uploaded files for one engine, and enforces the upload quotas. It is safe for concurrent use, and
 // must not be copied.
 type Receiver struct {
-	Core       *apicall.Engine
+	Engine     *apicall.Engine
 	Quota      int64       // an officer's quota in bytes; see engine.Config.UploadQuota
 	IsDiskLow  func() bool // may be nil; see engine.Config.IsDiskLow
 	MayDiscard bool        // see engine.Config.DiscardUploads
@@ -44,7 +44,7 @@ func (r *Receiver) Receive(ctx context.Context, scope snapshot.Scope, content io
 		return Attachment{}, err
 	}
 
-	config := r.Core.Config
+	config := r.Engine.Config
 	attachments := config.Attachments
 	if attachments == nil && !r.MayDiscard {
 		return Attachment{}, errs.New(errs.ErrInvalid, "the file was not saved, because no storage for files is configured").
