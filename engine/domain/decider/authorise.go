@@ -208,8 +208,8 @@ func (d *env) requirePrincipal(
 
 var byAssignee = []string{procedure.ByAssignee}
 
-// mayNote reports whether person may add a note to the case. Any officer with one of the procedure's roles may do so.
-// The applicant may not, because nobody could reply to the note.
+// mayNote reports whether person may add a note to the case. An officer needs a role in a unit that can handle this
+// case; see [env.hasRole]. The applicant may not add a note, because nobody could reply to it.
 func (d *env) mayNote(person string) bool {
 	if !journal.IsOfficer(person) {
 		return false

@@ -284,12 +284,13 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 	return part.Where.Values
 }
 
-// askBindings adds form fields that ask which units should perform a procedure's unassigned roles, before the procedure
-// is put in force. It appends one field per role to part.Bindings, and returns the posted answers as a map from role to
-// unit IDs. It offers the units from [standardUnits], and asks nothing if there are none.
+// askBindings asks which units should perform the roles in unbound, before a procedure is put in force. It appends one
+// field per role to part.Bindings, and returns the IDs of the selected units by role. Until the form is posted, those
+// are the units that [askUnitsOf] preselects. It offers the units from [standardUnits], and asks nothing if there are
+// none.
 //
 // If a role is performed by another office, such as one that gives opinions, the field is optional and also offers the
-// units of provincial departments. Departments are stored as districts, and departments lists their IDs.
+// units of departments; see [unitsOfDepartments].
 func askBindings(
 	req *ui.Request, part *RolloutPart, form *forms.Inputs, unbound []admin.UnboundRole, departments []string,
 ) (map[string][]string, error) {

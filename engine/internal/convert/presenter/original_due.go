@@ -28,9 +28,11 @@ var attesterTexts = map[journal.Attester]i18n.Text{
 	journal.AttestedByOffice:        i18n.T("recorded by the office, with no outside confirmation"),
 }
 
-// originalDue describes the earliest due date that the applicant was given, whether it was met, and each time it was
-// postponed. It returns nil if the case has no such date, or if responsibility for the date passed to another district
-// in a transfer. c.History must be loaded.
+// originalDue describes the due date that the applicant was first given, whether it was met, and each time it was
+// postponed. If several timers have such a date, [history.History.OriginalDue] chooses one. c.History must be loaded.
+//
+// It returns nil if the case has no such date, or if a transfer made another district responsible for the date before
+// any due date was missed.
 func (c *Case) originalDue() *view.OriginalDue {
 	original := c.History.OriginalDue()
 	if original == nil || original.Status == "" {

@@ -213,8 +213,9 @@ func (r *Rehearsed) historyLines(ctx context.Context, effect *Effect, lang i18n.
 // change.
 var bookkeepingKinds = []string{configlog.NamesKind, configlog.OverridesKind, configlog.CopyKind}
 
-// renamings returns a line for each officer whose name the dry run changed. Newly added officers are not listed. The
-// configuration log holds only hashes of names, so renamings compares the stored names instead.
+// renamings describes the dry run's changes to the district's title, and to officers' names, logins and e-mail
+// addresses. A new district and newly added officers are not listed. The configuration log holds only hashes of
+// officers' details, so renamings compares the stored values instead.
 func (r *Rehearsed) renamings(ctx context.Context, effect *Effect) ([]i18n.Text, error) {
 	if effect.Before.Position == 0 {
 		return nil, nil

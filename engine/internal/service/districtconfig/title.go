@@ -19,11 +19,11 @@ func (svc *Service) DistrictTitle(ctx context.Context, district string) i18n.Tex
 	return i18n.Verbatim(district)
 }
 
-// Titles returns the titles of all reachable districts by ID, for example for the sign-in page. It omits districts that
-// were merged into another. It reads only metadata, so it is fast even with many districts.
+// Titles returns the current titles of the districts by ID, for example for the sign-in page. A district without a
+// title gets its ID. Districts that are unreachable, damaged or merged into another are omitted.
 //
-// The result is cached, and a district created by another engine can take up to ten seconds to appear. The map is
-// shared and must not be modified.
+// The result is cached even if it is partial, so a district that has recovered, or that another engine has created, can
+// take up to ten seconds to appear. The map is shared and must not be modified.
 func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	now := svc.Node.LocalNow()
 	if cached, ok := svc.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {

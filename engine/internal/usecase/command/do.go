@@ -97,8 +97,7 @@ func (x executor) locate(ctx context.Context, sub *submission, ref string, find 
 }
 
 // run executes sub on an existing case that has already been looked up. It loads any extra facts that the event needs,
-// commits the command, and then updates related cases. If an error occurs after the commit, run returns the result as
-// well as the error.
+// commits the command, and then updates related cases.
 func (x executor) run(ctx context.Context, sub *submission) (Result, error) {
 	if err := x.catchUp(ctx, sub); err != nil {
 		return Result{}, err
@@ -114,7 +113,8 @@ func (x executor) run(ctx context.Context, sub *submission) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	return result, x.afterCommit(ctx, sub.key, &result.RawEntry)
+	x.afterCommit(ctx, sub.key, &result.RawEntry)
+	return result, nil
 }
 
 // execute loads the case, has the decider turn sub into journal entries, and commits them. If another writer changes
@@ -153,12 +153,11 @@ func (x executor) execute(ctx context.Context, sub *submission) (Result, error) 
 // afterCommit passes a committed entry on to the other cases that it affects. If an officer was excluded from the case,
 // the officer is excluded from its child cases too. If the case was transferred, the new case is opened in the
 // receiving district. A retry of the command calls afterCommit again.
-func (x executor) afterCommit(ctx context.Context, key store.Key, entry *journal.Entry) error {
+func (x executor) afterCommit(ctx context.Context, key store.Key, entry *journal.Entry) {
 	switch entry.Kind {
 	case journal.Excluded:
 		x.excludeFromChildren(ctx, key, entry)
 	case journal.Transferred:
 		x.deliverTransfer(ctx, key, entry)
 	}
-	return nil
 }
