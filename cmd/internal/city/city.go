@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -79,6 +80,8 @@ type Config struct {
 	// Visitors are expected from StoryAt, or from the beginning if StoryAt is zero. From then on, a failed event does
 	// not stop the run, because a visitor's change may have caused the failure.
 	Live bool
+	// Log receives the panics that a Live run survives. The default is [slog.Default].
+	Log *slog.Logger
 	// StoryAt, if set, adds the demo's example case, which [ChooseStory] finds. At that time, the case is overdue and
 	// is going back and forth between units. With [DemoDistricts], two further example cases are added.
 	//

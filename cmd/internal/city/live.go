@@ -1,16 +1,24 @@
 package city
 
 import (
+	"cmp"
+	"log/slog"
+	"runtime/debug"
 	"slices"
 	"time"
 )
 
 // runLive runs one simulation event in a demo that real visitors can also change. A visitor may withdraw a procedure,
 // adopt another version or dissolve a unit, which can make the event fail. runLive therefore discards the event's
-// errors and panics, and leaves the affected case to the visitors. It sets c.err only if c.ctx has ended.
+// error, and leaves the affected case to the visitors. It sets c.err only if c.ctx has ended.
+//
+// A panic is a bug in the simulation or the engine. runLive logs it with its stack, and lets the demo continue.
 func (c *City) runLive(run func()) {
 	defer func() {
-		_ = recover()
+		if cause := recover(); cause != nil {
+			log := cmp.Or(c.Log, slog.Default())
+			log.Error("an event of the sample city panicked", "panic", cause, "stack", string(debug.Stack()))
+		}
 		c.err = c.ctx.Err()
 	}()
 	for _, d := range c.districts {

@@ -46,6 +46,7 @@ func StartDemo(
 	}
 	clock.SetPaused(true)
 	warm := make(chan struct{})
+	town.Log = log
 	town.Pace = demoPace(town.Engine, clock, cal, progress, warm)
 
 	ctx, cancel := context.WithCancel(ctx)
