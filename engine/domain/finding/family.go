@@ -27,44 +27,21 @@ var familyTitles = map[Family]i18n.Text{
 // Title returns the family's display name.
 func (f Family) Title() i18n.Text { return familyTitles[f] }
 
-// standardIndicator describes one of the standard rules for detecting problems in cases. It pairs the rule's name, such
-// as "idle", with its family, such as [Delay]. The built-in detector that implements the rule has the same name.
-type standardIndicator struct {
-	name   string
-	family Family
-}
-
-// standardIndicators lists the built-in detectors in the order in which they run, which is also the order in which
-// their findings are shown.
-var standardIndicators = []standardIndicator{
-	{"ping-pong", BuckPassing},
-	{"passed-on", BuckPassing},
-	{"rallies", BuckPassing}, // used only for the event logs of other systems
-	{"overdue", Delay},
-	{"idle", Delay},
-	{"improper-supplement", Applicants},
-	{"missing-apology", Applicants},
-	{"easy-first", OfficePatterns},
-}
-
 // Rank returns a sort key for showing findings: buck-passing first, then delays, duties towards applicants, and
 // patterns across cases. Lower keys come first. The name is that of a built-in detector, such as "ping-pong" or "idle".
 // Unknown names sort last.
 func Rank(name string) int {
-	for i, x := range standardIndicators {
-		if x.name == name {
-			return i
-		}
+	if i := kindIndex(detectorKinds, name); i >= 0 {
+		return i
 	}
-	return len(standardIndicators)
+	return len(detectorKinds)
 }
 
 // FamilyOf returns the family of the named standard indicator or detector. For example, "idle" belongs to [Delay]. It
 // returns "" for an unknown name.
 func FamilyOf(name string) Family {
-	i := Rank(name)
-	if i == len(standardIndicators) {
-		return ""
+	if i := kindIndex(detectorKinds, name); i >= 0 {
+		return detectorKinds[i].family
 	}
-	return standardIndicators[i].family
+	return ""
 }

@@ -18,28 +18,33 @@ import (
 type kind struct {
 	name  string
 	build func(*params) any
+
+	// Only detectors have these.
+	family        Family
+	usesBreakdown bool // see [UsesBreakdown]
 }
 
-// detectorKinds lists the detectors that an indicator can select by name. Each is documented on the type that its
-// function returns.
+// detectorKinds lists the detectors that an indicator can select by name. They run in this order, which is also the
+// order in which their findings are shown. Each is documented on the type that its function returns.
 var detectorKinds = []kind{
-	// Buck-passing.
-	{"ping-pong", func(*params) any { return buckPassing{loop.PingPong} }},
-	{"passed-on", func(*params) any { return buckPassing{loop.PassedOn} }},
-	{"rallies", buildPingPongs},
+	{name: "ping-pong", family: BuckPassing, build: func(*params) any { return buckPassing{loop.PingPong} }},
+	{name: "passed-on", family: BuckPassing, build: func(*params) any { return buckPassing{loop.PassedOn} }},
+	{name: "rallies", family: BuckPassing, build: buildPingPongs}, // used only for the event logs of other systems
 
-	// Delay.
-	{"overdue", func(*params) any { return overdue{} }},
-	{"idle", func(p *params) any { return idle{p.limit("after"), optional(p, "urgent", p.limit)} }},
+	{name: "overdue", family: Delay, usesBreakdown: true, build: func(*params) any { return overdue{} }},
+	// An "overdue" finding can absorb an "idle" finding, which therefore depends on the breakdown too.
+	{name: "idle", family: Delay, usesBreakdown: true, build: func(p *params) any {
+		return idle{p.limit("after"), optional(p, "urgent", p.limit)}
+	}},
 
-	// Duties towards applicants.
-	{"improper-supplement", func(p *params) any {
+	{name: "improper-supplement", family: Applicants, build: func(p *params) any {
 		return improperSupplement{allowed: p.count("allowed"), within: p.limit("within"), left: p.percent("left")}
 	}},
-	{"missing-apology", func(*params) any { return missingApology{} }},
+	{name: "missing-apology", family: Applicants, usesBreakdown: true, build: func(*params) any {
+		return missingApology{}
+	}},
 
-	// Patterns across a unit's cases.
-	{"easy-first", func(p *params) any {
+	{name: "easy-first", family: OfficePatterns, build: func(p *params) any {
 		return &easyFirst{hard: p.count("hard"), easy: p.count("easy"), rest: p.percent("rest")}
 	}},
 }
@@ -50,22 +55,22 @@ var detectorKinds = []kind{
 // A result of unreported{} marks a statistic that reports do not show. Its name must stay valid because stored
 // indicator sets use it.
 var readingKinds = []kind{
-	{"flow", func(*params) any { return unreported{} }},
-	{"on-time", func(p *params) any {
+	{name: "flow", build: func(*params) any { return unreported{} }},
+	{name: "on-time", build: func(p *params) any {
 		denominators := []string{"settled", "due", "received"}
 		if denominators[p.choice("among", denominators...)] != "due" {
 			return unreported{}
 		}
 		return onTimeReading{}
 	}},
-	{"handling-time", func(*params) any { return handlingTimeReading{} }},
-	{"ageing", func(p *params) any { return ageingReading{Days: p.counts("days")} }},
-	{"tasks", func(p *params) any { return tasksReading{Procedure: p.procedure("procedure")} }},
-	{"progress", func(p *params) any {
+	{name: "handling-time", build: func(*params) any { return handlingTimeReading{} }},
+	{name: "ageing", build: func(p *params) any { return ageingReading{Days: p.counts("days")} }},
+	{name: "tasks", build: func(p *params) any { return tasksReading{Procedure: p.procedure("procedure")} }},
+	{name: "progress", build: func(p *params) any {
 		p.count("points")
 		return unreported{}
 	}},
-	{"one-door", func(*params) any { return unreported{} }},
+	{name: "one-door", build: func(*params) any { return unreported{} }},
 }
 
 // unreported is a placeholder for a statistic that reports do not show. The statistic's name must still be accepted,
@@ -75,6 +80,13 @@ type unreported struct{}
 // DetectorNames returns the sorted names of the built-in detectors. A detector is the code with which an indicator
 // finds problems in cases.
 func DetectorNames() []string { return kindNames(detectorKinds) }
+
+// UsesBreakdown reports whether the findings of the named detector depend on who used a case's time. Such findings can
+// change when a related case changes, without a new entry in the case's own journal.
+func UsesBreakdown(detector string) bool {
+	i := kindIndex(detectorKinds, detector)
+	return i >= 0 && detectorKinds[i].usesBreakdown
+}
 
 // ReadingNames returns the sorted names that an indicator can give as its reading.
 func ReadingNames() []string { return kindNames(readingKinds) }

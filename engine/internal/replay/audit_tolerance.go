@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -238,10 +239,6 @@ func (r *relative) hasChangedSince(at, now time.Time) bool {
 	})
 }
 
-// breakdownDetectors names the kinds of finding that can change when a related case changes, because they depend on who
-// used the case's time. "idle" is included because an "overdue" finding can absorb an "idle" finding.
-var breakdownDetectors = []string{"overdue", "idle", "missing-apology"}
-
 // breakdownIndicators returns the IDs of the indicators whose findings can change when a related case changes. It
 // includes indicators that the district used in the past. The result may contain duplicates.
 func (ca *caseAudit) breakdownIndicators() (ids []string) {
@@ -250,7 +247,7 @@ func (ca *caseAudit) breakdownIndicators() (ids []string) {
 			continue
 		}
 		for _, indicator := range ca.state.IndicatorSet(rec.Position).Data().Indicators {
-			if slices.Contains(breakdownDetectors, indicator.Detector) {
+			if finding.UsesBreakdown(indicator.Detector) {
 				ids = append(ids, indicator.ID)
 			}
 		}
