@@ -136,31 +136,34 @@ func (k Kind) ChangesState() bool {
 // explanation, a reminder, an erasure or a request for a correction. Such entries are not evidence of how an assignee
 // handled the case. Among them, only [TakenBack] changes the state, the assignee or a value.
 func (k Kind) IsAnnotation() bool {
+	//exhaustive:enforce
 	switch k {
-	case Erased, Answered, Flagged, TakenBack, CorrectionRequested, CorrectionDeclined:
+	case Erased, Answered, Flagged, TakenBack, CorrectionRequested, CorrectionDeclined, Reminded, Asked,
+		Explained, AnswerAccepted, AnswerReturned, Ruled, Admitted, Excluded:
 		return true
+	case Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Transferred, Noted, Suspended, Resumed,
+		Supplied, HandedBack, ChildEnded, ChildReopened, Notified, RequestChanged, NotTaken, Warned, Expired,
+		TargetMissed, Retracted, RefusedByPolicy, Recomputed, Reorganised, Corrected, Voided, Reopened,
+		ReceivedEarlier, Migrated:
+		return false
 	}
-	return k.isSupervision()
-}
-
-// isSupervision reports whether entries of this kind record the oversight of a case: reminders, explanations and their
-// review, decisions on who caused a delay, and changes to who may read a confidential case.
-func (k Kind) isSupervision() bool {
-	switch k {
-	case Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Ruled, Admitted, Excluded:
-		return true
-	}
-	return false
+	return false // an unknown kind
 }
 
 // IsCorrection reports whether entries of this kind request, decline or carry out the correction of a mistake. Such
 // entries do not count as work on the case.
 func (k Kind) IsCorrection() bool {
+	//exhaustive:enforce
 	switch k {
 	case CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier:
 		return true
+	case Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Transferred, Noted, Suspended, Resumed,
+		Supplied, HandedBack, ChildEnded, ChildReopened, Notified, RequestChanged, NotTaken, Warned, Expired,
+		TargetMissed, Flagged, Retracted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, Reminded, Asked,
+		Explained, AnswerAccepted, AnswerReturned, Ruled, Admitted, Excluded, TakenBack, Migrated:
+		return false
 	}
-	return false
+	return false // an unknown kind
 }
 
 // IsKnown reports whether k is one of the kinds that this release defines.
