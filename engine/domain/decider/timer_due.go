@@ -143,20 +143,27 @@ func (d *env) tightenedLimits() []journal.TightenedLimit {
 	return list
 }
 
-// chooseLimit selects the time limit that applies to the case. A budget lists alternative limits, each with a
-// condition, and the first whose condition is true applies. It returns that limit and its index, or zero values if no
-// condition is true. It returns a refusal if a condition cannot be evaluated.
-func (d *decider) chooseLimit(a *procedure.Budget) (int, sla.Limit, error) {
-	for i := range a.Limits {
-		ok, err := d.evalGuard(a.Limits[i].When)
+// chooseLimit returns the time limit that applies to the case, and its index in budget.Limits. That is the first limit
+// whose condition is true, or else the last, which never has a condition. It returns a refusal if a condition cannot be
+// evaluated.
+//
+// A wait may have no limits at all. The limit is then zero, and so is the index, as the journal records it.
+func (d *decider) chooseLimit(budget *procedure.Budget) (index int, limit sla.Limit, err error) {
+	if len(budget.Limits) == 0 {
+		return 0, sla.Limit{}, nil
+	}
+
+	last := len(budget.Limits) - 1
+	for i, guarded := range budget.Limits[:last] {
+		applies, err := d.evalGuard(guarded.When)
 		if err != nil {
 			return 0, sla.Limit{}, d.refuseFailedGuard(err)
 		}
-		if ok {
-			return i, a.Limits[i].Limit, nil
+		if applies {
+			return i, guarded.Limit, nil
 		}
 	}
-	return 0, sla.Limit{}, nil
+	return last, budget.Limits[last].Limit, nil
 }
 
 // LimitText formats l in the syntax of procedure files, such as "5 working days" or "until hearing_date". It returns ""
