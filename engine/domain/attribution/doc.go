@@ -23,4 +23,6 @@
 //
 // The package does no I/O. It also does not decide whether a share is large enough to investigate; package finding does
 // that.
+//
+// The API of this package may change in any release, even after version 1.
 package attribution

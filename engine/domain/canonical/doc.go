@@ -25,4 +25,6 @@
 //	w.Text(1, "moved")
 //	w.Int(2, 7)
 //	hash := canonical.Hash(w.Bytes())
+//
+// The API of this package may change in any release, even after version 1.
 package canonical

@@ -12,6 +12,8 @@
 //	}
 //
 // This package supplies facts about a case. Package finding applies thresholds to them and compares cases.
+//
+// The API of this package may change in any release, even after version 1.
 package history
 
 import (

@@ -9,6 +9,8 @@
 //		ID: "idle", Detector: "idle", Severity: indicator.Warning, Measures: []string{"W13"},
 //		Parameters: []indicator.Parameter{{Name: "after", Value: "5 working days"}},
 //	}
+//
+// The API of this package may change in any release, even after version 1, except for [Severity].
 package indicator
 
 import "github.com/motcua/motcua/engine/i18n"
