@@ -1,7 +1,6 @@
 // Package indicator defines the data types of an indicator set: the rules by which an authority detects and measures
-// problems in cases, such as buck-passing and delay. People write indicator sets as YAML files. Package
-// procedure/source parses a file into these types, package configlog stores them, and package finding validates and
-// applies them.
+// problems in cases, such as buck-passing and delay. People write indicator sets as YAML files. Package source
+// parses a file into these types, package configlog stores them, and package finding validates and applies them.
 //
 // For example, this indicator reports a case on which nobody has worked for five working days:
 //

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
+# yaml-language-server: $schema=../../../../procedures/procedure.schema.json
 # A request for advice, which loose-permit opens as a child case. The adviser may answer at any time, even late.
 language: 1
 procedure: loose-advice

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
+# yaml-language-server: $schema=../../../../procedures/procedure.schema.json
 # An office's everyday letters, some quick and some that take weeks. The simulation uses them to show an office's working patterns.
 language: 1
 procedure: loose-letter

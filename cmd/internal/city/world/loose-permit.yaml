@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
+# yaml-language-server: $schema=../../../../procedures/procedure.schema.json
 # A permit in the simulated city. The procedure sets no limit on requests, returns, extensions or suspensions, so
 # simulated officers can do what the law forbids. The indicators must then detect that misconduct.
 language: 1

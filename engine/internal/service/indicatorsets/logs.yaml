@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../procedures/indicators.schema.json
+# yaml-language-server: $schema=../../../../procedures/indicators.schema.json
 # Indicators for the event logs of other systems, which show who did what and when,
 # but not why. `motcua eventlog analyse --findings` uses them.
 language: 1

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../procedures/indicators.schema.json
+# yaml-language-server: $schema=../../../../procedures/indicators.schema.json
 # The standard indicator set, which defines the findings and figures that motcua reports by default.
 # Titles and messages are part of the set's hash, and each district records the set in its
 # configuration log. Rewording a text therefore makes a new version.

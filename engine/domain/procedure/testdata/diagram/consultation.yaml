@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../procedure.schema.json
+# yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
 # A child of the construction permit: another body is asked, and its silence is agreement.
 language: 1
 procedure: consultation
