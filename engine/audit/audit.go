@@ -3,17 +3,17 @@ package audit
 import (
 	"context"
 	"encoding/hex"
-	"errors"
-	"reflect"
+	"slices"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/checkpoint"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/internal/runtime/node"
+	"github.com/motcua/motcua/engine/internal/service/storeaudit"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/auditview"
@@ -63,14 +63,12 @@ func (c Client) Audit(ctx context.Context, ref string, options ClientOptions) (d
 	if err != nil {
 		return CaseAudit{}, err
 	}
-	source, err := scope.source(ctx, call.Source)
+	source, _, err := scope.source(ctx, call.Source, options)
 	if err != nil {
 		return CaseAudit{}, err
 	}
-	source.period = options.Period
-	source.progress = options.Progress
 
-	doc.Audit, err = replay.Audit(source, nil)
+	doc.Audit, err = replay.Audit(source, nil, replay.Config{})
 	if err != nil {
 		return CaseAudit{}, errmap.Wrap(err)
 	}
@@ -84,20 +82,19 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 	if err != nil {
 		return CaseAudit{}, err
 	}
-	source, err := newSource(ctx, c.Source, []string{key.District})
+	source, live, err := newSource(ctx, c.Source, []string{key.District}, storeaudit.Options{
+		Period: options.Period, Progress: options.Progress, Machines: c.Node.Machines,
+	})
 	if err != nil {
 		return CaseAudit{}, err
 	}
-	source.period = options.Period
-	source.progress = options.Progress
-	source.machines = c.Node.Machines // reuse the engine's compiled procedures instead of compiling them again
 
 	row, err := c.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
 		return CaseAudit{}, errmap.NotFound(err, errmap.NoCase(ref))
 	}
 	// The source covers only the case's district, so live[0] holds the end positions of that district's logs.
-	if doc.Audit, err = replay.AuditCase(source, source.live[0], &row); err != nil {
+	if doc.Audit, err = replay.AuditCase(source, live[0], &row); err != nil {
 		return CaseAudit{}, errmap.Wrap(err)
 	}
 
@@ -109,6 +106,36 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 	}
 	doc.Case = key.Case.String()
 	return doc, nil
+}
+
+// newSource returns the source for auditing the districts of a running engine whose IDs are in logs. It also returns
+// the current ends of their logs, after which the source reads nothing. It uses the engine's attachments and calendars.
+func newSource(
+	ctx context.Context, from *snapshot.Source, logs []string, options storeaudit.Options,
+) (replay.Source, []store.District, error) {
+	all, err := from.Store.Districts(ctx)
+	if err != nil {
+		return nil, nil, errmap.Wrap(err)
+	}
+	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
+
+	options.Attachments = from.Config.Attachments
+	options.Calendars = from.Config.Calendars
+	return storeaudit.LiveSource(ctx, from.Store, from.Node, live, options), live, nil
+}
+
+// source calls [newSource] for s.District and the districts that were merged into it. Unless s.ForAuditors is set, the
+// audit's report leaves out confidential cases.
+func (s scope) source(
+	ctx context.Context, from *snapshot.Source, options ClientOptions,
+) (replay.Source, []store.District, error) {
+	logs, err := from.Districts.Logs(ctx, s.District)
+	if err != nil {
+		return nil, nil, err
+	}
+	return newSource(ctx, from, logs, storeaudit.Options{
+		Period: options.Period, Progress: options.Progress, HidesConfidential: !s.ForAuditors,
+	})
 }
 
 // Options configures [Replay]. All fields are optional.
@@ -158,70 +185,12 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 		checkpoints = callersArchive{checkpoints}
 	}
 
-	before, err := readProgress(ctx, db)
-	if err != nil && !errors.Is(err, store.ErrCorrupt) {
-		return auditview.Audit{}, errmap.Wrap(err)
-	}
-	isDamaged := err != nil // the audit reports damage as a discrepancy
-
-	source := &storeSource{
-		ctx:         ctx,
-		store:       db,
-		node:        node.New(node.Config{Store: db}),
-		attachments: options.Attachments,
-		calendars:   options.Calendars,
-		period:      options.Period,
-		progress:    options.Progress,
-	}
-	if !isDamaged {
-		source.before = &before
-	}
-	result, err := replay.Audit(source, checkpoints)
-	if err != nil {
-		return auditview.Audit{}, errmap.Wrap(err)
-	}
-	// The audit above assumed that nobody was writing to the store. Its result stands if it found no discrepancy, or
-	// one that a concurrent write cannot cause: corrupt data (isDamaged), or history that a restore has lost (IsLost).
-	if isDamaged || result.FirstDiscrepancy == nil || result.IsLost() {
-		return result, nil
-	}
-
-	// A concurrent write may have caused the discrepancy. If the store has changed, audit again, and this time ignore
-	// everything after the current ends of the logs.
-	after, err := readProgress(ctx, db)
-	if err != nil {
-		return auditview.Audit{}, errmap.Wrap(err)
-	}
-	if reflect.DeepEqual(before, after) {
-		return result, nil
-	}
-
-	source.live = after.logs
-	if result, err = replay.Audit(source, checkpoints); err != nil {
-		return auditview.Audit{}, errmap.Wrap(err)
-	}
-	// An audit of a store that is in use skips some checks. Set InUse and rebuild the summary sentence (Verdict), so
-	// that it does not claim those checks.
-	result.InUse = true
-	result.Verdict = result.Claim()
-	return result, nil
-}
-
-func (s *storeSource) Period() view.Period { return s.period }
-
-// storeProgress records how far a store's logs and its background workers' cursors have advanced. [Replay] compares the
-// values from before and after an audit to detect concurrent writes.
-type storeProgress struct {
-	logs    []store.District
-	cursors map[string]map[string]int64
-}
-
-func readProgress(ctx context.Context, s store.Store) (p storeProgress, err error) {
-	if p.logs, err = s.Districts(ctx); err != nil {
-		return p, err
-	}
-	p.cursors, err = s.Cursors(ctx)
-	return p, err
+	return storeaudit.Replay(ctx, db, checkpoints, replay.Config{}, storeaudit.Options{
+		Attachments: options.Attachments,
+		Calendars:   options.Calendars,
+		Period:      options.Period,
+		Progress:    options.Progress,
+	})
 }
 
 // callersArchive wraps a checkpoint archive supplied by the caller, and converts its errors to ErrInvalid. An

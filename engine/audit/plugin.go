@@ -154,24 +154,22 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ auditview.Audit,
 			return
 		}
 		savedAt = time.Now()
-		// The audit reports steps, but the job counts journal entries, so scale the value. The divisor is never 0; see
-		// storeSource.Progress.
+		// The audit reports steps, but the job counts journal entries, so scale the value. The divisor is never 0.
 		job.Done = job.Total * done / of
 		// Ignore the error, because the progress is only for display.
 		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job))
 	}
-	source, err := job.Scope.source(ctx, w.Source)
+	source, live, err := job.Scope.source(ctx, w.Source, ClientOptions{Progress: report})
 	if err != nil {
 		return auditview.Audit{}, err
 	}
-	source.progress = report
 
 	// Reset Total, because an interrupted job still has the total from its previous run.
 	job.State = AuditRunning
 	job.Total = 0
-	for _, d := range source.live {
+	for _, d := range live {
 		job.Total += d.Log
 	}
 	report(0, 1) // savedAt is still zero, so this saves the new state at once
-	return replay.Audit(source, nil)
+	return replay.Audit(source, nil, replay.Config{})
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/checkpoint"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/auditview"
@@ -171,20 +170,18 @@ func (s *scene) onBoth(failedAt auditview.Check, want ...string) []auditview.Aud
 // one case at a time, give the same result. If the audit fails, it must also fail while the database is in use.
 func (s *scene) auditEveryWay(checkpoints checkpoint.Archive) (v auditview.Audit) {
 	s.Helper()
-	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, checkpoints) })
-	replay.WithWorkers(8, 1, func() {
-		parallel := auditOf(s, s.store, checkpoints)
-		parallel.AsOf, parallel.Dated = v.AsOf, v.Dated // the store's clock has gone on
-		if !reflect.DeepEqual(parallel, v) {
-			s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
-		}
-		if v.OK {
-			return
-		}
-		if busy := auditOf(s, &busyStore{Store: s.store, Checker: s.store.(store.Checker)}, checkpoints); busy.OK {
-			s.Errorf("in a database in use, this is not caught: %s", v.Verdict.EN)
-		}
-	})
+	v = auditWithWorkers(s, s.store, checkpoints, 1, 64)
+	parallel := auditWithWorkers(s, s.store, checkpoints, 8, 1)
+	parallel.AsOf, parallel.Dated = v.AsOf, v.Dated // the store's clock has gone on
+	if !reflect.DeepEqual(parallel, v) {
+		s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
+	}
+	if v.OK {
+		return v
+	}
+	if busy := auditWithWorkers(s, &busyStore{Store: s.store, Checker: s.store.(store.Checker)}, checkpoints, 8, 1); busy.OK {
+		s.Errorf("in a database in use, this is not caught: %s", v.Verdict.EN)
+	}
 	return v
 }
 

@@ -75,7 +75,7 @@ func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 	for _, epoch := range slices.Backward(epochs[own+1:]) {
 		// On a virtual clock, the epoch's date cannot be compared with the real time at which the checkpoint was
 		// received.
-		isBeforeCheckpoint := !a.state.Virtual && kept.Received.Sub(epoch.At) > ClockTolerance
+		isBeforeCheckpoint := !a.state.Virtual && kept.Received.Sub(epoch.At) > a.config.ClockTolerance
 		// A relocation to another database also begins an epoch, but loses nothing and so explains no mismatch.
 		if !epoch.Cause.IsLoss() || isBeforeCheckpoint {
 			continue

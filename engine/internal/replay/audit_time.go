@@ -106,10 +106,10 @@ func (a *audit) noteTime(leaf *record.Leaf, entry *journal.Entry) {
 // leaf locates the command's entry.
 //
 // The date is compared with earlier entries, with restores of the database, and with checkpoints. Clocks may differ by
-// up to ClockTolerance.
+// up to Config.ClockTolerance.
 func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
-	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
+	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > a.config.ClockTolerance }
 
 	// The auditor received times.checkpoint before the command was in the log, so the command cannot be dated earlier.
 	// The checkpoint is nil on a virtual clock, and before the log's first checkpoint.
@@ -124,21 +124,18 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 
 	// A restore may have kept only the first part of the entries that a checkpoint covered. Those entries existed when
 	// the checkpoint was received, so they cannot be dated later.
-	if broken := a.brokenCheckpointOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
+	broken := a.brokenCheckpointOver(leaf.Position)
+	if broken != nil && dated.Sub(broken.Received) > a.config.ClockTolerance {
 		why := i18n.T("the entry is dated %s and is recorded as having survived a restore, but a checkpoint shows a different entry at the same position in the log", a.minute(dated))
 		d := a.checkpointDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
-		if err := failed(auditview.CheckCheckpointLog, d); err != nil {
-			return err
-		}
+		return failed(auditview.CheckCheckpointLog, d)
 	}
 
 	// A command that follows a restore or a relocation in the log cannot be dated before it. If there has been neither,
 	// times.epoch is zero and the check passes.
 	if isDatedBefore(times.epoch) {
 		why := i18n.T("the entry is dated %s, but was recorded after the database was restored at %s", a.minute(dated), a.minute(times.epoch))
-		if err := failed(auditview.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {
-			return err
-		}
+		return failed(auditview.CheckRestore, a.entryDiscrepancy(leaf, why))
 	}
 
 	if !isDatedBefore(times.latest) {
@@ -213,7 +210,7 @@ func (a *audit) auditTimes() error {
 
 		// Only the first record after the checkpoint needs checking, because records are in order of time.
 		next := &a.records[held.ConfigLog.N]
-		if held.Received.Sub(next.At) > ClockTolerance {
+		if held.Received.Sub(next.At) > a.config.ClockTolerance {
 			covers := func(later *heldCheckpoint) bool { return later.ConfigLog.N >= next.Position }
 			return a.backdated(a.discrepancy("", next.Position, i18n.Text{}), next.At, held, covers)
 		}

@@ -192,7 +192,7 @@ func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now ti
 		// Find the earliest time at which the summary can have been written. CountedAt gives that for some open cases.
 		// Otherwise use Changed, the time of the last entry in the summary.
 		writtenFrom := cmp.Or(got.CountedAt, got.Changed)
-		return r.history == nil || r.hasChangedSince(writtenFrom, now), nil
+		return r.history == nil || r.hasChangedSince(writtenFrom, now, ca.config.ClockTolerance), nil
 	}
 
 	// The related case is in the same district. Background work follows the district's log, and recomputes the audited
@@ -214,9 +214,9 @@ func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now ti
 
 // hasChangedSince reports whether the related case r may have changed, since the given time, in a way that affects the
 // audited case's statistics. A new entry or a new working calendar counts as a change. r.history must not be nil.
-func (r *relative) hasChangedSince(at, now time.Time) bool {
+func (r *relative) hasChangedSince(at, now time.Time, margin time.Duration) bool {
 	// Allow a margin, because an entry is dated before it is stored, and possibly by another server's clock.
-	seenUntil := at.Add(-ClockTolerance)
+	seenUntil := at.Add(-margin)
 	// A new calendar in the relative's district can change its time breakdown, even without a new entry.
 	if r.history.ConfigLog.CalendarAt(seenUntil) != r.history.ConfigLog.CalendarAt(now) {
 		return true

@@ -1,12 +1,16 @@
 package replay_test
 
 import (
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/checkpoint"
 	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/internal/service/storeaudit"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -29,8 +33,16 @@ func TestAuditReportsFirstForgedProcedureRegardlessOfWorkerCount(t *testing.T) {
 	must(t, w.store.PutDefinitions(t.Context(), stored))
 
 	for _, cores := range []int{1, 8} {
-		replay.WithWorkers(cores, 1, func() {
-			expect(t, auditOf(t, w.store, nil), auditview.CheckRules, "version 2: the hash of the procedure's rules")
-		})
+		expect(t, auditWithWorkers(t, w.store, nil, cores, 1), auditview.CheckRules, "version 2: the hash of the procedure's rules")
 	}
+}
+
+// auditWithWorkers is like auditOf, but sets the number of cores and of cases per page.
+func auditWithWorkers(t testing.TB, s store.Store, checkpoints checkpoint.Archive, cores, cases int) auditview.Audit {
+	t.Helper()
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
+	config := replay.Config{PageCases: cases, PageEntries: 4 * int64(cases)}
+	v, err := storeaudit.Replay(t.Context(), s, checkpoints, config, storeaudit.Options{})
+	must(t, err)
+	return v
 }

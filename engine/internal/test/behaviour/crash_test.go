@@ -107,6 +107,9 @@ var crashStores = map[string]struct {
 
 const fastClock = 3600
 
+// fastAudit scales the audit's tolerance to five real minutes, because a commit takes real time.
+var fastAudit = replay.Config{ClockTolerance: 5 * time.Minute * fastClock}
+
 // openFastEngine returns an engine whose clock shows Monday at the real time start, and runs fastClock times faster
 // than real time. Its leases are short, so that the next process need not wait for those of the killed one.
 func openFastEngine(ctx context.Context, kind, db string, create bool, start time.Time) (*engine.Engine, store.Store, error) {
@@ -236,12 +239,6 @@ type harness struct {
 }
 
 func newHarness(t *testing.T, kind string) *harness {
-	// A commit takes real time, so scale the audit's tolerance to five real minutes. Changing the global is safe,
-	// because these tests do not run in parallel.
-	usual := replay.ClockTolerance
-	replay.ClockTolerance = 5 * time.Minute * fastClock
-	t.Cleanup(func() { replay.ClockTolerance = usual })
-
 	h := &harness{t: t, kind: kind, db: crashStores[kind].fresh(t), start: time.Now(), acked: map[uuid.UUID]string{}}
 	e, s, err := openFastEngine(t.Context(), kind, h.db, true, h.start)
 	if err != nil {
@@ -305,7 +302,7 @@ func (h *harness) check() {
 	}
 	defer s.Close()
 	c := CityOf(h.t, e, s)
-	c.CheckAudit()
+	c.CheckAuditWith(fastAudit)
 	for id, want := range h.acked {
 		district, _, _ := strings.Cut(want, " ")
 		rec, err := s.Command(ctx, district, id)
@@ -333,5 +330,5 @@ func (h *harness) check() {
 			}
 		}
 	}
-	c.CheckAudit()
+	c.CheckAuditWith(fastAudit)
 }

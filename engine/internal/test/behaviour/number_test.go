@@ -115,7 +115,7 @@ func TestCaseNumbersStayGaplessAndUniqueWhenNodesAreKilled(t *testing.T) {
 	}
 	defer s.Close()
 	c := CityOf(t, e, s)
-	c.CheckAudit()
+	c.CheckAuditWith(fastAudit)
 	cases, again := map[string]bool{}, 0
 	for id, number := range told {
 		found, err := c.Resolve(t.Context(), errs.NounCase, engine.Scope{}, number)

@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/internal/service/storeaudit"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -19,8 +20,14 @@ import (
 // audit does not read from a snapshot.
 func (c *City) CheckAudit() {
 	c.T.Helper()
+	c.CheckAuditWith(replay.Config{})
+}
+
+// CheckAuditWith is like [City.CheckAudit], but tunes the audit with config.
+func (c *City) CheckAuditWith(config replay.Config) {
+	c.T.Helper()
 	for try := 0; ; try++ {
-		v, err := audit.Replay(context.WithoutCancel(c.T.Context()), c.Store, audit.Options{})
+		v, err := storeaudit.Replay(context.WithoutCancel(c.T.Context()), c.Store, nil, config, storeaudit.Options{})
 		if err != nil {
 			c.T.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package audit
+package storeaudit
 
 import (
 	"context"
@@ -21,8 +21,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
-	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
 	"github.com/motcua/motcua/engine/internal/runtime/node"
@@ -39,60 +37,18 @@ import (
 // storeSource implements [replay.Source]: it supplies the data for one audit from a store. It holds a context because
 // package replay does no I/O of its own, and so passes no context.
 type storeSource struct {
-	ctx   context.Context
-	store store.Store
-	node  *node.Node // reads from the same store
-	// attachments, calendars, period and progress are optional, and have the same meaning as in [Options].
-	attachments store.Attachments
-	calendars   func(name string) (*calendar.Calendar, error)
-	period      view.Period
-	progress    func(done, of int64)
+	ctx     context.Context
+	store   store.Store
+	node    *node.Node // reads from the same store
+	options Options
 	// live is set if the store may be written to during the audit. It lists the districts to audit, with the lengths of
 	// their logs when the audit began; anything later is ignored. If live is nil, the whole store is audited.
 	live []store.District
 	// before is set if the audit assumes that nobody is writing to the store. It holds the log positions at the start
 	// of the audit, so that WillRepeat can detect a write.
 	before *storeProgress
-	// machines, if not nil, supplies the procedures that the engine has already compiled.
-	machines *catalogue.Machines
-	// hidesConfidential keeps confidential cases out of the audit's report. It is set if the caller is not an auditor.
-	hidesConfidential bool
 	// otherConfigLogs is the cache of OtherConfigLog. It maps a district ID to a func() *configlog.State.
 	otherConfigLogs sync.Map
-}
-
-// newSource returns the data source for auditing some districts of a running engine. The logs parameter lists the
-// district IDs. The source ignores entries and configuration records that are written after newSource returns.
-func newSource(ctx context.Context, from *snapshot.Source, logs []string) (*storeSource, error) {
-	all, err := from.Store.Districts(ctx)
-	if err != nil {
-		return nil, errmap.Wrap(err)
-	}
-
-	return &storeSource{
-		ctx:         ctx,
-		store:       from.Store,
-		node:        from.Node,
-		attachments: from.Config.Attachments,
-		calendars:   from.Config.Calendars,
-		live:        slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) }),
-	}, nil
-}
-
-// source returns the data source for auditing s.District and the districts that were merged into it. Unless
-// s.ForAuditors is set, the audit's report leaves out confidential cases.
-func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource, error) {
-	logs, err := from.Districts.Logs(ctx, s.District)
-	if err != nil {
-		return nil, err
-	}
-
-	source, err := newSource(ctx, from, logs)
-	if err != nil {
-		return nil, err
-	}
-	source.hidesConfidential = !s.ForAuditors
-	return source, nil
 }
 
 // takeUntil returns an iterator over the given sequence that stops before the first element for which isPast returns
@@ -253,7 +209,9 @@ func (s *storeSource) Item(table kv.Table, district, name string) ([]byte, error
 	return table.Bytes(s.ctx, s.store, district, name)
 }
 
-func (s *storeSource) HidesConfidential() bool { return s.hidesConfidential }
+func (s *storeSource) HidesConfidential() bool { return s.options.HidesConfidential }
+
+func (s *storeSource) Period() view.Period { return s.options.Period }
 
 func (s *storeSource) IsLive() bool { return s.live != nil }
 
@@ -275,8 +233,9 @@ func (s *storeSource) WillRepeat() bool {
 func (s *storeSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
 
 func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
-	if s.calendars != nil {
-		cal, _ = s.calendars(name) // an unknown name is not an error, because a district may have its own calendar
+	if s.options.Calendars != nil {
+		// An unknown name is not an error, because a district may have its own calendar.
+		cal, _ = s.options.Calendars(name)
 	}
 	return cal
 }
@@ -304,8 +263,8 @@ func (s *storeSource) Codes() (map[string]string, error) {
 }
 
 func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
-	if s.machines != nil {
-		found, err := s.machines.WithTexts(s.ctx, all[i].RulesHash, all[i].TextsHash)
+	if s.options.Machines != nil {
+		found, err := s.options.Machines.WithTexts(s.ctx, all[i].RulesHash, all[i].TextsHash)
 		return found.Machine, err
 	}
 	return catalogue.Compile(all, i)
@@ -314,11 +273,11 @@ func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine
 func (s *storeSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
 
 func (s *storeSource) AttachmentDigest(commitment journal.Commitment) (digest []byte, err error) {
-	if s.attachments == nil {
+	if s.options.Attachments == nil {
 		return nil, nil
 	}
 
-	file, err := s.attachments.Open(s.ctx, txn.AttachmentName(commitment))
+	file, err := s.options.Attachments.Open(s.ctx, txn.AttachmentName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
@@ -335,7 +294,7 @@ func (s *storeSource) AttachmentDigest(commitment journal.Commitment) (digest []
 
 func (s *storeSource) Copy() (store.Copy, error) { return storecopy.CopyInfo(s.ctx, s.store) }
 
-func (s *storeSource) HasAttachments() bool { return s.attachments != nil }
+func (s *storeSource) HasAttachments() bool { return s.options.Attachments != nil }
 
 func (s *storeSource) CheckDistrict(district string) error {
 	return storecopy.CheckDistrict(s.ctx, s.store, district)

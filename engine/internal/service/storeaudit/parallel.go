@@ -1,4 +1,4 @@
-package audit
+package storeaudit
 
 import (
 	"fmt"
@@ -66,7 +66,7 @@ func runTask(task replay.Task) (finish func() error) {
 }
 
 func (s *storeSource) Progress(done, of int64) {
-	if s.progress != nil && of > 0 {
-		s.progress(done, of)
+	if s.options.Progress != nil && of > 0 {
+		s.options.Progress(done, of)
 	}
 }
