@@ -77,6 +77,7 @@ func TestWrongTOTPCodesAreThrottledExceptOnOfficersKnownDevice(t *testing.T) {
 	var err error
 	o.Access, err = signin.New(o.engine, signin.Config{Log: slog.New(slog.NewTextHandler(&log, nil))})
 	must(t, err)
+	o.HashCheaply()
 	factor := o.accept("an", "code")
 	in := signin.Credentials{Login: "an", Password: password, Code: "wrong", Address: "198.51.100.1"}
 	for range 30 * 24 * 6 {

@@ -17,4 +17,5 @@ func Code(secret []byte, now time.Time) string {
 	return code
 }
 
-func init() { cost.Passes, cost.Memory = 1, 8 } // the same algorithm, cheap enough for tests
+// HashCheaply keeps the algorithm for passwords, but makes it fast enough for tests.
+func (a *Access) HashCheaply() { a.cost = credentials{Passes: 1, Memory: 8} }

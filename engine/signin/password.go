@@ -65,9 +65,8 @@ func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (creden
 	return stored, nil
 }
 
-// cost holds the argon2id parameters for new passwords. They are OWASP's recommendation, in the variant with 19 MiB of
-// memory.
-var cost = credentials{Passes: 2, Memory: 19 * 1024}
+// The argon2id parameters for new passwords are OWASP's recommendation, in the variant with 19 MiB of memory.
+const hashPasses, hashMemory = 2, 19 * 1024
 
 // deriveKey returns the argon2id hash of a password, using the salt and cost parameters of the given credentials. The
 // password is first normalised to Unicode NFC, because keyboards encode accented letters differently.
@@ -195,7 +194,7 @@ func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, wh
 // If there is no such officer, or the officer has no valid password, it returns dummy credentials that match no
 // password. Checking the dummy takes as long as a real check, so timing does not reveal which logins exist.
 func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
-	dummy := cost // the usual hashing parameters, but no Key, so no password matches
+	dummy := a.cost // the usual hashing parameters, but no Key, so no password matches
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
 	if errors.Is(err, errs.ErrUnauthenticated) { // the login is unknown or ambiguous
@@ -586,8 +585,8 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 // saveCredentials hashes an officer's new password with a fresh salt, and saves the hash together with the rest of the
 // given credentials, such as the second factor. It also cancels the officer's invitations and ends their sessions.
 func (a *Access) saveCredentials(ctx context.Context, who view.Identity, password string, stored credentials) error {
-	stored.Passes = cost.Passes
-	stored.Memory = cost.Memory
+	stored.Passes = a.cost.Passes
+	stored.Memory = a.cost.Memory
 	stored.Salt = make([]byte, 16)
 	rand.Read(stored.Salt) // never fails
 

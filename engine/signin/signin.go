@@ -56,6 +56,7 @@ type Access struct {
 	items     store.Items
 	config    Config
 	limiter   limiter
+	cost      credentials   // only Passes and Memory, for hashing new passwords
 	hashSlots chan struct{} // a semaphore that limits concurrent password hashing
 	settingUp sync.Mutex
 	// The one-time codes that sign-ins are redeeming at this moment. Each key is an itemKey.
@@ -80,6 +81,7 @@ func New(e *engine.Engine, config Config) (*Access, error) {
 		host:      host,
 		items:     newCachedItems(host, kv.Token.Kind()),
 		config:    config,
+		cost:      credentials{Passes: hashPasses, Memory: hashMemory},
 		hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0))),
 	}, nil
 }

@@ -92,6 +92,7 @@ func officeOver(t *testing.T, config engine.Config) *office {
 	must(t, err)
 	a, err := signin.New(eng, signin.Config{})
 	must(t, err)
+	a.HashCheaply()
 	return &office{a, t, eng}
 }
 

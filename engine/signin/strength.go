@@ -81,8 +81,7 @@ func lettersOf(s string) string {
 // isCommonWord reports whether a string of letters is a common password, or a run of the alphabet or the keyboard such
 // as "qwert". It also returns true for "", so that a caller that splits a password in two can leave one half empty.
 func isCommonWord(letters string) bool {
-	readCommonWordsOnce.Do(readCommonWords)
-	if commonWords[letters] {
+	if commonWords()[letters] {
 		return true
 	}
 	return slices.ContainsFunc(keyRows, func(row string) bool { return strings.Contains(row, letters) })
@@ -90,22 +89,18 @@ func isCommonWord(letters string) bool {
 
 var keyRows = []string{"abcdefghijklmnopqrstuvwxyz", "qwertyuiopasdfghjklzxcvbnm", "qazwsxedcrfvtgbyhnujmikolp"}
 
-// commonWords is the set of the 7,000 most common passwords, plus some that are common in Viet Nam, each reduced to its
-// letters. It is loaded on first use, because most runs of the program check no password.
-var (
-	commonWords         map[string]bool
-	readCommonWordsOnce sync.Once
-)
-
-func readCommonWords() {
+// commonWords returns the set of the 7,000 most common passwords, plus some that are common in Viet Nam, each reduced
+// to its letters. It is loaded on first use, because most runs of the program check no password.
+var commonWords = sync.OnceValue(func() map[string]bool {
 	var common struct{ List []string }
 	if err := json.Unmarshal(data.MustAsset("data/Passwords.json"), &common); err != nil {
 		panic(err) // the list is compiled in
 	}
 	local := "matkhau matkhaumoi motcua vietnam hanoi saigon hochiminh ubnd congchuc dichvucong anhyeuem emyeuanh khongbiet admin administrator"
 
-	commonWords = map[string]bool{}
+	words := map[string]bool{}
 	for _, password := range append(common.List, strings.Fields(local)...) {
-		commonWords[lettersOf(password)] = true
+		words[lettersOf(password)] = true
 	}
-}
+	return words
+})
