@@ -157,7 +157,8 @@ func TestEveryRouteEnforcesPermissionTable(t *testing.T) {
 			}
 			continue
 		}
-		row := &auth.Rights[slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == right })]
+		rows := auth.Rights()
+		row := &rows[slices.IndexFunc(rows, func(r auth.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
 			fill := strings.NewReplacer(
 				"{plan}", w.planIn(t, q.path, "xa-c"),

@@ -8,7 +8,7 @@ import (
 
 // The table Rights says what each kind of post may do. This example prints whose pending work each post may see.
 func Example() {
-	for _, right := range auth.Rights {
+	for _, right := range auth.Rights() {
 		if right.Operation == auth.OpWorkList {
 			fmt.Println("officer:", right.Officer)
 			fmt.Println("head:", right.Head)

@@ -92,14 +92,15 @@ type Right struct {
 	Administrator Reach
 }
 
-// Rights is the complete table of permissions. Each row gives an operation, its title, and how far the permission
-// extends for an officer, a head of a unit, an auditor and an administrator, in that order. Every permission check
-// reads this table, so it must not be modified.
+// Rights returns a copy of the complete table of permissions. Each row gives an operation, its title, and how far the
+// permission extends for an officer, a head of a unit, an auditor and an administrator, in that order.
 //
 // In a district where an officer has no post, the officer may perform only the operations marked ReachEverywhere. The
 // exception is a front desk that receives applications for another district; see Client.OpenCase in package engine. An
 // external program with its own token has only some of these rights; see [IsOpenToServices].
-var Rights = []Right{
+func Rights() []Right { return slices.Clone(rights) }
+
+var rights = []Right{
 	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedurePublish, i18n.T("Publish a procedure for all districts"), ReachNothing, ReachNothing, ReachNothing, ReachAllDistricts},

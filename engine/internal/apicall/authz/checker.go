@@ -103,13 +103,16 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 // Denied returns the error for a caller who may not perform op.
 func (c *Checker) Denied(op auth.Operation) error { return errmap.Denied(findRight(op).Title) }
 
+// rights is the permission table. It is copied once, because every call needs it.
+var rights = auth.Rights()
+
 // findRight returns the row for op in the permission table auth.Rights, or nil if there is no such row.
 func findRight(op auth.Operation) *auth.Right {
-	i := slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == op })
+	i := slices.IndexFunc(rights, func(r auth.Right) bool { return r.Operation == op })
 	if i < 0 {
 		return nil
 	}
-	return &auth.Rights[i]
+	return &rights[i]
 }
 
 // CheckServing returns ErrDenied unless the caller is a current officer of the district that they claim to belong to.

@@ -35,8 +35,7 @@ func TestOnlyOperationsInPermissionTableSucceed(t *testing.T) {
 		{"ward", "em", func(r *auth.Right) auth.Reach { return r.Auditor }, "", "an"},
 		{"ward", "gam", func(r *auth.Right) auth.Reach { return r.Administrator }, "", "an"},
 	}
-	for i := range auth.Rights {
-		r := &auth.Rights[i]
+	for _, r := range auth.Rights() {
 		try := func(want bool, who view.Identity, district, officer string) {
 			t.Helper()
 			err := c.As(who).InDistrict(district).Can(t.Context(), r.Operation, officer)
@@ -46,7 +45,7 @@ func TestOnlyOperationsInPermissionTableSucceed(t *testing.T) {
 		}
 		everywhere := r.Officer == auth.ReachEverywhere
 		for _, p := range people {
-			who, reach := view.Identity{District: p.district, Officer: p.officer}, p.reach(r)
+			who, reach := view.Identity{District: p.district, Officer: p.officer}, p.reach(&r)
 			if reach == auth.ReachAllDistricts { // nobody has the post in every district
 				reach = auth.ReachNothing
 			}
@@ -84,7 +83,7 @@ func TestCrossDistrictOperationRequiresAdministratorOfEach(t *testing.T) {
 // Every operation has a row, and every row admits someone.
 func TestEveryOperationHasRowInPermissionTable(t *testing.T) {
 	var rows []string
-	for _, r := range auth.Rights {
+	for _, r := range auth.Rights() {
 		rows = append(rows, string(r.Operation))
 		if r.Title.VI == "" || r.Title.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == auth.ReachNothing {
 			t.Errorf("the row of %s is not filled in", r.Operation)
