@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -46,7 +47,7 @@ func runIn(t *testing.T, args ...string) (status int, out, errs string) {
 	t.Helper()
 	var o, e strings.Builder
 	env := map[string]string{"LANG": "vi_VN.UTF-8"}
-	status = program.Run(args, strings.NewReader(""), &o, &e, func(name string) string { return env[name] })
+	status = program.Run(args, strings.NewReader(""), &o, &e, func(name string) string { return env[name] }, time.Now)
 	return status, o.String(), e.String()
 }
 

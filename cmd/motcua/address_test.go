@@ -40,7 +40,7 @@ func TestErrorsAboutMistypedOrUnreachableDatabaseURLNeverPrintPassword(t *testin
 		}
 	}
 	var o, e strings.Builder
-	status := program.Run([]string{"--help"}, strings.NewReader(""), &o, &e, func(name string) string { return map[string]string{"MOTCUA_DB": address}[name] })
+	status := program.Run([]string{"--help"}, strings.NewReader(""), &o, &e, func(name string) string { return map[string]string{"MOTCUA_DB": address}[name] }, shiftedNow)
 	if status != 0 || strings.Contains(o.String()+e.String(), "secret") || !strings.Contains(o.String(), "MOTCUA_DB") {
 		t.Errorf("help: exit %d\n%s%s", status, o.String(), e.String())
 	}

@@ -171,7 +171,7 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 
 	all := []checkpoint.Witnessed{}
 	for _, district := range districts {
-		doc, err := takeCheckpoint(ctx, from, archive, district)
+		doc, err := w.takeCheckpoint(ctx, from, archive, district)
 		// Stop after an interruption, because all remaining districts would otherwise be reported as missing.
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -189,7 +189,7 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 			doc = checkpoint.Witnessed{
 				District: district,
 				Status:   checkpoint.StatusMissing,
-				Received: wallClock().UTC(),
+				Received: w.Now().UTC(),
 				Message:  i18n.ErrorText(err),
 			}
 		}
@@ -204,7 +204,7 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 //
 // A checkpoint that contradicts the last saved checkpoint does not cause an error. It is saved as evidence, and the
 // Status of the result reports the contradiction.
-func takeCheckpoint(
+func (w *witness) takeCheckpoint(
 	ctx context.Context, from checkpointSource, archive folder.Checkpoints, district string,
 ) (checkpoint.Witnessed, error) {
 	last, err := archive.Last(district) // zero if the district has no saved checkpoint
@@ -227,7 +227,7 @@ func takeCheckpoint(
 	}
 
 	proofs := &checkpoint.Consistency{Log: sent.Proof, ConfigLog: sent.ConfigLogProof}
-	return archive.Keep(checkpoint.Kept{Signed: current, Received: wallClock()}, proofs)
+	return archive.Keep(checkpoint.Kept{Signed: current, Received: w.Now()}, proofs)
 }
 
 // maxCheckpointText is the maximum number of bytes read from a server's response or from a file of checkpoints. It is
@@ -253,7 +253,7 @@ func (w *witness) saveFromFiles(files []string) error {
 	var all []checkpoint.Witnessed
 	for _, s := range checkpoints {
 		// Pass nil, because a file has no proofs that a checkpoint extends the previous checkpoint.
-		doc, err := folder.Checkpoints(w.folder).Keep(checkpoint.Kept{Signed: s, Received: wallClock()}, nil)
+		doc, err := folder.Checkpoints(w.folder).Keep(checkpoint.Kept{Signed: s, Received: w.Now()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)
 		}

@@ -207,7 +207,7 @@ func TestCalendarDueCommandReportsOversizedInputLineAndAnswersNextLine(t *testin
 	good := `{"rule":"working_days","n":1,"start":"2026-03-02T09:00"}` + "\n"
 	huge := io.MultiReader(strings.NewReader(good), io.LimitReader(endless{}, 100<<20), strings.NewReader("\n"+good))
 	var out, errs bytes.Buffer
-	if status := program.Run([]string{"calendar", "due", "--file", "-"}, huge, &out, &errs, vietnameseLocale); status != 0 {
+	if status := program.Run([]string{"calendar", "due", "--file", "-"}, huge, &out, &errs, vietnameseLocale, shiftedNow); status != 0 {
 		t.Fatalf("exit %d: %s", status, errs.String())
 	}
 	var said []string
@@ -234,7 +234,7 @@ func TestCalendarDueCommandAnswersEachInputLineBeforeReadingNext(t *testing.T) {
 	outR, outW := io.Pipe()
 	done := make(chan int, 1)
 	go func() {
-		done <- program.Run([]string{"calendar", "due", "--file", "-"}, inR, outW, io.Discard, vietnameseLocale)
+		done <- program.Run([]string{"calendar", "due", "--file", "-"}, inR, outW, io.Discard, vietnameseLocale, shiftedNow)
 		outW.Close()
 	}()
 	answers := bufio.NewScanner(outR)
@@ -359,7 +359,7 @@ func TestCalendarShowCommandPrintsWorkingDaysAndHolidaysOfYear(t *testing.T) {
 		t.Error("2027 is provisional")
 	}
 	var vi bytes.Buffer
-	program.Run([]string{"calendar", "show", "2026"}, nil, &vi, io.Discard, vietnameseLocale)
+	program.Run([]string{"calendar", "show", "2026"}, nil, &vi, io.Discard, vietnameseLocale, shiftedNow)
 	if !strings.Contains(vi.String(), "NĂM 2026: 249 ngày làm việc\n") || !strings.Contains(vi.String(), "Tháng 2 (15 ngày)") {
 		t.Errorf("calendar show 2026 printed:\n%s\nwant 249 working days, 15 of them in February, in Vietnamese", vi.String())
 	}

@@ -35,7 +35,7 @@ func killAndRepeat(t *testing.T, db string) {
 	}
 	must(t, motcua("migrate", "--virtual-clock").Run())
 	must(t, motcua("district", "load", "testdata/nodes/ward.yaml", "--at", "2026-03-02T09:00").Run())
-	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: attachments, Getenv: func(string) string { return "" }}}
+	a := &app{&cli.App{Now: shiftedNow, Out: io.Discard, Err: io.Discard, AttachmentsAt: attachments, Getenv: func(string) string { return "" }}}
 	s, err := a.open(ctx, db, cli.Existing)
 	must(t, err)
 	defer s.close()

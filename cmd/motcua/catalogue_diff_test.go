@@ -12,7 +12,7 @@ import (
 // fails.
 func TestFindVersionReturnsDatabaseReadErrorInsteadOfFallingBackToBuiltInProcedure(t *testing.T) {
 	dir := t.TempDir()
-	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
+	a := &app{&cli.App{Now: shiftedNow, Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
 	s, err := a.tryOpen(t.Context(), filepath.Join(dir, "motcua.db"), cli.Create)
 	must(t, err)
 	_, err = s.findVersion(t.Context(), "birth-registration")
@@ -26,7 +26,7 @@ func TestFindVersionReturnsDatabaseReadErrorInsteadOfFallingBackToBuiltInProcedu
 
 func TestFindVersionFindsBuiltInExampleProcedureWithEmptyDatabase(t *testing.T) {
 	dir := t.TempDir()
-	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
+	a := &app{&cli.App{Now: shiftedNow, Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
 	s, err := a.tryOpen(t.Context(), filepath.Join(dir, "motcua.db"), cli.Create)
 	must(t, err)
 	defer s.close()

@@ -102,7 +102,7 @@ func TestTheServerShowsTheDocumentation(t *testing.T) {
 	st := memory.New(memory.Config{})
 	eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins()})
 	must(t, err)
-	srv, err := server.New(t.Context(), server.Settings{}, (&app{&cli.App{}}).newBackend(eng, st), slog.New(slog.DiscardHandler))
+	srv, err := server.New(t.Context(), server.Settings{}, (&app{&cli.App{Now: shiftedNow}}).newBackend(eng, st), slog.New(slog.DiscardHandler))
 	must(t, err)
 	get := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()

@@ -18,7 +18,7 @@ func vietnameseLocale(name string) string { return map[string]string{"LANG": "vi
 // run runs the program in this process, with no terminal and a Vietnamese locale.
 func run(stdin string, args ...string) (status int, out, errs string) {
 	var o, e strings.Builder
-	status = program.Run(args, strings.NewReader(stdin), &o, &e, vietnameseLocale)
+	status = program.Run(args, strings.NewReader(stdin), &o, &e, vietnameseLocale, shiftedNow)
 	return status, o.String(), e.String()
 }
 
@@ -40,8 +40,9 @@ func TestMain(m *testing.M) {
 		testenv.ClearSettings()
 	}
 
-	wallClock = shiftedNow
-	testscript.Main(m, map[string]func(){"motcua": main})
+	testscript.Main(m, map[string]func(){"motcua": func() {
+		os.Exit(program.Run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv, shiftedNow))
+	}})
 }
 
 func TestCommandExitsWithFailureWhenStdoutCannotBeWritten(t *testing.T) {
@@ -49,7 +50,7 @@ func TestCommandExitsWithFailureWhenStdoutCannotBeWritten(t *testing.T) {
 	must(t, err)
 	must(t, closed.Close())
 	var errs strings.Builder
-	status := program.Run([]string{"calendar", "show", "2027", "--lang", "en"}, nil, closed, &errs, func(string) string { return "" })
+	status := program.Run([]string{"calendar", "show", "2027", "--lang", "en"}, nil, closed, &errs, func(string) string { return "" }, shiftedNow)
 	if status != cli.StatusFailed || !strings.Contains(errs.String(), "cannot write") {
 		t.Errorf("exit %d: %s", status, errs.String())
 	}

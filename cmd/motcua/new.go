@@ -93,7 +93,7 @@ func (a *app) newProcedure(ctx context.Context, arg, calendarName string) error 
 // two years, and has the holidays of Viet Nam. With another country's --zone, it covers ten years, and the user must
 // fill in the holidays.
 func calendarNewCmd(app *app) *cobra.Command {
-	firstYear := wallClock().Year()
+	firstYear := app.Now().Year()
 	var zone string
 	skeleton := func(name string) ([]byte, string, error) {
 		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)

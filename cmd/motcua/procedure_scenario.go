@@ -234,7 +234,7 @@ func (a *app) starterScenario(ctx context.Context, name string, place starterPla
 
 	// Start today, unless the calendar does not cover the time limits from there.
 	cal := place.calendar
-	day := cal.DateOf(wallClock())
+	day := cal.DateOf(a.Now())
 	if !cal.Covers(day) || !cal.Covers(day+60) {
 		day = cal.Data().From
 	}

@@ -21,7 +21,7 @@ import (
 
 func TestAuditorDownloadsAreCompleteAndNameNoCitizen(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
-	eng, err := openEngine(t.Context(), engine.Config{Store: st})
+	eng, err := openEngine(t.Context(), engine.Config{Store: st, SystemClock: shiftedNow})
 	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(t, err)
@@ -39,7 +39,7 @@ func TestAuditorDownloadsAreCompleteAndNameNoCitizen(t *testing.T) {
 		Input: map[string]any{"requester": "Nguyễn Văn A", "copies": "2", "original": scan, "copy": scan},
 	}})
 	must(t, err)
-	a := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
+	a := &app{&cli.App{Now: shiftedNow, Out: io.Discard, Err: io.Discard}}
 	var log, db bytes.Buffer
 	must(t, a.newBackend(eng, st).Export(t.Context(), &log, "xes", "phuong-hoan-kiem", i18n.VI))
 	must(t, a.newBackend(eng, st).Export(t.Context(), &db, "db", "phuong-hoan-kiem", i18n.VI))

@@ -15,7 +15,7 @@ import (
 
 // serveWith returns the command serve with its flags parsed.
 func serveWith(t *testing.T, flags ...string) *serve {
-	s := &serve{app: &app{&cli.App{Lang: "en", Out: io.Discard, Err: io.Discard}}}
+	s := &serve{app: &app{&cli.App{Now: shiftedNow, Lang: "en", Out: io.Discard, Err: io.Discard}}}
 	must(t, s.command().ParseFlags(flags))
 	return s
 }

@@ -113,6 +113,7 @@ func (s *serve) openDraft(
 ) (*engine.Engine, error) {
 	eng, err := openEngine(ctx, engine.Config{
 		Store:       st,
+		SystemClock: s.Now,
 		Attachments: attachments,
 		Calendars:   func(string) (*calendar.Calendar, error) { return s.draft.calendar, nil },
 		Language:    s.Lang,
@@ -122,7 +123,7 @@ func (s *serve) openDraft(
 	if err != nil {
 		return nil, err
 	}
-	if err := eng.Advance(ctx, s.draft.start(wallClock())); err != nil {
+	if err := eng.Advance(ctx, s.draft.start(s.Now())); err != nil {
 		return nil, err
 	}
 

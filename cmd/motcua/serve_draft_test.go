@@ -27,7 +27,7 @@ func visitServer(t *testing.T, visit func(site string), args ...string) (status 
 	t.Helper()
 	announcement, out := io.Pipe()
 	var stderr strings.Builder
-	app := &cli.App{Out: out, Err: &stderr, Lang: i18n.EN, ServerLang: i18n.VI, Getenv: func(string) string { return "" }}
+	app := &cli.App{Now: shiftedNow, Out: out, Err: &stderr, Lang: i18n.EN, ServerLang: i18n.VI, Getenv: func(string) string { return "" }}
 	root := program.Command(app)
 	root.SetArgs(append([]string{"serve", "--json", "--listen", "127.0.0.1:0"}, args...))
 

@@ -26,6 +26,7 @@ func TestLaunchByDoubleClickOpensSetupPageInBrowser(t *testing.T) {
 	t.Setenv("BROWSER", browser)
 	env := map[string]string{"MOTCUA_LISTEN": "127.0.0.1:0"}
 	a := &app{&cli.App{
+		Now:  shiftedNow,
 		Name: "motcua", DB: filepath.Join(folder, "motcua.db"), In: strings.NewReader(""), Out: io.Discard, Err: t.Output(),
 		Getenv: func(name string) string { return env[name] },
 	}}
@@ -59,6 +60,7 @@ func TestFailedLaunchByDoubleClickWaitsForEnterBeforeClosing(t *testing.T) {
 	keyboard := strings.NewReader("\n")
 	env := map[string]string{"MOTCUA_LISTEN": "127.0.0.1:99999"}
 	a := &app{&cli.App{
+		Now:  shiftedNow,
 		Name: "motcua", DB: filepath.Join(t.TempDir(), "motcua.db"), In: keyboard, Out: io.Discard, Err: &window,
 		Getenv: func(name string) string { return env[name] },
 	}}
@@ -82,7 +84,7 @@ func TestDemoDoesNotTouchDatabaseNamedInEnvironment(t *testing.T) {
 	env := map[string]string{"MOTCUA_DB": db}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	a := &app{&cli.App{Out: stopOnWrite(stop), Err: stopOnWrite(stop), Getenv: func(name string) string { return env[name] }}}
+	a := &app{&cli.App{Now: shiftedNow, Out: stopOnWrite(stop), Err: stopOnWrite(stop), Getenv: func(name string) string { return env[name] }}}
 
 	cmd := serveCmd(a)
 	cmd.Flags().StringVar(&a.DB, "db", db, "") // the program's root command adds this flag
