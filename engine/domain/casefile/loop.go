@@ -98,7 +98,10 @@ func (c *Case) countDetours(e *journal.Entry) {
 	case journal.ChildEnded:
 		isDetour = e.Child.Outcome == procedure.Refused
 	case journal.Moved:
-		isDetour = e.Handover.ReturnNumber > 0 || CountOf(c.StateCounts, e.To) > 0
+		// Asking the applicant is no ping-pong, however often it happens.
+		involvesApplicant := c.Wait == procedure.WaitsForApplicant || e.Wait == procedure.WaitsForApplicant
+		comesBack := CountOf(c.StateCounts, e.To) > 0 && !involvesApplicant
+		isDetour = e.Handover.ReturnNumber > 0 || comesBack
 	}
 	if isDetour {
 		c.Fold.detours++

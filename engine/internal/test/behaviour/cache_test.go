@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -44,6 +45,23 @@ func TestNodeCachesCaseThatItWroteLast(t *testing.T) {
 		do(c, engine.Claim, "an", "Items", "Load", "Commit")
 		do(c, engine.Release, "an", "Commit")
 	})
+}
+
+func TestResponseToCommandReadsNoJournalAfterWaitsForApplicant(t *testing.T) {
+	seen := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	permit := strings.Replace(WithSupplement.Replace(ProcedureTexts["permit"]),
+		"needs: [reason, lacks], at_most: 1, issues: supplement_request", "at_most: 3", 1)
+	c := CityWith(t, engine.Config{Store: seen}, permit)
+	id := c.Open("").Case
+
+	for _, event := range slices.Repeat([]string{"request", "supplied"}, 3) {
+		result := c.MustDo(id, event, "an", march(2, 10))
+		seen.Inject(storetest.Fault{})
+		Must(t, ErrOf(c.Describe(t.Context(), result)))
+		if calls := seen.Calls(); slices.Contains(calls, "Load") || slices.Contains(calls, "Journal") {
+			t.Fatalf("describing %s calls %q", event, calls)
+		}
+	}
 }
 
 // The node that opened the confidential case has it cached as being at the desk, where Chi may not read it. Another
