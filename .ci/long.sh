@@ -19,7 +19,7 @@
 #   ./test.sh release     checks the changelog with apidiff, then builds and tests the archive, package and image for this machine; as root, also installs the package
 #   ./test.sh install     "go install" of this checkout as a release, through a local module proxy
 #   ./test.sh fuzz        100 new random inputs for each property test instead of 40 fixed ones (RAPID_CHECKS), 300 new random case histories instead of 20, and every fuzz target for 30 s (FUZZTIME)
-#   ./test.sh bench       every Go benchmark, and the cost of a case from opening to end (motcua-lab bench --life 8)
+#   ./test.sh bench       every Go benchmark for 1 s (BENCHTIME; 1x runs each once), and the cost of a case from opening to end (motcua-lab bench --life 8)
 
 export GOTESTSUM_FORMAT=${GOTESTSUM_FORMAT:-standard-verbose} # long runs log their progress and their figures
 
@@ -225,7 +225,7 @@ fuzz() {
     target=${target#func }
     dir=./$(dirname "$file")
     say "$target in $dir"
-    go test -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir" | tee -a "$scratch/fuzzed" ||
+    go test -vet=off -run "^$" -fuzz "^$target\$" -fuzztime "${FUZZTIME:-30s}" -fuzzminimizetime 10x "$dir" | tee -a "$scratch/fuzzed" ||
       failed+=$'\n'"!! FAILED: $target in $dir"
   done 3< <(git ls-files '*_test.go' | xargs grep -nHoE '^func Fuzz[A-Za-z0-9_]+')
   if [ -n "$failed" ]; then
@@ -236,10 +236,12 @@ fuzz() {
 }
 
 bench() {
+  local packages
   TMPDIR=$user_tmp # a benchmark must wait for a real disk
   install_postgres
   has initdb || skip "the benchmarks on PostgreSQL: it is not installed"
-  go test -run '^$' -bench . -benchmem ./... | tee "$scratch/measured"
+  mapfile -t packages < <(git grep --untracked -l '^func Benchmark' -- '*_test.go' | sed -E 's|(.*)/.*|./\1|' | sort -u)
+  go test -vet=off -timeout 60m -run '^$' -bench . -benchtime "${BENCHTIME:-1s}" -benchmem "${packages[@]}" | tee "$scratch/measured"
   grep -q ' ns/op' "$scratch/measured" || untested "no benchmark ran"
   go run ./cmd/motcua-lab bench --life 8
 }

@@ -1,5 +1,5 @@
 # The runs in .ci/long.sh that are too slow for every change. Each run is a separate job, so one failure cannot hide another.
-# Two runs are left out: "samples" needs documents that the runners lack, and "bench" needs a machine of constant speed.
+# "samples" is left out, because it needs documents that the runners lack.
 name: long
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        word: [sim, fuzz, crash, nodes, race, cities, checkpoints, scripts, province, bucket, otel, failover, citus]
+        word: [sim, fuzz, crash, nodes, race, cities, checkpoints, scripts, province, bucket, otel, failover, citus, bench]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -59,6 +59,8 @@ jobs:
           END
           echo 'MOTCUA_TEST_CITUS_DSN=postgres://motcua@127.0.0.1:6432/motcua?sslmode=disable' >> "$GITHUB_ENV"
       - run: ./test.sh ${{ matrix.word }}
+        env:
+          BENCHTIME: 1x # the runners' speed varies, so only check that each benchmark works
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
