@@ -5,10 +5,18 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 )
 
 // installed holds the catalogues that were passed to [Install], in order of precedence.
-var installed []installedCatalogue
+var installed atomic.Pointer[[]installedCatalogue]
+
+func installedCatalogues() []installedCatalogue {
+	if list := installed.Load(); list != nil {
+		return *list
+	}
+	return nil
+}
 
 // installedCatalogue is a catalogue that was passed to [Install], with an extra index.
 type installedCatalogue struct {
@@ -29,10 +37,11 @@ type installedCatalogue struct {
 // The catalogues affect only what is displayed through methods such as [Text.In]. The VI and EN fields of a Text always
 // hold the built-in wording, so hashes of stored texts do not depend on the catalogues.
 func Install(catalogues ...*Catalogue) {
-	installed = nil
+	var list []installedCatalogue
 	for _, c := range catalogues {
-		installed = append(installed, installedCatalogue{Catalogue: c, byWording: indexByWording(c)})
+		list = append(list, installedCatalogue{Catalogue: c, byWording: indexByWording(c)})
 	}
+	installed.Store(&list)
 }
 
 // indexByWording returns a map from each message's built-in Vietnamese and English to its translation in the catalogue.
@@ -63,7 +72,7 @@ func indexByWording(c *Catalogue) map[Text]string {
 // Languages returns Vietnamese, English and the languages of the installed catalogues.
 func Languages() []Lang {
 	all := []Lang{VI, EN}
-	for _, c := range installed {
+	for _, c := range installedCatalogues() {
 		if !slices.Contains(all, c.Lang) {
 			all = append(all, c.Lang)
 		}
@@ -78,7 +87,7 @@ func (l Lang) Known() Lang {
 	if l == "" || Lang(base) == VI {
 		return VI
 	}
-	for _, c := range installed {
+	for _, c := range installedCatalogues() {
 		if c.Lang == Lang(base) {
 			return c.Lang
 		}
@@ -93,7 +102,7 @@ func (l Lang) Known() Lang {
 // t.EN.
 func (t Text) In(l Lang) string {
 	l = l.Known()
-	for _, c := range installed {
+	for _, c := range installedCatalogues() {
 		if c.Lang != l {
 			continue
 		}
@@ -124,7 +133,7 @@ func (t Text) builtIn(l Lang) string {
 // used instead of a map so that Text stays comparable. The result is "" if no catalogue is installed.
 func packWordings(wording func(Lang) string) string {
 	var packed strings.Builder
-	for _, c := range installed {
+	for _, c := range installedCatalogues() {
 		if _, ok := unpackWording(packed.String(), c.Lang); ok {
 			continue
 		}

@@ -20,7 +20,7 @@ func TestEveryPackageFollowsArchitectureRules(t *testing.T) {
 func TestArchitectureRulesReferOnlyToExistingPaths(t *testing.T) {
 	paths := slices.Concat(
 		slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages, promised,
-		[]string{districts, zoneReader, fsmCaller},
+		[]string{districts, zoneReader, fsmCaller, catalogueInstaller},
 	)
 	imports := slices.Clone(rendering)
 	for from, to := range importsInLayer {
