@@ -295,7 +295,8 @@ func (ca *caseAudit) uncountingActs() []act {
 			// until a new case replaces it.
 			switch {
 			case ca.c.ExpiredAwaitingVoid():
-				void := entryAct(auditview.CheckCorrection, entry, entry.Correction.By, textVoidedInTime, nil)
+				request := &ca.entries[entry.Correction.Request-1]
+				void := entryAct(auditview.CheckCorrection, request, entry.Correction.By, textVoidedInTime, nil)
 				acts = append(acts, void)
 			case ca.c.IsDuplicate() && isLate:
 				void := entryAct(auditview.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil)

@@ -124,14 +124,22 @@ func (c *Case) ChildBreakdown(id string) *view.TimeBreakdown {
 
 func (w breakdownWriter) write() *view.TimeBreakdown {
 	doc := &view.TimeBreakdown{
-		Spans:       mapSlice(w.shown.Spans, func(span attribution.Span) view.Span { return w.span(&span) }),
-		Steps:       mapSlice(w.shown.Rows, w.row),
-		LateSeconds: seconds(w.shown.Lateness),
-		Shares:      w.shares(),
-		IsPending:   w.isPending(),
+		Spans:     mapSlice(w.shown.Spans, func(span attribution.Span) view.Span { return w.span(&span) }),
+		Steps:     mapSlice(w.shown.Rows, w.row),
+		Shares:    w.shares(),
+		IsPending: w.isPending(),
+	}
+	if !w.isVoidedInTime() {
+		doc.LateSeconds = seconds(w.shown.Lateness)
 	}
 	doc.Notes = w.notes()
 	return doc
+}
+
+// isVoidedInTime reports whether the due date passed only while a void awaited its confirmation. Reports do not count
+// such a case as late, so its breakdown shows no lateness either.
+func (w breakdownWriter) isVoidedInTime() bool {
+	return w.request == nil && w.File.ExpiredAwaitingVoid()
 }
 
 func (w breakdownWriter) span(span *attribution.Span) view.Span {
@@ -211,6 +219,10 @@ func (w breakdownWriter) declaredLimit(row *attribution.Row) string {
 // (w.hidesOfficers), each officer's share is added to that of the officer's unit.
 func (w breakdownWriter) shares() []view.Share {
 	shares := []view.Share{}
+	if w.isVoidedInTime() {
+		return shares
+	}
+
 	indexOf := map[attribution.Party]int{}
 	for _, share := range w.shown.Shares {
 		party := w.visible(share.Party)

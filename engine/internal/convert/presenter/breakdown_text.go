@@ -377,7 +377,7 @@ func (w breakdownWriter) notes() (notes []string) {
 		return append(notes, w.tr("The case is not late, so no delay is charged to anyone."))
 	}
 
-	if w.request == nil && w.File.ExpiredAwaitingVoid() {
+	if w.isVoidedInTime() {
 		return append(notes, w.tr("The void was requested before the due date, so the case does not count as late."))
 	}
 

@@ -226,7 +226,7 @@ func (c *Case) deadlineOf(t *sla.Timer) view.Deadline {
 		Due:         timeOrNull(t.Due),
 		Running:     t.Active,
 		Overdue:     t.Active && t.Expired,
-		Missed:      t.Expired || t.EndedLate(),
+		Missed:      (t.Expired || t.EndedLate()) && !c.File.ExpiredAwaitingVoid(),
 		Target:      timeOrNull(t.Target),
 		Promised:    timeOrNull(t.Promised),
 		Provisional: timetext.IsProvisional(c.Calendar(), t.Due),

@@ -69,7 +69,7 @@ func (c *Case) originalDueOutcome(original *history.OriginalDue) i18n.Text {
 					reasons = append(reasons, reason)
 				}
 			}
-		} else if original.Status != casefile.OriginalDueLate {
+		} else if original.Status != casefile.OriginalDueLate || c.File.ExpiredAwaitingVoid() {
 			// IsAll means that the case ended without a decision. Say so, unless it had already missed its due date.
 			return i18n.T("This case has ended without a result or a refusal (%s).", attesterTexts[delay.AttestedBy])
 		}

@@ -513,7 +513,7 @@ func (b *timelineBuilder) addDue(summary *view.Case) {
 
 	// This timer stopped when the case was resolved, so compare with its due date.
 	b.Due = hist.Case.Timers[i].Due
-	b.IsOverdue = b.Due.Before(hist.Resolved)
+	b.IsOverdue = b.Due.Before(hist.Resolved) && !hist.Case.ExpiredAwaitingVoid()
 	// Calling a case without a result "early" would credit the office with work that it did not do.
 	if !b.IsOverdue && endedWithoutResult(hist) {
 		return
