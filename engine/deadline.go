@@ -12,7 +12,7 @@ import (
 //
 // A case has one timer for its current step, named "visit", and the timers that its procedure declares under "timers:".
 // To select one, pass its name or title as timer; the error is ErrNotFound if that timer has never run. Pass "" to get
-// all active timers or, for an ended case, the last run of each timer.
+// all active timers and, for a resolved or ended case, the last run of each timer.
 //
 // The caller needs the permission [auth.OpCaseShow], or must work at a front desk that received the case on behalf of
 // another district. A [view.Service] gets ErrDenied unless it acts for an officer.

@@ -10,7 +10,7 @@ import (
 // CaseDues lists the due dates of a case, earliest first, and explains how each was counted.
 type CaseDues struct {
 	Case
-	Dues []CaseDue `json:"dues"`  // the active timers or, for an ended case, the last run of each case timer
+	Dues []CaseDue `json:"dues"`  // the active timers and, for a resolved or ended case, the stopped case timers
 	AsOf AsOf      `json:"as_of"` // the time and the log positions that the response reflects
 }
 

@@ -356,6 +356,9 @@ func (h *History) isAbandoned() bool {
 // the entry that began the wait, whereas p.Entry may be its end. For a void, it is the request.
 func (h *History) CauseOf(p Postponement, timer string) *Entry {
 	cause := &h.Entries[p.Entry-1]
+	if cause.Reissues { // the wait for collection that it ends would have postponed nothing
+		return cause
+	}
 	if cause.Kind == journal.Voided && cause.Correction.Request > 0 {
 		cause = &h.Entries[cause.Correction.Request-1]
 	}

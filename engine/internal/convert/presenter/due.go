@@ -21,7 +21,7 @@ import (
 //
 //   - A timer's name selects that timer, if it has ever run.
 //   - [sla.StepTimer] selects the timer of an open case's current step.
-//   - "" selects all active timers. For an ended case, it selects the last run of each of the procedure's timers.
+//   - "" selects all active timers. Once the case is resolved or has ended, it selects the stopped timers too.
 func (c *Case) Dues(name string) ([]view.CaseDue, error) {
 	timers := c.selectTimers(name)
 	earliest := func(t *sla.Timer) time.Time {
@@ -43,7 +43,7 @@ func (c *Case) Dues(name string) ([]view.CaseDue, error) {
 }
 
 // selectTimers returns the timer with the given name, if the case has it. If the name is empty, it returns all active
-// timers, including the current step's. For an ended case, an empty name selects the stopped timers instead.
+// timers, including the current step's. If the case is no longer pending, it adds the stopped timers.
 func (c *Case) selectTimers(name string) []*sla.Timer {
 	file := c.File
 	var timers []*sla.Timer
@@ -56,8 +56,8 @@ func (c *Case) selectTimers(name string) []*sla.Timer {
 
 	for i := range file.Timers {
 		timer := &file.Timers[i]
-		// No timer runs in an ended case, so show its stopped timers, which say whether the case was on time.
-		isShownByDefault := timer.Active || file.Ended()
+		// Once the office has finished, show the stopped timers, which say whether the case was on time.
+		isShownByDefault := timer.Active || !c.IsPending()
 		if timer.Name == name || (name == "" && isShownByDefault) {
 			timers = append(timers, timer)
 		}

@@ -216,6 +216,8 @@ func causeOfPostponement(e *history.Entry, wait procedure.WaitsFor) (title, reas
 		return i18n.T("Replacement of an earlier case"), i18n.T("the case replaces an earlier one")
 	case e.Kind == journal.Recomputed:
 		return i18n.T("Change of the calendar"), i18n.T("the working calendar changed")
+	case e.Reissues: // the case was waiting for the applicant, but only to collect the wrong result
+		return i18n.T("Correction of a mistake"), i18n.T("the office had to reissue a wrong result")
 	case e.Kind.IsCorrection():
 		return i18n.T("Correction of a mistake"), i18n.T("a mistake was corrected")
 	case isSuspension:

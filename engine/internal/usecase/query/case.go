@@ -491,8 +491,8 @@ func (c reader) addFollowers(ctx context.Context, doc *view.CaseDetail, key stor
 }
 
 // Deadlines returns the due dates of a case, each with an explanation of how it was calculated. The timer parameter
-// selects one timer by name or title. If it is "", the result has all active timers or, for an ended case, the last run
-// of each timer.
+// selects one timer by name or title. If it is "", the result has all active timers and, for a resolved or ended case,
+// the last run of each timer.
 func Deadlines(ctx context.Context, scope snapshot.Scope, ref, timer string) (doc view.CaseDues, err error) {
 	ctx, call, err := begin(ctx, scope.WithDesks(), apicall.Query)
 	if err != nil {
