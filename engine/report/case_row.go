@@ -20,7 +20,7 @@ type CaseRow struct {
 	// Unit is the title of the unit that the case is assigned to, or "" if there is none.
 	Unit string
 	// Each date is 0 if the event has not happened or its date is unknown. Due is the legal due date, which an apology
-	// does not move.
+	// does not move. For a late case it is the first date that was missed, even if the limit was extended or restarted.
 	Received, Due, Decided, HandedOver calendar.Date
 
 	finding.Flow
@@ -56,7 +56,10 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	// A timer can stop while the applicant supplies what is missing. Its date then no longer binds the office.
 	result := summary.Result
 	isRetracted := own.IsPending() && !result.Running && !result.Missed
-	if result.Due != nil && !isRetracted {
+	switch {
+	case result.Missed && own.Breakdown().IsLate():
+		row.Due = cal.DueDate(own.Breakdown().Missed[0].Due)
+	case result.Due != nil && !isRetracted:
 		row.Due = cal.DueDate(*result.Due)
 	}
 

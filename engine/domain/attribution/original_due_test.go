@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -201,6 +202,27 @@ func TestMigratingCaseToLongerTimeLimitKeepsOriginalDueDateAndListsPostponement(
 	_, err := w.engine.Operator().InDistrict("ward").Migrate(t.Context(), migration)
 	w.must(err)
 	w.wantOriginalDue("89 pending, 10 office")
+}
+
+func TestPeriodicReportShowsMissedDueDateOfCaseThatThenGotMoreTime(t *testing.T) {
+	for name, story := range map[string]string{
+		"extended":  "94 binh prolong reason\n95",
+		"restarted": "94 binh submit\n95 chair sign\n96 kim issue\n100 em reissue reason\n101",
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := originalDueFor89(t)
+			w.play(story)
+			w.must(w.engine.RunOnce(t.Context()))
+
+			reports := report.For(w.engine.Operator().InDistrict("ward"))
+			doc, err := reports.Overview(t.Context(), report.OverviewQuery{Rows: true})
+			w.must(err)
+			// Hour 89 is on the twelfth working day from Monday 2 March.
+			if len(doc.Rows) != 1 || doc.Rows[0].Due.String() != "2026-03-17" || !doc.Rows[0].IsOverdue {
+				t.Errorf("the rows are %+v, want one that is overdue since 17 March", doc.Rows)
+			}
+		})
+	}
 }
 
 func TestPostponementsOfRandomCaseSumToGapBetweenOriginalAndCurrentDueDate(t *testing.T) {
