@@ -97,7 +97,7 @@ func (w auditWriter) head() AuditDocument {
 	}
 	if len(doc.Failure) == 0 {
 		proved, _ := audit.Assurance()
-		doc.Verdict = proved.In(w.Lang) + "."
+		doc.Verdict = strings.TrimSpace(proved.In(w.Lang) + ".\n" + audit.Cutoff.In(w.Lang))
 	}
 	if hasStopped(audit) {
 		return doc
@@ -121,6 +121,9 @@ func (w auditWriter) failure() (lines []string) {
 	if audit.IsUnverified {
 		lines = append(lines, w.Tr("UNVERIFIED: the audit has failed, so nothing below is proved. Cases included in the figures: %d; left out: %d.",
 			audit.Cases, audit.Omitted))
+	}
+	if audit.IsUnverified && audit.Omitted > 0 {
+		lines = append(lines, w.Tr("Only the first failure is named. Every case that is left out is damaged or failed a check, so the lists below may be incomplete."))
 	}
 	if missing := audit.FirstMissingAttachment; missing != nil {
 		lines = append(lines, w.Tr("First document whose file is missing: case %s, entry %d: %s",

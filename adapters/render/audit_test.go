@@ -55,6 +55,14 @@ func TestAuditDocumentHasOneLinePerCaseAndKeepsFindingsWithoutRows(t *testing.T)
 	}
 }
 
+func TestAuditSummaryShortensMessageOnlyBetweenClauses(t *testing.T) {
+	message := i18n.Verbatim(strings.Repeat("word ", 30) + "; time added: 9 h 43 min; more")
+	audit := auditview.Audit{Findings: []auditview.AuditFinding{{Message: message}}}
+	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); !strings.Contains(text, "time added: 9 h 43 min; …") {
+		t.Errorf("the figure is cut off:\n%s", text)
+	}
+}
+
 func TestAuditSummarySortsDistrictsWithMostProblemsFirst(t *testing.T) {
 	audit := auditview.Audit{Figures: make([]auditview.AuditFigures, 6), Passed: auditview.Passed{BuckPassing: 3, Explained: 1}}
 	audit.Figures = append(audit.Figures,
@@ -89,7 +97,7 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 		t.Errorf("%d lines:\n%s", lines, text)
 	}
 	for _, want := range []string{
-		"Kept Confirmed Unconfirmed Late Pending Possible buck-passing w29 2 0 30 0 0 1",
+		"Met Confirmed Unconfirmed Late Not yet due Possible buck-passing w29 2 0 30 0 0 1",
 		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
 		"list): 465 cases are on time according to the office's own record, " +
 			"but nobody else has confirmed that record (a, …) w0: it; and 1 more",

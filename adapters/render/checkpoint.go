@@ -58,6 +58,6 @@ var witnessTexts = map[checkpoint.Status]i18n.Text{
 	checkpoint.StatusFirst:       i18n.T("{entries}, the first checkpoint"),
 	checkpoint.StatusProved:      i18n.T("{entries}, extends the checkpoint of {earlier}"),
 	checkpoint.StatusUnproved:    i18n.T("{entries}; no consistency proof was included, so only an audit can tell whether this extends the checkpoint of {earlier}"),
-	checkpoint.StatusContradicts: i18n.T("CONTRADICTS the checkpoint of {earlier}: {why}. Both checkpoints are kept."),
+	checkpoint.StatusContradicts: i18n.T("CONTRADICTS the checkpoint of {earlier}: {why}. Both checkpoints are kept. If this is the right folder for this database, ask the operator for an explanation and a copy to audit."),
 	checkpoint.StatusMissing:     i18n.T("NO CHECKPOINT: {why}"),
 }

@@ -99,8 +99,9 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var cutoff i18n.Text
 	if r.until != "" {
-		if checkpoints, err = r.receivedUntil(ctx, checkpoints, r.until); err != nil {
+		if checkpoints, cutoff, err = r.receivedUntil(ctx, checkpoints, r.until); err != nil {
 			return err
 		}
 	}
@@ -144,6 +145,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	result.Cutoff = cutoff
 	return r.report(result, checkpoints != nil)
 }
 
@@ -178,6 +180,12 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 
 	if r.until == "" && failsNewerCheckpoint(result) {
 		fmt.Fprintln(r.Err, r.Tr("If you are auditing a copy of the database that is older than the checkpoint, add --until with the time at which you requested that copy."))
+	}
+	if !isConsistent && !result.IsLost() {
+		if result.FirstDiscrepancy.Checkpoint != nil {
+			fmt.Fprintln(r.Err, r.Tr("Check that --checkpoints names the folder for this database: another database's checkpoints also cause a mismatch."))
+		}
+		fmt.Fprintln(r.Err, r.Tr("Keep this output, the audited copy and any checkpoints unchanged. Ask the operator for a written explanation and a full backup."))
 	}
 	return auditFailure(result)
 }
@@ -256,29 +264,65 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 
 // receivedUntil implements the flag --until of `motcua audit replay`. It filters the saved checkpoints, and hides those
 // that the auditor received after the given time. This lets the auditor check an older copy of the database, which
-// cannot match newer checkpoints. It returns an error if no checkpoint remains.
+// cannot match newer checkpoints. The text says what was hidden. It is an error if no checkpoint remains.
 func (a *app) receivedUntil(
 	ctx context.Context, checkpoints checkpoint.Archive, until string,
-) (checkpoint.Archive, error) {
+) (checkpoint.Archive, i18n.Text, error) {
 	if checkpoints == nil {
-		return nil, cli.MissingFlag("--checkpoints")
+		return nil, i18n.Text{}, cli.MissingFlag("--checkpoints")
 	}
 
 	zone := a.storeZone(ctx)
 	at, err := timetext.ParseAsOf(until, zone)
 	if err != nil {
-		return nil, err
+		return nil, i18n.Text{}, err
 	}
 
 	received := checkpoint.Until(checkpoints, at)
 	districts, err := received.Districts()
 	if err != nil {
-		return nil, err
+		return nil, i18n.Text{}, err
 	}
+	// Show the UTC offset, because `motcua audit witness` prints the times of checkpoints in UTC.
+	local := zone.Local(at)
 	if len(districts) == 0 {
-		// Show the UTC offset, because `motcua audit witness` prints the times of checkpoints in UTC.
-		local := zone.Local(at).Format(time.RFC3339)
-		return nil, cli.BadInput("no checkpoint was received by %s; give a later time with --until", local)
+		return nil, i18n.Text{}, cli.BadInput("no checkpoint was received by %s; give a later time with --until",
+			local.Format(time.RFC3339))
 	}
-	return received, nil
+	cutoff, err := describeCutoff(checkpoints, local)
+	return received, cutoff, err
+}
+
+// describeCutoff says how many checkpoints were received after until, and warns if the witness marked any of them as a
+// contradiction. Otherwise a well-chosen cutoff would give a rewritten history a clean verdict.
+func describeCutoff(checkpoints checkpoint.Archive, until time.Time) (i18n.Text, error) {
+	districts, err := checkpoints.Districts()
+	if err != nil {
+		return i18n.Text{}, err
+	}
+
+	var ignored, contradicting int
+	for _, district := range districts {
+		all, err := checkpoints.Checkpoints(district)
+		if err != nil {
+			return i18n.Text{}, err
+		}
+		for _, kept := range all {
+			if !kept.Received.After(until) {
+				continue
+			}
+			ignored++
+			if kept.Contradicts {
+				contradicting++
+			}
+		}
+	}
+
+	text := i18n.T("Checkpoints received after %s and ignored because of --until: %d.",
+		until.Format(time.RFC3339), ignored)
+	if contradicting > 0 {
+		text = i18n.T("%v WARNING: the witness marked %d of them as contradicting an earlier checkpoint. Audit a new copy without --until.",
+			text, contradicting)
+	}
+	return text, nil
 }

@@ -93,14 +93,14 @@ func Unreadable(err error) i18n.Text {
 }
 
 // displayValue formats a stored value for the message of a failed integrity check. A hash is shortened to its first 8
-// bytes, and a boolean becomes "set" or "unset". Nil and other zero values become "empty", except for the integer 0.
+// bytes, and a boolean becomes "yes" or "no". Nil and other zero values become "empty", except for the integer 0.
 func displayValue(v any) any {
 	// Use words that can be translated, unlike "true" and "false".
 	if isSet, ok := v.(bool); ok {
 		if isSet {
-			return i18n.T("set")
+			return i18n.T("“yes”")
 		}
-		return i18n.T("unset")
+		return i18n.T("“no”")
 	}
 
 	value := reflect.ValueOf(v)

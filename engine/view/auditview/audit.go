@@ -83,6 +83,10 @@ type Audit struct {
 	Dated        time.Time     `json:"-"`
 	Checkpointed time.Time     `json:"-"`
 	Zone         calendar.Zone `json:"-"`
+
+	// Cutoff says which saved checkpoints the auditor chose to ignore, and is empty if the auditor set no cutoff. It
+	// is shown as part of the verdict.
+	Cutoff i18n.Text `json:"-"`
 }
 
 // AuditFigures holds the statistics of one district's cases, as an audit recomputed them from the journals.
@@ -418,6 +422,13 @@ func (d *Discrepancy) Text() i18n.Text {
 // Claim returns a summary of the audit's result. The summary describes the discrepancy that failed the audit or, if
 // there is none, what the audit proved. Store it in v.Verdict after setting or changing the other fields of v.
 func (v Audit) Claim() i18n.Text {
+	if v.Cutoff.EN == "" {
+		return v.outcome()
+	}
+	return i18n.Join([]i18n.Text{v.outcome(), v.Cutoff}, "\n")
+}
+
+func (v Audit) outcome() i18n.Text {
 	switch {
 	case v.IsLost():
 		return i18n.T("LOST: %v. What remains is consistent.", v.unacceptedLosses())
