@@ -15,7 +15,7 @@ import (
 
 // newRoot returns the program's commands, with their help in English.
 func newRoot() *cobra.Command {
-	return program.Command(&cli.App{Lang: i18n.EN, Getenv: func(string) string { return "" }})
+	return program.Command(&cli.App{Now: shiftedNow, Lang: i18n.EN, Getenv: func(string) string { return "" }})
 }
 
 // allVerbs returns the arguments that name each command and group of the program, except those that cobra adds.
