@@ -22,7 +22,7 @@ var userFacing = []string{
 	"engine/errs", "engine/internal/service/indicatorsets", "engine/internal/service/attachment", "engine/auth",
 	"engine/internal/apicall", "engine/internal/apicall/*",
 	"engine/internal/usecase/command", "engine/internal/usecase/query", "engine/internal/usecase/upload", "engine/internal/usecase/background",
-	"engine/internal/usecase/configfiles",
+	"engine/internal/usecase/configfiles", "engine/internal/service/storeaudit",
 	"engine/internal/service/plugin", "engine/internal/storage/kv", "engine/internal/convert/namematch", "engine/internal/service/districtconfig",
 	"adapters/webui", "adapters/webui/internal/*",
 	"cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
