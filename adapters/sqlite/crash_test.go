@@ -92,11 +92,11 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 	acked := map[uuid.UUID]int64{} // acknowledged position, by command
 	for round := range rounds {
 		// Vary the moment of the kill, from during the migrations to well into the commits.
-		ttl := time.Duration(rnd.Int63n(int64(150 * time.Millisecond)))
+		lifetime := time.Duration(rnd.Int63n(int64(150 * time.Millisecond)))
 		if round%4 == 0 {
-			ttl = time.Duration(rnd.Int63n(int64(25 * time.Millisecond)))
+			lifetime = time.Duration(rnd.Int63n(int64(25 * time.Millisecond)))
 		}
-		told := killed(t, path, ttl)
+		told := killed(t, path, lifetime)
 		for command, position := range told {
 			acked[command] = position
 		}
@@ -114,10 +114,10 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 	t.Logf("%d rounds, %d changes acknowledged", rounds, len(acked))
 }
 
-// killed runs the child process for the duration life, kills it, and returns the acknowledged commands. A short life is
-// measured from the start of the process, so that opening and migrating are interrupted too. A longer life is measured
+// killed runs the child process for lifetime, kills it, and returns the acknowledged commands. A short lifetime is
+// measured from the start of the process, so that opening and migrating are interrupted too. A longer one is measured
 // from the first acknowledgement, so that a slow machine gets that far.
-func killed(t *testing.T, path string, ttl time.Duration) map[uuid.UUID]int64 {
+func killed(t *testing.T, path string, lifetime time.Duration) map[uuid.UUID]int64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), crashFile+"="+path)
@@ -160,13 +160,13 @@ func killed(t *testing.T, path string, ttl time.Duration) map[uuid.UUID]int64 {
 			}
 		}
 	}()
-	if ttl > 25*time.Millisecond {
+	if lifetime > 25*time.Millisecond {
 		select {
 		case <-first:
 		case <-time.After(20 * time.Second):
 		}
 	}
-	time.Sleep(ttl)
+	time.Sleep(lifetime)
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -60,7 +60,7 @@ func (p *OriginalDue) LegalDate() time.Time {
 	return p.Due
 }
 
-// MoveDate records a new due date in p, the history of a timer's due date. The new date is move.To.
+// MoveDate records a new due date in p, the history of a timer's due date. The new date is postponement.To.
 //
 // A later date is appended to p.Postponements. An earlier date shortens or removes the most recent postponements. A
 // date before the original due date also replaces p.Due.

@@ -83,7 +83,7 @@ func (cs *Cases) cachedCase(
 // addCalendar sets loaded.Calendar to the calendar version that an existing case uses, and sets loaded.configLog to the
 // district's configuration.
 //
-// The reg parameter is the configuration as last read. If it lacks the case's calendar version, addCalendar reads the
+// configLog is the configuration as last read. If it lacks the case's calendar version, addCalendar reads the
 // configuration again. If the version is still missing, the case is reported as corrupt.
 func (cs *Cases) addCalendar(
 	ctx context.Context, key store.Key, loaded *LoadedCase, configLog *configlog.State,
@@ -107,15 +107,15 @@ func (cs *Cases) addCalendar(
 }
 
 // newCase prepares a case that is about to be opened. It returns a copy of the empty case in target.Open, with its
-// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version. reg is
-// the district's configuration as last read.
+// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version.
+// configLog is the district's configuration as last read.
 //
 // Case numbering can change after a database restore, so that the numbers of lost cases are not reused. If target.At is
 // before the latest restore, newCase may therefore move it to just after the restore.
 func (cs *Cases) newCase(ctx context.Context, target *Target, configLog *configlog.State) (_ *LoadedCase, err error) {
 	now := directory.AfterLastRecord(configLog, target.At)
 	version := cmp.Or(target.Version, configLog.Timeline.At(now).Version(target.Procedure))
-	if version == 0 { // the procedure may have been adopted since reg was read
+	if version == 0 { // the procedure may have been adopted since configLog was read
 		configLog, err = cs.configLogs.Refresh(ctx, target.District)
 		if err != nil {
 			return nil, err
