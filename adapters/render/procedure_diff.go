@@ -190,6 +190,8 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	// Name the part (change.Of) and its property (change.What). Either may be empty.
 	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
 	switch {
+	case was == "" && change.Was == "":
+		return subject + ": " + p.Tr("%s (newly set)", is)
 	case was == "":
 		return subject + ": " + p.Tr("also ") + is
 	case is == "":

@@ -258,7 +258,7 @@ func TestProcedureDiffShowsTitleGivenToUntitledStepAsAdditionRatherThanRename(t 
 	gained := render.Difference{
 		Change: render.DifferenceChanged, Path: "states.check.title", Of: "Checking", What: "title", Is: "Checking",
 	}
-	if got := render.DifferenceLine(gained, i18n.EN); got != "Checking, title: also Checking" {
-		t.Errorf("DifferenceLine = %q, want %q", got, "Checking, title: also Checking")
+	if got := render.DifferenceLine(gained, i18n.EN); got != "Checking, title: Checking (newly set)" {
+		t.Errorf("DifferenceLine = %q, want %q", got, "Checking, title: Checking (newly set)")
 	}
 }

@@ -122,7 +122,7 @@ type Share struct {
 	// Percent is this share as a percentage of all the case's shares, from 0 to 100.
 	Percent float64 `json:"percent"`
 
-	// CausedRework reports that the share includes rework that the party caused by sending the case away.
+	// CausedRework reports that the share includes others' rework, which the party caused by sending the case away.
 	CausedRework bool `json:"-"`
 }
 

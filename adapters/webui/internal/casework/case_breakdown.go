@@ -81,6 +81,10 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 	if isLate {
 		table.Late = render.Lateness(breakdown, req.Lang)
 	}
+	if breakdown.LateSeconds >= 8*60*60 { // the page's headline then counts days
+		table.Notes = append(slices.Clip(table.Notes),
+			req.Tr("Where the delay is given in working days, a day that has begun counts as a whole day."))
+	}
 	for _, share := range breakdown.Shares {
 		line := shareLine{Party: share.Party.Title, Value: share.Percent}
 		line.Hours, line.Percent = render.ShareFigures(breakdown, &share, req.Lang)

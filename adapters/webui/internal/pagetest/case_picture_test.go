@@ -85,9 +85,15 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 54", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		"<h2>Thời gian trễ hạn đến nay thuộc về: Phạm Chi (Lãnh đạo) 28 giờ</h2>", `class="timeline is-overdue"`,
-		"<li>Lãnh đạo chiếm 42 giờ: bị tính 28 giờ</li>",
+		"<li>Lãnh đạo chiếm 42 giờ: vượt 28 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hồ sơ quay lại không được tính thời hạn mới")
+	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
+		"another 1 h is their own repeat of the step after sending the case away (they held it for 42 h in all)")
+
+	act.check(act.Advance(t.Context(), hoursOn(241)))
+	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
+		"Overdue by 2 working days", "Late by 10 h", "a day that has begun counts as a whole day")
 
 	user := "chi"
 	b, site := act.browse(&user)

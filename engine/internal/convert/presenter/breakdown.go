@@ -156,7 +156,7 @@ func (w breakdownWriter) span(span *attribution.Span) view.Span {
 		doc.Party = new(w.party(party, span.To))
 	}
 	doc.Text = w.spanText(span, deref(doc.Party).Title)
-	if span.IsRework() {
+	if span.IsRework() && !isOwnRepeat(span) {
 		doc.Text = w.tr("%s: prompt rework", doc.Text)
 	}
 	return doc

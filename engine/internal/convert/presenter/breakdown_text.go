@@ -183,7 +183,7 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	if len(unusable) > 0 && len(passed)+len(kept) > 0 {
 		sentences = append(sentences, w.tr("The overrun is charged first to periods that a head has ruled on, or in which no officer was available."))
 	}
-	if len(row.Reworked) > 0 {
+	if len(row.Reworked) > 0 && row.Rework.Total() > timeIn(row, isOwnRepeat) {
 		sentences = append(sentences,
 			w.tr("Prompt rework took %s in this step. An officer is charged for it only if they caused it, by sending the case away with nothing new recorded.", w.hours(row.Rework.Total())))
 	}
@@ -231,16 +231,34 @@ func (w breakdownWriter) whyRework(row *attribution.Row, payer attribution.Party
 		return w.tr("rework after the case was sent away and came back, which is held against no unit")
 	case w.causedRework(row, payer):
 		return w.tr("rework that they caused by sending the case away, with nothing new recorded")
+	case payer.Kind == attribution.OfficerParty:
+		held := timeIn(row, func(span *attribution.Span) bool { return span.Party == payer })
+		return w.tr("their own repeat of the step after sending the case away (they held it for %s in all)", w.hours(held))
 	}
 	return w.tr("the unit's own repeat of the step")
 }
 
-// causedRework reports whether payer bears rework in row for sending the case away, and not merely as the unit that did
-// the rework.
+// isOwnRepeat reports whether span is rework that the same officer caused, did and bears. It relieves nobody, so it is
+// shown as that officer's ordinary time.
+func isOwnRepeat(span *attribution.Span) bool {
+	return span.Payer.Kind == attribution.OfficerParty && span.Payer == span.Party
+}
+
+func timeIn(row *attribution.Row, matches func(*attribution.Span) bool) (total time.Duration) {
+	for _, span := range row.Spans {
+		if matches(span) {
+			total += span.Time
+		}
+	}
+	return total
+}
+
+// causedRework reports whether payer bears somebody else's rework in row, for sending the case away.
 func (w breakdownWriter) causedRework(row *attribution.Row, payer attribution.Party) bool {
 	isCharged := func(charge attribution.Charge) bool { return w.visible(charge.Party) == payer }
 	isCaused := func(span *attribution.Span) bool {
-		return w.visible(span.Payer) == payer && span.Party.WithoutOfficer() != payer
+		isOwn := span.Party == payer || span.Party.WithoutOfficer() == payer
+		return span.IsRework() && w.visible(span.Payer) == payer && !isOwn
 	}
 	return payer.Kind != attribution.LoopParty &&
 		slices.ContainsFunc(row.Reworked, isCharged) && slices.ContainsFunc(row.Spans, isCaused)

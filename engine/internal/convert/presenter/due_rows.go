@@ -36,7 +36,7 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 		text := c.timerDates(timer)
 		switch {
 		case timer == step && c.isReturnedLate(timer.Due):
-			text += " — " + c.tr("Returned with no time left")
+			text = c.tr("Returned with no time left")
 		case timer.Expired:
 			text += " — " + c.tr("STEP LATE")
 		}

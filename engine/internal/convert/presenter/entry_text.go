@@ -35,7 +35,11 @@ func (c *Case) messageWithoutActor(e *journal.Entry) string {
 	parts = append(parts, c.handoverClauses(e)...)
 
 	for i := range e.TimerChanges {
-		if clause := c.timerChange(&e.TimerChanges[i]); clause != "" {
+		change := &e.TimerChanges[i]
+		if change.Kind == sla.Start && c.isNominalDue(e, change.Timer, change.Due) {
+			continue
+		}
+		if clause := c.timerChange(change); clause != "" {
 			parts = append(parts, clause)
 		}
 	}
@@ -358,6 +362,9 @@ func (c *Case) action(entry *journal.Entry) string {
 	case journal.Retracted:
 		return c.tr("retracts entry ") + strconv.FormatInt(entry.Deadline.Retracts, 10)
 	case journal.Expired, journal.Warned, journal.TargetMissed:
+		if c.isNominalExpiry(entry) {
+			return c.tr("earlier visits had used up this step's time")
+		}
 		return c.deadline(entry) + c.noTimeNote(entry)
 	}
 	return event // the event's title is enough for the other kinds, such as a claim or a note

@@ -441,6 +441,11 @@ func (b *timelineBuilder) addOverrun() {
 			lane := b.laneOf(b.keyOf(charge.Party), b.c.History.Until)
 			b.Lanes[lane].Overrun += charge.Time
 			b.Lanes[lane].Rework += row.Reworked.Of(charge.Party)
+			for _, span := range row.Spans {
+				if span.Payer == charge.Party && isOwnRepeat(span) {
+					b.Lanes[lane].Rework -= span.Overrun
+				}
+			}
 		}
 	}
 	for _, segment := range b.Segments {
