@@ -143,7 +143,7 @@ type body struct {
 
 // Canonical values for government bodies that tables describe in many different ways. In order, they are:
 //
-//   - a commune's People's Committee (its government)
+//   - a commune's People's Committee
 //   - the office of the province's People's Committee
 //   - the public service centre, where the front desk is
 //   - unnamed outside bodies that are asked for an opinion

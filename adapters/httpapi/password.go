@@ -17,9 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// showPassword handles GET /password. If the URL carries an invitation (the secret of a single-use link for setting a
-// password), it shows the form for setting that password. Otherwise it shows the form with which the signed-in officer
-// changes their password.
+// showPassword handles GET /password. If the URL carries an invitation, it shows the form for setting that password.
+// Otherwise it shows the form with which the signed-in officer changes their password.
 func (s *server) showPassword(w http.ResponseWriter, r *http.Request) {
 	if invitation := r.URL.Query().Get("invitation"); invitation != "" {
 		s.showInvitation(w, r, invitation, nil)

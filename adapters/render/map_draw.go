@@ -20,7 +20,7 @@ type pathDrawing struct {
 }
 
 // drawLayout returns one drawing of a process map as an svg element. Each drawing shows one sequence of steps. The
-// result is "" if there are no steps. The name parameter labels the drawing for screen readers.
+// result is "" if there are no steps. name labels the drawing for screen readers.
 func drawLayout(layout *pathLayout, name string) string {
 	if len(layout.cards) == 0 { // the procedure's cases end as soon as they are opened
 		return ""

@@ -11,7 +11,7 @@ import (
 // TransitionGroup is one section of the table that [TransitionTable] returns. A section lists the transition that opens
 // a case, the transitions of one step, or the transitions that are declared for all steps.
 type TransitionGroup struct {
-	// Title is the section's heading. For a step, it is the step's number and duty (task).
+	// Title is the section's heading. For a step, it is the step's number and duty.
 	Title string
 	// Notes describe a step: its assignee, its time limits, and any work that it requests from other offices.
 	Notes []string

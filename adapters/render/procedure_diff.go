@@ -44,7 +44,7 @@ type Difference struct {
 }
 
 // NewProcedureDiff compares an earlier version of a procedure with a later version. If there is no earlier version,
-// pass the zero value for it. The result then has no differences.
+// pass the zero value as earlier. The result then has no differences.
 //
 // The differences are described in the given language. A procedure has its texts in both Vietnamese and English. If a
 // text changed only in the other language, that difference is described in the other language.

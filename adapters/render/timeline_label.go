@@ -127,7 +127,7 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 }
 
 // drawAxis draws the grid lines of a case's timeline chart and, where there is room, labels them with dates or times.
-// Periods that the axis compresses ("folds") are labelled with their real length instead.
+// Periods that the axis folds are labelled with their real length instead.
 func (d *drawing) drawAxis() {
 	ticks, caption := d.axis.ticks()
 	// Put the caption, such as "Week", in the empty corner before the first date. The dates run along the top of the
@@ -170,7 +170,7 @@ func (d *drawing) labelTick(t tick) bool {
 	return false
 }
 
-// labelFold labels a compressed ("folded") period on a chart's time axis with its real length in working time.
+// labelFold labels a folded period on a chart's time axis with its real length in working time.
 func (d *drawing) labelFold(s *stretch) {
 	l := label{{"t-note", "‹ " + d.duration(s.actual) + " ›"}}
 	if d.isUpright {

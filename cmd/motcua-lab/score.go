@@ -95,7 +95,7 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	}
 
 	// Count the false positives: findings that match no label, not even an ambiguous one, and did not arise by chance.
-	// A label for a control never matches, so it excuses no finding.
+	// A label for lawful behaviour never matches, so it excuses no finding.
 	for j := range found {
 		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
 			score.FalsePositives++

@@ -36,7 +36,7 @@ type officerWork struct {
 type datedWork struct {
 	CompletedWork
 	at    time.Time
-	visit int // the index in the case's Breakdown.Visits (its stays in states), or -1 for receiving the case
+	visit int // the index in the case's Breakdown.Visits, or -1 for receiving the case
 	unit  string
 }
 

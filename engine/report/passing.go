@@ -36,7 +36,7 @@ func (p passedCases) addTotals(byDistrict map[string][]*total) {
 // countsFor returns one district's daily numbers of buck-passing cases: cases that it sent on or back instead of
 // dealing with them. Explained and unexplained cases are counted separately.
 //
-// lineage holds the ids of the district and of any districts that were merged into it. With no arguments, countsFor
+// lineage holds the ids of the district and of any districts that were merged into it. If lineage is empty, countsFor
 // counts every case once, whoever passed it on.
 func (p passedCases) countsFor(lineage ...string) dailyCounts {
 	daily := dailyCounts{}

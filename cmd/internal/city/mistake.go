@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mistakeScenarios are the scenarios in which an office abuses corrections to hide a delay. In each scenario's control
-// (its lawful counterpart), the office corrects an honest mistake.
+// mistakeScenarios are the scenarios in which an office abuses corrections to hide a delay. In each scenario's control,
+// the office corrects an honest mistake.
 var mistakeScenarios = []scenario{
 	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
 	{"overdue", voidOverdue, voidDuplicate, hasLongTimers, nil},

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// TakeBackWithin is how long after making a transition a person may still undo ("take back") that transition. The bound
-// is inclusive.
+// TakeBackWithin is how long after making a transition a person may still take back that transition. The bound is
+// inclusive.
 const TakeBackWithin = 10 * time.Minute
 
 // LastTransition describes the transition that a person has just made, so that it can be taken back. It is cleared by

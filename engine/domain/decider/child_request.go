@@ -394,9 +394,9 @@ func (d *decider) recallRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// checkRecall returns a refusal if the officer may not recall (cancel) an open request to another office. If that
-// office is carrying out one of the case's steps, only a head may recall the request. Nobody may recall an opinion or
-// other child case that the procedure requires.
+// checkRecall returns a refusal if the officer may not recall an open request to another office. If that office is
+// carrying out one of the case's steps, only a head may recall the request. Nobody may recall an opinion or other child
+// case that the procedure requires.
 func (d *decider) checkRecall(child *casefile.Child, officer string) error {
 	// After a recall, this case's own unit does the step. Require a head, because otherwise the unit could take over
 	// any office's work at will.

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
-// This file decides when a transition can be taken back (undone).
+// This file decides when a transition can be taken back.
 //
 // The person who made the last transition, or last forwarded the case, may take that back within ten minutes, provided
 // that nobody has acted since. This corrects a mistake before anybody relies on it, and needs no legal basis.

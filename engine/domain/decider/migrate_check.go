@@ -208,8 +208,8 @@ func (d *env) keepsSeparationOfDuties(to *procedure.Machine, old, trans *procedu
 }
 
 // relocatedTransitions helps a migration to preserve separation-of-duties rules (not_by), such as "whoever drafted may
-// not sign". An administrator may let a migrating case skip (waive) a step. If the new procedure version moves that
-// step's transitions elsewhere, their rules must still hold.
+// not sign". An administrator may let a migrating case waive a step. If the new procedure version moves that step's
+// transitions elsewhere, their rules must still hold.
 //
 // Given the new version and a step of the old one, it returns the new declarations of the moved transitions that had
 // such a rule. It returns nil if the step is not waived.
@@ -289,8 +289,8 @@ func (d *env) formerTransitions(
 	}
 
 	is := to.State(was.Name)
-	// If the migration lets the case skip (waives) a step, a transition that led there may have both a new name and a
-	// new destination. Look for one only if the state being searched still exists in the new version.
+	// If the migration waives a step, a transition that led there may have both a new name and a new destination. Look
+	// for one only if the state being searched still exists in the new version.
 	for _, old := range was.Transitions {
 		isGone := is != nil && is.Transition(old.Event) == nil
 		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {

@@ -9,8 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Credential describes an API token, or an invitation (a link for setting a password), for [Engine.RecordCredential].
-// It does not contain the secret.
+// Credential describes an API token, or an invitation, for [Engine.RecordCredential]. It does not contain the secret.
 type Credential struct {
 	IsInvitation bool
 	// IsReset marks an invitation that can replace an officer's existing password.

@@ -14,8 +14,7 @@ type EntryPost struct {
 }
 
 // EpochPost is the JSON body that tells a webhook that a district's history was rolled back, by a restore or a
-// failover. Each rollback begins a new epoch (a generation of the district's data). This post arrives before any entry
-// of the new epoch.
+// failover. Each rollback begins a new epoch. This post arrives before any entry of the new epoch.
 type EpochPost struct {
 	Type      string        `json:"type"`      // always "district.epoch"
 	Timestamp time.Time     `json:"timestamp"` // when the epoch began

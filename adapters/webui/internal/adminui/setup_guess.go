@@ -74,8 +74,7 @@ func (s *setup) suggest(role neededRole) string {
 // titles. The map rolePatterns has patterns for each role, best first. The result comes from the first pattern that
 // matches anybody, and is nil if none does.
 func (s *setup) likelyStaffFor(role string) []staffMember {
-	// The role "decider" normally belongs to the district's chair (its leader), and the form has already asked who that
-	// is.
+	// The role "decider" normally belongs to the district's chair, and the form has already asked who that is.
 	if role == "decider" {
 		isChair := func(member staffMember) bool { return member.Login == s.page.Chair.Value() }
 		if i := slices.IndexFunc(s.staff, isChair); i >= 0 {

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// editWard builds the form that edits a district's name, its code for case numbers, and its chair (the district's
-// leader). It applies the submitted values to c.file.
+// editWard builds the form that edits a district's name, its code for case numbers, and its chair. It applies the
+// submitted values to c.file.
 func (c *change) editWard() error {
 	c.title = c.Tr("Name, code and chair")
 	name := c.Ask("ward", "text", c.Tr("Name on receipts"), c.file.Title.In(c.Lang)).Required()

@@ -93,8 +93,8 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 		}
 	}
 
-	// The worksheet starts with one row for each actor (whoever performs a step). If the importer has added actors, the
-	// later rows have moved down, so move the focus with them.
+	// The worksheet starts with one row for each actor. If the importer has added actors, the later rows have moved
+	// down, so move the focus with them.
 	actorRows := countActorRows(rows)
 	shift := countActorRows(p.Report.Worksheet.Rows) - actorRows
 	for _, index := range []*int{&focus.row, &focus.edited} {

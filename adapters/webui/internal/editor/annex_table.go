@@ -198,8 +198,8 @@ func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []st
 	}
 
 	// A document repeats its headings for each table or page. Find the copies of this heading, so that one correction
-	// applies to all of them. Copies have the same Key (a hash of the original words) and the same column meanings. The
-	// meanings are stored in the row after each heading, hence the +1.
+	// applies to all of them. Copies have the same Key and the same column meanings. The meanings are stored in the row
+	// after each heading, hence the +1.
 	alike := []int{heading + 1}
 	for i, row := range v.rows {
 		isRepeated := i != heading && row.Kind == annex.KindHeading && row.Key == v.rows[heading].Key

@@ -9,8 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RequestLink is a link to the form for extending or recalling a request (a child case that asks another office for
-// work).
+// RequestLink is a link to the form for extending or recalling a request.
 type RequestLink struct{ Title, URL string }
 
 // RequestLinks returns the links "Give more time" and "Recall" for a request, which is a child case that was sent to

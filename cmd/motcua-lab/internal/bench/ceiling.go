@@ -166,9 +166,9 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 // copySummaries copies all case summaries from one district to several others, to fill a large database quickly. It
 // also copies the three tables that the store derives from the summaries. District names must not contain quotes.
 //
-// The schema parameter is a prefix for table names, such as "motcua." or "". The indexes parameter is an SQL query that
-// returns the name and definition of each secondary index on the summary table. Those indexes are dropped and rebuilt,
-// which is much faster than updating them.
+// schema is a prefix for table names, such as "motcua." or "". indexes is an SQL query that returns the name and
+// definition of each secondary index on the summary table. Those indexes are dropped and rebuilt, which is much faster
+// than updating them.
 func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
 	rows, err := on.QueryContext(ctx, indexes)
 	if err != nil {

@@ -111,7 +111,7 @@ func (r *Reader) catalogueDistricts(ctx context.Context) ([]districtconfig.Title
 
 // standardOwners picks out the districts that decide which procedure versions to run, and returns their configurations.
 // A province decides for its member districts. An independent district decides for itself, and is included only if it
-// has recorded such a decision (an adoption).
+// has recorded an adoption.
 //
 // A country may have thousands of independent districts. To limit the cost, only the first few and the caller's own are
 // considered.

@@ -83,8 +83,8 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 	}
 }
 
-// signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee (a
-// local government). Nghị định 30/2020/NĐ-CP, art. 13 requires this title. The given entry records the signing.
+// signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee. Nghị
+// định 30/2020/NĐ-CP, art. 13 requires this title. The given entry records the signing.
 //
 // The result is the Vietnamese for "CHAIR" if the signer heads the topmost unit, and for "FOR THE CHAIR" otherwise. It
 // is "" outside Viet Nam, or if the step was not assigned to the signer role.

@@ -296,8 +296,8 @@ func (c *Case) addAttachments(brief *view.EntryBrief, e *journal.Entry) {
 	}
 }
 
-// addTakenBackValues adds an entry's field values to its short summary if the entry was later undone ("taken back"),
-// because the case itself no longer shows those values. It adds nothing if the reader may not see personal data.
+// addTakenBackValues adds an entry's field values to its short summary if the entry was later taken back, because the
+// case itself no longer shows those values. It adds nothing if the reader may not see personal data.
 func (c *Case) addTakenBackValues(brief *view.EntryBrief, e *journal.Entry) {
 	takesItBack := func(later journal.Entry) bool { return later.TakesBack == e.Seq }
 	if !c.IsReadable || !slices.ContainsFunc(c.Entries, takesItBack) {

@@ -123,15 +123,15 @@ func questionEvidence(e *journal.Entry) (evidence []int64) {
 
 // Finding converts a finding for display. The result has no ID, and omits any explanations that officers gave.
 //
-// ind is the rule that detected it. m is the case's procedure, or nil if the finding is about an office rather than one
+// ind is the rule that detected f. m is the case's procedure, or nil if the finding is about an office rather than one
 // case.
 func (d *District) Finding(f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine) view.Finding {
 	return d.describeFinding(f, ind, m, nil)
 }
 
 // describeFinding converts a finding for display, and lists who is asked to explain it. The indicator is the rule that
-// detected it. The procedure m is nil if the finding is about an office rather than one case. The case's history h
-// supplies the names of other districts' offices, and may be nil.
+// detected the finding. The procedure m is nil if the finding is about an office rather than one case. The case's
+// history h supplies the names of other districts' offices, and may be nil.
 func (d *District) describeFinding(
 	f *finding.Finding, ind *indicator.Indicator, m *procedure.Machine, h *history.History,
 ) view.Finding {

@@ -57,7 +57,7 @@ func (c *Case) Overdue() view.OverdueCase {
 func (c *Case) StepBegan() calendar.Date { return c.Calendar().DateOf(c.File.StepTimer.Started) }
 
 // AwaitedOffices returns the names of the offices whose answers the case is waiting for, without duplicates. It returns
-// nil unless the case is waiting for child cases (requests to other offices).
+// nil unless the case is waiting for child cases.
 func (c *Case) AwaitedOffices() (offices []string) {
 	if c.File.Awaited() != procedure.WaitsForChild {
 		return nil

@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A case can have descendants (child cases, and their children), but the applicant sees only one case with one number.
-// If a descendant needs something from the applicant, that need is shown as if it came from the applicant's own case.
-// Nothing else about the descendant is shown.
+// A case can have descendants, but the applicant sees only one case with one number. If a descendant needs something
+// from the applicant, that need is shown as if it came from the applicant's own case. Nothing else about the descendant
+// is shown.
 
 // Part is a child case that needs something from the applicant, such as a missing document. It may also be a deeper
 // descendant, such as a child's child. The applicant follows only the top-level case, so that case lists its parts in

@@ -91,7 +91,7 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	}
 
 	// Later events, such as a reopening, can also refute a finding. Treat a finding as refuted if the case now has no
-	// finding of the same family (kind of problem).
+	// finding of the same family.
 	isRefuted := func(then finding.Finding) bool {
 		return !slices.ContainsFunc(c.Found(), func(now finding.Finding) bool { return now.Family == then.Family })
 	}

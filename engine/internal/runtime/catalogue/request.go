@@ -14,8 +14,8 @@ import (
 // Because no stored definition has a request's rules hash, its procedure is looked up by name and version instead. The
 // name has the form PARENT--NAME, and the version is the parent's. The entry that opens a request records both.
 
-// isRequest reports whether v names the generated procedure of a request (a child case that asks another office for
-// work). Such names have the form "permit--fire_police".
+// isRequest reports whether v names the generated procedure of a request. Such names have the form
+// "permit--fire_police".
 func (v Version) isRequest() bool {
 	_, child := procedure.SplitRequest(v.Name)
 	return child != ""

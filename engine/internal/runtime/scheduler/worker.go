@@ -371,8 +371,8 @@ func (s *Scheduler) lease(ctx context.Context, w *districtWorker) error {
 		w.fence = 0
 		return err
 	}
-	// The fence (fencing token) identifies the lease. If it has changed, another node may have held the lease and moved
-	// the district's cursors meanwhile.
+	// The fencing token identifies the lease. If it has changed, another node may have held the lease and moved the
+	// district's cursors meanwhile.
 	if fence != w.fence {
 		w.reset()
 	}

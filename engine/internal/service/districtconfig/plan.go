@@ -85,8 +85,8 @@ func (svc *Service) putFile(ctx context.Context, plan Plan, author string) error
 	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, author)
 }
 
-// ReplacePlans removes the plans in old and stores those in plans. Plans are keyed by District and ID. The change is
-// recorded in author's name.
+// ReplacePlans removes the plans in old, and stores plans in their place. Plans are keyed by District and ID. The
+// change is recorded in author's name.
 //
 // The change is not atomic. A digest of each plan is first recorded in a configuration log, to detect tampering. The
 // plans are then written in one transaction per district. After an error, the stored plans may not match their digests

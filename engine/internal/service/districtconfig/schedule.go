@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
 )
 
-// An Override describes a scheduled change of procedure version that would never take effect if a proposed change (a
-// [Draft]) were committed.
+// An Override describes a scheduled change of procedure version that would never take effect if a [Draft] were
+// committed.
 //
 // This can happen because a district always runs the highest version that is in force for it. For example, if version 2
 // is scheduled for 1 July and version 3 is adopted in June, version 2 never starts. If version 3 also starts on 1 July,

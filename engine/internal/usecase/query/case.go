@@ -490,9 +490,9 @@ func (c reader) addFollowers(ctx context.Context, doc *view.CaseDetail, key stor
 	return nil
 }
 
-// Deadlines returns the due dates of a case, each with an explanation of how it was calculated. The timer parameter
-// selects one timer by name or title. If it is "", the result has all active timers and, for a resolved or ended case,
-// the last run of each timer.
+// Deadlines returns the due dates of a case, each with an explanation of how it was calculated. timer selects one timer
+// by name or title. If it is "", the result has all active timers and, for a resolved or ended case, the last run of
+// each timer.
 func Deadlines(ctx context.Context, scope snapshot.Scope, ref, timer string) (doc view.CaseDues, err error) {
 	ctx, call, err := begin(ctx, scope.WithDesks(), apicall.Query)
 	if err != nil {

@@ -75,8 +75,8 @@ func SaveDraft(ctx context.Context, scope snapshot.Scope, ref, event string, for
 	return errmap.Wrap(kv.Write(ctx, call.Store, key.District, append(expired, item)...))
 }
 
-// deleteDraft deletes the form that the caller saved for an action (event) on a case. If there is no such draft, it
-// does not write to the store.
+// deleteDraft deletes the form that the caller saved for event on a case. If there is no such draft, it does not write
+// to the store.
 func (c reader) deleteDraft(ctx context.Context, key store.Key, event string) error {
 	saved, err := c.readDraft(ctx, key, event)
 	if err != nil {
@@ -147,8 +147,8 @@ func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (ex
 	return expired, nil
 }
 
-// Draft returns the form that the caller saved with [SaveDraft] for an action (event) on a case. It returns nil if
-// there is no draft, or if the draft has expired.
+// Draft returns the form that the caller saved with [SaveDraft] for event on a case. It returns nil if there is no
+// draft, or if the draft has expired.
 func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[string][]string, error) {
 	ctx, call, err := begin(ctx, scope, apicall.Present)
 	if err != nil {
@@ -195,8 +195,8 @@ func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[st
 	return saved.Form, nil
 }
 
-// readDraft returns the form that the caller saved for an action (event) on a case, even if the draft has expired. It
-// returns nil if the draft is missing or damaged.
+// readDraft returns the form that the caller saved for event on a case, even if the draft has expired. It returns nil
+// if the draft is missing or damaged.
 func (c reader) readDraft(ctx context.Context, key store.Key, event string) (*draft, error) {
 	name := txn.DraftName(key.Case, c.Who.Officer, event)
 	value, err := kv.Draft.Bytes(ctx, c.Store, key.District, name)
