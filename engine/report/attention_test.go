@@ -110,3 +110,17 @@ func TestAttentionNamesTheUnitThatLostMostTimeUnlessItHasTheCase(t *testing.T) {
 	c.MustDo(shelved, "pass", "binh", march(18, 9))
 	expect("Office", "Desk")
 }
+
+func TestWardAndDeskAreNotPraisedWhileACaseThatTheySentAwayIsInALoop(t *testing.T) {
+	s := newBooths(t, 16)
+	praised := func() []string { return slices.Concat(s.overview("").Praised, s.overview("west").Praised) }
+
+	s.play(strings.Repeat("west accept grant ", 20) + "west transfer transfer")
+	if got := praised(); len(got) != 0 {
+		t.Errorf("during the loop, %q are praised", got)
+	}
+	s.play("accept grant")
+	if got := praised(); !slices.Equal(got, []string{"west", "desk"}) {
+		t.Errorf("after the result, %q are praised", got)
+	}
+}
