@@ -101,7 +101,7 @@ func TestTimelineOfTransferredCaseHasBarForEachPreviousWard(t *testing.T) {
 		t.Errorf("lanes = %+v, want one for each ward", drawn.Lanes)
 	}
 	// From Monday at 09:01 to Tuesday at 11:00, with eight hours in a day.
-	const heading = "Đã chuyển 3 lần: mất 9 giờ 59 phút mới đến đây"
+	const heading = "Đã chuyển 3 lần: sau 9 giờ 59 phút lại quay về đây"
 	if drawn.Heading != heading {
 		t.Errorf("the heading is %q, want %q", drawn.Heading, heading)
 	}
