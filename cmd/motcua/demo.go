@@ -117,12 +117,11 @@ func (d *demo) summarise(
 	}
 
 	doc := render.Demo{
-		Seed:            d.sample.Seed,
-		Weeks:           d.sample.Weeks,
-		From:            d.sample.From(),
-		Accepted:        stats.Accepted,
-		City:            overview,
-		ActiveDistricts: d.sample.Districts,
+		Seed:     d.sample.Seed,
+		Weeks:    d.sample.Weeks,
+		From:     d.sample.From(),
+		Accepted: stats.Accepted,
+		City:     overview,
 	}
 	doc.SetRefusals(stats.Refused)
 	if d.keep {

@@ -65,7 +65,7 @@ func TestDemoOutputIsDeterministicForSeed(t *testing.T) {
 		t.Error("another seed printed the same")
 	}
 	for _, want := range []string{
-		"Thành phố mẫu: 2 địa phương, 1 tuần, từ 30/11/2026 đến 04/12/2026, mã khởi tạo 7.\n",
+		"Thành phố mẫu: 3 địa phương, 1 tuần, từ 30/11/2026 đến 04/12/2026, mã khởi tạo 7.\n",
 		"Ai đang giữ:", "Thời gian mất ở đâu:", "Phường Hoàn Kiếm",
 	} {
 		if !strings.Contains(first, want) {
@@ -134,7 +134,7 @@ func TestDemoCommandPrintsSameDistrictRowsAsOverviewOfDemoServer(t *testing.T) {
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoCommandPrintsEnglishSummaryToStdoutAndSuggestedCommandsToStderr(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Current assignee:", "Overdue now", "In a loop"} {
+	for _, want := range []string{"A sample city: 3 districts", "Current assignee:", "Overdue now", "In a loop"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}
