@@ -33,16 +33,16 @@ var (
 	landTransitions = []landTransition{
 		{storyTransition{9, 14, 0, "send", nil}, ""},
 		{storyTransition{8, 10, 0, "return_case", because(
-			"Bản vẽ thiếu tọa độ các mốc ranh giới", "The drawing lacks the coordinates of the boundary markers",
+			"Đề nghị phường rà soát lại hồ sơ", "The ward should look over the file again",
 		)}, "tuyet"},
 		{storyTransition{8, 15, 0, "send", nil}, ""},
 		{storyTransition{5, 8, 30, "appraise", nil}, "tuyet"},
 		{storyTransition{5, 11, 0, "return_case", because(
-			"Phường xác nhận lại lối đi chung", "The ward should confirm the shared access again",
+			"Phường khẳng định lại nội dung đã xác nhận", "The ward should confirm what it has already certified",
 		)}, "khoi"},
 		{storyTransition{5, 15, 0, "send", nil}, ""},
 		{storyTransition{2, 9, 30, "return_case", because(
-			"Bổ sung ý kiến của hộ giáp ranh", "Add the opinion of the adjoining household",
+			"Đề nghị phường nghiên cứu thêm", "The ward should give the matter further thought",
 		)}, "tuyet"},
 		{storyTransition{2, 15, 30, "send", nil}, ""},
 	}
