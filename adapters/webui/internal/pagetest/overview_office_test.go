@@ -83,6 +83,20 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	p.followFigures("chi", week, 3)
 }
 
+func TestLatestActionsNameTheOfficeThatChoseATransition(t *testing.T) {
+	p := newSurveyedWard(t, surveyedPermit)
+	number := p.fileCase("Trần Thị Nở")
+	p.transition(number, "an", "send")
+	p.check(p.RunOnce(t.Context()))
+	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+
+	latest := p.getInEnglish("chi", "/cases/"+number).section("latest")
+	p.expect(latest, http.StatusOK, "Survey", "<b>Measured")
+	p.expectNone(latest, "automatic")
+}
+
 // Chi's overrun is six days and an hour. She excuses Wednesday and Thursday.
 func TestWorkbookMovesExcusedHoursFromUnitsDelayToSeparateRow(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
