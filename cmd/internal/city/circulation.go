@@ -163,29 +163,40 @@ func breakLoop(p *process) {
 	p.mustMake(returnsCase)
 	p.mustWait(afterReading)
 	p.mustMake(advances, p.addOptional)
+	p.clearReviewer()
 
+	p.mainPathOnly = true
+	routine(p)
+}
+
+// clearReviewer turns the case's "ping-pong" labels into controls, once the reviewer's insistence has got the draft
+// mended.
+func (p *process) clearReviewer() {
 	for i := range p.city.labels {
 		if label := &p.city.labels[i]; label.Case == p.id && label.Indicator == "ping-pong" {
 			label.Control = true
 			label.Units = nil
 		}
 	}
-
-	p.mainPathOnly = true
-	routine(p)
 }
 
-// disputeDraft simulates misconduct: two officers of one unit send a draft back and forth. It records that the engine
-// should report their unit for "ping-pong".
+// disputeDraft simulates two officers of one unit who send a draft back and forth. It records that the engine should
+// report their unit for "ping-pong".
+//
+// The drafter revises each resubmission or not, at random. If the drafter ignores a return and mends the draft after a
+// later one, the checker was right to insist, and the case is a control.
 func disputeDraft(p *process) {
 	dispute := draftDispute{process: p}
 	since := p.activeSince
+	var checking string
+	var drafts []int // p.revisions, each time that the checker gets the draft
 	for round := range returnsInLoop {
 		dispute.round = round
 		p.runUntil(dispute.reachChecker)
 		if round == 0 {
-			since = p.activeSince
+			since, checking = p.activeSince, p.latest.State
 		}
+		drafts = append(drafts, p.revisions)
 		p.spend(10, 30)
 		p.mustMake(returnsCase)
 	}
@@ -193,6 +204,26 @@ func disputeDraft(p *process) {
 	p.claim(dispute.drafter)
 	dispute.requireAssignee(&dispute.drafter)
 	p.labelSince("ping-pong", since, p.latest.Assignee.Unit)
+
+	p.injected = nil // the dispute is complete, even if the simulation ends before the last resubmission
+	for !isMendedAfterIgnoring(drafts, p.revisions) {
+		if !p.observe() || p.latest.State == checking {
+			return
+		}
+		p.step()
+	}
+	p.clearReviewer()
+}
+
+// isMendedAfterIgnoring reports whether a draft was resubmitted unchanged, and has been revised since. drafts holds the
+// revision number of each submission, and latest the current one.
+func isMendedAfterIgnoring(drafts []int, latest int) bool {
+	for i := 1; i < len(drafts); i++ {
+		if drafts[i] == drafts[i-1] && latest > drafts[i] {
+			return true
+		}
+	}
+	return false
 }
 
 // draftDispute holds the state of a simulated dispute between two officers (see disputeDraft). In each round, the
@@ -272,7 +303,8 @@ func workAtOnce(p *process) {
 // report the case.
 //
 // After a single forward, the indicator should blame the sender. After several forwards, no particular unit is to
-// blame, because each unit forwarded the case only once.
+// blame, because each unit forwarded the case only once. The exception is a last sender whose head had already handed
+// the work down to the same receiver.
 func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	var units []string
 	since := p.activeSince
@@ -283,8 +315,8 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 		units = append(units, p.latest.Assignee.Unit)
 		p.forward(unit)
 	}
-	if len(units) == 1 {
-		p.labelSince(indicator, since, units...)
+	if last := (handover{units[len(units)-1], to[len(to)-1]}); len(units) == 1 || last == p.handedDown {
+		p.labelSince(indicator, since, last.from)
 	} else {
 		p.labelSince(indicator, since)
 	}
@@ -434,7 +466,7 @@ func pushUp(p *process) {
 	p.forwardThrough("passed-on", delay{mostOfStep, mostOfStep + margin}, p.higherUnits()[0])
 
 	// If the officer was on leave for part of the wait, the delay may not be misconduct.
-	if runningTime(p.cal, since, p.city.now, p.absencesOf(assignee.Officer)) < p.cal.Between(since, p.city.now) {
+	if p.minutesOnLeave(assignee.Officer, since) > 0 {
 		p.label(Label{
 			Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the assignee took leave",
 		})

@@ -48,6 +48,9 @@ func (p *process) transition(option *decider.Option, actor, onBehalfOf string, e
 	if to != "" && p.pastRoles[p.State(to).Owner] {
 		delete(cmd.Input, engine.KeyUnit) // let the engine give the case to the unit that had it before
 	}
+	if to != "" {
+		p.reviewHandDown(&cmd, p.State(to).Owner)
+	}
 	for _, edit := range edits {
 		edit(&cmd)
 	}
@@ -75,6 +78,40 @@ func (p *process) transition(option *decider.Option, actor, onBehalfOf string, e
 	return true
 }
 
+// reviewHandDown checks the unit that was drawn for cmd, which gives the case to role. A head who hands work down into
+// somebody else's unit forwards the case. An honest head does so only once and promptly, and otherwise keeps the work.
+// A demo is not scored, so its heads may pass the buck in this way.
+func (p *process) reviewHandDown(cmd *engine.Command, role string) {
+	own := p.latest.Assignee.Unit
+	unit, isNamed := cmd.Input[engine.KeyUnit].(string)
+	couldKeep := p.file.HandsDownTo(role) && slices.Contains(p.unitsOf(role), own)
+	if !isNamed || unit == own || !couldKeep || p.timeline.Latest().Oversees(cmp.Or(cmd.For, cmd.Actor), unit) {
+		return
+	}
+
+	if p.city.Live || p.mayForwardHonestly() {
+		p.handedDown = handover{own, unit}
+	} else {
+		cmd.Input[engine.KeyUnit] = own
+	}
+}
+
+// mayForwardHonestly reports whether the assigned unit has had the case for at most two working days in its current
+// state, and has not yet passed it on from there.
+func (p *process) mayForwardHonestly() bool {
+	minutes := 0
+	for _, s := range p.staysUntil(p.city.now) {
+		if s.state != p.latest.State || s.assignee.Unit != p.latest.Assignee.Unit {
+			continue
+		}
+		if s.endsInPass {
+			return false
+		}
+		minutes += p.workingMinutes(s.from, s.to)
+	}
+	return minutes <= 2*workingDay
+}
+
 // noteTransition updates the process's record of the case after the engine has accepted a transition. The simulation
 // uses that record to choose later transitions, and to decide what the engine should report. Call it before p.observe,
 // while p.latest still shows the case before the transition.
@@ -91,6 +128,8 @@ func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, en
 	// engine could report as a loop.
 	if branch.SendsBack {
 		p.returns++
+	} else if !slices.Contains(entry.Issued, procedure.Apology) {
+		p.noteRevision(entry)
 	}
 	if slices.Contains(entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
@@ -102,6 +141,17 @@ func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, en
 	}
 	if entry.To != "" { // if the case comes back to this step, chooseOfficer prefers the same officer
 		p.lastAssignee[p.visitKey()] = p.assignedOfficer
+	}
+}
+
+func (p *process) noteRevision(entry *journal.Entry) {
+	isRevised := len(entry.Documents) > 0 // simulated people never upload the same file twice
+	for _, value := range entry.Data {
+		isRevised = isRevised || value != p.entered[value.Name]
+		p.entered[value.Name] = value
+	}
+	if isRevised {
+		p.revisions++
 	}
 }
 

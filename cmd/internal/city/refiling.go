@@ -2,6 +2,7 @@ package city
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -40,7 +41,8 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 // days later.
 //
 // The script ends by recording what the engine should report on the new case: a "passed-on" (buck-passing) finding that
-// blames the officer's unit.
+// blames the officer's unit. The case is a control instead if leave kept the officer from using most of the step's
+// time.
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDaysLeft() && p.canMake(withdraws) })
 	tookOn, officer := p.city.now, p.latest.Assignee.Officer
@@ -48,9 +50,26 @@ func withdrawAndRefile(p *process) {
 	// Require the same officer, because an officer who took over from a colleague has not caused the delay.
 	p.require(p.latest.Assignee.Officer == officer)
 	p.require(p.workingMinutes(tookOn, p.city.now) > 2*workingDay+margin)
-	unit, since := p.latest.Assignee.Unit, p.latest.Opened
+
+	label := Label{Indicator: "passed-on", From: p.latest.Opened, Units: []string{p.latest.Assignee.Unit}}
+	if leave := p.minutesOnLeave(officer, tookOn); leave > 0 {
+		began := p.file.StepTimer.Started
+		atWork := p.workingMinutes(began, p.city.now) - leave
+		switch excess := atWork - max(2*workingDay, p.workingMinutes(began, p.latest.Due)/2); {
+		case excess < -margin:
+			label.Control, label.Units = true, nil
+		case excess <= margin:
+			label.Ambiguous = nearThreshold
+		}
+	}
 	p.require(p.tryMakeAs(isOfficial, withdraws))
-	p.scheduleFollowUp(daysLater, func(p *process) { p.labelSince("passed-on", since, unit) })
+	p.scheduleFollowUp(daysLater, func(p *process) { p.label(label) })
+}
+
+// minutesOnLeave returns the working minutes between since and now for which officer was on leave.
+func (p *process) minutesOnLeave(officer string, since time.Time) int {
+	atWork := runningTime(p.cal, since, p.city.now, p.absencesOf(officer))
+	return int((p.cal.Between(since, p.city.now) - atWork) / time.Minute)
 }
 
 // withdrawEarly simulates a lawful withdrawal that the engine must not report as buck-passing. The case is withdrawn
