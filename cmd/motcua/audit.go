@@ -181,7 +181,7 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 	if r.until == "" && failsNewerCheckpoint(result) {
 		fmt.Fprintln(r.Err, r.Tr("If you are auditing a copy of the database that is older than the checkpoint, add --until with the time at which you requested that copy."))
 	}
-	if !isConsistent && !result.IsLost() {
+	if !isConsistent && !result.IsLost() && !r.JSON {
 		if result.FirstDiscrepancy.Checkpoint != nil {
 			fmt.Fprintln(r.Err, r.Tr("Check that --checkpoints names the folder for this database: another database's checkpoints also cause a mismatch."))
 		}
