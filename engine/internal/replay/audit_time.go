@@ -113,13 +113,9 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 
 	// The auditor received times.checkpoint before the command was in the log, so the command cannot be dated earlier.
 	// The checkpoint is nil on a virtual clock, and before the log's first checkpoint.
-	//
-	// In each check below, err is nil only if a test has disabled that check. The later checks must then still run.
 	if times.checkpoint != nil && isDatedBefore(times.checkpoint.Received) {
 		covers := func(held *heldCheckpoint) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
-		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.checkpoint, covers); err != nil {
-			return err
-		}
+		return a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.checkpoint, covers)
 	}
 
 	// A restore may have kept only the first part of the entries that a checkpoint covered. Those entries existed when
