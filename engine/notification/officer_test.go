@@ -71,7 +71,7 @@ func TestSubstituteGetsDueDateWarningIssuedBeforeAssigneeWentOnLeave(t *testing.
 
 // The check is due on Tuesday evening, and the case returns to it on Wednesday.
 func TestLateStepNoteSaysNoTimeWasLeftOnlyIfCaseReturnedToAlreadyExpiredStep(t *testing.T) {
-	const note = "bước này đã hết thời gian"
+	const note, entry = "bước này đã hết thời gian", "các lượt xử lý trước đã dùng hết thời gian"
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	id := c.OpenWithContact("")
 	hasNote := func(want bool) {
@@ -79,7 +79,7 @@ func TestLateStepNoteSaysNoTimeWasLeftOnlyIfCaseReturnedToAlreadyExpiredStep(t *
 		detail, err := c.Client.InLanguage(i18n.VI).Case(t.Context(), id)
 		Must(t, err)
 		expiry := detail.History[len(detail.History)-1].Message
-		if strings.Contains(detail.LateStepNote, note) != want || strings.Contains(expiry, note) != want {
+		if strings.Contains(detail.LateStepNote, note) != want || strings.Contains(expiry, entry) != want {
 			t.Errorf("the case says %q and its last entry %q; want the note: %t", detail.LateStepNote, expiry, want)
 		}
 	}
