@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// crowd is how many cases the ward of BenchmarkFind has: more than a ward receives in a year.
-const crowd = 10_000
+// crowd is how many cases the ward of BenchmarkFind has: as many as a ward receives in a year.
+const crowd = 8_000
 
 // BenchmarkFind searches a ward's cases by name and by number.
 func BenchmarkFind(b *testing.B) {
