@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"runtime"
@@ -154,7 +155,9 @@ func BenchmarkFeeds(b *testing.B) {
 	stop := make(chan struct{})
 	w := newFixture(b)
 	var err error
-	w.Handler, err = httpapi.New(w.Engine, httpapi.Config{Access: w.people, Stopping: stop, Feeds: 2000})
+	w.Handler, err = httpapi.New(w.Engine, httpapi.Config{
+		Access: w.people, Stopping: stop, Feeds: 2000, Log: slog.New(slog.DiscardHandler),
+	})
 	check(b, err)
 	server := httptest.NewServer(w)
 	defer server.Close()
