@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -58,6 +59,8 @@ func openCrowd(b *testing.B, c *City) []string {
 				o := PermitOpening("")
 				o.At, o.Applicant = time.Time{}, ""
 				o.Input["name"] = nameInCrowd(n)
+				// Give each case its own file id. Cases that share a file are possible duplicates, and slow to open.
+				o.Input["form"] = strings.Repeat(fmt.Sprintf("%05d", n), len(ScanID)/5) + "A"
 				opened, err := c.OpenCase(b.Context(), o)
 				if err != nil {
 					b.Error(err)
