@@ -179,7 +179,7 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 	}
 
 	if r.until == "" && failsNewerCheckpoint(result) {
-		fmt.Fprintln(r.Err, r.Tr("If you are auditing a copy of the database that is older than the checkpoint, add --until with the time at which you requested that copy."))
+		fmt.Fprintln(r.Err, r.Tr("If you are auditing a copy of the database that is older than the checkpoint, add --until with the time at which you requested that copy. If the copy is older than every checkpoint, ask for a newer copy instead."))
 	}
 	if !isConsistent && !result.IsLost() && !r.JSON {
 		if result.FirstDiscrepancy.Checkpoint != nil {
@@ -286,7 +286,7 @@ func (a *app) receivedUntil(
 	// Show the UTC offset, because `motcua audit witness` prints the times of checkpoints in UTC.
 	local := zone.Local(at)
 	if len(districts) == 0 {
-		return nil, i18n.Text{}, cli.BadInput("no checkpoint was received by %s; give a later time with --until",
+		return nil, i18n.Text{}, cli.BadInput("no checkpoint was received by %s; a copy that is older than every checkpoint cannot be checked against them, so ask for a newer copy",
 			local.Format(time.RFC3339))
 	}
 	cutoff, err := describeCutoff(checkpoints, local)
