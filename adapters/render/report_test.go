@@ -29,7 +29,7 @@ func TestFindingAwaitingExplanationIsListedInUnitReportButNotInDistrictReport(t 
 		want  string
 	}{
 		{report.ReportQuery{}, "Delay: Idle (2, warning)\n    long\n"},
-		{report.ReportQuery{}, "1 more finding awaits an explanation"},
+		{report.ReportQuery{}, "1 finding is not listed yet"},
 		{report.ReportQuery{Unit: "south"}, "Delay: Idle (3, warning)\n    fresh\n"},
 		{report.ReportQuery{All: true}, "Delay: Idle (3, warning)\n    fresh\n"},
 	} {
