@@ -1,6 +1,7 @@
 package finding_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -66,5 +67,20 @@ func TestCaseThatComesBackToSpentBudgetDoesNotSayStepLate(t *testing.T) {
 		if (headline == "Returned with no time left") != want {
 			t.Errorf("%s: the headline is %q", story, headline)
 		}
+	}
+}
+
+func TestFeedDoesNotBlameUnitThatGotCaseBackWithNoTimeLeft(t *testing.T) {
+	m := playMatter(t, "48 lea submit; 49 sam back reason; 50 lea mark plan=2")
+	client := m.engine.Operator().InDistrict(m.show(i18n.EN).District).InLanguage(i18n.EN)
+	events, err := client.Feed(t.Context(), view.FeedID{}, 100)
+	m.must(err)
+
+	var messages []string
+	for i := range events {
+		messages = append(messages, events[i].Entry.Message)
+	}
+	if want := "earlier visits had used up this step's time"; !slices.Contains(messages, want) {
+		t.Errorf("the feed lacks %q: %q", want, messages)
 	}
 }

@@ -96,7 +96,7 @@ func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*p
 		if err != nil {
 			return nil, err
 		}
-		if err := r.addHistory(ctx, cases[i]); err != nil {
+		if err := r.AddHistory(ctx, cases[i]); err != nil {
 			return nil, err
 		}
 		histories[i] = cases[i].History
@@ -223,7 +223,7 @@ func (r *Reader) hideDuplicateOf(ctx context.Context, c *presenter.Case) error {
 //
 // If the case is itself voided, AddJournal records in c.Replacement whether another case has replaced it.
 func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
-	if err := r.addHistory(ctx, c); err != nil {
+	if err := r.AddHistory(ctx, c); err != nil {
 		return err
 	}
 
@@ -240,9 +240,9 @@ func (r *Reader) Link(ctx context.Context, page ...*history.History) error {
 	return errmap.Wrap(r.Node.Cases.Link(ctx, page...))
 }
 
-// addHistory loads a case's journal and builds c.History from it. Unlike [Reader.AddJournal], it does not load the
+// AddHistory loads a case's journal and builds c.History from it. Unlike [Reader.AddJournal], it does not load the
 // histories of related cases.
-func (r *Reader) addHistory(ctx context.Context, c *presenter.Case) (err error) {
+func (r *Reader) AddHistory(ctx context.Context, c *presenter.Case) (err error) {
 	if err := r.addEntries(ctx, c); err != nil {
 		return err
 	}
