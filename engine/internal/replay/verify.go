@@ -36,7 +36,7 @@ type Verified struct {
 
 var errMalformedProof = i18n.NewError("the file has a field that is unknown, missing or malformed")
 
-var errNoProof = i18n.NewError("the file is not a motcua proof; write a proof with motcua audit prove, or check a database with motcua audit replay")
+var errNoProof = i18n.NewError("the file is not a motcua proof; prove a case to get one, or check a database with a replay")
 
 // incompatibleFormat is the format name in proofs written by [store.LastIncompatibleRelease] and earlier releases. This
 // program could misread their entries, so it reports that it cannot check such a proof, instead of calling it valid or
