@@ -229,8 +229,13 @@ func TestStallOfFullDiskRaisesAlertAndRecovers(t *testing.T) {
 		must(t, errors.Join(os.Rename(file, file+"-kept"), os.Symlink("/dev/full", file)))
 	}
 	must(t, s.cluster.Start())
-	for range 3 { // the first may only find that the server was restarted
+	// No write reaches the disk until the engine has recovered from the restart.
+	for deadline := time.Now().Add(time.Minute); !strings.Contains(s.log.String(), "disk is full"); {
+		if time.Now().After(deadline) {
+			t.Fatalf("no write has reached the disk; the log:\n%s", &s.log)
+		}
 		s.wantRefusal()
+		time.Sleep(200 * time.Millisecond)
 	}
 	time.Sleep(12 * time.Second) // it lasts without further requests
 	s.wantAlert("write_disk", "disk is full", false)
