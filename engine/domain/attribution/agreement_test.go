@@ -41,7 +41,7 @@ func TestJournalReadersAgreeOnWalksOfRandomCommands(t *testing.T) {
 	}
 
 	// These once found a difference after a corrected receipt.
-	seeds := []int{814883051, 814883075, 814883143, 199717174, 493902857, 177630727}
+	seeds := []int{814883051, 814883075, 814883143, 199717174, 493902857, 177630727, 947213998}
 	for i := range walks {
 		seeds = append(seeds, first+i)
 	}

@@ -326,7 +326,9 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 	case sla.Recalculate:
 		w.noteRecalculation(e, change)
 	case sla.Backdate: // a corrected time of receipt recounts even a stopped run, in the calendar of e
-		if run != nil && !change.Due.Equal(change.OldDue) {
+		// An earlier receipt leaves the due date unchanged if closures make up for it, as when the receipt moves back
+		// two working days and the office has since closed on two.
+		if run != nil && (!change.Due.Equal(change.OldDue) || (timer.Run == 1 && !e.PostponesReceipt())) {
 			run.calendar = e.Calendar
 		}
 	default:
