@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.7.0 commit=25e3c45bd2042c280abc1281524a20f874e3d66c
+previous=0.8.0 commit=2c39fb040d8126a4aceb6992fa40cd99f5e76048
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
