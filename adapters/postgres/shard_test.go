@@ -109,7 +109,7 @@ func TestEveryFunctionWritesOneShard(t *testing.T) {
 		}
 	}
 	// The first is never called on Citus, and the second only reads.
-	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v5", "virtual_v5"}) {
+	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v6", "virtual_v6"}) {
 		t.Errorf("functions that use tables of districts and are not sent to a worker: %v", names)
 	}
 }
