@@ -2,7 +2,7 @@
 # First land certificate. The timer pauses for the fifteen days of public posting, for the tax office, and for the owner's payment.
 language: 1
 procedure: first-land-certificate
-version: 4
+version: 5
 code: "1.013978"
 title: "Đăng ký, cấp Giấy chứng nhận đất lần đầu | First registration and certificate of land"
 sector: Đất đai | Land

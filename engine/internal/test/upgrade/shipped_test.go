@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -14,27 +15,24 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// procedureSum is the format of a line of procedures.sum: a procedure's name, version and rules hash.
-const procedureSum = "%s %d %s\n"
-
-// A database refuses other rules for a version that it has published, so it could never adopt such a change.
-// A template or the compiler can change the rules too, without any edit of the procedure's file.
-func TestShippedProcedureWithChangedRulesHasNewVersion(t *testing.T) {
+// A database refuses other rules or texts for a version that it has published, so it could never adopt such a change.
+// A template or the compiler can change a procedure too, without any edit of the procedure's file.
+func TestChangedShippedProcedureHasNewVersion(t *testing.T) {
 	shipped := shippedProcedures(t)
-	for _, release := range releases(t) {
-		sums, err := os.ReadFile(filepath.Join(release, "procedures.sum"))
-		must(t, err)
-
-		for line := range strings.Lines(string(sums)) {
-			var name, hash string
-			var version int
-			_, err := fmt.Sscanf(line, procedureSum, &name, &version, &hash)
-			must(t, err)
-
+	for _, path := range get(filepath.Glob("testdata/*/procedures*.sum")) {
+		for line := range strings.Lines(string(get(os.ReadFile(path)))) {
+			fields := strings.Fields(line)
+			name, version, hashes := fields[0], get(strconv.Atoi(fields[1])), fields[2:]
 			current, stillShips := shipped[name]
-			if stillShips && current.RulesHash != hash && current.Version <= version {
-				t.Errorf("the rules of %s have changed since release %s; raise its version above %d",
-					name, filepath.Base(release), version)
+			if !stillShips || current.Version > version {
+				continue
+			}
+
+			// Releases before 0.9.0 recorded only the hash of the rules.
+			currentHashes := []string{current.RulesHash, current.TextsHash}[:len(hashes)]
+			if !slices.Equal(currentHashes, hashes) {
+				t.Errorf("the rules or texts of %s differ from those in %s; raise its version above %d",
+					name, path, version)
 			}
 		}
 	}
@@ -60,11 +58,13 @@ func shippedProcedures(t *testing.T) map[string]*procedure.Machine {
 	return shipped
 }
 
-// procedureSums returns the content of procedures.sum for what ships today.
+// procedureSums returns the content of procedures.sum for what ships today. Each line has a procedure's name, its
+// version, and the hashes of its rules and texts.
 func procedureSums(t *testing.T) (lines []byte) {
 	shipped := shippedProcedures(t)
 	for _, name := range slices.Sorted(maps.Keys(shipped)) {
-		lines = fmt.Appendf(lines, procedureSum, name, shipped[name].Version, shipped[name].RulesHash)
+		m := shipped[name]
+		lines = fmt.Appendln(lines, name, m.Version, m.RulesHash, m.TextsHash)
 	}
 	return lines
 }
