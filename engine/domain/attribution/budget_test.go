@@ -158,9 +158,8 @@ states:
 	return text + "  end: {title: End, outcome: done}\n"
 }
 
-// punctualBreakdown returns the time breakdown of a case of a generated procedure, in which every due date was met. It
-// decides the commands itself, because an engine has only the latest edition of the rules.
-func punctualBreakdown(t *rapid.T, edition int) *attribution.Breakdown {
+// punctualBreakdown returns the time breakdown of a case of a generated procedure, in which every due date was met.
+func punctualBreakdown(t *rapid.T) *attribution.Breakdown {
 	w := newWard(t, drawProcedure(t), wardFile)
 	w.play("0 em open office=other")
 	loaded := w.history()
@@ -176,7 +175,7 @@ func punctualBreakdown(t *rapid.T, edition int) *attribution.Breakdown {
 		}
 
 		var decision decider.Decision
-		err := decider.DecideUnder(edition, machine, configLog, configLog.Organisation(), c, cmd, now, &decision)
+		err := decider.DecideIn(machine, configLog, configLog.Organisation(), c, cmd, now, &decision)
 		t.Logf("%v: %s: %v", now, event, err)
 		if _, isRefused := errors.AsType[*casefile.Refusal](err); !isRefused {
 			w.must(err)
@@ -211,19 +210,8 @@ func punctualBreakdown(t *rapid.T, edition int) *attribution.Breakdown {
 
 func TestTimeBreakdownShowsNoOverrunWhenEveryStepMeetsItsDueDate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		if a := punctualBreakdown(t, journal.RulesEdition); a.Overrun() > 0 {
+		if a := punctualBreakdown(t); a.Overrun() > 0 {
 			t.Fatalf("got an excess of %v, want none:\n%s", a.Overrun(), strings.Join(describe(a), "\n"))
 		}
 	})
-}
-
-// This shows that the property above can fail, and that the visits of release 0.4.0 are judged as they were.
-func TestPunctualCaseCanStillShowOverrunUnderOldRulesEdition4(t *testing.T) {
-	overrun := rapid.Custom(func(t *rapid.T) time.Duration { return punctualBreakdown(t, 4).Overrun() })
-	for seed := range 20 {
-		if overrun.Example(seed) > 0 {
-			return
-		}
-	}
-	t.Error("none of 20 punctual cases has an excess under edition 4, want some")
 }

@@ -241,11 +241,6 @@ func CurrentAmong(children []Child, name string) *Child {
 	return nil
 }
 
-// Heeds reports whether the case waits for the answer of child case ch, and uses that answer in the conditions of its
-// transitions. It returns false if the request was replaced, abandoned or withdrawn, or asks only for non-binding
-// advice.
-func (c *Case) Heeds(ch *Child) bool { return c.IsCurrent(ch) && !ch.IsMereAdvice() }
-
 // Objects reports whether child case ch holds an unresolved objection. A case can open a child case to ask another
 // office for its agreement, and the office objects by refusing.
 //
@@ -255,7 +250,7 @@ func (c *Case) Heeds(ch *Child) bool { return c.IsCurrent(ch) && !ch.IsMereAdvic
 func (c *Case) Objects(ch *Child) bool {
 	// An office that does the work of one of the case's states (IsSteps) cannot object. If it refuses, that triggers a
 	// transition of the case instead.
-	if ch.IsSteps || ch.IsMereAdvice() || !ch.IsAnswer(procedure.Refused) {
+	if ch.IsSteps || !ch.IsAnswer(procedure.Refused) {
 		return false
 	}
 

@@ -11,11 +11,6 @@ import (
 // the opinions that the procedure prescribes.
 func (ch *Child) IsAdvisory() bool { return journal.IsAdvisory(ch.Procedure) }
 
-// IsMereAdvice reports whether the child case asks another office for non-binding advice. The parent neither waits for
-// the answer nor uses it in the conditions of its transitions. Only requests made before edition 6 of the engine's
-// rules can be non-binding.
-func (ch *Child) IsMereAdvice() bool { return ch.IsAdvisory() && !ch.IsBinding }
-
 // IsOpenRequest reports whether child case ch has yet to answer, and c still wants the answer; see [Case.WantsAnswer].
 func (c *Case) IsOpenRequest(ch *Child) bool { return ch.Open() && c.WantsAnswer(ch) }
 

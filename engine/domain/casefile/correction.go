@@ -171,9 +171,6 @@ func (c *Case) CorrectTransitions(transitions []PastTransition, e *journal.Entry
 		}
 
 		transition.Right = right
-		if e.Rules == journal.FirstRulesEdition { // the first rules edition did not recheck past transitions
-			transition.Seen = right
-		}
 	}
 }
 

@@ -338,11 +338,6 @@ func (c *Case) saveRollbackSnapshot() {
 	}
 }
 
-// laterRequestEdition is the edition of the engine's rules that changed how corrections from child cases are applied. A
-// parent case keeps snapshots of itself for rollbacks. From this edition on, a child's correction does not alter
-// snapshots that were taken before the child was requested.
-const laterRequestEdition = 7
-
 // correctRollbackSnapshots updates the case's snapshots for entry e, a correction or a migration. A snapshot
 // ([Child.Wait]) is taken after a child case has ended, just before c next changes state. If that child is reopened, c
 // can be rolled back to the snapshot.
@@ -367,7 +362,7 @@ func (c *Case) correctRollbackSnapshots(e *journal.Entry) {
 		// Skip a correction from a child case that was requested after this snapshot. Rolling back to the snapshot
 		// abandons that child, so its values must not appear there.
 		isFromLaterRequest := c.Child(e.Child.ID) != nil && child.Wait.Child(e.Child.ID) == nil
-		if isFromLaterRequest && e.Rules >= laterRequestEdition {
+		if isFromLaterRequest {
 			continue
 		}
 

@@ -114,10 +114,9 @@ func checkTakenBackEntry(c *Case, e *journal.Entry) string {
 //   - the procedure says so; or
 //   - it backdates the arrival of the applicant's documents, because due dates count from that time.
 //
-// Since edition 7 of the engine's rules (deskEdition), asking the applicant for missing documents does not count as
-// issuing a document.
+// Asking the applicant for missing documents does not count as issuing a document.
 func isFinalAtOnce(e *journal.Entry) bool {
-	onlyRequests := e.Rules >= deskEdition && len(e.Issued) == 1 && e.Issued[0] == procedure.SupplementRequest
+	onlyRequests := len(e.Issued) == 1 && e.Issued[0] == procedure.SupplementRequest
 	issuesDocument := (len(e.Issued) > 0 && !onlyRequests) || len(e.IssuedFiles) > 0
 	recallsOffice := e.Kind == journal.Moved && len(e.Notices) > 0
 	othersRelyOnIt := issuesDocument || len(e.ChildRequests) > 0 || recallsOffice || e.Outcome != ""

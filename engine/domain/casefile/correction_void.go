@@ -22,7 +22,7 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 	c.Fold.isDuplicate = c.Voided && e.Correction.DuplicateOf != ""
 	c.TransferredTo = e.TransferredTo
 	c.Fold.endingBreaksOriginalDue = e.BreaksOriginalDue
-	c.Fold.leftLate = c.IsTransferred() && c.HasMissedLimit() && e.Rules >= applicationEdition
+	c.Fold.leftLate = c.IsTransferred() && c.HasMissedLimit()
 	c.Suspension = journal.Suspension{}
 	c.Fold.ParentTransition = ""
 

@@ -156,10 +156,10 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 		attester = c.AttesterOfAnswer(c.Child(e.Child.ID))
 	// The entry ends a waiting period, but c replaces a voided case that had already entered the same wait. The
 	// procedure prescribes the wait only once, so only the office vouches for the repetition.
-	case endsWaitForDate && l.isWaitRepeated && e.Rules >= applicationEdition:
+	case endsWaitForDate && l.isWaitRepeated:
 	case endsWaitForDate && !isUnanswered:
 		attester = journal.AttestedByProcedure
-	case isTimeout && isAnswerOverdue && !isUnanswered && e.Rules >= attestedTimeoutEdition:
+	case isTimeout && isAnswerOverdue && !isUnanswered: // the wait for another district has timed out
 		attester = journal.AttestedByProcedure
 	case isConsequence:
 		attester = l.cause
@@ -172,11 +172,6 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	return attester
 }
 
-// attestedTimeoutEdition is the first [journal.RulesEdition] with this rule: if a case waits for another district and
-// the wait times out, the delay counts as allowed by the procedure ([journal.AttestedByProcedure]). Older entries keep
-// the old rule, because its result may already be stored in the first entry of a later case.
-const attestedTimeoutEdition = 7
-
 // answerDueFromOtherDistrict returns the earliest due date of the answers that the case is awaiting from other
 // districts, or the zero time if there is none. Only requests that the procedure prescribes count.
 func (c *Case) answerDueFromOtherDistrict() (due time.Time) {
@@ -185,7 +180,7 @@ func (c *Case) answerDueFromOtherDistrict() (due time.Time) {
 	}
 	for i := range c.Children {
 		child := &c.Children[i]
-		if child.Open() && c.Heeds(child) && c.AttesterOfAnswer(child) == journal.AttestedByOtherDistrict {
+		if child.Open() && c.IsCurrent(child) && c.AttesterOfAnswer(child) == journal.AttestedByOtherDistrict {
 			due = calendar.Earliest(due, child.Due)
 		}
 	}

@@ -19,8 +19,7 @@ func (c *Case) CountsFrom() time.Time { return calendar.Earliest(c.Arrived, c.Pr
 // applied again after a refusal, that is when the first of those cases was received. Otherwise it is c.Arrived.
 func (c *Case) Received() time.Time {
 	first := c.Predecessor.FirstOpened
-	followsAnother := !first.IsZero() && c.Predecessor.Namesake == ""
-	if !followsAnother || c.Arrived.Before(first) {
+	if first.IsZero() || c.Arrived.Before(first) {
 		return c.Arrived
 	}
 	return first

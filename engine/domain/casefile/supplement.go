@@ -27,10 +27,6 @@ func (c *Case) StillLacked(m *procedure.Machine) []string {
 	})
 }
 
-// deskEdition is the first [journal.RulesEdition] in which an office can repeat or take back a request to the applicant
-// for documents.
-const deskEdition = 7
-
 // recordUploads updates c.Fold.Uploaded for entry e, which must not have been applied yet.
 //
 // When an office requests missing documents, the case waits for the applicant, who may send them online.
@@ -69,7 +65,7 @@ func (c *Case) recordUploads(e *journal.Entry) {
 // can be requested (at_most), but one such repetition is allowed beyond that limit. The entry must not have been
 // applied yet.
 func (c *Case) IsRepeatedRequest(e *journal.Entry) bool {
-	return e.Rules >= deskEdition && slices.Contains(e.Issued, procedure.SupplementRequest) && c.AreUploaded(e.Lacks)
+	return slices.Contains(e.Issued, procedure.SupplementRequest) && c.AreUploaded(e.Lacks)
 }
 
 // AreUploaded reports whether the applicant has just sent all the named documents online. Such a file may turn out to

@@ -95,9 +95,6 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 //   - the normal default is not in the list.
 func (d *env) defaultUnit(role string, bound []string) string {
 	last := d.view.CurrentUnit(d.c.Fold.LastUnit(role))
-	if d.isBeforeEdition6() {
-		return last
-	}
 
 	_, body := procedure.SplitRole(role)
 	heldRank, heldBody := procedure.SplitRole(d.c.Assignee.Role)

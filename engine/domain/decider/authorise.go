@@ -187,8 +187,7 @@ func (d *env) checkRestrictions(transition *procedure.Transition, onBehalfOf str
 
 	// A request for documents may be repeated once beyond at_most. checkRepeatedRequest restricts which documents it
 	// may ask for.
-	mayRepeat := !d.isBeforeEdition7() && mayOnlyRepeat(d.c, transition)
-	if hasReachedAtMost(d.c, transition) && !mayRepeat {
+	if hasReachedAtMost(d.c, transition) && !mayOnlyRepeat(d.c, transition) {
 		return d.refuseAtMost(transition, textAtMost(transition))
 	}
 	return nil

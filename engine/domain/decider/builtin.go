@@ -81,15 +81,15 @@ func init() {
 	builtins = []builtin{
 		{
 			event: journal.EventClaim, group: ordinaryWork, by: byAssignee,
-			check: (*env).checkAssignable, authorise: (*env).authoriseClaim, take: (*decider).claim,
+			check: (*env).checkOpen, authorise: (*env).authoriseClaim, take: (*decider).claim,
 		},
 		{
 			event: journal.EventRelease, group: ordinaryWork, by: byAssignee,
-			check: (*env).checkAssignable, authorise: (*env).authoriseRelease, take: (*decider).release,
+			check: (*env).checkOpen, authorise: (*env).authoriseRelease, take: (*decider).release,
 		},
 		{
 			event: journal.EventAssign, group: ordinaryWork, by: byHead,
-			check: (*env).checkAssignable, authorise: (*env).authoriseAssign, checkReceiver: (*env).checkAssignee,
+			check: (*env).checkOpen, authorise: (*env).authoriseAssign, checkReceiver: (*env).checkAssignee,
 			take: (*decider).assign, form: (*decider).assignForm,
 		},
 		{

@@ -109,15 +109,13 @@ func (d *env) authoriseReview(now time.Time) (string, error) {
 //   - the assigned officer;
 //   - an officer who made a transition;
 //   - the head of a unit that has had the case;
-//   - an officer who passed the case on (since edition 7 of the engine's rules).
+//   - an officer who passed the case on.
 func (d *env) askable(onBehalfOf string) []string {
 	people := []string{d.c.Assignee.Officer}
 	for _, made := range d.c.Fold.Actions {
 		people = append(people, made.Person)
 	}
-	if !d.isBeforeEdition7() {
-		people = append(people, d.c.Fold.Passers...)
-	}
+	people = append(people, d.c.Fold.Passers...)
 	for _, id := range d.heldUnits() {
 		// The unit is nil if it no longer exists and has no successor.
 		if unit := d.view.Unit(d.view.CurrentUnit(id)); unit != nil {

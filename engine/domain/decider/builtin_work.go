@@ -34,15 +34,6 @@ func (d *env) checkActive(now time.Time) error {
 	return d.checkOpen(now)
 }
 
-// checkAssignable checks that the case can be claimed, released or assigned: it must be open, and unchanged since the
-// sender read it. Under rules edition 4, which is kept for replaying old journals, the case must also not be suspended.
-func (d *env) checkAssignable(now time.Time) error {
-	if d.isEdition4() {
-		return d.checkActive(now)
-	}
-	return d.checkOpen(now)
-}
-
 // refuseEvent returns the refusal which says that the command's event is not available in the case's current state.
 func (d *env) refuseEvent() error {
 	return d.refuse(casefile.CodeNoSuchTransition, textNoSuchTransition(d.m, d.c, d.cmd.Event))
@@ -84,10 +75,9 @@ func (d *env) authoriseClaim(now time.Time) (string, error) {
 // current state. For example, whoever drafted a decision may not approve it.
 //
 // A barred officer must not claim the case or be assigned to it. That would lock their colleagues out, and nobody could
-// make the transition. This check was added in edition 7 of the engine's rules. Under earlier editions, the result is
-// always false.
+// make the transition.
 func (d *env) isBarredFromStep(officer string) bool {
-	return !d.isBeforeEdition7() && d.isBarred(officer, transitionPlan{route: route{to: d.m.State(d.c.State)}})
+	return d.isBarred(officer, transitionPlan{route: route{to: d.m.State(d.c.State)}})
 }
 
 func textBarredFromStep(officer string) casefile.ReasonFunc {
@@ -206,11 +196,11 @@ func (d *env) authoriseForward(now time.Time) (string, error) {
 // officer on whose behalf the actor acts, or "".
 //
 // The assignee may forward the case. A head who supervises both the current and the receiving unit may too, and can
-// thus end a dispute between them. Heads have this right since edition 7 of the engine's rules.
+// thus end a dispute between them.
 func (d *env) authoriseForwardTo(receivers []string, now time.Time) (string, error) {
 	onBehalfOf, refused := d.authoriseAssignee(now)
-	if refused == nil || d.isBeforeEdition7() {
-		return onBehalfOf, refused
+	if refused == nil {
+		return onBehalfOf, nil
 	}
 
 	isCommonHead := func(person string) bool {
@@ -357,8 +347,8 @@ func (d *env) checkResume(now time.Time) error {
 }
 
 // authoriseResume checks that the actor may resume the suspended case. Anybody who is entitled to make the suspending
-// transition may also resume the case. So may the heads who supervise those officers, except when an old journal is
-// replayed under rules edition 4. It returns the person on whose behalf the actor acts, or "".
+// transition may also resume the case. So may the heads who supervise those officers. It returns the person on whose
+// behalf the actor acts, or "".
 func (d *env) authoriseResume(now time.Time) (string, error) {
 	by := d.c.SuspendingTransition(d.m.State(d.c.State)).By
 	onBehalfOf, refused := d.authorise(by, now)
@@ -367,7 +357,7 @@ func (d *env) authoriseResume(now time.Time) (string, error) {
 	}
 
 	isHead := func(person string) bool { return d.overseesAny(by, person) }
-	if onBehalfOf, ok := d.findPrincipal(now, isHead); ok && !d.isEdition4() {
+	if onBehalfOf, ok := d.findPrincipal(now, isHead); ok {
 		return onBehalfOf, nil
 	}
 	return "", refused

@@ -174,7 +174,7 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 // unless the office has objected earlier and a new answer is needed to lift the objection.
 func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child) error {
 	declared := declaration(d.m, declined)
-	isAwaited := !d.c.Ended() && d.c.Heeds(declined)
+	isAwaited := !d.c.Ended() && d.c.IsCurrent(declined)
 	// If the procedure does not know the request, declared is empty and IsOpinion is false.
 	if !declared.IsOpinion() || !isAwaited {
 		return nil

@@ -203,7 +203,7 @@ func (d *decider) askAdvice(draft *journal.Entry) error {
 		Askers:          d.askersOf(draft, name),
 		Limit:           limit,
 		Due:             due,
-		IsBinding:       !d.isBeforeEdition6(),
+		IsBinding:       true,
 	}
 	d.passToChild(&req, declared)
 
@@ -219,14 +219,8 @@ var leastTimeToAnswer = calendar.Limit{N: 5, Unit: calendar.WorkingDay}
 // adviceDue returns when a unit must answer an officer's ad hoc request for its opinion. That is normally the date that
 // the officer chose, draft.Request.Due. If the date is missing or too soon, the unit gets leastTimeToAnswer (5 working
 // days) instead.
-//
-// Before edition 6 of the engine's rules, a date was required and there was no minimum.
 func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 	date := draft.Request.Due
-	if d.isBeforeEdition6() {
-		return d.laterDue(date, draft.At)
-	}
-
 	earliest, err := d.counter().LimitDue(sla.Limit{Limit: leastTimeToAnswer}, draft.At, nil)
 	if err != nil {
 		return time.Time{}, err

@@ -239,31 +239,6 @@ func TestAnswerToAdHocConsultationIsAttestedByOwnOfficeRatherThanIndependently(t
 	}
 }
 
-func TestAdHocOpinionUnderRulesEdition5NeitherDelaysNorBlocksApproval(t *testing.T) {
-	w, safety := askingSafety(t)
-	cmd := w.cmd("duc request.ask reason=so")
-	cmd.Request = journal.RequestChange{Name: "north", Due: w.cal.DateOf(at("2026-03-04 09:00"))}
-	old := env{edition: 5, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: cmd}
-	if err := decide(old, at("2026-03-02 10:00"), &w.buf); err != nil {
-		t.Fatal(err)
-	}
-	w.applyEntries(t)
-
-	advice := w.newestRequest(t)
-	advice.due(t, "answer", "2026-03-04 17:00")
-	if advice.c.Assignee.Unit != "north" || journal.FindFieldValue(advice.c.Data, "lit") == nil {
-		t.Errorf("the advice is held by %+v, with %+v", advice.c.Assignee, advice.c.Data)
-	}
-
-	safety.do(t, "2026-03-03 09:00", "phuc agree")
-	w.hear(t, "2026-03-03 09:00", safety)
-	w.isIn(t, "sign", 2)
-
-	advice.do(t, "2026-03-03 10:00", "hoa object reason=ugly")
-	w.hear(t, "2026-03-03 10:00", advice)
-	w.do(t, "2026-03-03 11:00", "lam allow")
-}
-
 func TestACaseWaitsForARequiredOpinionThatIsAskedForAgain(t *testing.T) {
 	w, safety := askingSafety(t)
 	safety.do(t, "2026-03-03 09:00", "phuc agree")

@@ -290,9 +290,6 @@ func TestResubmittedCaseRecordsUnresolvedObjectionsOfEarlierCase(t *testing.T) {
 	if !slices.Equal(recorded.Objections, []journal.Objection{want}) || !past.Matches(opening, next.cal) {
 		t.Errorf("the opening records %+v", recorded.Objections)
 	}
-	if namesake := recorded.OfNamesake(w.c.ID); namesake.Objections != nil {
-		t.Errorf("a match by name records %+v", namesake.Objections)
-	}
 
 	recorded.Objections = nil
 	if past.Matches(opening, next.cal) {

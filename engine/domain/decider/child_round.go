@@ -38,7 +38,7 @@ import (
 //
 //   - a newer request has replaced ch; or
 //   - ch was reopened after this case had acted on its first answer, and that action has not been undone.
-func (d *env) takesAnswerOf(ch *casefile.Child) bool { return d.c.Heeds(ch) && !ch.IsSetAside() }
+func (d *env) takesAnswerOf(ch *casefile.Child) bool { return d.c.IsCurrent(ch) && !ch.IsSetAside() }
 
 // reliesOn reports whether a transition may depend on the answer of the child case ch. The parent case makes this
 // transition automatically, from the given state, once all its children have ended. If ch is reopened after the parent

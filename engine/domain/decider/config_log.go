@@ -301,15 +301,13 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 // correction to the calendar, or to the time when the application was received. The result is zero if the deadline no
 // longer has a date, as when t turns out to have been paused with time left. If the deadline was only an advance
 // warning, its date does not change.
-//
-// The isBeforeEdition6 test lets entries from releases before 0.6.0 replay unchanged.
 func (d *decider) correctedDeadline(passed *casefile.PassedDeadline, t *sla.Timer) (time.Time, error) {
 	switch {
 	case passed.Kind == journal.TargetMissed:
 		return t.Target, nil
 	case passed.Kind != journal.Expired: // a warning
 		return passed.Due, nil
-	case passed.IsOverdue() && t.Name == sla.StepTimer && t.Due.After(passed.Due) && !d.isBeforeEdition6():
+	case passed.IsOverdue() && t.Name == sla.StepTimer && t.Due.After(passed.Due):
 		return t.Due, nil // a later time of receipt may have lengthened the limit that expired; see refitRest
 	case passed.Limit.Until == "":
 		// Recalculate the limit that expired, not t.Limit, because the timer may have been extended since.

@@ -95,11 +95,10 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 // earliest first. It omits a transition whose branch will be chosen again before the case gets its result. In each
 // transition, Seen holds the original values and Right holds the corrected ones.
 //
-// The result is nil once it is too late to change course: the case has ended, or the office has made its decision. It
-// is also nil when an audit replays an entry from release 0.4.0 (isEdition4).
+// The result is nil once it is too late to change course: the case has ended, or the office has made its decision.
 func (d *env) wrongTurns() []casefile.PastTransition {
 	isCorrected := func(transition casefile.PastTransition) bool { return transition.Seen != transition.Right }
-	if d.isEdition4() || !slices.ContainsFunc(d.c.Fold.Transitions, isCorrected) || d.c.Ended() || d.isDecided() {
+	if !slices.ContainsFunc(d.c.Fold.Transitions, isCorrected) || d.c.Ended() || d.isDecided() {
 		return nil
 	}
 	return slices.DeleteFunc(d.effectiveTransitions(), func(transition casefile.PastTransition) bool {

@@ -64,7 +64,7 @@ states:
 }
 
 // skipsAStep works on a generated case at random, and returns its story if it gets a result without a required step.
-func skipsAStep(t *testing.T, edition int, seed uint64) (story string, results int) {
+func skipsAStep(t *testing.T, seed uint64) (story string, results int) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	text, thresholds := forked(random)
 	o := newOffice(t, machine(t, text), nil)
@@ -81,7 +81,7 @@ func skipsAStep(t *testing.T, edition int, seed uint64) (story string, results i
 		if cmd.Event == journal.EventConfirm && o.c.Pending != nil {
 			cmd.Actor = Confirmers(o.m, o.org, o.c, now)[0]
 		}
-		err := DecideUnder(edition, o.m, o, o.org, o.c, cmd, now, &o.buf)
+		err := DecideIn(o.m, o, o.org, o.c, cmd, now, &o.buf)
 		if isRefusal(err) {
 			continue
 		}
@@ -103,19 +103,15 @@ func skipsAStep(t *testing.T, edition int, seed uint64) (story string, results i
 
 func TestFieldCorrectionNeverLetsCaseIssueResultWithoutStepsNewValueRequires(t *testing.T) {
 	var total int
-	var failsUnderEdition4 bool
 	for seed := range uint64(40) {
-		story, results := skipsAStep(t, journal.RulesEdition, seed)
+		story, results := skipsAStep(t, seed)
 		if story != "" {
 			t.Fatalf("seed %d: got a result without a required step, want none:\n%s", seed, story)
 		}
 		total += results
-
-		story, _ = skipsAStep(t, 4, seed)
-		failsUnderEdition4 = failsUnderEdition4 || story != ""
 	}
-	if total < 20 || !failsUnderEdition4 {
-		t.Errorf("got %d results, and a failure under edition 4: %t; want 20 or more, and true", total, failsUnderEdition4)
+	if total < 20 {
+		t.Errorf("got %d results, want 20 or more", total)
 	}
 }
 

@@ -52,10 +52,9 @@ func checkReceiveEarlier(c *casefile.Case) i18n.Text {
 // mayCorrectReceipt reports whether the officer may request a correction to the time of receipt of the application, or
 // of a later document. Officers of the desk that received the application always may.
 //
-// If the applicant has brought further documents (Supplies), the assignee and the unit's head may ask too. That rule
-// does not apply when an audit replays an entry from release 0.4.0 (isEdition4).
+// If the applicant has brought further documents (Supplies), the assignee and the unit's head may ask too.
 func (d *env) mayCorrectReceipt(officer string) bool {
-	if len(d.c.Fold.Supplies) == 0 || d.isEdition4() {
+	if len(d.c.Fold.Supplies) == 0 {
 		return d.received(officer)
 	}
 	return d.receivedOrHolds(officer)
@@ -106,15 +105,12 @@ func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 //
 // The officer who opened the case is blamed for the delay between receipt and opening, unless isBacklog reports true.
 //
-// Despite the name, the time may also move later (except in release 0.4.0; see isEdition4). If the new time is after
-// the case was opened, it cannot be when the application arrived. The correction then applies to documents that the
-// applicant supplied later; see correctSupply.
+// Despite the name, the time may also move later. If the new time is after the case was opened, it cannot be when the
+// application arrived. The correction then applies to documents that the applicant supplied later; see correctSupply.
 func (d *decider) receiveEarlier(e *journal.Entry) error {
 	asked := e.Correction
 	d.setFacts(nil, "", e.At)
 	switch {
-	case d.isEdition4() && !asked.Stated.Before(d.c.Arrived):
-		return d.refuse(casefile.CodeNeeds, textNotEarlier(d.minute(d.c.Arrived)), casefile.StatedName)
 	case asked.Stated.After(d.c.Opened):
 		return d.correctSupply(e)
 	// The case came from another district. An earlier receipt would charge this district with the time that the other
@@ -207,12 +203,11 @@ var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 // could not have been entered sooner, so nobody is blamed for the delay.
 //
 // A case can become backlog when its receipt is backdated, but not when an already backdated receipt is moved further
-// back. Once a case is backlog, it stays so. Releases before 0.6.0 decided afresh at each correction, and their entries
-// are still replayed that way.
+// back. Once a case is backlog, it stays so.
 func (d *env) isBacklog(e *journal.Entry) bool {
 	stated := e.Correction.Stated
 	keepsItsKind := d.c.Fold.IsBacklog || stated.After(d.c.Arrived)
-	if keepsItsKind && !d.isBeforeEdition6() {
+	if keepsItsKind {
 		return d.c.Fold.IsBacklog
 	}
 
@@ -411,8 +406,7 @@ func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 // Each start of a timer begins a new run, numbered from 1. run says which run started or resumed at the time of
 // receipt.
 //
-// If the timer counts the case's total time, the current step's due date may change too; see refitRest. Release 0.4.0
-// (isEdition4) left the step alone.
+// If the timer counts the case's total time, the current step's due date may change too; see refitRest.
 func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int) error {
 	timer := d.draftTimer(e, name)
 	change := sla.Change{
@@ -447,7 +441,7 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 	if err := d.recalculatePastLimits(e, timer, run); err != nil {
 		return err
 	}
-	if name != d.m.TotalName() || !timer.Active || change.Due.Equal(change.OldDue) || d.isEdition4() {
+	if name != d.m.TotalName() || !timer.Active || change.Due.Equal(change.OldDue) {
 		return nil
 	}
 	return d.refitRest(e, change.Due)
@@ -457,8 +451,7 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 // gets whatever time the case has left ([sla.Limit.IsRest]). The step becomes due at totalDue, which is the case's new
 // due date. The timer changes are added to e.
 //
-// The step keeps its limit if it is paused, or if it would be left with no working time. The isBeforeEdition6 tests
-// preserve the rules of releases before 0.6.0, for replaying their entries.
+// The step keeps its limit if it is paused, or if it would be left with no working time.
 func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	totalPast := d.draftTimer(e, d.m.TotalName()).Past
 	step := d.draftTimer(e, sla.StepTimer)
@@ -467,7 +460,7 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	if !hasRest || !step.Active {
 		return nil
 	}
-	if e.PostponesReceipt() && !d.isBeforeEdition6() {
+	if e.PostponesReceipt() {
 		refitPastRest(e, step, totalPast)
 	}
 	if step.Paused() {
@@ -491,7 +484,7 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	// Moving the receipt earlier gives the office less time, so it must not postpone a due date that the step has
 	// missed.
 	putsOffMissedDate := step.Expired && calendar.IsLater(dates.Due, step.Due)
-	if putsOffMissedDate && !e.PostponesReceipt() && !d.isBeforeEdition6() {
+	if putsOffMissedDate && !e.PostponesReceipt() {
 		return nil
 	}
 
@@ -509,7 +502,7 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 		Due:        dates.Due,
 		Target:     dates.Target,
 		Later:      calendar.IsLater(dates.Due, step.Due),
-		DueAhead:   runsAgain && !d.isBeforeEdition6(),
+		DueAhead:   runsAgain,
 	})
 	return nil
 }
@@ -614,10 +607,6 @@ var (
 
 func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
 	return i18n.T("a case received at that time must follow version %d of the procedure, but this case cannot migrate to it: %s. Void the case, and enter it again with that time of receipt", version, why)
-}
-
-func textNotEarlier(arrived string) i18n.Text {
-	return i18n.T("the case is recorded as received at %s; give an earlier time", arrived)
 }
 
 func textSameSupply(opened string) i18n.Text {

@@ -15,9 +15,8 @@ import (
 
 // lastTimeToReopen returns the deadline for reopening the ended case; see [casefile.Case.ReopenUntil]. The deadline is
 // counted in working days, so it can move later if days off are added to the district's calendar after the case ends.
-// Releases before 0.6.0 ignored such additions, and so does the replay of their entries.
 func (d *env) lastTimeToReopen(now time.Time) time.Time {
-	if d.calendars == nil || d.isBeforeEdition6() {
+	if d.calendars == nil {
 		return d.c.ReopenUntil(d.cal, d.cal)
 	}
 	return d.c.ReopenUntil(d.cal, cmp.Or(d.calendars.CalendarAt(now), d.cal))

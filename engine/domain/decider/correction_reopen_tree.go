@@ -54,7 +54,7 @@ func (d *decider) childReopened(now time.Time) error {
 	e := d.draft(now, journal.ChildReopened)
 	e.Event = journal.EventChildReopened
 	e.Child = journal.RelativeEvent{ID: child.ID, Seq: sender.Seq}
-	e.Child.WasActedOn = hasMovedOn && d.c.Heeds(child) && !child.IsReturnDeclined && !isTooLate
+	e.Child.WasActedOn = hasMovedOn && d.c.IsCurrent(child) && !child.IsReturnDeclined && !isTooLate
 
 	// child.Replied is set if the child was once told to stop. If this case needs the child again, tell it to carry on.
 	// The child may have missed an earlier notice to carry on, because it had ended.
@@ -142,8 +142,8 @@ func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 			e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 
 			// The restored case is suspended, so suspend the child too. Otherwise the child's time would run during the
-			// suspension. Release 0.4.0 (edition 4) did not do this.
-			if before.Suspended() && before.WantsAnswer(&before.Children[i]) && !d.isEdition4() {
+			// suspension.
+			if before.Suspended() && before.WantsAnswer(&before.Children[i]) {
 				e.Notices = append(e.Notices, journal.ChildNotice{
 					ID: child.ID, District: child.District, Change: journal.NoticeSuspends,
 				})

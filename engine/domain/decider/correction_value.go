@@ -341,7 +341,7 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 
 	var base sla.Limit
 	newTotal := d.draftTimer(entry, total)
-	if keepsShare && !d.isBeforeEdition6() {
+	if keepsShare {
 		base = d.shareOfNewTotal(share, d.baseLimit(&d.c.StepTimer), d.c.DeclaredTimer(total), newTotal)
 	} else {
 		base = d.counter().LeftOf(d.limitOfShare(share, newTotal, d.c.StepTimer.Started), d.c.StepTimer.Balance)

@@ -103,10 +103,9 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 // checkMovable refuses a transition if the case has ended or is suspended, or if the caller's view of the case is
 // stale. trans is nil if the current state has no transition for the event.
 //
-// An application can be withdrawn even during a suspension. Release 0.4.0 refused that, and the old rule still applies
-// when an audit replays an entry from that release.
+// An application can be withdrawn even during a suspension.
 func (d *env) checkMovable(trans *procedure.Transition, now time.Time) error {
-	if trans != nil && d.m.Withdraws(trans) && !d.isEdition4() {
+	if trans != nil && d.m.Withdraws(trans) {
 		return d.checkOpen(now)
 	}
 	return d.checkActive(now)
@@ -171,7 +170,7 @@ func (d *env) stampCommand(e *journal.Entry, onBehalfOf string) {
 func (d *decider) flag(now time.Time) error {
 	hasChanged := d.cmd.Expect != 0 && d.cmd.Expect != d.c.Seq
 	isOpen := d.c.Started() && !d.c.Ended()
-	if hasChanged || !isOpen || d.isEdition4() {
+	if hasChanged || !isOpen {
 		return nil
 	}
 	return d.emit(d.draft(now, journal.Flagged))

@@ -83,10 +83,7 @@ func newScenario(tb testing.TB) *world {
 	w.do(tb, "2026-03-10 09:10", "duc send_back reason=x for=le")
 	w.do(tb, "2026-03-10 09:20", "lam suspend reason=x")
 	w.do(tb, "2026-03-10 10:20", "lam resume")
-	// The golden journal has this promise, which is before the due date, and which edition 6 refuses.
-	if err := w.sendUnderEdition4(tb, "2026-03-10 10:30", "dao apologise reason=x promised=2026-03-20"); err != nil {
-		tb.Fatal(err)
-	}
+	w.do(tb, "2026-03-10 10:30", "dao apologise reason=x promised=2026-04-20")
 	w.do(tb, "2026-03-10 10:40", "applicant withdraw")
 	return w
 }

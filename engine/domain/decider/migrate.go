@@ -292,7 +292,7 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, old *env) (int, sla.Limit, err
 	if budget.Equal(*old.budget(t.Name)) {
 		index := max(0, min(t.LimitIndex, len(budget.Limits)-1))
 		isShare := len(budget.Limits) > 0 && budget.Limits[index].Limit.IsShare()
-		if !isShare || d.isBeforeEdition6() {
+		if !isShare {
 			return index, old.baseLimit(t), nil
 		}
 		limit, err := d.refitShare(t, budget.Limits[index].Limit, old)

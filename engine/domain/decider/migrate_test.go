@@ -14,16 +14,14 @@ func TestMigrationRecomputesStepDueDateDerivedFromTotalTimeLimit(t *testing.T) {
 	for name, test := range map[string]struct {
 		share, from, to string
 		transition      string
-		edition         int
 		want            string
 	}{
-		"a longer total":    {rest, "2", "20", "", 6, "30 17:00"},
-		"a shorter total":   {rest, "20", "2", "", 6, "04 17:00"},
-		"the same total":    {rest, "2", "2", "", 6, "04 17:00"},
-		"an extended total": {rest, "2", "5", "verify", 6, "23 17:00"},
-		"a shrunken share":  {"40 of 80 working hours", "2", "20", "", 6, "09 09:00"},
-		"a fixed limit":     {"1 working day", "2", "20", "", 6, "03 17:00"},
-		"edition 5":         {rest, "2", "20", "", 5, "04 17:00"},
+		"a longer total":    {rest, "2", "20", "", "30 17:00"},
+		"a shorter total":   {rest, "20", "2", "", "04 17:00"},
+		"the same total":    {rest, "2", "2", "", "04 17:00"},
+		"an extended total": {rest, "2", "5", "verify", "23 17:00"},
+		"a shrunken share":  {"40 of 80 working hours", "2", "20", "", "09 09:00"},
+		"a fixed limit":     {"1 working day", "2", "20", "", "03 17:00"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withTotal := func(days string) []string {
@@ -33,7 +31,7 @@ func TestMigrationRecomputesStepDueDateDerivedFromTotalTimeLimit(t *testing.T) {
 			o.play("02 09:00", strings.Fields("open accept "+test.transition)...)
 
 			to := newDesk(t, withTotal(test.to)...).m
-			d := new(Decision).begin(env{edition: test.edition, m: to, cal: o.cals[0], org: o.org, c: o.c, cmd: &Command{}})
+			d := new(Decision).begin(env{m: to, cal: o.cals[0], org: o.org, c: o.c, cmd: &Command{}})
 			e := d.draft(inMarch("02 11:00"), journal.Migrated)
 			o.must(d.migrateTimers(e, o.m, ""))
 

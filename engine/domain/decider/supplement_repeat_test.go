@@ -29,14 +29,6 @@ func kioskAfter(t *testing.T, procedure string, commands ...string) *world {
 	return w
 }
 
-// sendUnderEdition6 decides a command as release 0.6.0 did, and returns the code of its refusal, or "".
-func (w *world) sendUnderEdition6(t *testing.T, line string) casefile.Code {
-	t.Helper()
-	err := decide(env{edition: 6, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: w.cmd(line)}, at(kioskMorning), &w.buf)
-	w.applyEntries(t)
-	return codeOfRefusal(t, err)
-}
-
 func codeOfRefusal(t *testing.T, err error) casefile.Code {
 	t.Helper()
 	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok {
@@ -142,37 +134,4 @@ func TestSubstituteCannotClaimToBypassSeparationOfDuties(t *testing.T) {
 		w.org = timeline(t, staff)
 		w.refused(t, "2026-03-03 08:30", test.substitute+" claim for="+test.absent, casefile.CodeSeparation)
 	}
-}
-
-func TestRulesEdition6RefusesRepeatOrUndoOfDocumentRequestButAllowsClaims(t *testing.T) {
-	tests := []struct {
-		name     string
-		commands []string
-		want     casefile.Code // of the last command
-	}{
-		{"repeat", []string{askForPlanAndPhoto, "applicant supplied plan photo", askForPlanAndPhoto}, casefile.CodeAtMost},
-		{"take back", []string{askForPlanAndPhoto, "han take_back"}, casefile.CodeFinal},
-		{"claim", []string{"hoa pass area=4", "hoa claim"}, ""},
-		{"assign", []string{"hoa pass area=4", "le assign officer=hoa"}, ""},
-	}
-	for _, test := range tests {
-		t.Run(test.name, func(t *testing.T) {
-			w := newWorld(t, kioskAskingOnce)
-			var got []casefile.Code
-			for _, command := range append([]string{kioskOpening}, test.commands...) {
-				got = append(got, w.sendUnderEdition6(t, command))
-			}
-			if want := append(make([]casefile.Code, len(test.commands)), test.want); !slices.Equal(got, want) {
-				t.Errorf("refusal codes = %q, want %q", got, want)
-			}
-		})
-	}
-}
-
-func TestDocumentsUploadedUnderRulesEdition6CanBeRequestedAgainUnderCurrentRules(t *testing.T) {
-	w := newWorld(t, kioskAskingOnce)
-	for _, command := range []string{kioskOpening, askForPlanAndPhoto, "applicant supplied plan photo"} {
-		w.sendUnderEdition6(t, command)
-	}
-	w.do(t, kioskMorning, askForPlanAndPhoto)
 }

@@ -140,7 +140,7 @@ var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.MissedTarget: rankTarget
 // offerTimerAlarms finds the next event of an active timer: its expiry, the passing of its target, or a warning that
 // has not been given yet. It stores that alarm in *first, unless *first holds an alarm that fires sooner.
 func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Warning) error {
-	if t.Paused() && t.Due.IsZero() && !d.isEdition4() { // there is no due date to warn about until the timer resumes
+	if t.Paused() && t.Due.IsZero() { // there is no due date to warn about until the timer resumes
 		warnings = nil
 	}
 
@@ -289,7 +289,7 @@ func (d *env) allChildrenEndedAt(
 		// A child can be reopened after the case has acted on its result. A unit head must then decide whether to roll
 		// this case back. Wait for that decision if the transition may depend on the child.
 		awaitsHead := child.IsRollbackPending() && reliesOn(state, trans, child)
-		if d.c.Heeds(child) && (d.c.IsOpenRequest(child) || awaitsHead) {
+		if d.c.IsCurrent(child) && (d.c.IsOpenRequest(child) || awaitsHead) {
 			return time.Time{}, nil
 		}
 		// Skip children whose results the case does not use, such as a child that has been replaced.

@@ -20,7 +20,7 @@ func (d *decider) offerPromiseAlarm(first *alarm) error {
 	fold := &d.c.Fold
 	timer := d.c.ResultTimer()
 	promised := d.c.Promised()
-	if promised.IsZero() || timer.Paused() || !fold.WatchesPromise {
+	if promised.IsZero() || timer.Paused() {
 		return nil
 	}
 
@@ -102,7 +102,7 @@ func (d *env) promiseDate(e *journal.Entry, way route) error {
 // that the apology can promise the extended due date.
 func (d *env) dueBeforePromise(now time.Time) time.Time {
 	timer := d.c.ResultTimer()
-	if timer == nil || d.isBeforeEdition6() {
+	if timer == nil {
 		return time.Time{}
 	}
 	if !timer.Paused() || !timer.Due.IsZero() || timer.Limit.Until != "" {

@@ -95,28 +95,6 @@ func TestDatePromisedInApologyGetsWarningAndLeavesDueDateUnchanged(t *testing.T)
 	}
 }
 
-// sendUnderEdition4 is send for a command of release 0.4.0.
-func (w *world) sendUnderEdition4(t testing.TB, when, line string) error {
-	err := decide(env{edition: 4, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: w.cmd(line)}, at(when), &w.buf)
-	w.applyEntries(t)
-	return err
-}
-
-func TestDatePromisedUnderRulesEdition4IsMonitoredFromNextJournalEntry(t *testing.T) {
-	w := newSurvey(t, survey)
-	if err := w.sendUnderEdition4(t, "2026-03-17 09:00", "hoa apologise reason=x promised=2026-03-20"); err != nil {
-		t.Fatal(err)
-	}
-	w.sweep(t, "2026-03-17 09:00")
-	if !w.buf.Wake.IsZero() {
-		t.Errorf("Wake = %v, want none, as release 0.4.0 has stored", w.buf.Wake)
-	}
-
-	w.do(t, "2026-03-18 09:00", "hoa note reason=x")
-	w.sweep(t, "2026-03-31 09:00")
-	w.hasPromiseEntries(t, "warned 18/03 17:00", "expired 20/03 17:00")
-}
-
 func TestAnApologyMustPromiseADateAfterTheDueDate(t *testing.T) {
 	const now = "2026-03-02 09:00"
 	for name, test := range map[string]struct{ old, new, tooEarly, first string }{
@@ -147,13 +125,4 @@ func TestApologyWhileTimerIsPausedMustPromiseDateAfterEarliestPossibleDueDate(t 
 
 	w.refused(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-18", casefile.CodeTimer)
 	w.do(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-19")
-}
-
-func TestApologyMayPromiseDateBeforeDueDateUnderRulesEdition5(t *testing.T) {
-	w := newSurvey(t, survey)
-	cmd := w.cmd("hoa apologise reason=x promised=2026-03-10")
-	old := env{edition: 5, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: cmd}
-	if err := decide(old, at("2026-03-02 09:00"), &w.buf); err != nil {
-		t.Error(err)
-	}
 }

@@ -337,20 +337,17 @@ func TestLatenessComputedWithoutOfficeClosuresIgnoresExtensionThatWouldBeTooLate
 	}
 }
 
-func TestExtendingPausedOverdueTimerClearsExpiryFromRulesEdition6(t *testing.T) {
-	for edition, want := range map[int]bool{4: false, 5: false, 6: true} {
-		o := newDesk(t, "      paid:", "      verify: {at_most: 1, extends: {legal: 10 working days}}\n      paid:")
-		o.play("02 09:00", "open", "accept")
-		o.play("11 09:00", "bill", "verify")
+func TestExtendingPausedOverdueTimerClearsExpiry(t *testing.T) {
+	o := newDesk(t, "      paid:", "      verify: {at_most: 1, extends: {legal: 10 working days}}\n      paid:")
+	o.play("02 09:00", "open", "accept")
+	o.play("11 09:00", "bill", "verify")
 
-		var decision Decision
-		rules := env{edition: edition, m: o.m, cal: closedOn(t, nil), org: o.org, c: o.c, cmd: o.cmd("desk-1-b paid")}
-		o.must(decide(rules, inMarch("12 09:00"), &decision))
+	var decision Decision
+	o.must(Decide(o.m, closedOn(t, nil), o.org, o.c, o.cmd("desk-1-b paid"), inMarch("12 09:00"), &decision))
 
-		endsExpiry := func(change sla.Change) bool { return change.Kind == sla.Resume && change.DueAhead }
-		if got := slices.ContainsFunc(decision.Entries[0].TimerChanges, endsExpiry); got != want {
-			t.Errorf("edition %d: the resumption ends the expiry: %t, want %t", edition, got, want)
-		}
+	endsExpiry := func(change sla.Change) bool { return change.Kind == sla.Resume && change.DueAhead }
+	if !slices.ContainsFunc(decision.Entries[0].TimerChanges, endsExpiry) {
+		t.Error("the timer is still expired after the resumption, want it running")
 	}
 }
 

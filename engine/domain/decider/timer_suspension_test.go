@@ -37,9 +37,6 @@ func TestSuspendedCaseAllowsAssignmentResumptionAndWithdrawal(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			w := newSurvey(t, survey)
 			w.do(t, "2026-03-03 08:00", "hoa hold")
-			if err := w.sendUnderEdition4(t, now, line); !isRefusal(err) {
-				t.Fatalf("under edition 4: %v, want a refusal", err)
-			}
 
 			cmd := w.cmd(line)
 			options := OptionsFor(w.m, w.org, w.c, cmd.Actor, "", at(now))

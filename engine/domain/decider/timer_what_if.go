@@ -457,7 +457,7 @@ func (w *whatIfCounter) inherit(e *journal.Entry, change *sla.Change) {
 func (w *whatIfCounter) noteRecalculation(e *journal.Entry, change *sla.Change) {
 	if run := w.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
 		run.calendar = e.Calendar
-		if e.Kind == journal.ReceivedEarlier && e.Rules > journal.FirstRulesEdition {
+		if e.Kind == journal.ReceivedEarlier {
 			w.c.MoveToReceipt(&run.timer, e)
 		}
 	}

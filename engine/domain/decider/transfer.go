@@ -49,7 +49,7 @@ func (d *env) checkTransfer(now time.Time) error {
 	if why := obstacleToTransfer(d.m, d.view, d.c); !why.IsZero() {
 		return d.refuse(casefile.CodeFinal, why)
 	}
-	if d.wouldChargeAgain() && !d.isBeforeEdition6() {
+	if d.wouldChargeAgain() {
 		return d.refuse(casefile.CodeFinal, textFeeCharged)
 	}
 	if d.c.Pending != nil { // the correction would never reach the new case
@@ -107,10 +107,6 @@ const (
 // A transfer must be made within 8 working hours of the application's receipt, or within a quarter of the time limit if
 // that is shorter. For example, a limit of 24 working hours allows 6.
 func (d *env) transferBreaksOriginalDue(at time.Time) bool {
-	if d.isBeforeEdition6() {
-		return false
-	}
-
 	received := cmp.Or(d.c.Origin.Received, d.c.CountsFrom())
 	if len(d.c.Predecessor.OriginalDues) == 0 { // no earlier case gave a due date, so count from this case's receipt
 		received = d.c.CountsFrom()
@@ -203,11 +199,8 @@ func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 // countsFromArrival reports whether the case's deadlines count from its arrival in this district, and not from when the
 // office accepts it. That applies to a case that was transferred from another district. draft is the journal entry
 // being built, which may be the case's first.
-//
-// For compatibility, it returns false for a transferred case that was opened by release 0.5.0. Such a case has no
-// Origin.
 func (d *env) countsFromArrival(draft *journal.Entry) bool {
-	return (d.c.CameByTransfer() || draft.OpensSuccessor()) && d.c.Origin.Case != ""
+	return d.c.CameByTransfer() || draft.OpensSuccessor()
 }
 
 // updateArrivalTimer starts, pauses, resumes or stops one of the procedure's timers when a transferred case enters a

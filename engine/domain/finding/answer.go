@@ -228,8 +228,7 @@ func (f *Finding) isCoveredBy(answer *journal.Entry, q journal.Question) bool {
 		return f.Indicator == q.Indicator
 	}
 
-	// A loop is more serious than a "passed-on" finding, so an answer about a loop covers both. Journals from release
-	// 0.6.0 need this, because its questions were about the loop even if the party had only passed the case on.
+	// A loop is more serious than a "passed-on" finding, so an answer about a loop covers both.
 	isSameOrLesser := f.Indicator == q.Indicator || IsLoop(q.Indicator)
 	return isSameOrLesser && f.coversPasser(answer)
 }

@@ -104,47 +104,6 @@ func TestAnswerToBuckPassingFindingAppliesOnlyToFindingsThatNameSameOfficer(t *t
 	}
 }
 
-// Release 0.6.0 had one finding for all passers, and stored one question that lists them all.
-func TestAnswerFromRelease06AppliesToFindingOfEachOfficerItLists(t *testing.T) {
-	w := newTask(t)
-	w.play(begun + `
-		20/03/2026 16:00 a not_ours reason
-		23/03/2026 08:00 office place unit=b
-		23/03/2026 09:00 b forward unit=c reason
-		23/03/2026 10:00 c forward unit=b reason
-		23/03/2026 11:00 b forward unit=c reason
-		23/03/2026 14:00 c forward unit=b reason`)
-	w.wantAll("passed-on 1: a", "ping-pong 2: b", "ping-pong 2: c")
-
-	question := journal.Question{Indicator: "ping-pong", Evidence: []int64{2, 3, 4, 5, 6, 7, 8}}
-	for _, f := range w.findings() {
-		passer := f.Parties[0]
-		question.Parties = append(question.Parties, journal.Assignee{Unit: passer.Unit, Officer: passer.Officer})
-	}
-	answer := w.command("b " + journal.EventAnswer + " reason")
-	answer.Questions = []journal.Question{question}
-	if err := w.execute(answer, at("23/03/2026 15:00")); err != nil {
-		t.Fatal(err)
-	}
-
-	found, given := w.findings(), finding.AnswerEntries(w.historyNow())
-	for i := range found {
-		if !finding.IsAnswered(found, i, given) || len(finding.AnswersTo(found, i, given)) != 1 {
-			t.Errorf("the stored answer does not cover %s", finding.ID(found, i))
-		}
-	}
-	if finding.IndexByID(found, "ping-pong:2") < 0 {
-		t.Error("the id that release 0.6.0 showed leads to no finding")
-	}
-
-	// A further pass needs a new answer, but only from its own passer.
-	w.do("23/03/2026 16:00 b forward unit=c reason")
-	found = w.findings()
-	if open := finding.ToFollowUp(found, given); len(open) != 1 || found[open[0]].Parties[0].Unit != "b" {
-		t.Errorf("findings %v of %+v await an answer, want only that of unit b", open, found)
-	}
-}
-
 func TestLongRouteFindingIsStillFoundByItsIDAfterCaseIsForwardedInFullCircle(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `

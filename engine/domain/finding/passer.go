@@ -89,8 +89,7 @@ func (f *Finding) coversPasser(answer *journal.Entry) bool {
 	return slices.ContainsFunc(answer.Questions, f.isPasserAskedBy) && !hasPassedSince
 }
 
-// isPasserAskedBy reports whether q asks the party named in f to explain its buck-passing. Up to release 0.6.0, one
-// question listed everyone who had passed the case on, so q may have several parties.
+// isPasserAskedBy reports whether q asks the party named in f to explain its buck-passing.
 func (f *Finding) isPasserAskedBy(q journal.Question) bool {
 	return FamilyOf(q.Indicator) == BuckPassing && slices.ContainsFunc(q.Parties, f.hasPasser)
 }

@@ -47,9 +47,8 @@ type ChildRequest struct {
 	Classes []string
 	// IsSteps reports that the child is a request for steps.
 	IsSteps bool
-	// IsBinding applies to an extra opinion that the procedure does not declare; see [IsAdvisory]. If it is set, the
-	// opinion counts like a declared one: the parent waits for it along with its other children, and heeds an
-	// objection. From [RulesEdition] 6 on, every extra opinion is binding.
+	// IsBinding is set for an extra opinion that the procedure does not declare; see [IsAdvisory]. The opinion counts
+	// like a declared one: the parent waits for it along with its other children, and heeds an objection.
 	IsBinding bool
 	// AtDesk is set if the asked office cannot receive this request for an opinion, and says why. The child is then
 	// opened in the parent's district, where Unit records the answer on the office's behalf.

@@ -65,8 +65,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		return
 	}
 
-	c.boolean(1, &pred.Inferred)
-	c.instant(2, &pred.FirstOpened)
+	c.instant(2, &pred.FirstOpened) // tag 1 is retired
 	num(c, 3, &pred.Seq)
 	str(c, 4, &pred.Unit)
 	str(c, 5, &pred.Officer)
@@ -86,8 +85,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.end()
 	}
 	c.tallies(16, &pred.Stops)
-	str(c, 17, &pred.Namesake)
-	str(c, 19, &pred.District) // tag 18 is retired
+	str(c, 19, &pred.District) // tags 17 and 18 are retired
 	for i := 0; each(c, 20, &pred.Objections, i); i++ {
 		objection := &pred.Objections[i]
 		str(c, 1, &objection.Name)

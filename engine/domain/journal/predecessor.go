@@ -15,12 +15,6 @@ import (
 // There is no snapshot if the two cases run different procedures, as with an appeal, unless the new case replaces a
 // voided case. A child case uses only the field Excluded, which lists the officers who are barred from its parent.
 type Predecessor struct {
-	// Inferred reports that nobody named the earlier case: the engine found it by its applicant. Only releases up to
-	// 0.6.0 made such links.
-	Inferred bool
-	// Namesake is the id of an earlier case that matched only by the applicant's name, and that the new case does not
-	// follow. Only release 0.4.0 recorded it.
-	Namesake string
 	// FirstOpened is when the first of the linked cases was received.
 	FirstOpened time.Time
 	// Seq is the sequence number of the earlier case's last entry. The other fields describe the case after that entry.
@@ -79,29 +73,6 @@ type Predecessor struct {
 	Visits []sla.StateVisit
 	// District is the district of the voided case. It is set whenever ReceivedAt is set.
 	District string
-}
-
-// OfNamesake exists so that an audit can check journals written by release 0.4.0. That release could link a new case to
-// an earlier case that matched only by the applicant's name. It then recorded only part of p, the snapshot of the
-// earlier case. OfNamesake returns that part, given the earlier case's id.
-//
-// The two applicants may be different people, so the result omits everything that would change a timer, disqualify an
-// officer or carry over an objection.
-func (p *Predecessor) OfNamesake(id string) Predecessor {
-	return Predecessor{
-		Inferred:    true,
-		Namesake:    id,
-		FirstOpened: p.FirstOpened,
-		Seq:         p.Seq,
-		Unit:        p.Unit,
-		Officer:     p.Officer,
-		Outcome:     p.Outcome,
-		Ended:       p.Ended,
-		EndedBy:     p.EndedBy,
-		Timer:       p.Timer,
-		Since:       p.Since,
-		Due:         p.Due,
-	}
 }
 
 // InheritedTimer returns the inherited timer with the given name, or nil if there is none. A new case inherits timers
@@ -208,7 +179,6 @@ type EarlierCase struct {
 	// excludes the time of earlier assignees, and any wait before the ending.
 	HeldFrom, HeldUntil time.Time
 	// Absences lists the times between HeldFrom and HeldUntil in which the officer was on leave or the post was vacant.
-	// It is recorded from [RulesEdition] 6 on.
 	Absences []calendar.Pause
 	// IsRenewed reports that the next case was opened with at least one new file.
 	IsRenewed bool

@@ -50,17 +50,11 @@ func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 		return ca.auditPredecessorElsewhere(entry)
 	}
 
-	earlierID := cmp.Or(opening.Follows, opening.Predecessor.Namesake)
-	past, err := ca.readPredecessor(earlierID, opening.Predecessor.Seq)
+	past, err := ca.readPredecessor(opening.Follows, opening.Predecessor.Seq)
 	if err != nil {
 		return err
 	}
-
-	// If Follows is empty, the two cases merely have applicants with the same name. Leave ca.earlier unset then, or a
-	// later check (bypassingActs) might take evidence from another person's case.
-	if opening.Follows != "" {
-		ca.earlier = past.Case()
-	}
+	ca.earlier = past.Case()
 
 	// cal is nil if a forged opening is dated before the district's first calendar. auditEditions has not checked that
 	// yet.

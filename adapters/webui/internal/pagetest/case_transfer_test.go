@@ -133,7 +133,7 @@ func TestVoidedCasePageLinksToReceptionFormForReplacementCase(t *testing.T) {
 
 	replacement, err := act.Operator().Case(t.Context(), "xa-a-261116-0002")
 	act.check(err)
-	if replacement.Follows == nil || replacement.Recognised {
+	if replacement.Follows == nil {
 		t.Error("the replacement does not name the voided case")
 	}
 	act.expectNone(act.get("an", "/cases/"+number), link)

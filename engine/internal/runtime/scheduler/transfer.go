@@ -185,12 +185,9 @@ func (co *Relay) successorOf(
 
 // copyReason adds the officer's reason for a transfer to the command that opens the new case in the receiving district.
 // It skips a reason that has been erased.
-//
-// It also skips the reason in a transfer made by an old release (Entry.Rules below 6). Officers then wrote the reason
-// for their own district's use only.
 func (s *successor) copyReason(transfer *Message) {
 	reason := transfer.Entry.Reason
-	if transfer.Entry.Rules >= 6 && record.Find(s.private, reason) != nil {
+	if record.Find(s.private, reason) != nil {
 		s.cmd.Inputs = []journal.Input{{Name: procedure.NeedReason, Commitment: reason}}
 	}
 }

@@ -2,13 +2,8 @@ package summary
 
 import (
 	"context"
-	"slices"
-	"strings"
-
-	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/domain/finding"
-	"github.com/motcua/motcua/engine/domain/journal"
 )
 
 // announce tells event handlers if an open case has a new finding. A finding is new if it arose after the case's last
@@ -25,17 +20,6 @@ func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Fin
 	news, err := finding.NewSince(b.state, c.history, found, c.entries)
 	if err != nil {
 		return err
-	}
-
-	// Release 0.4.0 did not announce findings. If it wrote the last entry, ignore the findings that the stored summary
-	// already lists. Otherwise an upgrade would announce every old stall.
-	if len(news) > 0 && c.entries[len(c.entries)-1].Rules == journal.FirstRulesEdition {
-		stored, err := b.store.Dependents(ctx, b.state.District, []uuid.UUID{c.id})
-		if err != nil {
-			return err
-		}
-		listed := strings.Fields(stored[0].Summary.Found)
-		news = slices.DeleteFunc(news, func(i int) bool { return slices.Contains(listed, found[i].Indicator) })
 	}
 
 	if len(news) == 0 {

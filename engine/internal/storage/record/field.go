@@ -1,7 +1,6 @@
 package record
 
 import (
-	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -20,10 +19,6 @@ const (
 	fieldReversedMark = "^"
 	fieldExactMark    = "#"
 )
-
-// reversedWordsEdition is the first edition of the engine's rules under which searchable fields are also indexed with
-// their words in reverse order.
-const reversedWordsEdition = 7
 
 // IsSearchable reports whether a field's values are added to the search index. Two kinds of field are indexed:
 //
@@ -91,9 +86,6 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *journal.Entry)
 		data = c.Data
 	}
 	found := FieldSearchValues(m, data)
-	if e.Rules < reversedWordsEdition { // older releases did not store these, so an audit must not expect them
-		found = slices.DeleteFunc(found, hasReversedWords)
-	}
 
 	if isTakenIn(e) {
 		district, _ := c.TakenInBy()
@@ -194,11 +186,7 @@ func NormalResultNumber(number string) string {
 func IsFieldSearchValue(p store.PrivateValue) bool {
 	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldWordsMark) ||
 		strings.HasPrefix(p.Name, store.SearchPrefix+fieldExactMark) ||
-		hasReversedWords(p)
-}
-
-func hasReversedWords(p store.PrivateValue) bool {
-	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldReversedMark)
+		strings.HasPrefix(p.Name, store.SearchPrefix+fieldReversedMark)
 }
 
 // FieldSearchText returns the search index key that finds the cases in which the named field has, or once had, the

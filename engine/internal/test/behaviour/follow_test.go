@@ -40,8 +40,8 @@ func TestRefiledCaseCountsItsAgeFromReceiptOfFirstApplication(t *testing.T) {
 		t.Errorf("age %d, received %v, opened %v", third.AgeDays, third.Received, third.Opened)
 	}
 	b := c.Entries("ward", third.ID)[0].Opening.Predecessor
-	if b.Outcome != "lapsed" || b.Unit != "office" || b.Inferred {
-		t.Errorf("predecessor = %+v, want one that lapsed at the office and is not inferred", b)
+	if b.Outcome != "lapsed" || b.Unit != "office" {
+		t.Errorf("predecessor = %+v, want one that lapsed at the office", b)
 	}
 	if v := c.CaseOf("ward", first); v.AgeDays != 0 {
 		t.Errorf("the first was %d days old at its end", v.AgeDays)

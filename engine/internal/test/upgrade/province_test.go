@@ -133,7 +133,6 @@ func (in *installation) checkInferredLinks(t *testing.T) {
 	}
 
 	replacement := in.read(t, "replacement")
-	equal(t, "the replacement was recognised", replacement.Recognised, true)
 	equal(t, "its first receipt", replacement.Received, in.read(t, "voided").Received)
 	if !in.isOf040() {
 		in.checkChain(t, "westbank/refiled", "westfield/sent-away")

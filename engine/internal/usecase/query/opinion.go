@@ -104,11 +104,8 @@ func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry
 
 // putsQuestion reports whether a journal entry that requests another office's opinion includes a question to show to
 // that office. The officer writes the question in the entry's Reason.
-//
-// Entries from before edition 6 of the engine's rules are excluded. The forms of that time did not warn officers that
-// another office would read the text.
 func putsQuestion(entry *journal.Entry) bool {
-	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
+	return entry.ByOfficer() && !entry.Reason.IsZero()
 }
 
 // addAnswer adds to doc, the description of child, the files of the other office's answer and any standing objection.
