@@ -16,8 +16,6 @@ type Deadline struct {
 	Overdue bool `json:"overdue"`
 	// Missed reports whether the work is late now or was finished late.
 	Missed bool `json:"missed"`
-	// Target is an earlier date that the district sets for itself, or null. Missing a target makes nobody late.
-	Target *time.Time `json:"target"`
 	// Promised is the new date that the applicant was given in an apology for a delay, or null. An apology does not
 	// move Due.
 	Promised *time.Time `json:"promised"`

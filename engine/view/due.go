@@ -32,9 +32,6 @@ type CaseDue struct {
 	Published *string `json:"published,omitempty"`
 	// Until is the name of the case's field that holds the due date, or null if the date does not come from a field.
 	Until *string `json:"until"`
-	// District is the tighter target date that the district sets for itself, with its calculation. It is null if there
-	// is no target.
-	District *Due `json:"district_due"`
 	// Changes lists the entries that affected the due date since the timer last started, oldest first.
 	Changes []DueChange `json:"changes"`
 }

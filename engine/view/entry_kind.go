@@ -24,7 +24,6 @@ const (
 	EntryNotTaken            = journal.NotTaken
 	EntryWarned              = journal.Warned
 	EntryExpired             = journal.Expired
-	EntryTargetMissed        = journal.TargetMissed
 	EntryFlagged             = journal.Flagged
 	EntryRetracted           = journal.Retracted
 	EntryRefusedByPolicy     = journal.RefusedByPolicy

@@ -57,8 +57,8 @@ type MigrationCase struct {
 	// AnyOverdue reports whether an office has missed a time limit of the case. A migration does not change this.
 	AnyOverdue bool `json:"any_overdue"`
 	Migrated   bool `json:"migrated"` // whether the case goes to the new version
-	// DueBefore is the earliest due date of the running timers under the old version, ignoring targets that the
-	// district set for itself. It is null if there is no such date.
+	// DueBefore is the earliest due date of the running timers under the old version. It is null if there is no such
+	// date.
 	DueBefore *time.Time `json:"due_before"`
 	// DueAfter is like DueBefore, but after the migration. It equals DueBefore if the case stays on the old version.
 	DueAfter *time.Time `json:"due_after"`

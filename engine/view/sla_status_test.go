@@ -42,10 +42,6 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 			view.Case{EarliestDue: march(13, 11), Result: view.Deadline{Running: true, Due: march(20, 17)}},
 			view.DueToday, "2 h left for the step", "Còn 2 giờ ở bước này", "Result due 20/03",
 		},
-		{
-			view.Case{EarliestDue: march(2, 17), EarliestDueIsTarget: true, BindingDue: march(17, 17), Result: view.Deadline{Running: true, Due: march(17, 17)}},
-			view.OnTime, "2 working days left", "Còn 2 ngày làm việc", "Result due 17/03",
-		},
 		{view.Case{WaitsFor: view.WaitsForAgency}, view.NoDeadline, "Waiting", "Đang chờ", ""},
 	}
 	for i, c := range mostUrgentFirst {

@@ -437,7 +437,6 @@ var systemActivities = map[string]i18n.Text{
 	string(journal.PromiseAhead):    i18n.T("Date promised in the apology is near"),
 	string(journal.PromiseBroken):   i18n.T("Promised date missed"),
 	string(journal.WaitOver):        i18n.T("Waiting period ended"),
-	string(journal.TargetMissed):    i18n.T("District's target missed"),
 	string(journal.Flagged):         i18n.T("Flagged for review"),
 	string(journal.Retracted):       i18n.T("Earlier warning or missed deadline no longer applies"),
 	string(journal.RefusedByPolicy): i18n.T("Return refused: sent back too often"),

@@ -45,9 +45,6 @@ type Case struct {
 	// Origin describes the original case if this case replaces one that was transferred or voided. After several
 	// replacements, it describes the first case. It is zero for any other case.
 	Origin journal.Origin
-	// Tightened holds the time limits that the district had shortened when the case was opened or migrated.
-	// The list is not sorted.
-	Tightened []journal.TightenedLimit
 	// Askers is set if the case is a request for an opinion. It holds the IDs of this district's officers who made the
 	// request, and who therefore may not give the opinion; see [Case.IsAsker]. The list is never modified, so copies of
 	// a case share it.

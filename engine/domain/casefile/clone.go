@@ -22,7 +22,6 @@ func (c *Case) CopyFrom(src *Case) {
 	// Save c's slices, so that their memory can be reused after c is overwritten. Saving all of c would take less code,
 	// but the extra copy would slow down every decision.
 	former := c.Former
-	tightened := c.Tightened
 	data := c.Data
 	documents := c.Documents
 	lacks := c.Lacks
@@ -39,7 +38,6 @@ func (c *Case) CopyFrom(src *Case) {
 	*c = *src
 
 	c.Former = append(former[:0], src.Former...)
-	c.Tightened = append(tightened[:0], src.Tightened...)
 	c.Data = append(data[:0], src.Data...)
 	c.Documents = append(documents[:0], src.Documents...)
 	c.Lacks = append(lacks[:0], src.Lacks...)

@@ -32,8 +32,7 @@ type LastTransition struct {
 // It does nothing if e only records the passing of time, as a warning or an expiry does, so the previous transition can
 // still be undone. It also does nothing once the case has ended, so the snapshot for reopening the case is kept.
 func (c *Case) recordLastTransition(e *journal.Entry) {
-	isPassingOfTime := e.Kind == journal.Warned || e.Kind == journal.Expired ||
-		e.Kind == journal.TargetMissed || e.Kind == journal.Flagged
+	isPassingOfTime := e.Kind == journal.Warned || e.Kind == journal.Expired || e.Kind == journal.Flagged
 	if isPassingOfTime || c.Ended() {
 		return
 	}

@@ -16,7 +16,6 @@ func (c *Case) applyMigration(e *journal.Entry) {
 	c.Version = migration.Version
 	c.RulesHash = migration.RulesHash
 	c.TextsHash = migration.TextsHash
-	c.Tightened = append(c.Tightened[:0], migration.Tightened...)
 
 	// Forget the warnings already given for timers whose list of warnings has changed. A warning is identified by its
 	// index in that list, and the index may now refer to a different warning.
@@ -125,9 +124,4 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	}
 	c.StateCounts = counts
 
-	// Each limit that the district has shortened is named after a state or a timer. Timer names are not in m, and so
-	// are left unchanged.
-	for i := range c.Tightened {
-		c.Tightened[i].Name = m.Rename(c.Tightened[i].Name)
-	}
 }

@@ -18,16 +18,10 @@ type Status struct {
 	Title    i18n.Text // the title of the state, or a text saying that the case was voided or transferred
 	Duty     i18n.Text
 	Assignee journal.Assignee
-	// Due is the next date to meet: the earliest due date or target among the running timers. A target is an earlier
-	// date that the district sets for itself. If Due is zero, Wait and NoDueReason explain why.
+	// Due is the earliest due date among the running timers. If Due is zero, Wait and NoDueReason explain why.
 	Due time.Time
-	// DueTimer names the timer that Due comes from. IsTarget reports that Due is only a target, so missing Due does not
-	// make the case late.
+	// DueTimer names the timer that Due comes from.
 	DueTimer string
-	IsTarget bool
-	// Limit is like Due but ignores targets. LimitTimer names the timer that Limit comes from.
-	Limit      time.Time
-	LimitTimer string
 	// StepDue is the due date of the current step. If another office does the step and was given an extension, StepDue
 	// is the extended date. It is zero if the step has no due date, or if the case is suspended.
 	StepDue time.Time
@@ -90,9 +84,9 @@ func (s *Status) describeOpenCase(m *procedure.Machine, state *procedure.State, 
 	}
 }
 
-// addTimer updates s.Due and s.Limit from timer t, so that they hold the earliest dates among the timers added so far.
-// It ignores stopped and paused timers. The exception is a timer for the whole case that expired before it was paused,
-// because the case is still late.
+// addTimer updates s.Due from timer t, so that it holds the earliest date among the timers added so far. It ignores
+// stopped and paused timers. The exception is a timer for the whole case that expired before it was paused, because the
+// case is still late.
 func (s *Status) addTimer(t *sla.Timer) {
 	if !t.Active {
 		return
@@ -106,16 +100,9 @@ func (s *Status) addTimer(t *sla.Timer) {
 	}
 
 	// IsLater treats a zero time as the latest, so the first date is always taken and a missing date never is.
-	if calendar.IsLater(s.Limit, t.Due) {
-		s.Limit = t.Due
-		s.LimitTimer = t.Name
-	}
-	for _, at := range [...]time.Time{t.Due, t.Target} {
-		if calendar.IsLater(s.Due, at) {
-			s.Due = at
-			s.DueTimer = t.Name
-			s.IsTarget = at != t.Due
-		}
+	if calendar.IsLater(s.Due, t.Due) {
+		s.Due = t.Due
+		s.DueTimer = t.Name
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// PassedDeadline remembers a journal entry of kind Expired, TargetMissed or Warned that has not been retracted. The
-// case keeps these records so that the same expiry or warning is not written twice.
+// PassedDeadline remembers a journal entry of kind Expired or Warned that has not been retracted. The case keeps these
+// records so that the same expiry or warning is not written twice.
 type PassedDeadline struct {
 	Seq  int64
 	At   time.Time
@@ -23,24 +23,21 @@ func (p *PassedDeadline) isLimitExpiry() bool {
 	return p.Kind == journal.Expired && p.Class != journal.PromiseBroken
 }
 
-// IsOverdue reports whether p records that an office missed a time limit. It returns false for a warning, a missed
-// target, a broken promise and the end of a wait.
+// IsOverdue reports whether p records that an office missed a time limit. It returns false for a warning, a broken
+// promise and the end of a wait.
 func (p *PassedDeadline) IsOverdue() bool {
 	return p.Kind == journal.Expired && p.Class == journal.Overdue
 }
 
-// applyDeadline applies e, an entry of kind Expired, TargetMissed or Warned. It remembers the entry, so that the same
-// event is not written to the journal twice. It also sets the timer's Expired or TargetMissed flag, as appropriate.
+// applyDeadline applies e, an entry of kind Expired or Warned. It remembers the entry, so that the same event is not
+// written to the journal twice. It also sets the timer's Expired flag, as appropriate.
 //
 // An Expired entry of class PromiseBroken sets no flag. It records only that a date promised in an apology has passed,
 // and that date is not the timer's due date.
 func (c *Case) applyDeadline(e *journal.Entry) {
 	timer := c.Timer(e.Deadline.Timer)
-	switch {
-	case e.Kind == journal.Expired && e.Deadline.Class != journal.PromiseBroken:
+	if e.Kind == journal.Expired && e.Deadline.Class != journal.PromiseBroken {
 		timer.Expired = true
-	case e.Kind == journal.TargetMissed:
-		timer.TargetMissed = true
 	}
 
 	c.Fold.Deadlines = append(c.Fold.Deadlines, PassedDeadline{
@@ -52,9 +49,9 @@ func (c *Case) applyDeadline(e *journal.Entry) {
 	})
 }
 
-// retractDeadline applies e, an entry that withdraws an earlier expiry, missed target or warning, as when a corrected
-// calendar moves the due date. The case forgets the earlier entry, so that the deadline can be recorded again when it
-// really passes. An expiry can be retracted even if its timer has since stopped or restarted.
+// retractDeadline applies e, an entry that withdraws an earlier expiry or warning, as when a corrected calendar moves
+// the due date. The case forgets the earlier entry, so that the deadline can be recorded again when it really passes.
+// An expiry can be retracted even if its timer has since stopped or restarted.
 func (c *Case) retractDeadline(e *journal.Entry) {
 	fold := &c.Fold
 	i := fold.indexOfDeadline(e.Deadline.Retracts)
@@ -68,17 +65,14 @@ func (c *Case) retractDeadline(e *journal.Entry) {
 		timer.ClearLateness(passed.Run, passed.Seq)
 	}
 
-	// Update the timer's flags only if it has neither restarted nor stopped since the deadline. After a restart, the
-	// flags describe a different deadline. For a stopped timer, a separate sla.Recalculate change clears Expired.
+	// Update the timer's flag only if it has neither restarted nor stopped since the deadline. After a restart, the
+	// flag describes a different deadline. For a stopped timer, a separate sla.Recalculate change clears Expired.
 	if !timer.IsInRun(passed.Run) {
 		return
 	}
-	switch {
-	case passed.isLimitExpiry():
+	if passed.isLimitExpiry() {
 		// Keep the flag if the retracted expiry belongs to a past limit, and the current limit has expired too.
 		timer.Expired = timer.Expired && fold.HasOwnExpiry(timer)
-	case passed.Kind == journal.TargetMissed:
-		timer.TargetMissed = false
 	}
 }
 

@@ -216,13 +216,11 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 	}
 
 	change := sla.Change{
-		Timer:     timer.Name,
-		Kind:      sla.Recompute,
-		OldDue:    timer.Due,
-		OldTarget: timer.Target,
-		FirstDue:  timer.FirstDue,
-		Due:       dates.Due,
-		Target:    dates.Target,
+		Timer:    timer.Name,
+		Kind:     sla.Recompute,
+		OldDue:   timer.Due,
+		FirstDue: timer.FirstDue,
+		Due:      dates.Due,
 	}
 	// Update the timer's original due date, unless the timer has been restarted. For the step timer, set
 	// change.FirstDue even after a restart. That value is then unused, but is part of the entry's hash, which an audit
@@ -240,7 +238,7 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 }
 
 // retractCorrected is called after a corrected calendar or time of receipt has moved the case's due dates. It writes an
-// entry to retract each recorded expiry or missed target that no longer holds; see isRefuted.
+// entry to retract each recorded expiry that no longer holds; see isRefuted.
 func (d *decider) retractCorrected() error {
 	for i := 0; i < len(d.c.Fold.Deadlines); {
 		passed := &d.c.Fold.Deadlines[i]
@@ -280,7 +278,7 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 			return !timer.EndedLate(), nil
 		}
 	}
-	// Any other deadline of a finished run, such as a missed target, is not recalculated and stays on record.
+	// Any other deadline of a finished run, such as a warning, is not recalculated and stays on record.
 	if !timer.IsInRun(passed.Run) {
 		return false, nil
 	}
@@ -303,8 +301,6 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 // warning, its date does not change.
 func (d *decider) correctedDeadline(passed *casefile.PassedDeadline, t *sla.Timer) (time.Time, error) {
 	switch {
-	case passed.Kind == journal.TargetMissed:
-		return t.Target, nil
 	case passed.Kind != journal.Expired: // a warning
 		return passed.Due, nil
 	case passed.IsOverdue() && t.Name == sla.StepTimer && t.Due.After(passed.Due):

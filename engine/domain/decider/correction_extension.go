@@ -178,11 +178,10 @@ func (d *decider) addCorrectedExtension(e *journal.Entry, t *sla.Timer, seq int6
 		Added:     added,
 		Limit:     t.Limit,
 		OldDue:    old.Due,
-		OldTarget: old.Target,
 		Later:     t.Limit.N > old.Limit.N,
 	}
 
-	change, err := d.counter().WithDates(t, change, d.terms(t, d.c.State), e.At)
+	change, err := d.counter().WithDates(t, change, e.At)
 	if err != nil {
 		return err
 	}

@@ -410,13 +410,11 @@ func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int) error {
 	timer := d.draftTimer(e, name)
 	change := sla.Change{
-		Timer:     name,
-		Kind:      sla.Backdate,
-		OldDue:    timer.Due,
-		OldTarget: timer.Target,
-		FirstDue:  timer.FirstDue,
-		Due:       timer.Due,
-		Target:    timer.Target,
+		Timer:    name,
+		Kind:     sla.Backdate,
+		OldDue:   timer.Due,
+		FirstDue: timer.FirstDue,
+		Due:      timer.Due,
 	}
 
 	firstStarted := timer.FirstStarted
@@ -432,7 +430,6 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 	// which ends on the date in a field.
 	if timer.Run == run && timer.Limit.Until == "" {
 		change.Due = e.DueByReceipt(timer.Due, dates.Due)
-		change.Target = e.DueByReceipt(timer.Target, dates.Target)
 		change.Later = calendar.IsLater(change.Due, timer.Due) || (e.PostponesReceipt() && timer.Paused())
 		change.DueAhead = change.Later && calendar.IsLater(change.Due, e.At)
 	}
@@ -498,9 +495,7 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 		LimitIndex: step.LimitIndex,
 		BaseLimit:  step.Limit,
 		OldDue:     step.Due,
-		OldTarget:  step.Target,
 		Due:        dates.Due,
-		Target:     dates.Target,
 		Later:      calendar.IsLater(dates.Due, step.Due),
 		DueAhead:   runsAgain,
 	})

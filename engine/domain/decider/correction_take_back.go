@@ -26,8 +26,8 @@ import (
 //     back for the same ten minutes.
 //   - A transition becomes final when a time limit that it met runs out. Work that was handed over in time therefore
 //     never becomes late, and taking back never makes a case lapse.
-//   - Later Warned, Expired, TargetMissed and Flagged entries do not make a transition final, because they only record
-//     that time has passed. Any other entry does, such as a claim, a note, the end of a child case or a reorganisation.
+//   - Later Warned, Expired and Flagged entries do not make a transition final, because they only record that time has
+//     passed. Any other entry does, such as a claim, a note, the end of a child case or a reorganisation.
 
 // checkTakeBack returns a refusal unless the case's last transition can be taken back at now. A transition can be taken
 // back for ten minutes, unless the case has ended, somebody has acted since, or others already rely on the transition.

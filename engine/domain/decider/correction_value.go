@@ -403,8 +403,6 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 		LimitIndex: timer.LimitIndex,
 		BaseLimit:  base,
 		OldDue:     timer.Due,
-		OldTarget:  timer.Target,
-		Target:     dates.Target,
 		Later:      calendar.IsLater(newDue, oldDue),
 	}
 

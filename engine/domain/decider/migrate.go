@@ -170,19 +170,14 @@ func (d *decider) migrateTimers(e *journal.Entry, oldVersion *procedure.Machine,
 		Version:   d.m.Version,
 		RulesHash: d.m.RulesHash,
 		TextsHash: d.m.TextsHash,
-		Tightened: d.tightenedLimits(),
 		By:        person,
 	}
-	d.draftLimits = &e.Migration.Tightened // migrateTarget needs these limits before e is applied
 	d.setFacts(nil, "", e.At)
 
 	old := env{m: oldVersion, c: d.c}
 	for _, timer := range slices.Concat([]sla.Timer{d.c.StepTimer}, d.c.Timers, d.c.Periods) {
 		change, err := d.migrateLimit(&timer, &old)
 		if err != nil {
-			return err
-		}
-		if err := d.migrateTarget(e, &timer, &change); err != nil {
 			return err
 		}
 		e.TimerChanges = append(e.TimerChanges, change)
@@ -223,9 +218,7 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 		BaseLimit:  old.baseLimit(timer),
 		FirstLimit: old.firstLimit(timer),
 		OldDue:     timer.Due,
-		OldTarget:  timer.Target,
 		Due:        timer.Due,
-		Target:     timer.Target,
 	}
 
 	// A migration must not change whether a stopped or expired timer was late.
@@ -354,52 +347,6 @@ func (d *decider) migratedTotal(old *env) (sla.Timer, error) {
 	total.Limit = change.Limit
 	total.Due = change.Due
 	return total, nil
-}
-
-// migrateTarget sets the target that timer t has after the case migrates to another procedure version. A target is an
-// earlier, internal due date that a district sets by shortening a time limit. It is stored in change.Target.
-//
-// A migration must neither hide nor create a missed target. The old target therefore stays if the timer has stopped,
-// expired or missed its target, or if the new target has already passed. The migration's entry e then records the limit
-// that gave the old target.
-func (d *decider) migrateTarget(e *journal.Entry, t *sla.Timer, change *sla.Change) error {
-	if t.Active && !t.TargetMissed && !t.Expired {
-		dates, err := d.recalculateMigrated(t, change)
-		if err != nil {
-			return err
-		}
-		hasPassed := !dates.Target.IsZero() && dates.Target.Before(e.At)
-		if !hasPassed {
-			change.Target = dates.Target
-			return nil
-		}
-	}
-
-	d.keepTightenedLimit(e.Migration, t, change.LimitIndex)
-	return nil
-}
-
-// keepTightenedLimit preserves the internal due date of timer t when a case migrates to a new procedure version. A
-// district sets such a date by shortening ("tightening") a time limit for itself.
-//
-// It removes the timer's new shortened limit from migration.Tightened, and adds the one that the case had before, if
-// any.
-//
-// A timer can have several declared limits. newIndex says which of them applies after the migration.
-func (d *env) keepTightenedLimit(migration *journal.Migration, t *sla.Timer, newIndex int) {
-	name := t.Name
-	if name == sla.StepTimer {
-		name = d.c.State
-	}
-	hasIndex := func(index int) func(journal.TightenedLimit) bool {
-		return func(l journal.TightenedLimit) bool { return l.Name == name && l.LimitIndex == index }
-	}
-
-	migration.Tightened = slices.DeleteFunc(migration.Tightened, hasIndex(newIndex))
-	if i := slices.IndexFunc(d.c.Tightened, hasIndex(t.LimitIndex)); i >= 0 {
-		old := journal.TightenedLimit{Name: name, LimitIndex: newIndex, Limit: d.c.Tightened[i].Limit}
-		migration.Tightened = append(migration.Tightened, old)
-	}
 }
 
 // checkNothingFollows stops an administrator from making an office late, or making a case lapse, merely by migrating

@@ -58,7 +58,6 @@ func (d *decider) inheritTimer(e *journal.Entry, timer *sla.Timer) error {
 		KeptStart:  timer.Started,
 		FirstDue:   timer.FirstDue,
 		Due:        timer.Due,
-		Target:     timer.Target,
 	}
 
 	// If the limit is a date from a field, keep the due date of the voided case. recalculate would read the field of
@@ -70,7 +69,6 @@ func (d *decider) inheritTimer(e *journal.Entry, timer *sla.Timer) error {
 			return err
 		}
 		change.Due = dates.Due
-		change.Target = dates.Target
 	}
 
 	e.TimerChanges = append(e.TimerChanges, change)
@@ -129,9 +127,7 @@ func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure
 		LimitIndex: index,
 		BaseLimit:  limit,
 		OldDue:     timer.Due,
-		OldTarget:  timer.Target,
 		Due:        dates.Due,
-		Target:     dates.Target,
 	})
 	return nil
 }

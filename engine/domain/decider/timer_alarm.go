@@ -17,7 +17,6 @@ const (
 	rankNone rank = iota
 	rankSupplied
 	rankExpiry
-	rankTarget
 	rankResume
 	rankTransition
 	rankWarning
@@ -135,10 +134,10 @@ func (d *env) offer(first *alarm, a alarm) {
 }
 
 // rankOfAlarm maps each kind of timer alarm to its rank, which orders alarms that are due at the same time.
-var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.MissedTarget: rankTarget, sla.Warn: rankWarning}
+var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.Warn: rankWarning}
 
-// offerTimerAlarms finds the next event of an active timer: its expiry, the passing of its target, or a warning that
-// has not been given yet. It stores that alarm in *first, unless *first holds an alarm that fires sooner.
+// offerTimerAlarms finds the next event of an active timer: its expiry, or a warning that has not been given yet. It
+// stores that alarm in *first, unless *first holds an alarm that fires sooner.
 func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Warning) error {
 	if t.Paused() && t.Due.IsZero() { // there is no due date to warn about until the timer resumes
 		warnings = nil

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
@@ -20,20 +19,13 @@ func (d *decider) FieldDue(field string, ending calendar.Ending) (time.Time, err
 	return d.valueDue(d.facts.Value(field), ending)
 }
 
-// terms returns the two limits, besides t.Limit, that are needed to calculate a timer's dates:
-//
-//   - Terms.First is the limit with which the timer started, and gives its original due date.
-//   - Terms.Target is the shorter limit that the district has set for itself, if any.
-//
-// Both are zero if the timer runs until a given date. The state's name is used only if t times a single step.
+// terms returns the limit with which t started, which gives its original due date. The result is zero if t runs until
+// a given date. The state's name is used only if t times a single step.
 func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
-	if t.Limit.Until != "" { // a district cannot shorten a limit that is a date
+	if t.Limit.Until != "" {
 		return sla.Terms{}
 	}
-	return sla.Terms{
-		First:  declaredLimit(d.budgetIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex),
-		Target: d.tightenedLimit(t, state),
-	}
+	return sla.Terms{First: declaredLimit(d.budgetIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex)}
 }
 
 // recalculate computes the due dates of t from its start, limit and pauses. To see the effect of changing one of those,
@@ -54,28 +46,6 @@ func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, er
 		return sla.Counter{Calendar: d.cal}.DateDue(date, ending)
 	}
 	return time.Time{}, nil
-}
-
-// tightenedLimit returns the shorter limit that the district has set as its own target for timer t, or the zero Limit
-// if there is none. The target of a single step is looked up under the name of the given state.
-func (d *decider) tightenedLimit(t *sla.Timer, state string) sla.Limit {
-	name := t.Name
-	if name == sla.StepTimer {
-		name = state
-	}
-
-	// An opening or a migration brings new limits, which are not in the case until its entry has been applied.
-	tightened := d.c.Tightened
-	if d.draftLimits != nil {
-		tightened = *d.draftLimits
-	}
-
-	for i := range tightened {
-		if tight := &tightened[i]; tight.Name == name && tight.LimitIndex == t.LimitIndex {
-			return sla.Limit{Limit: tight.Limit}
-		}
-	}
-	return sla.Limit{}
 }
 
 // budget returns the time limits that apply to the named timer in the case's current state. See budgetIn.
@@ -120,27 +90,6 @@ func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index
 		return cmp.Or(kept, t.Limit)
 	}
 	return cmp.Or(kept, declared)
-}
-
-// tightenedLimits returns the shorter time limits that the district has set as its own targets for the procedure. They
-// are recorded in the journal when a case is opened or migrated to another version. The limits of timers come first and
-// then those of states, each sorted by name.
-func (d *env) tightenedLimits() []journal.TightenedLimit {
-	var list []journal.TightenedLimit
-	add := func(name string, ending calendar.Ending) {
-		for i, item := range d.view.Tightened(d.m.Name, name) {
-			item.Limit.Ending = ending
-			list = append(list, journal.TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
-		}
-	}
-
-	for _, timer := range d.m.Timers {
-		add(timer.Name, timer.Ending)
-	}
-	for _, state := range d.m.States {
-		add(state.Name, calendar.Ending{})
-	}
-	return list
 }
 
 // chooseLimit returns the time limit that applies to the case, and its index in budget.Limits. That is the first limit

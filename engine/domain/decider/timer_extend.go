@@ -36,7 +36,7 @@ func (d *decider) extendTimers(draft *journal.Entry, way route) error {
 			return err
 		}
 
-		change, err := d.counter().Extend(timer, added, d.terms(timer, d.c.State), draft.At)
+		change, err := d.counter().Extend(timer, added, draft.At)
 		if err != nil {
 			return err
 		}
@@ -122,7 +122,7 @@ func (d *decider) amountUntil(
 // given sla.Change, and appends it to e. The caller must already have raised t.Limit, and must leave the old due date
 // in t.Due.
 func (d *decider) addExtension(e *journal.Entry, t *sla.Timer, change sla.Change) error {
-	change, err := d.counter().WithDates(t, change, d.terms(t, d.c.State), e.At)
+	change, err := d.counter().WithDates(t, change, e.At)
 	if err != nil {
 		return err
 	}

@@ -94,9 +94,6 @@ func (d *decider) recordDeadline(a *alarm) error {
 			e.Deadline.WarningIndex = a.warningIndex
 			e.Deadline.Class = journal.PromiseAhead
 		}
-	case a.rank == rankTarget:
-		e.Kind = journal.TargetMissed
-		e.Deadline.Due = a.timer.Target
 	case a.rank == rankWarning:
 		e.Kind = journal.Warned
 		e.Deadline.WarningIndex = a.warningIndex
@@ -219,8 +216,7 @@ func (d *decider) skipIfRefused(a *alarm, err error) error {
 	}
 }
 
-// retractAfter withdraws each expiry, missed target and warning that took effect after the given time, by adding
-// Retracted entries.
+// retractAfter withdraws each expiry and warning that took effect after the given time, by adding Retracted entries.
 //
 // It is needed when an event is recorded late. For example, news of an extension may reach a child case only after its
 // old due date has passed. fireTimers then records again the deadlines that still apply.
@@ -240,8 +236,8 @@ func (d *decider) retractAfter(from time.Time) error {
 	return nil
 }
 
-// retractDeadline withdraws an expiry, missed target or warning that was recorded earlier and no longer applies. It
-// adds a Retracted entry to the decision.
+// retractDeadline withdraws an expiry or warning that was recorded earlier and no longer applies. It adds a Retracted
+// entry to the decision.
 func (d *decider) retractDeadline(passed *casefile.PassedDeadline) error {
 	e := d.draft(d.c.At, journal.Retracted)
 	e.Deadline = passed.DeadlineEvent

@@ -321,7 +321,7 @@ func (h *History) cancel(entries []Entry) {
 			e.Entry = new(*e.Entry) // copy, because the caller's entry must not change
 			e.Issued = nil
 			e.IssuedFiles = nil
-		case e.Kind == journal.Expired, e.Kind == journal.Warned, e.Kind == journal.TargetMissed:
+		case e.Kind == journal.Expired, e.Kind == journal.Warned:
 			// Reopening recalculates the timers that limit the whole case, and records their expiries again. So mark
 			// the old records as no longer valid (Refuted). Keep the record of a step timer, because the step really
 			// did take that long.

@@ -272,8 +272,7 @@ func (c *codec) migration(field **Migration) {
 	num(c, 2, &migration.Version)
 	str(c, 3, &migration.RulesHash)
 	str(c, 4, &migration.TextsHash)
-	c.tightened(5, &migration.Tightened)
-	str(c, 6, &migration.By)
+	str(c, 6, &migration.By) // tag 5 is retired
 	strs(c, 7, &migration.NewWarnings)
 	c.boolean(8, &migration.ForReceipt)
 
@@ -326,9 +325,7 @@ func (c *codec) timerChange(change *sla.Change) {
 	c.calendarLimit(7, &change.Added)
 
 	c.instant(8, &change.OldDue)
-	c.instant(9, &change.OldTarget)
-	c.instant(10, &change.Due)
-	c.instant(11, &change.Target)
+	c.instant(10, &change.Due) // tags 9 and 11 are retired
 	c.boolean(12, &change.DueAhead)
 	c.instant(13, &change.Promised)
 
@@ -358,10 +355,8 @@ func (c *codec) timer(t *sla.Timer) {
 
 	c.instant(10, &t.FirstDue)
 	c.instant(11, &t.Due)
-	c.instant(12, &t.Target)
-	c.instant(13, &t.Promised)
+	c.instant(13, &t.Promised) // tags 12 and 15 are retired
 	c.boolean(14, &t.Expired)
-	c.boolean(15, &t.TargetMissed)
 
 	num(c, 16, &t.FirstLimitIndex)
 	c.limit(17, &t.BaseLimit)

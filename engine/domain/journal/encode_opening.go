@@ -19,8 +19,7 @@ func (c *codec) opening(field **Opening) {
 	str(c, 8, &opening.Parent.Case)
 	str(c, 9, &opening.Parent.District)
 	str(c, 10, &opening.Follows)
-	c.tightened(11, &opening.Tightened)
-	c.predecessor(12, &opening.Predecessor)
+	c.predecessor(12, &opening.Predecessor) // tag 11 is retired
 	str(c, 13, &opening.Key)
 	str(c, 18, &opening.AskedUnit)
 	str(c, 19, &opening.AtDesk)
@@ -47,16 +46,6 @@ func (c *codec) origin(tag uint64, origin *Origin) {
 	c.instant(7, &origin.Received)
 	c.boolean(8, &origin.HadOriginalDue)
 	c.endOptional()
-}
-
-func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
-	for i := 0; each(c, tag, list, i); i++ {
-		t := &(*list)[i]
-		str(c, 1, &t.Name)
-		num(c, 2, &t.LimitIndex)
-		c.calendarLimit(3, &t.Limit)
-		c.end()
-	}
 }
 
 // predecessor encodes or decodes pred, the snapshot of an earlier case that is stored in a new case's first entry.

@@ -52,13 +52,11 @@ const (
 	Warned Kind = "warned"
 	// Expired records that a timer ran out. It takes effect 1 microsecond after the due time.
 	Expired Kind = "expired"
-	// TargetMissed records that the district's own target, which is earlier than the due date, has passed.
-	TargetMissed Kind = "target_missed"
 	// Flagged notifies subscribers of a finding that arose merely because time passed. The entry has no content, and is
 	// not evidence of anything.
 	Flagged Kind = "flagged"
-	// Retracted records that an earlier expiry, warning or missed target no longer applies, for example because the
-	// calendar was corrected. It also happens when the news of a child case's end arrives late.
+	// Retracted records that an earlier expiry or warning no longer applies, for example because the calendar was
+	// corrected. It also happens when the news of a child case's end arrives late.
 	Retracted Kind = "lifted"
 	// RefusedByPolicy records that a return was refused because the case had been sent back too often between two
 	// units. No other refusal is recorded in the journal. It is recorded once for each pair of units while the case
@@ -122,7 +120,7 @@ var kinds = [...]Kind{
 	Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Transferred, Noted, Flagged,
 	Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Ruled, Admitted, Excluded,
 	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
-	TargetMissed, Retracted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack,
+	Retracted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack,
 	CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier, Migrated, ChildReopened,
 	RequestChanged,
 }
@@ -143,7 +141,7 @@ func (k Kind) IsAnnotation() bool {
 		return true
 	case Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Transferred, Noted, Suspended, Resumed,
 		Supplied, HandedBack, ChildEnded, ChildReopened, Notified, RequestChanged, NotTaken, Warned, Expired,
-		TargetMissed, Retracted, RefusedByPolicy, Recomputed, Reorganised, Corrected, Voided, Reopened,
+		Retracted, RefusedByPolicy, Recomputed, Reorganised, Corrected, Voided, Reopened,
 		ReceivedEarlier, Migrated:
 		return false
 	}
@@ -159,7 +157,7 @@ func (k Kind) IsCorrection() bool {
 		return true
 	case Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Transferred, Noted, Suspended, Resumed,
 		Supplied, HandedBack, ChildEnded, ChildReopened, Notified, RequestChanged, NotTaken, Warned, Expired,
-		TargetMissed, Flagged, Retracted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, Reminded, Asked,
+		Flagged, Retracted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, Reminded, Asked,
 		Explained, AnswerAccepted, AnswerReturned, Ruled, Admitted, Excluded, TakenBack, Migrated:
 		return false
 	}

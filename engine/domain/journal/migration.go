@@ -16,8 +16,6 @@ type Migration struct {
 	RulesHash string
 	// TextsHash is the hash of the new version's titles and other texts at the time of the migration.
 	TextsHash string
-	// Tightened holds the time limits that the district has shortened, which apply to the case from now on.
-	Tightened []TightenedLimit
 
 	// By is who migrated the case: an administrator's id, "district:id" for an administrator of another district, or ""
 	// for the operator.

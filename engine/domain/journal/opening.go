@@ -3,7 +3,6 @@ package journal
 import (
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -32,8 +31,6 @@ type Opening struct {
 	// Only an audit may use them: a resemblance must not affect a timer, a count or a finding. Never show them to an
 	// applicant, because they may belong to another person of the same name.
 	Similar []string
-	// Tightened holds the time limits that the district had shortened when the case was opened.
-	Tightened []TightenedLimit
 	// Predecessor is a snapshot of an earlier case, usually the case in Follows.
 	Predecessor Predecessor
 	// Origin is set if the case continues the application of a case that was transferred or voided.
@@ -62,15 +59,6 @@ type Opening struct {
 type CaseRef struct {
 	Case     string
 	District string
-}
-
-// TightenedLimit is a time limit that a district has made shorter than the procedure requires. It is recorded when a
-// case is opened or migrated. A timer or state can declare several alternative limits, and LimitIndex says which of
-// them is shortened.
-type TightenedLimit struct {
-	Name       string // the name of the timer or state
-	LimitIndex int
-	Limit      calendar.Limit
 }
 
 // Origin identifies the first case of an application that has had several cases. An application gets a new case when it

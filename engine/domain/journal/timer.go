@@ -6,8 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// DeadlineEvent identifies the deadline that an entry concerns: a timer's due date, the district's own earlier target,
-// or a warning. A timer can start several times, and Run says which start is meant, counted from 1.
+// DeadlineEvent identifies the deadline that an entry concerns: a timer's due date or a warning. A timer can start
+// several times, and Run says which start is meant, counted from 1.
 type DeadlineEvent struct {
 	// Timer is the name of a timer that the procedure declares, or [sla.StepTimer]. For an automatic transition, it is
 	// the timer that triggered the transition, or "".
@@ -21,8 +21,7 @@ type DeadlineEvent struct {
 	// over. Reason is set in a NotTaken entry, and says why an automatic transition could not be made.
 	Class  DeadlineClass
 	Reason NotTakenReason
-	// Retracts is set in a Retracted entry. It is the sequence number of the expiry, warning or missed target that no
-	// longer applies.
+	// Retracts is set in a Retracted entry. It is the sequence number of the expiry or warning that no longer applies.
 	Retracts int64
 }
 

@@ -43,7 +43,6 @@ func (v *View) with(position int64, zone calendar.Zone, changes []Fact) (*View, 
 	unshareRows(&next.leave, counts[LeaveFact])
 	unshareRows(&next.bindings, counts[BindingFact])
 	unshareRows(&next.procedures.recent, counts[ProcedureFact])
-	unshareRows(&next.tightenings, counts[TighteningFact])
 	unshareRows(&next.continues, counts[ContinuesFact])
 	unshareRows(&next.answers, counts[AnswersFact])
 	unshareRows(&next.continuedBy, counts[ContinuedByFact])
@@ -100,8 +99,6 @@ func (v *View) apply(change Fact) (err error) {
 	case ProcedureFact:
 		err = v.procedures.apply(key, body)
 	case AdoptionFact: // read by package configlog instead
-	case TighteningFact:
-		err = applyRow(&v.tightenings, owner, name, body)
 	case ContinuesFact:
 		err = applyRow(&v.continues, "", key, body)
 	case ContinuedByFact:
@@ -154,8 +151,7 @@ func (v *View) addSuccessor(old, unit string) {
 }
 
 // ParseBody decodes the JSON body of a [Fact]. T must match the fact's kind: for example, [Unit] for a UnitFact,
-// [Leave] for a LeaveFact, []string for a BindingFact, int for a ProcedureFact, or []TightenedLimit for a
-// TighteningFact. Unknown fields are an error.
+// [Leave] for a LeaveFact, []string for a BindingFact, or int for a ProcedureFact. Unknown fields are an error.
 func ParseBody[T any](body string) (value T, err error) {
 	switch v := any(&value).(type) {
 	case *int, *[]string: // fast path for the most common facts, which have no fields

@@ -25,7 +25,6 @@ const (
 	ProcedureFact   Kind = "procedure"    // the version of a procedure in use; key: the procedure's name
 	// legacy (0.4.0): the district chose a version of a procedure or calendar; key: the procedure, or "" for a calendar
 	AdoptionFact    Kind = "adoption"
-	TighteningFact  Kind = "tightening"   // legacy: a shortened time limit (up to 0.4.0); key: "procedure/name"
 	ContinuesFact   Kind = "continues"    // another district has merged into this one; key: that district
 	ContinuedByFact Kind = "continued by" // this district has merged into another; key: that district
 )

@@ -345,13 +345,3 @@ type Procedure struct {
 	// Roles holds bindings for this procedure only. They override the bindings of the same roles in [File.Roles].
 	Roles []Binding
 }
-
-// TightenedLimit is a shorter time limit that a district set in place of a procedure's own limit. Only release 0.4.0
-// and earlier allowed this, so the type serves only old configuration logs.
-//
-// A procedure can have different limits for different conditions. The When field holds the source text of the replaced
-// limit's condition, or "" if it has none.
-type TightenedLimit struct {
-	When  string         `json:"when,omitempty"`
-	Limit calendar.Limit `json:"limit"`
-}

@@ -139,14 +139,13 @@ func TestTimelineRejectsMalformedOrganisationChangeAndStaysUnchanged(t *testing.
 	before := ask(line.Latest(), instant("2026-12-02T01:00:00Z"))
 	good := organisation.Fact{Kind: organisation.ProcedureFact, Key: "p", Body: "1"}
 	for name, bad := range map[string]organisation.Fact{
-		"no such kind":           {Kind: "colour", Key: "x", Body: "1"},
-		"no such kind, gone":     {Kind: "colour", Key: "x"},
-		"taken back, not there":  {Kind: organisation.UnitFact, Key: "nowhere"},
-		"no JSON":                {Kind: organisation.UnitFact, Key: "ubnd", Body: "{"},
-		"two values":             {Kind: organisation.ProcedureFact, Key: "p", Body: "1 2"},
-		"another type":           {Kind: organisation.BindingFact, Key: "r", Body: `"mot-cua"`},
-		"a field nobody knows":   {Kind: organisation.UnitFact, Key: "ubnd", Body: `{"colour":"red"}`},
-		"a limit not understood": {Kind: organisation.TighteningFact, Key: "p/legal", Body: `[{"limit":"3 moons"}]`},
+		"no such kind":          {Kind: "colour", Key: "x", Body: "1"},
+		"no such kind, gone":    {Kind: "colour", Key: "x"},
+		"taken back, not there": {Kind: organisation.UnitFact, Key: "nowhere"},
+		"no JSON":               {Kind: organisation.UnitFact, Key: "ubnd", Body: "{"},
+		"two values":            {Kind: organisation.ProcedureFact, Key: "p", Body: "1 2"},
+		"another type":          {Kind: organisation.BindingFact, Key: "r", Body: `"mot-cua"`},
+		"a field nobody knows":  {Kind: organisation.UnitFact, Key: "ubnd", Body: `{"colour":"red"}`},
 	} {
 		// An invalid fact is an error even if a later one of the same instant corrects it.
 		after := organisation.Fact{Kind: bad.Kind, Key: bad.Key, Body: "1"}

@@ -26,7 +26,6 @@ type View struct {
 	leave       table[Leave]
 	bindings    table[[]string]
 	procedures  versionTable
-	tightenings table[[]TightenedLimit]
 	successors  table[[]string] // keyed by the id of the dissolved unit
 	continues   table[bool]     // ids of the districts that this district has taken over
 	continuedBy table[bool]     // id of the district that has taken over this district, if any
@@ -426,18 +425,6 @@ func (v *View) Procedures() []string {
 func (v *View) OnlyOversees() bool {
 	bindsProcedureRole := func(binding row[[]string]) bool { return !IsBuiltInRole(binding.name) }
 	return !slices.ContainsFunc(v.bindings, bindsProcedureRole) && len(v.procedures.rows()) == 0
-}
-
-// Tightened returns the shorter time limits that the district has set for one timer or state of a procedure, or nil if
-// there are none. Only release 0.4.0 and earlier allowed a district to shorten limits.
-//
-// The name parameter identifies the timer or state. The result is a list because a timer or state can have different
-// limits for different conditions.
-func (v *View) Tightened(procedure, name string) []TightenedLimit {
-	if items := v.tightenings.find(procedure, name); items != nil {
-		return *items
-	}
-	return nil
 }
 
 // Vacancies returns the periods within [from, to) in which nobody could perform a role in a unit. Either no officer had

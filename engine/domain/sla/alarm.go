@@ -19,10 +19,9 @@ type AlarmKind uint8
 
 // The kinds of alarm.
 const (
-	NoAlarm      AlarmKind = iota // no alarm is pending
-	Expiry                        // the due date has passed
-	MissedTarget                  // the office's own, tighter deadline (Timer.Target) has passed
-	Warn                          // it is time for one of the timer's warnings
+	NoAlarm AlarmKind = iota // no alarm is pending
+	Expiry                   // the due date has passed
+	Warn                     // it is time for one of the timer's warnings
 )
 
 // Alarm is the next thing that will happen to a timer if nobody acts on the case: a deadline passes, or a warning falls
@@ -39,13 +38,13 @@ type Alarm struct {
 type Given func(warning int) (forDue, inRun bool)
 
 // NextAlarm returns the next thing that will happen to an active timer if nobody acts. That may be the passing of its
-// due date, the passing of its target, or one of the warnings. The result has the kind NoAlarm if nothing is pending.
+// due date, or one of the warnings. The result has the kind NoAlarm if nothing is pending.
 //
 // The callback says which warnings have already been issued. An alarm that would fall before notBefore is postponed to
 // that time.
 //
 // NextAlarm does not modify t, so it returns the same alarm until the caller marks it as handled. To do that, set
-// t.Expired or t.TargetMissed, or make the callback report the warning as issued.
+// t.Expired, or make the callback report the warning as issued.
 func (c Counter) NextAlarm(t *Timer, warnings []Warning, given Given, notBefore time.Time) (Alarm, error) {
 	var first Alarm
 	offer := func(a Alarm) {
@@ -58,9 +57,6 @@ func (c Counter) NextAlarm(t *Timer, warnings []Warning, given Given, notBefore 
 	// Work that is finished exactly at the deadline is on time, so these alarms fire one tick later.
 	if !t.Due.IsZero() && !t.Expired {
 		offer(Alarm{Kind: Expiry, At: t.Due.Add(calendar.Tick)})
-	}
-	if !t.Target.IsZero() && !t.TargetMissed {
-		offer(Alarm{Kind: MissedTarget, At: t.Target.Add(calendar.Tick)})
 	}
 
 	for i := range warnings {

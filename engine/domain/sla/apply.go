@@ -22,17 +22,17 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 		t.stop(at)
 	case Pause:
 		t.pause(at)
-		t.setDates(change)
+		t.setDue(change)
 	case Resume:
 		t.resume(at)
-		t.setDates(change)
+		t.setDue(change)
 	case Promise:
 		t.Promised = change.Promised
 	case Recalculate:
 		t.recalculate(change)
 	case Backdate:
 		t.FirstDue = change.FirstDue
-		t.setDates(change)
+		t.setDue(change)
 		if change.Later && !t.Active {
 			t.Expired = t.Expired && t.EndedLate()
 		}
@@ -43,18 +43,17 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}
-		t.setDates(change)
+		t.setDue(change)
 	default:
 		t.setLimit(change)
-		t.setDates(change)
+		t.setDue(change)
 	}
 }
 
-// setDates copies the due date and the target date from change to t. If the change has moved the due date into the
-// future, setDates also clears t.Expired, so that the timer can expire again.
-func (t *Timer) setDates(change *Change) {
+// setDue copies the due date from change to t. If the change has moved the due date into the future, setDue also
+// clears t.Expired, so that the timer can expire again.
+func (t *Timer) setDue(change *Change) {
 	t.Due = change.Due
-	t.Target = change.Target
 	if change.DueAhead {
 		t.Expired = false
 	}
@@ -62,7 +61,7 @@ func (t *Timer) setDates(change *Change) {
 
 // setLimit copies the new time limit from change to t, for the kinds of change that replace the limit: an extension, a
 // correction, or a migration to another version of the procedure. It does nothing for other kinds. The due dates are
-// set separately, by setDates.
+// set separately, by setDue.
 func (t *Timer) setLimit(change *Change) {
 	switch change.Kind {
 	case Extend, CorrectExtension:
@@ -129,7 +128,6 @@ func (t *Timer) start(change *Change, at time.Time) {
 		Pauses:          pauses,
 		FirstDue:        firstDue,
 		Due:             change.Due,
-		Target:          change.Target,
 		Promised:        t.Promised,
 		FromReception:   t.FromReception,
 		Past:            t.Past,
@@ -188,15 +186,14 @@ func (t *Timer) recalculate(change *Change) {
 	t.Expired = t.Expired && t.EndedLate()
 }
 
-// Inherit makes t a copy of another case's timer, except that Due and Target come from the given [Change]. It is used
-// when a case replaces one that was cancelled as a mistake, and continues that case's timers. Call it instead of
-// [Timer.Apply] for a change of kind [Inherit].
+// Inherit makes t a copy of another case's timer, except that Due comes from the given [Change]. It is used when a case
+// replaces one that was cancelled as a mistake, and continues that case's timers. Call it instead of [Timer.Apply] for
+// a change of kind [Inherit].
 func (t *Timer) Inherit(from *Timer, change *Change) {
 	pauses := append(t.Pauses[:0], from.Pauses...)
 	*t = *from
 	t.Pauses = pauses
 	t.Due = change.Due
-	t.Target = change.Target
 }
 
 // MoveStart corrects the time at which the timer started. It is used when an officer corrects the time at which an

@@ -26,11 +26,10 @@ type Change struct {
 	Added calendar.Limit
 	// Extension is set for CorrectExtension. It is the sequence number of the entry that granted the extension.
 	Extension int64
-	// OldDue and OldTarget are the values of Due and Target before the change. They are set if the change extends,
-	// moves or recalculates those dates.
-	OldDue, OldTarget time.Time
-	// Due and Target are the timer's due date and its tighter, internal deadline after the change.
-	Due, Target time.Time
+	// OldDue is the due date before the change. It is set if the change extends, moves or recalculates that date.
+	OldDue time.Time
+	// Due is the timer's due date after the change.
+	Due time.Time
 	// DueAhead means that the new due date is in the future, so a timer that had expired can expire again.
 	DueAhead bool
 	// Promised and Timely are set for Promise, which records an apology to the applicant for a delay. Promised is the

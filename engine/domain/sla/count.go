@@ -26,26 +26,23 @@ type Fields interface {
 	FieldDue(field string, ending calendar.Ending) (time.Time, error)
 }
 
-// Terms holds the time limits that a [Counter] needs in addition to a [Timer]'s current limit. One gives the timer's
-// original due date, and the other gives the target date that the office sets for itself. A zero limit is ignored.
+// Terms holds what a [Counter] needs, in addition to a [Timer], to compute the timer's original due date.
 type Terms struct {
-	First  Limit // the limit that the timer had when it first started
-	Target Limit // a tighter internal limit, which pauses with the timer and is never extended
+	First Limit // the limit that the timer had when it first started; ignored if zero
 }
 
 // Dates holds the due dates that [Counter.Dates] computes for a timer. A date is zero if it does not apply or is not
 // known yet.
 type Dates struct {
-	First  time.Time // when Terms.First ends, counted from the timer's first start and ignoring pauses
-	Due    time.Time // when the timer's current limit ends
-	Target time.Time // when Terms.Target ends
+	First time.Time // when Terms.First ends, counted from the timer's first start and ignoring pauses
+	Due   time.Time // when the timer's current limit ends
 }
 
 // Start starts or restarts t at the given time, and computes its due dates. It returns the given Change with the
 // timer's name, the kind and the due dates filled in, for the caller to store.
 //
 // The caller must set change.Limit to the time limit. Each start of a timer has a number; leave change.Run at 0 to get
-// the next one. The [Terms] supply the limits for the original due date and for the office's own target date.
+// the next one. The [Terms] supply the limit for the original due date.
 func (c Counter) Start(t *Timer, change Change, terms Terms, at time.Time) (Change, error) {
 	change.Timer = t.Name
 	change.Kind = Start
@@ -58,8 +55,7 @@ func (c Counter) Start(t *Timer, change Change, terms Terms, at time.Time) (Chan
 	}
 
 	change.Due = dates.Due
-	change.Target = dates.Target
-	t.setDates(&change)
+	t.setDue(&change)
 	if change.startsFirstRun() {
 		change.FirstDue = cmp.Or(dates.First, dates.Due)
 		t.FirstDue = change.FirstDue
@@ -70,78 +66,73 @@ func (c Counter) Start(t *Timer, change Change, terms Terms, at time.Time) (Chan
 // Pause pauses t at the given time, and returns the change to store. Time does not count against the limit until
 // [Counter.Resume] is called. The timer must be active and not already paused.
 //
-// Besides its due date, a timer may have an internal target date for the office. The target pauses too, and is
-// recomputed from the given [Terms].
-//
 // If the limit ends on a fixed date (Limit.Until), a pause normally does not move that date. If the date passes during
 // the pause, however, t is due when the pause ends.
-func (c Counter) Pause(t *Timer, terms Terms, at time.Time) (Change, error) {
+func (c Counter) Pause(t *Timer, at time.Time) (Change, error) {
 	t.pause(at)
-	return c.updateDates(t, Pause, terms, at)
+	return c.updateDates(t, Pause, at)
 }
 
 // Resume ends the current pause of t at the given time, recomputes the due dates of t, and returns the change to store.
-func (c Counter) Resume(t *Timer, terms Terms, at time.Time) (Change, error) {
+func (c Counter) Resume(t *Timer, at time.Time) (Change, error) {
 	t.resume(at)
-	return c.updateDates(t, Resume, terms, at)
+	return c.updateDates(t, Resume, at)
 }
 
 // updateDates recomputes the due dates of t after t was paused or resumed. It stores the dates in t, and returns them
 // in a change of the given kind.
-func (c Counter) updateDates(t *Timer, kind Kind, terms Terms, at time.Time) (Change, error) {
-	change, err := c.WithDates(t, Change{Kind: kind}, terms, at)
+func (c Counter) updateDates(t *Timer, kind Kind, at time.Time) (Change, error) {
+	change, err := c.WithDates(t, Change{Kind: kind}, at)
 	if err != nil {
 		return Change{}, err
 	}
-	t.setDates(&change)
+	t.setDue(&change)
 	return change, nil
 }
 
 // Extend grants t an extra amount of time, and returns the change to store. The due date is recomputed from the same
 // start. For example, adding 3 days to a limit of 10 days makes t due 13 days after its start.
 //
-// The amount must have the same unit as the limit, except that any unit can be added to a limit in working minutes. The
-// office's own tighter limit, terms.Target, is not extended. grantedAt is when the extension is granted.
-func (c Counter) Extend(t *Timer, added calendar.Limit, terms Terms, grantedAt time.Time) (Change, error) {
+// The amount must have the same unit as the limit, except that any unit can be added to a limit in working minutes.
+// grantedAt is when the extension is granted.
+func (c Counter) Extend(t *Timer, added calendar.Limit, grantedAt time.Time) (Change, error) {
 	if err := c.RaiseLimit(t, added); err != nil {
 		return Change{}, err
 	}
-	change, err := c.WithDates(t, Change{Kind: Extend, Limit: t.Limit, Added: added, OldDue: t.Due}, terms, grantedAt)
+	change, err := c.WithDates(t, Change{Kind: Extend, Limit: t.Limit, Added: added, OldDue: t.Due}, grantedAt)
 	if err != nil {
 		return Change{}, err
 	}
 
 	change.DueAhead = change.Due.After(grantedAt)
-	t.setDates(&change)
+	t.setDue(&change)
 	return change, nil
 }
 
-// WithDates recomputes the due date and the target date of t, and returns a copy of the given Change with those dates
-// and the timer's name filled in. Call it after updating the timer's limit or pauses, and pass the time of that update.
-// WithDates does not modify t.
-func (c Counter) WithDates(t *Timer, change Change, terms Terms, at time.Time) (Change, error) {
-	dates, err := c.Dates(t, terms)
+// WithDates recomputes the due date of t, and returns a copy of change with that date and the timer's name filled in.
+// Call it after updating the timer's limit or pauses, and pass the time of that update. WithDates does not modify t.
+func (c Counter) WithDates(t *Timer, change Change, at time.Time) (Change, error) {
+	due, err := c.Due(t)
 	if err != nil {
 		return Change{}, err
 	}
 	if t.Limit.Until != "" {
-		dates.Due, err = c.untilDue(t, at)
+		due, err = c.untilDue(t, at)
 		if err != nil {
 			return Change{}, err
 		}
 	}
 
 	change.Timer = t.Name
-	change.Due = dates.Due
-	change.Target = dates.Target
+	change.Due = due
 	return change, nil
 }
 
-// Dates computes three dates for t: its current due date, its first due date, and the office's own tighter target. The
-// given [Terms] supply the limits for the last two. Dates does not modify t.
+// Dates computes the current and the first due date of t. The given [Terms] supply the limit for the first due date.
+// Dates does not modify t.
 //
 // If t's limit is a fixed date ([Limit.Until]), there is nothing to count. The timer's pauses and the Terms are then
-// ignored: the result's First is t.FirstDue, and its Target is zero.
+// ignored: the result's First is t.FirstDue.
 func (c Counter) Dates(t *Timer, terms Terms) (Dates, error) {
 	due, err := c.Due(t)
 	if err != nil {
@@ -157,10 +148,6 @@ func (c Counter) Dates(t *Timer, terms Terms) (Dates, error) {
 		if err != nil {
 			return Dates{}, err
 		}
-	}
-	dates.Target, err = c.LimitDue(c.LeftOf(terms.Target, t.Balance), t.Started, t.CountedPauses())
-	if err != nil {
-		return Dates{}, err
 	}
 	return dates, nil
 }

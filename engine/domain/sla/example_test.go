@@ -19,11 +19,11 @@ func Example() {
 	must(counter.Start(&timer, sla.Change{Limit: limit}, sla.Terms{}, march(2, 10)))
 	fmt.Println("started:", timer.Due.Format(layout))
 
-	must(counter.Pause(&timer, sla.Terms{}, march(3, 10)))
-	must(counter.Resume(&timer, sla.Terms{}, march(4, 10)))
+	must(counter.Pause(&timer, march(3, 10)))
+	must(counter.Resume(&timer, march(4, 10)))
 	fmt.Println("resumed:", timer.Due.Format(layout))
 
-	must(counter.Extend(&timer, must(calendar.ParseLimit("12 working hours")), sla.Terms{}, march(4, 10)))
+	must(counter.Extend(&timer, must(calendar.ParseLimit("12 working hours")), march(4, 10)))
 	alarm := must(counter.NextAlarm(&timer, nil, nil, time.Time{}))
 	fmt.Println("expires:", alarm.At.Format(layout))
 	// Output:

@@ -45,12 +45,11 @@ type Timer struct {
 	//
 	//   - FirstDue is the due date of run 1, ignoring pauses.
 	//   - Due is the current due date.
-	//   - Target is a tighter date that the office sets for itself.
 	//   - Promised is the date given to the applicant in an apology for a delay.
-	FirstDue, Due, Target, Promised time.Time
+	FirstDue, Due, Promised time.Time
 
-	// Expired and TargetMissed are set by the caller, once it has recorded that Due or Target has passed.
-	Expired, TargetMissed bool
+	// Expired is set by the caller, once it has recorded that Due has passed.
+	Expired bool
 	// FromReception is set by the caller if run 1 began when the application was received. Correcting the time of
 	// receipt then also moves the start of the timer.
 	FromReception bool

@@ -22,12 +22,10 @@ func checkTime(t *testing.T, what string, got, want time.Time) {
 
 func TestReplayingRecordedChangesRebuildsTimerWithoutCalendar(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
-	terms := sla.Terms{Target: workingHours(8)}
 	var timer, replayed sla.Timer
-	check := func(change sla.Change, at, due, target time.Time) {
+	check := func(change sla.Change, at, due time.Time) {
 		t.Helper()
 		checkTime(t, "Due after "+string(change.Kind), timer.Due, due)
-		checkTime(t, "Target after "+string(change.Kind), timer.Target, target)
 
 		replayed.Apply(&change, at)
 		if !reflect.DeepEqual(replayed, timer) {
@@ -37,16 +35,16 @@ func TestReplayingRecordedChangesRebuildsTimerWithoutCalendar(t *testing.T) {
 
 	// Thursday has 7 hours left, Friday has 8, and the last is on Monday.
 	at := march(5, 10)
-	check(must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, terms, at)), at, march(9, 10), march(6, 10))
+	check(must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, sla.Terms{}, at)), at, march(9, 10))
 
-	// A pause of three hours defers both dates.
+	// A pause of three hours defers the due date.
 	at = march(5, 12)
-	check(must(counter.Pause(&timer, terms, at)), at, time.Time{}, time.Time{})
+	check(must(counter.Pause(&timer, at)), at, time.Time{})
 	at = march(5, 15)
-	check(must(counter.Resume(&timer, terms, at)), at, march(9, 13), march(6, 13))
+	check(must(counter.Resume(&timer, at)), at, march(9, 13))
 
-	// An extension moves only the due date: 4 hours on Monday, and 2 on Tuesday.
-	check(must(counter.Extend(&timer, workingHours(6).Limit, terms, at)), at, march(10, 11), march(6, 13))
+	// An extension adds 4 hours on Monday, and 2 on Tuesday.
+	check(must(counter.Extend(&timer, workingHours(6).Limit, at)), at, march(10, 11))
 	checkTime(t, "FirstDue", timer.FirstDue, march(9, 10))
 }
 
@@ -66,7 +64,7 @@ func TestRestartResetsOriginalDueDateOfStepTimerButNotOfLegalTimer(t *testing.T)
 func TestNextAlarmReturnsAlarmsInTimeOrder(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	var timer sla.Timer
-	must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, sla.Terms{Target: workingHours(12)}, march(2, 10)))
+	must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, sla.Terms{}, march(2, 10)))
 
 	warnings := []sla.Warning{{Limit: workingHours(2).Limit}, {Limit: workingHours(3).Limit, After: true}, {Percent: 50}}
 	isGiven := map[int]bool{}
@@ -74,7 +72,6 @@ func TestNextAlarmReturnsAlarmsInTimeOrder(t *testing.T) {
 
 	for _, want := range []sla.Alarm{
 		{Kind: sla.Warn, At: march(3, 10), Warning: 2},
-		{Kind: sla.MissedTarget, At: march(3, 14).Add(calendar.Tick)},
 		{Kind: sla.Warn, At: march(3, 16), Warning: 0},
 		{Kind: sla.Expiry, At: march(4, 10).Add(calendar.Tick)},
 		{Kind: sla.Warn, At: march(4, 13), Warning: 1},
@@ -88,8 +85,6 @@ func TestNextAlarmReturnsAlarmsInTimeOrder(t *testing.T) {
 		switch got.Kind {
 		case sla.Expiry:
 			timer.Expired = true
-		case sla.MissedTarget:
-			timer.TargetMissed = true
 		case sla.Warn:
 			isGiven[got.Warning] = true
 		}
@@ -109,9 +104,9 @@ func TestTimerWhoseFixedDatePassesWhilePausedIsDueOnResume(t *testing.T) {
 
 	must(counter.Start(&timer, sla.Change{Limit: sla.Limit{Until: "hearing"}}, sla.Terms{}, march(2, 10)))
 	checkTime(t, "Due after Start", timer.Due, march(4, 17))
-	must(counter.Pause(&timer, sla.Terms{}, march(3, 10)))
+	must(counter.Pause(&timer, march(3, 10)))
 	checkTime(t, "Due after Pause", timer.Due, time.Time{})
-	must(counter.Resume(&timer, sla.Terms{}, march(6, 10)))
+	must(counter.Resume(&timer, march(6, 10)))
 	checkTime(t, "Due after Resume", timer.Due, march(6, 10))
 }
 
@@ -123,7 +118,7 @@ func TestTimerExtendedAfterItsDueTimeStillCountsAsLate(t *testing.T) {
 
 		at := march(2, hour)
 		extended := timer
-		change := must(counter.Extend(&extended, workingHours(8).Limit, sla.Terms{}, at))
+		change := must(counter.Extend(&extended, workingHours(8).Limit, at))
 		timer.KeepLimit(&change, "extend", 2, at)
 		timer.Apply(&change, at)
 

@@ -376,12 +376,8 @@ func (c *indexedCase) fill(item *Item, org *organisation.View) {
 	}
 	listed := view.Case{
 		ID: c.summary.Case.String(), Number: c.number, Assignee: &assignee, Suspended: worklist.IsSuspended,
-		EarliestDue: &worklist.Limit, BindingDue: &worklist.Limit, AnyOverdue: worklist.IsLate,
+		EarliestDue: &worklist.Limit, AnyOverdue: worklist.IsLate,
 		Result: view.Deadline{Due: &worklist.ResultDue, Running: true, Overdue: worklist.IsOverdue},
-	}
-	if !worklist.Target.IsZero() {
-		listed.EarliestDue = &worklist.Target
-		listed.EarliestDueIsTarget = true
 	}
 	listed.WaitsFor = view.WaitsFor(worklist.WaitsFor)
 	if !worklist.WaitsUntil.IsZero() {

@@ -195,8 +195,7 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 }
 
 // TimeAllowed describes to an applicant how long the office may take under the procedure, such as "5 working days". If
-// the procedure has several deadlines, each is listed with its title. If it has none, the result is "". A district's
-// own shorter limit is ignored, because that is only an internal target.
+// the procedure has several deadlines, each is listed with its title. If it has none, the result is "".
 func (c *Case) TimeAllowed() string {
 	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Timers), func(k *procedure.Timer) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {

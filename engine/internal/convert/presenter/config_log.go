@@ -295,8 +295,6 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 		})
 	case organisation.AdoptionFact:
 		return describeAs(change, r.adoption)
-	case organisation.TighteningFact:
-		return describeAs(change, r.tightening)
 	case organisation.ContinuesFact:
 		// This district has taken over another in a merger. Loading a district file never removes a merger, so removal
 		// needs no message.
@@ -472,22 +470,6 @@ func (r *changeDescriber) adoption(key string, _, a *configlog.Adoption) string 
 		what = a.Calendar.Title.In(r.Lang) + r.Tr(", edition ") + a.Calendar.Edition
 	}
 	return what + r.Tr(": follows the catalogue, and no longer the district's file")
-}
-
-// tightening describes how one of a district's own time limits has changed. A district may set itself a shorter limit
-// than the procedure requires. The key is "PROCEDURE/NAME", where NAME is a timer or state. before and after are the
-// old and new limits; nil means that the procedure's limit applies.
-func (r *changeDescriber) tightening(key string, before, after *[]organisation.TightenedLimit) string {
-	limits := func(items *[]organisation.TightenedLimit) string {
-		if items == nil {
-			return r.Tr("as in the procedure")
-		}
-		return describeLimits(*items, r.Lang)
-	}
-
-	procedure, name, _ := strings.Cut(key, "/")
-	what := r.Tr("limit “") + name + r.Tr("” of ") + titleOf(r.procedures, procedure)
-	return r.nowAndBefore(what, limits(before), limits(after))
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {

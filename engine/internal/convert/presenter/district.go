@@ -262,9 +262,3 @@ func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 	}
 	return titles
 }
-
-func describeLimits(limits []organisation.TightenedLimit, lang i18n.Lang) string {
-	return joinMapped(limits, "; ", func(l organisation.TightenedLimit) string {
-		return textIf(l.When != "", l.When+": ") + l.Limit.Text().In(lang)
-	})
-}

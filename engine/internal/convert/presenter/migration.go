@@ -46,12 +46,12 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result M
 		AnyOverdue:    summary.AnyOverdue,
 		ResultOverdue: summary.Result.Overdue,
 		Migrated:      result.Refusal == nil,
-		DueBefore:     summary.BindingDue,
-		DueAfter:      summary.BindingDue,
+		DueBefore:     summary.EarliestDue,
+		DueAfter:      summary.EarliestDue,
 	}
 
 	if row.Migrated {
-		row.DueAfter = timeOrNull(casefile.StatusOf(to, result.After).Limit)
+		row.DueAfter = timeOrNull(casefile.StatusOf(to, result.After).Due)
 		row.Dues = c.movedDues(result.Entry)
 		c.countMigrated(doc, result.Entry)
 	} else {

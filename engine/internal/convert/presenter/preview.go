@@ -323,10 +323,10 @@ func (c *Case) reopening(preview *decider.Preview) (outcome, aside string) {
 	// The case may leave its restored state immediately (MovesOn), and may even end again. It then has no assignee to
 	// name.
 	outcome += status.Title.In(c.Lang) + "”" + textIf(!after.Ended(), ", "+c.UnitTitle(after.Assignee.Unit))
-	if !status.Limit.IsZero() {
-		outcome += c.tr(", due ") + c.FormatDue(status.Limit)
-		if status.Limit.Before(after.At) {
-			outcome += c.missedNote(!after.IsStepTimer(status.LimitTimer))
+	if !status.Due.IsZero() {
+		outcome += c.tr(", due ") + c.FormatDue(status.Due)
+		if status.Due.Before(after.At) {
+			outcome += c.missedNote(!after.IsStepTimer(status.DueTimer))
 		}
 	}
 

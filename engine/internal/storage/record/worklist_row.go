@@ -31,9 +31,8 @@ type WorklistRow struct {
 	WaitsFor    procedure.WaitsFor `json:"waits,omitzero"`
 	WaitsUntil  time.Time          `json:"until,omitzero"` // set only while the case waits for a date
 
-	Limit     time.Time `json:"limit,omitzero"`  // the soonest due date under the procedure
-	Target    time.Time `json:"target,omitzero"` // the district's internal target, if earlier than Limit
-	IsLate    bool      `json:"late,omitzero"`   // an office has missed the due date of the step or of a timer
+	Limit     time.Time `json:"limit,omitzero"` // the soonest due date under the procedure
+	IsLate    bool      `json:"late,omitzero"`  // an office has missed the due date of the step or of a timer
 	IsOverdue bool      `json:"overdue,omitzero"`
 	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
 }
@@ -70,14 +69,11 @@ func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string,
 		Since:       file.StepTimer.Started.UTC(),
 		IsSuspended: file.Suspended(),
 		WaitsFor:    file.Awaited(),
-		Limit:       status.Limit.UTC(),
+		Limit:       status.Due.UTC(),
 		IsLate:      file.IsOverdue(machine),
 	}
 	if row.WaitsFor == procedure.WaitsForDate {
 		row.WaitsUntil = status.StepDue.UTC()
-	}
-	if status.IsTarget {
-		row.Target = status.Due.UTC()
 	}
 	if file.IsResultOverdue() {
 		row.IsOverdue = true

@@ -23,7 +23,7 @@ import (
 var treatmentsOfATransfer = map[string]string{
 	"carried":          "Procedure Version RulesHash Applicant Data Documents ExtraDocuments",
 	"in the snapshots": "Key Origin Predecessor",
-	"made anew": "ID District TextsHash Tightened Classes Calendar Seq At Opened Arrived State Assignee StepTimer " +
+	"made anew": "ID District TextsHash Classes Calendar Seq At Opened Arrived State Assignee StepTimer " +
 		"Timers Periods Path",
 	"left":       "Follows Former Visits StateCounts EventCounts Prompts Fold",
 	"called off": "Wait Lacks Supplied Children",

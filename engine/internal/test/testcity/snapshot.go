@@ -51,9 +51,6 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 		if d.Proof != nil && !Deref(d.Proof.Due).Equal(Deref(d.Due)) {
 			c.T.Errorf("case %s, %s: due %v, proven %v", v.ID, d.Name, d.Due, d.Proof.Due)
 		}
-		if d.District != nil && !Deref(d.District.Due).Equal(Deref(d.Target)) {
-			c.T.Errorf("case %s, %s: target %v, proven %v", v.ID, d.Name, d.Target, d.District.Due)
-		}
 	}
 }
 
