@@ -17,6 +17,12 @@ func (m *timedEvent) prepares(next *timedEvent) bool {
 	return m.is("schedule") && next.is("assign")
 }
 
+// isPreparation reports whether the event only prepares an activity, and so is no part of the case's route. In a case
+// without start events, an assignment is the best sign that a unit has the case, so it counts.
+func (m *timedEvent) isPreparation(caseHasStarts bool) bool {
+	return m.is("schedule") || (caseHasStarts && m.is("assign"))
+}
+
 func hasStarts(events []timedEvent) bool {
 	return slices.ContainsFunc(events, func(event timedEvent) bool { return event.startsActivity() })
 }

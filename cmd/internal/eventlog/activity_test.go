@@ -68,6 +68,25 @@ func TestSchedulingAndAbortBelongToTheirActivity(t *testing.T) {
 	}
 }
 
+func TestPreparingAnActivityDoesNotChangeTheRoute(t *testing.T) {
+	const inspections = "Land Inspect start, Land Inspect complete, Desk Inspect start, Desk Inspect complete"
+	for events, want := range map[string]string{ // handovers and ping-pongs
+		"Desk Check start, Desk Inspect schedule, Desk Check complete, " + inspections: "2 1",
+		"Desk Check start, Desk Inspect assign, Desk Check complete, " + inspections:   "2 1",
+		"Desk Check start, Desk Check complete, Chair Sign schedule, " + inspections:   "2 1",
+		"Desk Check complete, Land Inspect schedule, Desk Inspect complete":            "0 0",
+	} {
+		text := "case:concept:name,time:timestamp,org:group,concept:name,lifecycle:transition\n"
+		for i, event := range strings.Split(events, ", ") {
+			text += fmt.Sprintf("1,2026-03-%02d,%s\n", i+2, strings.ReplaceAll(event, " ", ","))
+		}
+		figures, _ := analyseWithFindings(t, text, "")
+		if got := fmt.Sprint(figures.Units[0].Handovers, figures.Units[0].Windows); got != want {
+			t.Errorf("%s: handovers and ping-pongs = %s, want %s", events, got, want)
+		}
+	}
+}
+
 func TestStallAfterParallelWorkDoesNotNameUnitThatHadFinished(t *testing.T) {
 	const opening = `case:concept:name,org:group,concept:name,began,time:timestamp
 1,Land,survey,2026-03-03,2026-03-04

@@ -83,12 +83,14 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 	for i := range events {
 		event := &events[i]
 		unit, applies := r.unit(trace, event)
-		switch {
-		case !applies: // the rule does not cover this event, so do not count its unit as missing
-		case unit == noUnit:
-			unit = r.countMissing(i, event)
-		default:
+		if applies && unit != noUnit {
 			row.WithUnit++
+		}
+		switch {
+		case event.isPreparation(arrives != nil):
+			unit = noUnit
+		case applies && unit == noUnit:
+			unit = r.countMissing(i, event)
 		}
 		if arrives != nil && !arrives[i] {
 			r.finder.followParallel(i, event, began, r.assignee(unit))
@@ -128,7 +130,10 @@ func (r *unitCounter) arrivals(trace *Trace, events []timedEvent) []bool {
 	units := make([]UnitIndex, len(events))
 	for i := range events {
 		unit, applies := r.unit(trace, &events[i])
-		if applies && unit == noUnit && r.o.Missing != SkipMissing {
+		switch {
+		case events[i].isPreparation(true):
+			unit = noUnit
+		case applies && unit == noUnit && r.o.Missing != SkipMissing:
 			unit = unknownUnit
 		}
 		units[i] = unit
