@@ -98,8 +98,8 @@ var errNotPostgresURL = fmt.Errorf("%w: the database address must start with pos
 // completeURL returns a postgres:// URL with the connection parameters that the store needs. It fails for any other
 // kind of URL.
 //
-// The sslmode parameter defaults to verify-full if any host may be another machine, and otherwise to disable. If the
-// URL lists several hosts, the default is to use a host that accepts writes.
+// The sslmode parameter defaults to verify-full if the URL has sslrootcert or any host may be another machine, and
+// otherwise to disable. If the URL lists several hosts, the default is to use a host that accepts writes.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
 	parsed, err := url.Parse(rawURL)
@@ -127,8 +127,10 @@ func completeURL(rawURL string) (string, error) {
 	if len(hosts) > 1 { // a primary and its standbys; only the primary can serve the store
 		setDefault("target_session_attrs", "read-write")
 	}
-	// Require TLS across a network, but let a server on this machine work without a certificate.
-	if slices.ContainsFunc(hosts, isRemote) || slices.ContainsFunc(addresses, isRemote) {
+	// Require TLS across a network, but let a server on this machine work without a certificate. A local port may be a
+	// tunnel to another machine, so a URL that names a certificate always has it checked.
+	crossesNetwork := slices.ContainsFunc(hosts, isRemote) || slices.ContainsFunc(addresses, isRemote)
+	if crossesNetwork || params.Get("sslrootcert") != "" {
 		setDefault("sslmode", "verify-full")
 	} else {
 		setDefault("sslmode", "disable")

@@ -358,6 +358,7 @@ func TestCompleteURLAddsSafeConnectionDefaults(t *testing.T) {
 	for in, want := range map[string]string{
 		"postgres://u@127.0.0.1/d":                       "sslmode=disable",
 		"postgres://u@localhost/d":                       "sslmode=disable",
+		"postgres://u@localhost/d?sslrootcert=ca.crt":    "sslmode=verify-full",
 		"postgresql:///d?host=/run/postgresql":           "sslmode=disable",
 		"postgres://u@db.example/d":                      "sslmode=verify-full",
 		"postgres://u@db.example/d?sslmode=require":      "sslmode=require",
