@@ -68,11 +68,17 @@ func yamlFiles(folder string) (files []string) {
 //
 // Given NAME, the function returns the file NAME.yaml if it exists. Given NAME@VERSION, or if there is no such file, it
 // searches the folder's YAML files for one that declares the procedure.
-func lookupInFolder(folder string) source.Lookup {
-	others := lookupInFiles(yamlFiles(folder)...)
+func lookupInFolder(folder string) source.Lookup { return lookupInFolderWith(os.ReadFile, folder) }
+
+// A readFunc returns the contents of a file, as [os.ReadFile] does.
+type readFunc func(path string) ([]byte, error)
+
+// lookupInFolderWith is like lookupInFolder, but reads the files with read.
+func lookupInFolderWith(read readFunc, folder string) source.Lookup {
+	others := lookupInFiles(read, yamlFiles(folder)...)
 	return func(name string) ([]byte, error) {
 		if !strings.Contains(name, "@") {
-			if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
+			if b, err := read(filepath.Join(folder, name+".yaml")); err == nil {
 				return b, nil
 			}
 		}
@@ -85,13 +91,13 @@ func lookupInFolder(folder string) source.Lookup {
 // requested NAME@VERSION, it returns a [source.DuplicateError].
 //
 // There may be very many files, so they are read only once, on first use. Unreadable files are skipped.
-func lookupInFiles(names ...string) source.Lookup {
+func lookupInFiles(read readFunc, names ...string) source.Lookup {
 	found := map[string]source.File{} // keyed by both NAME and NAME@VERSION
 	duplicates := map[string]error{}  // keyed by NAME@VERSION
 
 	readFiles := sync.OnceFunc(func() {
 		for _, name := range names {
-			text, err := os.ReadFile(name)
+			text, err := read(name)
 			if err != nil {
 				continue
 			}
@@ -125,6 +131,22 @@ func lookupInFiles(names ...string) source.Lookup {
 			return nil, fs.ErrNotExist
 		}
 		return found[name].Text, duplicates[name]
+	}
+}
+
+// readWithin returns a function that reads a file by its path, unless the path or a symbolic link leads out of folder.
+func readWithin(folder string) readFunc {
+	return func(path string) ([]byte, error) {
+		name, err := filepath.Rel(folder, path)
+		if err != nil {
+			return nil, cli.ReadError(path, err)
+		}
+		file, err := os.OpenInRoot(folder, name)
+		if err != nil {
+			return nil, cli.ReadError(path, err)
+		}
+		defer file.Close()
+		return cli.ReadAll(path, file)
 	}
 }
 

@@ -58,10 +58,14 @@ func (t *procedureTest) run(cmd *cobra.Command, args []string) error {
 			report.add(scenarioResult{File: arg, err: err})
 		}
 
+		folder := arg
+		if !isFolder(arg) {
+			folder = filepath.Dir(arg)
+		}
 		// A folder of procedures may keep its scenarios in subfolders.
-		shared := firstOf(lookupInFolder(arg), procedures.Load)
+		shared := firstOf(lookupInFolderWith(readWithin(folder), folder), procedures.Load)
 		for _, file := range files {
-			report.add(t.check(cmd.Context(), file, shared))
+			report.add(t.check(cmd.Context(), folder, file, shared))
 		}
 	}
 
@@ -115,14 +119,17 @@ func findScenarios(path string) (files []string, err error) {
 	return files, nil
 }
 
-// check runs one scenario. Procedures that are not in the scenario's folder come from shared.
-func (t *procedureTest) check(ctx context.Context, file string, shared source.Lookup) scenarioResult {
-	text, err := cli.ReadFile(file)
+// check runs one scenario, and touches no file outside the tested folder. Procedures that are not beside the scenario
+// come from shared.
+func (t *procedureTest) check(ctx context.Context, folder, file string, shared source.Lookup) scenarioResult {
+	read := readWithin(folder)
+	text, err := read(file) // this also keeps --update from writing through a link that leads out
 	if err != nil {
 		return scenarioResult{File: file, err: err}
 	}
 	diffs, updated, err := enginetest.Check(ctx, file, text, enginetest.Config{
-		Procedures: firstOf(lookupInFolder(filepath.Dir(file)), shared),
+		Folder:     folder,
+		Procedures: firstOf(lookupInFolderWith(read, filepath.Dir(file)), shared),
 		Calendars:  procedures.Calendar,
 		Language:   t.Lang,
 	})
@@ -240,7 +247,10 @@ func (a *app) starterScenario(ctx context.Context, name string, place starterPla
 	}
 	at := cal.Local(cal.NextOpen(cal.Midnight(day))).Format("02/01/2006 15:04")
 
-	calendarName := place.calendarName
+	calendarName, err := calendarForScenario(name, place.calendarName)
+	if err != nil {
+		return nil, err
+	}
 	if strings.Contains(calendarName, " ") {
 		calendarName = `"` + calendarName + `"`
 	}
@@ -258,4 +268,22 @@ func (a *app) starterScenario(ctx context.Context, name string, place starterPla
 		return []byte(script), nil
 	}
 	return updated, nil
+}
+
+// calendarForScenario returns the name by which the starter scenario of a procedure refers to a calendar. A scenario
+// cannot read a file outside the current folder, so such a calendar is copied to PROCEDURE.calendar.yaml.
+func calendarForScenario(procedure, calendarName string) (string, error) {
+	if _, err := procedures.Calendar(calendarName); err == nil {
+		return calendarName, nil
+	}
+	if _, err := readWithin(".")(calendarName); err == nil {
+		return calendarName, nil
+	}
+
+	text, err := cli.ReadFile(calendarName)
+	if err != nil {
+		return "", err
+	}
+	copied := procedure + ".calendar.yaml"
+	return copied, writeNew(copied, text)
 }

@@ -161,3 +161,68 @@ func TestStarterProcedurePassesItsScenarioAndRunsAsDemo(t *testing.T) {
 		}
 	}
 }
+
+func TestProcedureTestTouchesNothingOutsideTheTestedFolder(t *testing.T) {
+	const opened = "02/03/2026 09:00 clerk open permit site=A\n"
+	permit := readGuide(t, readmePermit)
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"own", "inner"} {
+		if status, _, errs := runEnglish("", "calendar", "new", name, "--zone", "Europe/London", "--from", "2026"); status != 0 {
+			t.Fatal(errs)
+		}
+	}
+	outside := map[string]string{
+		"secret.txt": "SECRET\n", "permit.yaml": permit, "own.yaml": readGuide(t, "own.yaml"), "stale.txt": opened + "show\n",
+	}
+
+	for name, test := range map[string]struct {
+		scenario   string // "" if the scenario is the link
+		link, to   string
+		wantStatus int
+	}{
+		"calendar above the scenario": {scenario: "calendar ../inner.yaml\n" + opened},
+		"calendar by path":            {scenario: "calendar ../../own.yaml\n" + opened, wantStatus: 2},
+		"load by path":                {scenario: opened + "02/03/2026 10:00 load ../../secret.txt\n", wantStatus: 2},
+		"linked district":             {scenario: opened, link: "sub/district.yaml", to: "../../secret.txt", wantStatus: 2},
+		"linked procedure":            {scenario: opened, link: "permit.yaml", to: "../permit.yaml", wantStatus: 2},
+		"linked scenario":             {link: "sub/scenario.txt", to: "../../stale.txt", wantStatus: 2},
+	} {
+		inner := readGuide(t, "inner.yaml")
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			for file, text := range outside {
+				must(t, os.WriteFile(file, []byte(text), 0o600))
+			}
+			must(t, os.MkdirAll("pack/sub", 0o700))
+			for file, text := range map[string]string{"permit.yaml": permit, "inner.yaml": inner, "sub/scenario.txt": test.scenario} {
+				if file != test.link {
+					must(t, os.WriteFile("pack/"+file, []byte(text), 0o600))
+				}
+			}
+			if test.link != "" {
+				must(t, os.Symlink(test.to, "pack/"+test.link))
+			}
+
+			status, out, errs := runEnglish("", "procedure", "test", "pack", "--update")
+			if status != test.wantStatus || strings.Contains(out+errs, "SECRET") {
+				t.Errorf("exit %d, want %d and no text from outside:\n%s%s", status, test.wantStatus, out, errs)
+			}
+			if got := readGuide(t, "stale.txt"); got != outside["stale.txt"] {
+				t.Errorf("--update changed a file outside the folder:\n%s", got)
+			}
+		})
+	}
+}
+
+func TestStarterScenarioPassesWithCalendarFromAnotherFolder(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if status, _, errs := runEnglish("", "calendar", "new", "own", "--zone", "Europe/London"); status != 0 {
+		t.Fatal(errs)
+	}
+	must(t, os.Mkdir("pack", 0o700))
+	t.Chdir("pack")
+	if status, _, errs := runEnglish("", "procedure", "new", "licence", "--calendar", "../own.yaml"); status != 0 {
+		t.Fatal(errs)
+	}
+	wantScenarios(t, 0, "ok licence.scenario.txt")
+}

@@ -1,13 +1,10 @@
 package enginetest
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -20,7 +17,7 @@ import (
 // District generates the file of a district in which to try the named procedure and its child procedures, whose files
 // load supplies. It is the district that a scenario gets by default. The engine that loads it must know calendarName.
 func District(name, calendarName string, load source.Lookup) (source.File, error) {
-	defs, err := appendProcedure(nil, name, "", load)
+	defs, err := appendProcedure(nil, name, func([]byte) string { return "" }, load)
 	if err != nil {
 		return source.File{}, err
 	}
@@ -28,9 +25,9 @@ func District(name, calendarName string, load source.Lookup) (source.File, error
 }
 
 // appendProcedure appends the named procedure and those of its descendants to defs, unless they are there already.
-// Errors cite the files in dir, which may be "".
+// Errors cite the file that fileOf returns for a procedure's text, or NAME.yaml if it returns "".
 func appendProcedure(
-	defs []*procedure.Definition, name, dir string, load source.Lookup,
+	defs []*procedure.Definition, name string, fileOf func(text []byte) string, load source.Lookup,
 ) ([]*procedure.Definition, error) {
 	if slices.ContainsFunc(defs, func(d *procedure.Definition) bool { return d.Name == name }) {
 		return defs, nil
@@ -43,7 +40,7 @@ func appendProcedure(
 	if err != nil {
 		return nil, err
 	}
-	_, def, diags := source.Procedure(cmp.Or(fileWithText(dir, text), name+".yaml"), text, load)
+	_, def, diags := source.Procedure(cmp.Or(fileOf(text), name+".yaml"), text, load)
 	if err := diags.Err(); err != nil {
 		return nil, err
 	}
@@ -57,27 +54,12 @@ func appendProcedure(
 			if child.Procedure == "" { // a request for an opinion has no file
 				continue
 			}
-			if defs, err = appendProcedure(defs, child.Procedure, dir, load); err != nil {
+			if defs, err = appendProcedure(defs, child.Procedure, fileOf, load); err != nil {
 				return nil, err
 			}
 		}
 	}
 	return defs, nil
-}
-
-// fileWithText returns the name of the YAML file in dir that holds text, or "". A file need not be named after its
-// procedure.
-func fileWithText(dir string, text []byte) string {
-	entries, _ := os.ReadDir(dir)
-	for _, entry := range entries {
-		if ext := filepath.Ext(entry.Name()); ext != ".yaml" && ext != ".yml" {
-			continue
-		}
-		if held, err := os.ReadFile(filepath.Join(dir, entry.Name())); err == nil && bytes.Equal(held, text) {
-			return entry.Name()
-		}
-	}
-	return ""
 }
 
 func generateDistrict(defs []*procedure.Definition, calendarName string, load source.Lookup) source.File {

@@ -57,7 +57,11 @@ func ReadFile(file string) ([]byte, error) {
 		return nil, err
 	}
 	defer in.Close()
+	return ReadAll(file, in)
+}
 
+// ReadAll is like [ReadFile], for a file that is already open as in.
+func ReadAll(file string, in io.Reader) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(in, maxFile+1))
 	if err != nil {
 		return nil, ReadError(file, err)
