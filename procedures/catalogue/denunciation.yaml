@@ -4,7 +4,7 @@
 # A withdrawal does not end the case. The chairman decides whether signs of wrongdoing remain.
 language: 1
 procedure: denunciation
-version: 1
+version: 2
 title: Giải quyết tố cáo | Settlement of a denunciation
 sector: "Khiếu nại, tố cáo | Complaints and denunciations"
 legal:
@@ -62,7 +62,9 @@ states:
     national_status: 4
     owner: decider
     duty: "Quyết định thụ lý, lập tổ xác minh | Decide on acceptance, name the verification team"
-    within: 5 working days
+    within:
+      - {when: data.several_places, within: 8 working days}
+      - 5 working days
     transitions:
       accept: {title: Thụ lý | Accept, needs: [acceptance], issues: notice, to: verify}
       decline: {title: Không thụ lý | Decline, needs: [reason], issues: refusal, to: declined}

@@ -16,7 +16,7 @@ legal:
     - thời hạn từng bước nội bộ
     - "8 giờ làm việc để tiếp nhận hồ sơ trực tuyến; 30 ngày để bổ sung"
     - "17 ngày làm việc để đăng ký và 3 ngày để cấp; vùng sâu, vùng xa thêm 10"
-    - "1 năm để nộp tiền"
+    - "đóng hồ sơ nếu sau 1 năm chưa nộp tiền"
 fee: "Theo nghị quyết của Hội đồng nhân dân cấp tỉnh; lệ phí trước bạ 0,5%; tiền sử dụng đất nếu có | As the provincial council sets; 0.5% registration fee; land-use fee if any"
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
@@ -80,7 +80,9 @@ states:
     national_status: 4
     owner: officer@kinh_te
     duty: "Kiểm tra nguồn gốc, hiện trạng, bản đồ | Check the origin, the site and the map"
-    within: 7 working days
+    within:
+      - {when: has(data.remote_area) && data.remote_area, within: 17 working days}
+      - 7 working days
     transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       post: {title: Niêm yết kết quả kiểm tra | Post what was found, needs: [site_record], issues: notice, to: posting}
@@ -116,11 +118,11 @@ states:
     owner: one_stop
     duty: Theo dõi việc nộp tiền | Follow up the payment
     waits_for: applicant
-    within: 1 year
+    within: Hạn nộp ghi trong thông báo của cơ quan thuế | The tax notice gives the date to pay
     transitions:
       # The applicant pays the Treasury, and only hands in the proof of payment here. The next step must check that proof.
       paid: {title: Nộp chứng từ nộp tiền | Hand in the proof of payment, by: [applicant, one_stop], needs: [payment_proof], to: print}
-      unpaid: {title: Không nộp tiền | Never paid, after: expiry, issues: notice, to: lapsed}
+      unpaid: {title: Không nộp tiền | Never paid, after: 1 year, issues: notice, to: lapsed}
   print:
     national_status: 4
     owner: officer@kinh_te

@@ -2,7 +2,7 @@
 # Change of land-use purpose. The applicant pays after the decision is made, and gets two results: the decision and the certificate.
 language: 1
 procedure: land-use-change
-version: 4
+version: 5
 title: Chuyển mục đích sử dụng đất của cá nhân | Change of the purpose of land use
 sector: Đất đai | Land
 legal:
@@ -80,7 +80,9 @@ states:
     national_status: 4
     owner: officer@kinh_te
     duty: "Đối chiếu quy hoạch, kiểm tra thực địa, trình | Compare with the plan, visit the site, submit"
-    within: 6 working days
+    within:
+      - {when: has(data.remote_area) && data.remote_area, within: 16 working days}
+      - 6 working days
     transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       submit: {title: Trình lãnh đạo phòng | Submit to the head of the division, needs: [site_record, fits_plan, "draft?"], to: review}
