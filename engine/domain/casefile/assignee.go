@@ -15,8 +15,8 @@ import (
 type RoleUnit struct{ Role, Unit string }
 
 // LastUnit returns the ID of the unit to which the case was most recently assigned in the given role. It returns "" if
-// the case has never been assigned in that role. Package decider uses the result to choose a unit when the case comes
-// back to the role and the command names no unit.
+// the case has never been assigned in that role, or if that unit disowned the case. Package decider uses the result to
+// choose a unit when the case comes back to the role and the command names no unit.
 func (f *FoldState) LastUnit(role string) string {
 	for i := range f.lastUnits {
 		if f.lastUnits[i].Role == role {
@@ -24,6 +24,20 @@ func (f *FoldState) LastUnit(role string) string {
 		}
 	}
 	return ""
+}
+
+// disowningEdition is the first [journal.RulesEdition] in which a case does not go back by default to a unit that has
+// disowned it.
+const disowningEdition = 8
+
+// forgetDisowningUnit clears the last unit of the assignee's role if transition e says that the case is somebody
+// else's; see [procedure.Competent]. Call it before c.Assignee is updated from e.
+func (c *Case) forgetDisowningUnit(e *journal.Entry) {
+	if e.Rules < disowningEdition || journal.FindFieldValue(e.Data, procedure.Competent) == nil {
+		return
+	}
+	isOfAssignee := func(last RoleUnit) bool { return last.Role == c.Assignee.Role }
+	c.Fold.lastUnits = slices.DeleteFunc(c.Fold.lastUnits, isOfAssignee)
 }
 
 // ReceivingUnit returns the ID of the unit that received the application for c, which is the first unit of

@@ -124,6 +124,10 @@ const (
 	IsPart = "is_part"
 )
 
+// Competent is the name of the field in which a unit that disowns a case says whose case it is. The unit is then no
+// longer the default for its role, so whoever places the case again must choose a unit.
+const Competent = "competent"
+
 // FeeDue is the name of the Money field that says how much the applicant has to pay.
 const FeeDue = "fee_due"
 
