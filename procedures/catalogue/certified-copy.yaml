@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../procedure.schema.json
 # Certified copy, due the same day. The officer who compared the copy with the original may not sign it.
+# If the copy is signed while the applicant waits, the desk records who signed and hands it over in one action.
 language: 1
 procedure: certified-copy
-version: 2
+version: 3
 code: "2.000815"
 title: Chứng thực bản sao từ bản chính | Certification of copies from the original
 sector: Chứng thực | Certification
@@ -24,6 +25,7 @@ documents:
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester}
   copies: {type: integer, min: 1, title: Số bản sao | Number of copies}
+  signed_by: {type: string, personal: true, by: office, max: 100, title: Người đã ký chứng thực | Certified by}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
@@ -46,6 +48,12 @@ states:
     within: 45 working minutes
     transitions:
       submit: {title: Trình ký | Submit for signature, to: sign}
+      # The signature on paper is the legal act. The desk only records whose it is.
+      signed_on_paper:
+        title: "Ghi nhận đã ký trên giấy, trả kết quả | Record the signature on paper, hand over"
+        needs: [signed_by, "fee_paid?", "result_number?", "signed?", "collected_by?", "postal_code?"]
+        issues: result
+        to: done
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, refusal_record], to: sign_refusal}
       more_time: {title: Hẹn lại theo thỏa thuận | Agree on more time, needs: [reason, consent], at_most: 1, extends: {legal: 2 working days, visit: 16 working hours}, issues: notice}
   sign:
@@ -63,6 +71,12 @@ states:
     within: 15 working minutes
     transitions:
       stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
+      stamp_and_give:
+        title: Đã đóng dấu và trả kết quả | Stamped and handed over
+        by: one_stop
+        needs: ["fee_paid?", "result_number?", "signed?", "collected_by?", "postal_code?"]
+        issues: result
+        to: done
   collect:
     national_status: 9
     owner: one_stop
@@ -88,6 +102,12 @@ states:
     within: 15 working minutes
     transitions:
       seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
+      seal_and_give:
+        title: Đã đóng dấu và trả văn bản từ chối | Refusal sealed and handed over
+        by: one_stop
+        needs: [reason, "result_number?", "signed?", "collected_by?", "postal_code?"]
+        issues: refusal
+        to: refused
   collect_refusal:
     national_status: 9
     owner: one_stop

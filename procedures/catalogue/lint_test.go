@@ -206,7 +206,7 @@ func TestEveryDeskProcedureSignsAndHandsOverResultsLikeOneStopTemplate(t *testin
 				switch at := m.Name + ", " + s.Name + "." + trans.Event; {
 				case (isResult || isRefusal) && !isBundle && !takes(trans, procedure.Signed, procedure.ResultNumber):
 					t.Errorf("%s takes no signed file or no number", at)
-				case isRefusal && last.Name != "collect_refusal":
+				case isRefusal && last.Name != "collect_refusal" && !takes(trans, procedure.CollectedBy):
 					t.Errorf("%s: the refusal is not handed over", at)
 				case isRefusal && !isBundle && s.Agency.IsZero() && s.Owner != "clerk" && s.Owner != "signer" && !strings.HasPrefix(s.Owner, "head@"):
 					t.Errorf("%s: nobody signs the refusal", at)
@@ -215,7 +215,7 @@ func TestEveryDeskProcedureSignsAndHandsOverResultsLikeOneStopTemplate(t *testin
 				case trans.Event == "give_result" && (isResult || !takes(trans, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid)),
 					trans.Event == "give_refusal" && !takes(trans, procedure.CollectedBy, procedure.PostalCode):
 					t.Errorf("%s is not the hand-over of the template", at)
-				case last != nil && last.Outcome == procedure.Refused && s.Name != "arrived" && s.Name != "collect_refusal":
+				case last != nil && last.Outcome == procedure.Refused && s.Name != "arrived" && !takes(trans, procedure.CollectedBy):
 					t.Errorf("%s refuses without a hand-over", at)
 				}
 			}
@@ -223,6 +223,57 @@ func TestEveryDeskProcedureSignsAndHandsOverResultsLikeOneStopTemplate(t *testin
 		// What is certified is itself the text to sign.
 		if hasDraft := m.Document(procedure.Draft) != nil; !decides || !hasDraft && !isBundle && !strings.HasPrefix(m.Name, "certified-") {
 			t.Errorf("%s issues no result, or has no draft", m.Name)
+		}
+	}
+}
+
+// Only the stamp stops a timer, so a same-day case would be late whenever its clerk records the stamp the next morning.
+func TestDeskCanHandOverFromEveryClerksStepOfSameDayProcedure(t *testing.T) {
+	isSameDay := func(l procedure.GuardedLimit) bool { return l.Limit.Unit == calendar.SameDay }
+	handsOver := func(trans *procedure.Transition) bool {
+		return slices.Contains(trans.By, "one_stop") && procedure.HasNeed(trans.Needs, procedure.CollectedBy)
+	}
+	for _, m := range machines(t) {
+		if len(m.Timers) == 0 || !slices.ContainsFunc(m.Timers[0].Within.Limits, isSameDay) {
+			continue
+		}
+		for _, s := range m.States {
+			if s.Owner == procedure.RankClerk && !slices.ContainsFunc(s.Transitions, handsOver) {
+				t.Errorf("%s: the desk cannot hand over from %s", m.Name, s.Name)
+			}
+		}
+	}
+}
+
+// Applicants are told the limit of a step that waits for them, but the date to pay is the tax office's to set.
+func TestPaymentStatesHaveNoDueDate(t *testing.T) {
+	const paymentDue = 6 // the national status
+	for _, m := range machines(t) {
+		for _, s := range m.States {
+			if s.NationalStatus == paymentDue && len(s.Within.Limits) > 0 {
+				t.Errorf("%s: %s gives the applicant a date to pay", m.Name, s.Name)
+			}
+		}
+	}
+}
+
+// If a case can get more time than usual, so can one of its steps. Otherwise an officer is late while the case is not.
+func TestLongerLimitOfTimerAlsoLengthensAStep(t *testing.T) {
+	for _, m := range machines(t) {
+		for _, timer := range m.Timers {
+			for _, longer := range timer.Within.Limits {
+				follows := func(l procedure.GuardedLimit) bool {
+					if longer.Limit.Until != "" {
+						return l.Limit.Until == longer.Limit.Until
+					}
+					return l.When != nil && l.When.Source == longer.When.Source
+				}
+				hasStep := func(s *procedure.State) bool { return slices.ContainsFunc(s.Within.Limits, follows) }
+				isFixed := longer.When == nil && longer.Limit.Until == ""
+				if !isFixed && !slices.ContainsFunc(m.States, hasStep) {
+					t.Errorf("%s: no step follows the limit %s of the timer %s", m.Name, longer.Limit, timer.Name)
+				}
+			}
 		}
 	}
 }

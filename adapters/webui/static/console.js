@@ -191,6 +191,15 @@ if (tickAll) {
   tickAll.addEventListener("click", () => boxes.forEach((box) => box.checked || box.click()));
 }
 
+// If the form says who has signed, it also ends the case, so its button no longer promises a receipt.
+const receive = opening?.querySelector("[data-signed]");
+if (receive) {
+  const signer = opening.querySelector(".signature input"), usual = receive.textContent;
+  const label = () => (receive.textContent = signer.value.trim() ? receive.dataset.signed : usual);
+  for (const event of ["input", "change"]) opening.addEventListener(event, label);
+  label();
+}
+
 // Keep the clerk's answers when they switch to another procedure, even through a search or the list of procedures.
 // Without the script, the new form is empty. Documents are not kept, because each procedure asks for different ones.
 // The answers are personal data, so the next page always deletes them from the session storage.

@@ -67,7 +67,7 @@ func isDecision(outcome procedure.Outcome) bool {
 // happened. This is the time of the transition that ended the case, provided that either:
 //
 //   - the applicant collected a decision that was waiting for them; or
-//   - the transition issued the result directly to an applicant.
+//   - the transition issued the result directly to an applicant, or issued a refusal and asked who collected it.
 //
 // The second rule does not cover a child case, or a case without a receipt, such as an internal task. Those are assumed
 // to have no applicant.
@@ -83,7 +83,8 @@ func (h *History) HandedOver() time.Time {
 
 	issuesReceipt := func(e Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
 	isApplication := h.Case.Parent.Case == "" && slices.ContainsFunc(h.Entries, issuesReceipt)
-	wasIssuedAtCounter := isApplication && slices.Contains(ending.Issued, procedure.Result)
+	givesDecision := slices.Contains(ending.Issued, procedure.Result) || ending.handsOverRefusal()
+	wasIssuedAtCounter := isApplication && givesDecision
 
 	if wasCollected || wasIssuedAtCounter {
 		return ending.EffectiveAt()
@@ -108,6 +109,16 @@ func isHandedOverBy(actor string) bool { return actor != journal.Engine && actor
 
 func (e *Entry) issuesDecision() bool {
 	return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
+}
+
+func (e *Entry) handsOverRefusal() bool {
+	if e.Machine == nil || !slices.Contains(e.Issued, procedure.Refusal) {
+		return false
+	}
+	from := e.Machine.State(e.Before.State)
+	return from != nil && slices.ContainsFunc(from.Transitions, func(transition *procedure.Transition) bool {
+		return transition.Event == e.Event && procedure.HasNeed(transition.Needs, procedure.CollectedBy)
+	})
 }
 
 // AgencyOf returns the name of the outside agency that a case is waiting for, or the zero Text if there is none. The

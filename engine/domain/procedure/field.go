@@ -115,6 +115,7 @@ const Subject = "subject"
 const (
 	Draft        = "draft"         // the draft that the signer reads
 	Signed       = "signed"        // the signed result or refusal
+	SignedBy     = "signed_by"     // who signed the result on paper, if the front desk records the signature
 	ResultNumber = "result_number" // the reference number of the signed document
 	CollectedBy  = "collected_by"  // who collected the result at the front desk
 	PostalCode   = "postal_code"   // the tracking code, if the result was sent by post

@@ -236,6 +236,7 @@ func (w *walker) send(officer string, form *html.Node) response {
 		}
 		switch {
 		case isFoldedAway(input, form):
+		case strings.HasPrefix(name, "signature."): // it would end the case at once, so that no step is walked
 		case kind == "file":
 			file, err := parts.CreateFormFile(name, "scan.pdf")
 			w.check(err)

@@ -358,7 +358,7 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	}
 
 	isApplication := own.File.CountsAsApplication() && !own.Machine.Confidential
-	listed := &view.ListedCase{Case: own.Summary(), IsApplication: isApplication}
+	listed := &view.ListedCase{Case: own.Summary(), IsApplication: isApplication, Queue: own.Queue()}
 	if listed.AnyOverdue {
 		listed.Since = own.StepBegan()
 	}

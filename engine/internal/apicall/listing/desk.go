@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/internal/apicall/authz"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -185,13 +185,25 @@ func (b *builder) hasDeskInProvince(ctx context.Context, district, officer strin
 		return false, nil
 	}
 
-	org := configLog.Timeline.Latest()
+	received, err := b.receivedProcedures(ctx, configLog.Timeline.Latest(), officer)
+	return len(received) > 0, err
+}
+
+// receivedProcedures returns the names of the procedures in org whose cases any of the officers may open.
+func (b *builder) receivedProcedures(
+	ctx context.Context, org *organisation.View, officers ...string,
+) (names []string, err error) {
 	runs, err := b.Today.Districts.Procedures(ctx, org)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	mayOpen := func(run *source.Summary) bool { return authz.HasAnyRole(org, run.Name, run.OpenedBy, officer) }
-	return slices.ContainsFunc(runs, mayOpen), nil
+	for _, run := range runs {
+		mayOpen := func(officer string) bool { return authz.HasAnyRole(org, run.Name, run.OpenedBy, officer) }
+		if slices.ContainsFunc(officers, mayOpen) {
+			names = append(names, run.Name)
+		}
+	}
+	return names, nil
 }
 
 // narrow filters ids in place, keeping the cases that match Query.IDs or Query.Text. It keeps all the cases if neither

@@ -36,6 +36,10 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 		return err
 	}
 	work := newWorkload(described, b.query.Mine, b.At)
+	work.receives, err = b.receivedProcedures(ctx, work.org, work.people...)
+	if err != nil {
+		return err
+	}
 
 	changed, err := b.Node.Summaries.Unsummarised(ctx, district)
 	if err != nil {
@@ -63,8 +67,12 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	}
 	b.keepLoadedWork(work, district)
 
+	units := work.units
+	if len(work.receives) > 0 {
+		units = []string{""} // a result to hand over can be in any unit
+	}
 	// The streams skip the cases that were loaded up front, which would otherwise be listed twice.
-	for _, unit := range work.units {
+	for _, unit := range units {
 		stream := b.addStream(district, upFront)
 		stream.Unit = unit
 		stream.Status = store.Open
@@ -119,6 +127,8 @@ type workload struct {
 	now    time.Time
 	people []string // the officer, followed by the colleagues for whom the officer is substituting
 	units  []string // the units in which any of the people works or is in charge
+	// receives lists the procedures whose cases any of the people may open, and so serves at the front desk.
+	receives []string
 	// admits is a set of case ids. It holds the confidential cases that are stuck until somebody is given access, if
 	// the officer may grant that access.
 	admits map[string]bool
@@ -126,8 +136,8 @@ type workload struct {
 }
 
 // newWorkload returns a workload, which decides which cases of a district belong on the officer's worklist at the given
-// time. The result is not ready for use until collectWork has filled in [workload.asked], and keepLoadedWork has filled
-// in [workload.admits].
+// time. The result is not ready for use until collectWork has filled in [workload.asked] and [workload.receives], and
+// keepLoadedWork has filled in [workload.admits].
 func newWorkload(district *presenter.District, officer string, now time.Time) *workload {
 	org := district.Organisation()
 	w := &workload{
@@ -147,9 +157,25 @@ func newWorkload(district *presenter.District, officer string, now time.Time) *w
 	return w
 }
 
+// mayConcern reports whether an open case is in one of the officer's units, or is of a procedure that the officer
+// serves at the front desk.
+func (w *workload) mayConcern(summary *store.Summary) bool {
+	return slices.Contains(w.units, summary.Unit) || slices.Contains(w.receives, summary.Procedure)
+}
+
 // mayInclude is a cheap test of whether a case may belong on the officer's worklist, judging only by its summary. A
 // true result must be confirmed with [workload.includes].
 func (w *workload) mayInclude(summary *store.Summary) bool {
+	if slices.Contains(w.receives, summary.Procedure) {
+		row, isTrusted := record.WorklistRowOf(summary)
+		if !isTrusted || view.Queue(row.Queue) == view.QueueResults {
+			return true
+		}
+	}
+	if !slices.Contains(w.units, summary.Unit) {
+		return false
+	}
+
 	isUnclaimed := summary.Officer == ""
 	if isUnclaimed || slices.Contains(w.people, summary.Officer) || !w.org.IsCovered(summary.Officer, w.now) {
 		return true
@@ -282,6 +308,8 @@ func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 		return view.WhyUnclaimed
 	case mayNeedTakeOver && w.hasRole(assignee.Unit, assignee.Role):
 		return view.WhyReturned
+	case c.Queue == view.QueueResults && c.WaitsFor == "" && slices.Contains(w.receives, c.Procedure):
+		return view.WhyWaiting // the desk may hand the signed result over, although the stamp is somebody else's step
 	default:
 		return view.WhyAsked
 	}

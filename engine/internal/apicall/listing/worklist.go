@@ -35,7 +35,6 @@ func (l *Lister) Worklist(ctx context.Context, district, officer string) (view.W
 	doc := view.Worklist{Held: map[[2]string]int{}, Received: map[string]int{}}
 	b := builder{Lister: l, query: &view.Query{Mine: officer}, worklist: &doc}
 	err := b.list(ctx, district, func(item Item) bool {
-		item.View.Queue = item.Case.Queue()
 		doc.Cases = append(doc.Cases, newWorklistCase(&item, item.Case.Calendar(), b.At))
 		return true
 	})
@@ -232,7 +231,7 @@ func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	}
 }
 
-// decodeWorklistRows prepares the cached open cases of an officer's units for a worklist. A case's stored summary
+// decodeWorklistRows prepares the cached open cases that may concern an officer for a worklist. A case's stored summary
 // contains, as JSON, the few details that a worklist shows. decodeWorklistRows decodes them into
 // [indexedCase.worklist].
 //
@@ -243,7 +242,7 @@ func (b *builder) decodeWorklistRows(
 ) error {
 	var lacking []uuid.UUID
 	for _, c := range open {
-		if c.worklist != nil || upFront[c.summary.Case] || !slices.Contains(work.units, c.summary.Unit) {
+		if c.worklist != nil || upFront[c.summary.Case] || !work.mayConcern(&c.summary) {
 			continue
 		}
 
@@ -331,7 +330,7 @@ func (b *builder) addIndexedToWorklist(
 	// Reuse one item for all the cases.
 	item := &Item{View: new(view.ListedCase), Case: &presenter.Case{File: new(casefile.Case)}}
 	for _, c := range open {
-		if !slices.Contains(work.units, c.summary.Unit) {
+		if !work.mayConcern(&c.summary) {
 			continue
 		}
 		c.fill(item, work.org)
@@ -375,7 +374,8 @@ func (c *indexedCase) fill(item *Item, org *organisation.View) {
 		Returned: worklist.IsUnlocked, Vacant: len(file.EligibleOfficers(org)) == 0,
 	}
 	listed := view.Case{
-		ID: c.summary.Case.String(), Number: c.number, Assignee: &assignee, Suspended: worklist.IsSuspended,
+		ID: c.summary.Case.String(), Number: c.number, Procedure: c.summary.Procedure,
+		Assignee: &assignee, Suspended: worklist.IsSuspended,
 		EarliestDue: &worklist.Limit, AnyOverdue: worklist.IsLate,
 		Result: view.Deadline{Due: &worklist.ResultDue, Running: true, Overdue: worklist.IsOverdue},
 	}

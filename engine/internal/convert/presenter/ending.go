@@ -45,6 +45,10 @@ func (c *Case) Ending() view.ResultSummary {
 		c.addHandOver(&doc)
 		return doc
 	}
+	if c.Queue() == view.QueueResults { // the decision is signed, and the desk may issue it
+		doc.IsRefusal = !c.Machine.LeadsToResult(c.File.State)
+		c.addHandOver(&doc)
+	}
 
 	if !hasDraft || !c.IsReadable {
 		return doc

@@ -46,8 +46,10 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 
 		doc := c.option(&option, needs)
 		// If the transition listed first for this step issues a refusal, an earlier step has presumably proposed that
-		// refusal. So prefill the form with the proposed reason. Any other refusal needs a reason of its own.
-		if option.Transition != nil && i == 0 && issuesRefusal(option.Transition) {
+		// refusal. So prefill the form with the proposed reason, also if the desk issues that refusal and hands it
+		// over. Any other refusal needs a reason of its own.
+		isProposed := i == 0 || procedure.HasNeed(needs, procedure.CollectedBy)
+		if option.Transition != nil && isProposed && issuesRefusal(option.Transition) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
 		return doc

@@ -125,7 +125,7 @@ const (
 //
 //   - "applications" if a new application is waiting to be accepted
 //   - "supplements" if the applicant must bring something or pay
-//   - "results" if the applicant can collect the result or refusal
+//   - "results" if the applicant can collect the result or refusal, even if its stamp has not been recorded yet
 func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
 	// The desk cannot act on a suspended case until it is resumed.
 	if file.Ended() || file.Suspended() {
@@ -138,6 +138,9 @@ func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
 		isFirst := slices.ContainsFunc(machine.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
 		if isFirst && slices.ContainsFunc(state.Transitions, (*procedure.Transition).IssuesReceipt) {
 			return queueApplications
+		}
+		if file.Parent.Case == "" && deskMayHandOver(machine, state) { // a parent case hands over its child's result
+			return queueResults
 		}
 		return ""
 	}
@@ -158,4 +161,15 @@ func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
 		return queueSupplements
 	}
 	return queueResults
+}
+
+// deskMayHandOver reports whether the front desk can hand the decision over from a step that is somebody else's, such
+// as the clerk's stamp. The desk is any role that opens cases.
+func deskMayHandOver(machine *procedure.Machine, state *procedure.State) bool {
+	isDesk := func(by string) bool {
+		return by != state.Owner && machine.Role(by) != nil && slices.Contains(machine.Open.By, by)
+	}
+	return slices.ContainsFunc(state.Transitions, func(transition *procedure.Transition) bool {
+		return procedure.HasNeed(transition.Needs, procedure.CollectedBy) && slices.ContainsFunc(transition.By, isDesk)
+	})
 }

@@ -159,7 +159,6 @@ func (c reader) completeCase(
 	ctx context.Context, query *view.Query, doc *view.ListedCase, own *presenter.Case,
 ) (err error) {
 	doc.Calendar = own.Calendar()
-	doc.Queue = own.Queue()
 	doc.IsConfidential = own.Machine.Confidential
 	doc.ObjectionStands = !own.File.Ended() && own.File.Objection("") != nil && !own.Machine.Settles(own.File.State)
 

@@ -1,0 +1,124 @@
+package casework
+
+import (
+	"errors"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// This file lets one form both open and end a case whose result was signed on paper while the applicant waited, such as
+// a certified copy. The form sends two commands, so the case has a timer, and its ending can be undone.
+
+// signaturePrefix distinguishes the HTML inputs of the second command from those of the opening.
+const signaturePrefix = "signature."
+
+// signatureTransition returns the transition with which the desk records who signed the result of a new case, or nil if
+// the procedure's first step has none.
+func signatureTransition(m *procedure.Machine) *procedure.Transition {
+	first := m.NextOpenState(m.Open)
+	if first == nil || !slices.Contains(m.Open.By, first.Owner) {
+		return nil
+	}
+	for _, transition := range first.Transitions {
+		if transition.MayIssue(procedure.Result) && procedure.HasNeed(transition.Needs, procedure.SignedBy) {
+			return transition
+		}
+	}
+	return nil
+}
+
+// signatureFields returns the inputs that an application form offers for [signatureTransition], with the values that
+// the user has posted. The transition's other inputs are rarely needed, and are left to the case's page.
+func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Field) {
+	transition := signatureTransition(m)
+	if transition == nil {
+		return nil
+	}
+
+	for _, name := range []string{procedure.SignedBy, procedure.FeePaid, procedure.ResultNumber} {
+		declared := m.Field(name)
+		if declared == nil || !procedure.HasNeed(transition.Needs, name) {
+			continue
+		}
+
+		field := forms.Field{Title: declared.Title.In(req.Lang), Input: "text", Optional: true}
+		field.Name = signaturePrefix + forms.ValuePrefix + name
+		if declared.Type == procedure.Money {
+			field.Name = signaturePrefix + forms.NumberPrefix + name
+			field.Input = "number"
+		}
+		field.Given = req.R.PostForm[field.Name]
+		fields = append(fields, field)
+	}
+	return fields
+}
+
+// signatureOf returns the inputs of [signatureFields] that were filled in, named as in the transition's own form.
+func signatureOf(posted url.Values) url.Values {
+	signature := url.Values{}
+	for key := range posted {
+		name, isOfSignature := strings.CutPrefix(key, signaturePrefix)
+		if value := strings.TrimSpace(posted.Get(key)); isOfSignature && value != "" {
+			signature.Set(name, value)
+		}
+	}
+	return signature
+}
+
+// errSignature means that an application form cannot end its case as the clerk asked; see checkSignature.
+var errSignature = errors.New("the signature cannot be recorded")
+
+// checkSignature returns an error if opening the case would lose what the clerk entered about its signature.
+func checkSignature(signature url.Values, asksForMissing bool) error {
+	switch {
+	case len(signature) == 0:
+		return nil
+	case asksForMissing:
+		return ui.BadRequest(errSignature, "a case that lacks documents cannot be ended; empty the part about the signature")
+	case !signature.Has(forms.ValuePrefix + procedure.SignedBy):
+		return ui.BadRequest(errSignature, "enter who signed the paper, or empty the part about the signature")
+	}
+	return nil
+}
+
+// recordSignature ends the case that the clerk has just opened, and returns to the counter for the next applicant. If
+// the engine refuses, for example because the result's number is taken, the case stays open, and the counter shows the
+// transition's own form with the reason.
+func recordSignature(req *ui.Request, opened engine.Result, signature url.Values) error {
+	described, err := req.Client.Describe(req.Ctx(), opened)
+	if err != nil {
+		return err
+	}
+	doc, err := req.Client.Procedure(req.Ctx(), described.Case.Procedure, described.Case.Version)
+	if err != nil {
+		return err
+	}
+	transition := signatureTransition(doc.Machine)
+	if transition == nil { // a backdated application got an older version, so let the case's page say what is next
+		return req.Redirect(ui.CaseURL(opened.Number))
+	}
+
+	// Derive the command ID from the case, so that a form that is sent twice makes the transition only once.
+	cmd := engine.Command{ID: opened.Case + "/" + transition.Event, Event: transition.Event}
+	forms.ReadFields(&cmd, signature)
+	ended, err := req.Client.Do(req.Ctx(), opened.Case, cmd)
+	if forms.IsRefusal(err) {
+		req.R.PostForm = url.Values{"do": {transition.Event}, "from": {"/reception"}}
+		maps.Copy(req.R.PostForm, signature)
+		return renderRefusal(req, opened.Case, err)
+	}
+	if err != nil {
+		return err
+	}
+
+	done := url.Values{"done": {ended.Number}, "seq": {strconv.FormatInt(ended.Seq, 10)}, atCounterParam: {"1"}}
+	return req.Redirect(ui.BuildURL("/reception", done))
+}
