@@ -334,6 +334,7 @@ func (c *City) scheduleInitialEvents() {
 		c.scheduleStory()
 		c.scheduleLandCase()
 		c.scheduleErrand()
+		c.scheduleLongTask()
 	}
 }
 

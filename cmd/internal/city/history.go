@@ -1,5 +1,12 @@
 package city
 
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
 // The procedure and the step at which the demo has a bottleneck, if Config.HistoryWeeks is set. One specialist in the
 // first ward falls further and further behind with checking construction permits, while the rest of the ward works
 // well. This gives the demo's reports a bottleneck, a trend, and other units to praise.
@@ -39,8 +46,13 @@ func (d *district) scheduleHistory() {
 			continue // a weekend or a holiday
 		}
 
-		for range c.between(4, 6) {
-			c.scheduleArrival(site{d, c.models[pick(c, everydayProcedures)]}, midnight, routine)
+		for i := range c.between(4, 6) {
+			at := site{d, c.models[pick(c, everydayProcedures)]}
+			script := routine
+			if at.Field(procedure.SignedBy) != nil && i%2 == 0 {
+				script = func(p *process) { p.tryScript(certifyAtDesk) }
+			}
+			c.scheduleArrival(at, midnight, script)
 		}
 
 		// The backlog grows until Start, and then stays constant. As it grows, more permits are delayed, and for
@@ -54,6 +66,17 @@ func (d *district) scheduleHistory() {
 			c.scheduleArrival(permits, midnight, script)
 		}
 	}
+}
+
+// certifyAtDesk is the script of a copy or a signature that is certified while the applicant waits.
+func certifyAtDesk(p *process) {
+	p.require(p.wait(p.city.between(3, 12)))
+
+	actor, onBehalfOf := p.actor()
+	options := p.allowed(actor, onBehalfOf)
+	takesSigner := func(o decider.Option) bool { return procedure.HasNeed(o.Needs, procedure.SignedBy) }
+	i := slices.IndexFunc(options, takesSigner)
+	p.require(i >= 0 && p.transition(&options[i], actor, onBehalfOf))
 }
 
 // waitInBacklog returns a script in which an overloaded specialist delays a case at the demo's bottleneck step
