@@ -101,18 +101,8 @@ func (p *published) base(opts *Options) []byte {
 	if p.table == nil {
 		return p.defaultBase()
 	}
-
-	base := p.table.plan().file(p.Name, opts)
-	// A file without applicant_name was imported by release 0.4.0, which wrote fewer lines. Remove the newer lines from
-	// the base, so that their absence does not look like a manual edit.
-	if !bytes.Contains(p.file, []byte("applicant_name:")) {
-		return addedSince040().ReplaceAll(base, nil)
-	}
-	return base
+	return p.table.plan().file(p.Name, opts)
 }
-
-// addedSince040 matches the parts of a generated file that the importer of release 0.4.0 did not write.
-var addedSince040 = pattern(`(?m)^(?:data:\n.*\nneeds|sector|  applicant_name|    not_by): .*\n|applicant_name\?, `)
 
 // stepsAsAmended updates the steps in the import report to reflect manual edits to the procedure.
 //

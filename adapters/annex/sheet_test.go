@@ -265,9 +265,6 @@ func TestImportedProcedureGetsApplicantNameFieldAndSeparationOfDutiesRule(t *tes
 	r := newRegistry(t)
 	first := r.publish(r.read(goats)).Procedures[0]
 	wantParts(t, first.Text, parts...)
-
-	r.put(first.Name, addedSince040().ReplaceAll(first.Text, nil))
-	wantParts(t, allTexts(r.read(goats)), append(parts, "version: 2")...)
 }
 
 func TestProcedureSectorIsReadFromHeadingAboveItsTable(t *testing.T) {

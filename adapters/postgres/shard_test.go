@@ -17,21 +17,23 @@ var districtTables = strings.Fields("district register reader cases journal priv
 // crossing lists the statements that may query more than one shard, with the reasons. None of them serves a request
 // about a single district.
 var crossing = map[string]string{
-	"sqlAllDistricts":    "all districts",
-	"sqlCursors":         "all districts",
-	"sqlAllItems":        "all districts",
-	"sqlSomeDistricts":   "the shards of the districts named",
-	"sqlSomeCursors":     "the shards of the districts named",
-	"sqlCount":           "the shards of the districts named",
-	"sqlTotals":          "the shards of the districts named",
-	"sqlRevisions":       "the shards of the districts named",
-	"sqlStray":           "an audit",
-	"sqlCheckDistricts":  "an audit",
-	"sqlLatest":          "only with a virtual clock",
-	"sqlFillDirectory":   "a migration",
-	"SQLDirectory":       "never sent to Citus",
-	"sqlMixedRows":       "never sent to Citus",
-	"sqlLockedDistricts": "never sent to Citus",
+	"sqlAllDistricts":     "all districts",
+	"sqlCursors":          "all districts",
+	"sqlAllItems":         "all districts",
+	"sqlSomeDistricts":    "the shards of the districts named",
+	"sqlSomeCursors":      "the shards of the districts named",
+	"sqlCount":            "the shards of the districts named",
+	"sqlTotals":           "the shards of the districts named",
+	"sqlRevisions":        "the shards of the districts named",
+	"sqlStray":            "an audit",
+	"sqlCheckDistricts":   "an audit",
+	"sqlLatest":           "only with a virtual clock",
+	"sqlFirstEntries":     "a migration",
+	"sqlIndicatorRecords": "a migration",
+	"sqlFillDirectory":    "a migration",
+	"SQLDirectory":        "never sent to Citus",
+	"sqlMixedRows":        "never sent to Citus",
+	"sqlLockedDistricts":  "never sent to Citus",
 }
 
 // tableUse matches a place where a statement reads or changes one of districtTables.

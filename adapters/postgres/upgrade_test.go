@@ -28,8 +28,6 @@ type olderRelease struct {
 }
 
 var olderReleases = []olderRelease{
-	{"0.5.0", 2, strings.NewReplacer("summarise_v6(", "summarise_v2(", "erase_v6(", "erase_v2(", "_v6(", "_v1(")},
-	{"0.6.0", 3, strings.NewReplacer("_v6(", "_v3(")},
 	{"0.7.0", 4, strings.NewReplacer("_v6(", "_v4(")},
 	{"0.8.0", 5, strings.NewReplacer("_v6(", "_v5(")},
 }

@@ -22,9 +22,7 @@ func configLogHistoryText(history adminview.ConfigLogHistory, lang i18n.Lang) st
 	}
 
 	for _, plan := range history.Plans {
-		// Show the id, which is needed to cancel the scheduled change. Some changes that release 0.4.0 scheduled have
-		// no id.
-		id := textIf(plan.ID != "", "  ("+plan.ID+")")
+		id := "  (" + plan.ID + ")" // needed to cancel the scheduled change
 		p.Line("%s", p.Tr("Scheduled for %s  %s%s", history.Zone.FormatDate(plan.On), plan.Author(lang), id))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)

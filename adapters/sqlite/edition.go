@@ -10,13 +10,14 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // applicationID marks an SQLite file as a motcua database. It is "mtcu" in ASCII.
 const applicationID = 0x6d746375
 
-// sharedEdition is the file format number that the third schema migration stores in SQLite's user_version. Releases
-// 0.4.0 and 0.5.0 do not know this number, and so refuse to open the file.
+// sharedEdition is the file format number that the third schema migration stores in SQLite's user_version. It stands
+// for the same schema edition as the number that the first migration stores.
 const sharedEdition = 17
 
 // header holds the two values in the SQLite file header that identify a motcua database. The application field is
@@ -48,22 +49,22 @@ func (h header) checkEdition() error {
 }
 
 // checkEditionUntouched returns [store.ErrEdition] if the database at config.Path was written by an incompatible
-// release of this software. It reads the file's header without changing anything on disk. [Open] calls it first, so
-// that a refused database stays exactly as it was. An ordinary connection would leave -wal and -shm files behind, or
-// roll back a -journal file.
+// release of this software. It reads the file without changing anything on disk. [Open] calls it first, so that a
+// refused database stays exactly as it was. An ordinary connection would leave -wal and -shm files behind, or roll back
+// a -journal file.
 //
-// The header is read without locks, which can fail while another process writes. All read failures are therefore
-// ignored, and [probe] repeats the check later.
+// The file is read without locks, which can fail while another process writes. All read failures are therefore ignored,
+// and [probe] repeats the check later.
 func checkEditionUntouched(ctx context.Context, config Config) error {
 	config.readMode = immutable
-	head, err := peekAtHeader(ctx, config)
-	if err != nil {
-		return nil
+	head, err := peek(ctx, config)
+	if errors.Is(err, store.ErrEdition) {
+		return err
 	}
 	// The header of a new database may so far exist only in its write-ahead log (-wal). Look there only if the log has
 	// no index file (-shm), as after the files were copied. Otherwise rely on the later check.
-	if head.application != 0 || !hasLoneWAL(config.Path) {
-		return head.checkEdition()
+	if err != nil || head.application != 0 || !hasLoneWAL(config.Path) {
+		return nil
 	}
 
 	// SQLite must create a -shm file to read the log, so let it work on a temporary copy.
@@ -75,22 +76,35 @@ func checkEditionUntouched(ctx context.Context, config Config) error {
 
 	config.Path = filepath.Join(tempDir, filepath.Base(config.Path))
 	config.readMode = "ro"
-	head, err = peekAtHeader(ctx, config)
-	if err != nil {
-		return nil
+	if _, err := peek(ctx, config); errors.Is(err, store.ErrEdition) {
+		return err
 	}
-	return head.checkEdition()
+	return nil
 }
 
-// peekAtHeader reads the header of the database at c.Path through a temporary SQLite connection. It must not read the
-// file directly, because closing the file would release the locks that this process's other connections hold on it.
-func peekAtHeader(ctx context.Context, c Config) (header, error) {
+// peek returns the header of the database at c.Path, and [store.ErrEdition] if its schema or data is from an
+// incompatible release. It uses a temporary SQLite connection. It must not read the file directly, because closing the
+// file would release the locks that this process's other connections hold on it.
+func peek(ctx context.Context, c Config) (header, error) {
 	db, err := connect(ctx, c, true)
 	if err != nil {
 		return header{}, err
 	}
 	defer db.Close()
-	return readHeader(ctx, db)
+
+	head, err := readHeader(ctx, db)
+	if err != nil || head.application != applicationID {
+		return head, err
+	}
+	if err := head.checkEdition(); err != nil {
+		return head, err
+	}
+
+	var applied int64
+	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
+		return head, err
+	}
+	return head, c.migrations.CheckHistory(ctx, applied, queryOf(db))
 }
 
 // hasLoneWAL reports whether the database at path has a non-empty -wal file but no -shm file. This means that somebody

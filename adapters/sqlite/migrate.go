@@ -19,18 +19,11 @@ import (
 //go:embed migration/*.sql
 var migrations embed.FS
 
-const (
-	// versionTable has one row for each migration that has been applied. The databases of all releases have this table.
-	versionTable = "compatibility"
-	// gooseTable is the default table of the migration tool goose, which an application that shares the file may use.
-	// Releases 0.4.0 and 0.5.0 also recorded their migrations there, up to lastGooseVersion.
-	gooseTable       = "goose_db_version"
-	lastGooseVersion = 2
-)
+// versionTable has one row for each migration that has been applied.
+const versionTable = "compatibility"
 
-// A server older than release 0.6.0 must not write to a database that has been upgraded. The third migration therefore
-// adds triggers that call an SQL function which older releases lack, so that their writes fail. Register that function
-// here. It only has to exist.
+// The third migration adds triggers that call an SQL function, so that programs which lack the function cannot write.
+// Register that function here. It only has to exist.
 func init() {
 	doNothing := func(*sqlite.FunctionContext, []driver.Value) (driver.Value, error) { return nil, nil }
 	sqlite.MustRegisterScalarFunction("requires_motcua_0_6", 0, doNothing)
@@ -91,15 +84,6 @@ func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, targ
 	var applied int64
 	if slices.Contains(tables, versionTable) {
 		if err := sqlTx.GetContext(ctx, &applied, sqlVersion); err != nil {
-			return false, err
-		}
-	}
-
-	// Older releases recorded their migrations in the table of the migration tool goose. Delete those rows, because an
-	// application that shares the file may use goose too. It would mistake the rows for its own first migrations, and
-	// skip those.
-	if applied <= lastGooseVersion && slices.Contains(tables, gooseTable) {
-		if _, err := sqlTx.ExecContext(ctx, sqlLeaveGoose, applied); err != nil {
 			return false, err
 		}
 	}

@@ -45,10 +45,6 @@ type Config struct {
 	// [store.ErrNotVirtual] if the database already has districts that run on real time. A database that has a virtual
 	// clock keeps it even if Virtual is false.
 	Virtual bool
-	// RemoveExternalCases is needed to upgrade some databases of release 0.4.0. That release could import cases from
-	// other systems, and the upgrade deletes such cases with their personal data. Set this field to confirm the
-	// deletion. Otherwise Open leaves a database with such cases unchanged, and returns a [*store.ExternalCasesError].
-	RemoveExternalCases bool
 	// Busy is how long a write waits for another process's lock before it fails with [store.ErrUnavailable]. The
 	// default is 5 seconds.
 	Busy time.Duration
@@ -207,12 +203,6 @@ func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err 
 	s.readers.SetMaxOpenConns(readConns)
 	s.readers.SetMaxIdleConns(readConns) // the default of 2 would close the others, with their prepared statements
 
-	var applied int64
-	if err := s.get(ctx, &applied, sqlVersion); err != nil {
-		return err
-	}
-	s.lacksOutline = applied == 1
-
 	_, s.virtual, err = s.Clock(ctx)
 	if err != nil {
 		return err
@@ -231,16 +221,6 @@ func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 	}
 	if err := s.recordPlace(ctx); err != nil {
 		return err
-	}
-
-	// The upgrade may have deleted imported cases, so clear the traces of their personal data.
-	if config.RemoveExternalCases {
-		if err := s.write(ctx, func(t *tx) error { return t.clearGaps(itemPages) }); err != nil {
-			return err
-		}
-		if err := s.emptyWAL(ctx); err != nil {
-			return err
-		}
 	}
 
 	if config.Virtual {
@@ -310,8 +290,7 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 // probeMigrations reports whether a database can be opened without first applying schema migrations. In read-only mode,
 // an older schema is enough if the store can still read it.
 //
-// It returns an error if the database must not be opened. For example, a newer release may have migrated it. It is also
-// an error if the upgrade would delete imported cases and [Config.RemoveExternalCases] is not set.
+// It returns an error if the database must not be opened. For example, a newer release may have migrated it.
 func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate bool, err error) {
 	var applied int64
 	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
@@ -321,7 +300,9 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	if err := sqlstore.CheckVersion(applied, known); err != nil {
 		return false, err
 	}
-	isComplete := applied == known
+	if err := config.migrations.CheckHistory(ctx, applied, queryOf(db)); err != nil {
+		return false, err
+	}
 
 	if config.Mode == ReadOnly { // a read-only store cannot migrate, but may not need the pending migrations
 		return true, config.migrations.CheckReadable(applied)
@@ -336,21 +317,21 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	if mark.ForAudit {
 		return false, ErrForAudit
 	}
-	if config.RemoveExternalCases {
-		return isComplete, nil
-	}
-
-	selectAll := func(ctx context.Context, dest any, statement string, args ...any) error {
-		return db.SelectContext(ctx, dest, fromPostgres.Replace(statement), args...)
-	}
-	return isComplete, sqlstore.CheckNoExternalCases(ctx, applied, selectAll)
+	return applied == known, nil
 }
 
-// onlyBookkeeping reports whether a database with the given tables can be treated as new and empty. It allows only two
-// bookkeeping tables, which older releases created before their first migration.
+// queryOf returns a function that runs statements of package sqlstore on db.
+func queryOf(db *sqlx.DB) sqlstore.Query {
+	return func(ctx context.Context, dest any, statement string, args ...any) error {
+		return db.SelectContext(ctx, dest, fromPostgres.Replace(statement), args...)
+	}
+}
+
+// onlyBookkeeping reports whether a database with the given tables can be treated as new and empty. It allows only the
+// two tables that the migration tool goose creates for an application that shares the file.
 func onlyBookkeeping(tables []string) bool {
 	for _, t := range tables {
-		if t != gooseTable && t != "sqlite_sequence" {
+		if t != "goose_db_version" && t != "sqlite_sequence" {
 			return false
 		}
 	}

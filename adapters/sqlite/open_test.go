@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/pressly/goose/v3"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
@@ -159,56 +158,17 @@ func TestDamagedFileReturnsErrCorrupt(t *testing.T) {
 	}
 }
 
-// The next writer finishes an interrupted migration. A reader does not migrate, but must be able to read a file of any
-// release. Otherwise older backups could not be restored or deleted, nor older audit copies audited.
-func TestInterruptedMigrationIsCompletedByNextWriterButNotByReader(t *testing.T) {
-	files, err := fs.Sub(migrations, "migration")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for step := int64(-1); step <= lastGooseVersion; step++ {
-		for _, mode := range []Mode{Existing, Create, ReadOnly} {
-			path := filepath.Join(t.TempDir(), "half.db")
-			if step < 0 { // before the first byte
-				if err := os.WriteFile(path, nil, 0o644); err != nil {
-					t.Fatal(err)
-				}
-			} else {
-				db, err := connect(ctx, Config{Path: path, Mode: Create}.withDefaults(), false)
-				if err != nil {
-					t.Fatal(err)
-				}
-				p, err := goose.NewProvider(goose.DialectSQLite3, db.DB, files, goose.WithDisableGlobalRegistry(true))
-				if err != nil {
-					t.Fatal(err)
-				}
-				if step == 0 {
-					_, err = p.GetDBVersion(ctx) // makes the table of versions, no more
-				} else {
-					_, err = p.UpTo(ctx, step)
-				}
-				if err != nil {
-					t.Fatal(err)
-				}
-				db.Close()
-			}
-			s, err := Open(ctx, Config{Path: path, Mode: mode})
-			if mode == ReadOnly && step < 1 {
-				if !errors.Is(err, store.ErrMissing) {
-					t.Errorf("after step %d: error %v, want %v", step, err, store.ErrMissing)
-				}
-				continue
-			}
-			if err != nil {
-				t.Fatalf("after step %d, mode %d: %v", step, mode, err)
-			}
-			if _, err := s.Districts(ctx); err != nil {
-				t.Errorf("after step %d, mode %d: %v", step, mode, err)
-			}
-			if _, _, err := s.Now(ctx); err != nil {
-				t.Errorf("after step %d, mode %d: %v", step, mode, err)
-			}
-			s.Close()
+func TestInterruptedCreationIsCompletedByNextWriterButNotByReader(t *testing.T) {
+	for mode, want := range map[Mode]error{Existing: nil, Create: nil, ReadOnly: store.ErrMissing} {
+		path := filepath.Join(t.TempDir(), "half.db")
+		must(t, os.WriteFile(path, nil, 0o644))
+
+		err := withStore(ctx, Config{Path: path, Mode: mode}, func(s *Store) error {
+			_, err := s.Districts(ctx)
+			return err
+		})
+		if !errors.Is(err, want) {
+			t.Errorf("mode %d: error %v, want %v", mode, err, want)
 		}
 	}
 }

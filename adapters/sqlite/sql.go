@@ -27,7 +27,6 @@ const (
 	sqlTables     = `select name from sqlite_schema where type = 'table' order by name`
 	sqlVersion    = `select coalesce(max(version), 0) from compatibility where version > 0`
 	sqlNewVersion = `insert into compatibility (version, oldest) values (?1, ?1) on conflict do nothing`
-	sqlLeaveGoose = `delete from goose_db_version where version_id between 1 and ?1`
 
 	// sqlSchema lists the schema's objects, except SQLite's internal tables. It normalises line endings, which depend
 	// on the system on which motcua was built.

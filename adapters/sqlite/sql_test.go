@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +16,7 @@ import (
 )
 
 // reference lists the tables that belong to no district.
-var reference = []string{"compatibility", "definition", "clock", "copy", "goose_db_version", "sqlite_dbpage", "sqlite_schema", "sqlite_sequence"}
+var reference = []string{"compatibility", "definition", "clock", "copy", "sqlite_dbpage", "sqlite_schema", "sqlite_sequence"}
 
 // statements returns the statements of this store, including the shared ones, as SQLite gets them.
 func statements(t *testing.T) map[string]string {
@@ -36,6 +37,10 @@ func isReference(statement string) bool {
 	return false
 }
 
+var acrossDistricts = []string{
+	"sqlAllDistricts", "SQLDirectory", "sqlCursors", "sqlAllItems", "sqlFirstEntries", "sqlIndicatorRecords",
+}
+
 func TestEveryStatementFiltersByDistrictFirst(t *testing.T) {
 	for name, s := range statements(t) {
 		if strings.Contains(s, "*") {
@@ -47,7 +52,7 @@ func TestEveryStatementFiltersByDistrictFirst(t *testing.T) {
 		into := regexp.MustCompile(`^insert into \w+ \((district_id|name)\b`).MatchString(s)
 		by := strings.Contains(s, "where district_id = ?1") || strings.Contains(s, "where district_id in (select value from json_each(?1))")
 		named := strings.Contains(s, "from district where name = ?1")
-		if !into && !by && !named && name != "sqlAllDistricts" && name != "SQLDirectory" && name != "sqlCursors" && name != "sqlAllItems" && !isStray(name) {
+		if !into && !by && !named && !slices.Contains(acrossDistricts, name) && !isStray(name) {
 			t.Errorf("%s does not lead with the district: %s", name, s)
 		}
 	}
@@ -95,18 +100,19 @@ func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that may scan or sort: they read few rows, count a whole district, or use virtual tables.
 var scans = map[string]bool{
-	"sqlCount":           true,
-	"sqlAllDistricts":    true,
-	"SQLDirectory":       true,
-	"sqlCursors":         true,
-	"sqlAllItems":        true,
-	"sqlOtherDefinition": true,
-	"sqlLeaveGoose":      true,
-	"sqlTables":          true,
-	"sqlSchema":          true,
-	"sqlWrongTally":      true,
-	"sqlErasablePages":   true,
-	"sqlSetPage":         true,
+	"sqlCount":            true,
+	"sqlAllDistricts":     true,
+	"SQLDirectory":        true,
+	"sqlCursors":          true,
+	"sqlAllItems":         true,
+	"sqlOtherDefinition":  true,
+	"sqlFirstEntries":     true,
+	"sqlIndicatorRecords": true,
+	"sqlTables":           true,
+	"sqlSchema":           true,
+	"sqlWrongTally":       true,
+	"sqlErasablePages":    true,
+	"sqlSetPage":          true,
 }
 
 // explain returns the query plan of a statement.
@@ -132,7 +138,7 @@ func explain(t *testing.T, s *Store, statement string) (steps []string) {
 }
 
 func TestEveryStatementUsesAnIndex(t *testing.T) {
-	s := openUntilCleanup(t, Config{Path: fileOf050(t)}) // only an upgraded file has goose's table
+	s := create(t, false)
 	for name, statement := range statements(t) {
 		plan := explain(t, s, statement)
 		for _, detail := range plan {
@@ -150,6 +156,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 		for table, index := range map[string]string{
 			"sqlDue":            "cases_sweep",
 			"sqlFollowers":      "cases_follows",
+			"sqlFirstEntries":   "journal_position",
 			"sqlLog":            "journal_position",
 			"sqlAwaitingAnswer": "summary_asked",
 			"sqlOutdated":       "summary_again",

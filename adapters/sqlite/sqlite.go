@@ -60,8 +60,6 @@ type Store struct {
 	migrations  sqlstore.Migrations // the schema migrations that this release knows
 	version     int64               // the number of migrations
 	wasUpgraded bool                // Open has migrated the file from an older schema
-	// lacksOutline is true for a read-only database of release 0.4.0, which lacks the column summary.outline.
-	lacksOutline bool
 
 	isSuspect atomic.Bool // a statement has reported corruption since WatchFile last checked the file
 
@@ -261,10 +259,6 @@ var fromPostgres = strings.NewReplacer(
 	"$", "?",
 )
 
-// withoutOutline rewrites a query so that it selects an empty string instead of the column summary.outline. A database
-// of release 0.4.0 lacks that column, and is not migrated if it is opened read-only.
-var withoutOutline = strings.NewReplacer(", outline", ", '' as outline", ", s.outline", ", '' as outline")
-
 // statement returns the prepared form of an SQL statement for the given pool or connection. On first use, the SQL is
 // converted from PostgreSQL's syntax if necessary, prepared and cached. The caller must not close the result.
 func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {
@@ -279,9 +273,6 @@ func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statemen
 		return stmt, nil
 	}
 
-	if s.lacksOutline {
-		statement = withoutOutline.Replace(statement)
-	}
 	stmt, err := sqlx.PreparexContext(ctx, on, fromPostgres.Replace(statement))
 	if err != nil {
 		return nil, err

@@ -31,9 +31,7 @@ If the URL contains a password, put it in MOTCUA_DB. Other users of the machine 
 		RunE:    func(cmd *cobra.Command, _ []string) error { return app.migrate(cmd.Context(), virtual) },
 	}
 
-	flags := app.Flags(cmd)
-	flags.Add(&app.RemoveExternal, "--remove-external-cases", "Allow the upgrade to delete the cases that motcua 0.4.0 copied from external systems")
-	flags.Add(&virtual, "--virtual-clock", "Create the database with a virtual clock, which advances only when a command gives --at")
+	app.Flags(cmd).Add(&virtual, "--virtual-clock", "Create the database with a virtual clock, which advances only when a command gives --at")
 	return cmd
 }
 

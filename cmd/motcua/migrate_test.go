@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-// databaseOf060 returns the path of a copy of the database that release 0.6.0 wrote for the upgrade tests.
-func databaseOf060(t *testing.T) string {
+// frozenDatabase returns the path of a copy of a database that the upgrade tests keep in their folder testdata.
+func frozenDatabase(t *testing.T, name string) string {
 	t.Helper()
-	frozen, err := os.Open("../../engine/internal/test/upgrade/testdata/0.6.0/sqlite/motcua.db.gz")
+	frozen, err := os.Open("../../engine/internal/test/upgrade/testdata/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,8 +33,23 @@ func databaseOf060(t *testing.T) string {
 }
 
 func TestMigrateSaysWhetherItUpgradedTheDatabase(t *testing.T) {
-	db := databaseOf060(t)
+	const released = "0.8.0/sqlite/motcua.db.gz"
+	db := frozenDatabase(t, released)
 	wantOutput(t, 0, "The database was upgraded. Restart every server", "migrate", "--db", db)
 	wantOutput(t, 0, "already up to date", "migrate", "--db", db)
-	wantOutput(t, 0, `"upgraded": true`, "migrate", "--json", "--db", databaseOf060(t))
+	wantOutput(t, 0, `"upgraded": true`, "migrate", "--json", "--db", frozenDatabase(t, released))
+}
+
+func TestCommandsRefuseDataOfRelease060AndNameReleaseThatReadsIt(t *testing.T) {
+	const want = "It was not changed; open it with motcua 0.8.0"
+	db := frozenDatabase(t, "refused/motcua.db.gz")
+	wantOutput(t, 1, want, "migrate", "--db", db)
+	wantOutput(t, 1, want, "audit", "replay", "--db", db)
+	wantOutput(t, 1, want, "audit", "replay", "--db", frozenDatabase(t, "refused/audit-copy.db.gz"))
+
+	folder := t.TempDir()
+	wantOutput(t, 1, want, "restore", frozenDatabase(t, "refused/backup.db.gz"), "--db", filepath.Join(folder, "new.db"))
+	if files, err := os.ReadDir(folder); err != nil || len(files) > 0 {
+		t.Errorf("the refused restore left %v, %v; want no file", files, err)
+	}
 }

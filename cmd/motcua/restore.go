@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -149,11 +148,6 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
-	if result.ExternalCases > 0 {
-		warning := i18n.T("Warning: the backup's copies of cases from an external system were not restored, because this version no longer stores them (cases: %d). They remain in the backup, with their personal data.",
-			result.ExternalCases)
-		fmt.Fprintln(a.Err, warning.In(a.Lang))
-	}
 	// Give these two warnings only for a full restore. A single district may be restored into a database that is in
 	// use, whose attachments folder is expected to have files.
 	//

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
 	"github.com/motcua/motcua/engine/internal/service/attachment"
 	"github.com/motcua/motcua/engine/internal/service/storecopy"
-	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -27,9 +26,6 @@ type Result struct {
 	// Damaged lists the cases that were copied although their database row, a journal entry or some personal data was
 	// lost or altered.
 	Damaged []view.DamagedCase
-	// ExternalCases counts the cases handled in other systems that [Restore] found in the backup and skipped. Only
-	// version 0.4.0 stored such cases.
-	ExternalCases int
 }
 
 // Write makes a backup by copying the engine's store into another store. The destination must be empty, and may be a
@@ -97,12 +93,6 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, err
 	}
 
-	if !opts.ForAudit {
-		if err := checkNoExternalCases(ctx, host.Store, opts.District); err != nil {
-			return Result{}, err
-		}
-	}
-
 	if err := checkDestinationClock(ctx, host, source, to); err != nil {
 		return Result{}, err
 	}
@@ -156,23 +146,6 @@ func checkDestinationClock(ctx context.Context, host *apicall.Engine, source sto
 		return errs.New(errs.ErrInvalid, "the database has a real clock, and the backup's destination a virtual one").
 			WithHint("write the backup to a new database with a real clock")
 	}
-}
-
-// checkNoExternalCases keeps a backup from silently omitting old data. Version 0.4.0 stored lists of external cases,
-// which are cases handled in other systems. Backups no longer include those lists, so it returns ErrInvalid if the
-// store still has any.
-//
-// Upgrading a database removes the lists, but a database that is opened read-only is not upgraded.
-func checkNoExternalCases(ctx context.Context, s store.Store, district string) error {
-	lists, err := kv.List.Items(ctx, s, district)
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	if len(lists) == 0 {
-		return nil
-	}
-	return errs.New(errs.ErrInvalid, "cannot back up the database, because it still holds copies of cases from an external system, which this version would leave out (cases: %d)",
-		store.CountExternalCases(lists)).WithHint("make the backup with motcua 0.4.0, or upgrade the database first")
 }
 
 // Verify checks a backup by reading it back. Pass the store that [Write] wrote to, and the result that Write returned.

@@ -5,15 +5,17 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"regexp"
+	"slices"
 
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // A schema edition is a generation of the database schema. Each store's first migration records the edition in the
 // database. Migrations upgrade a database within its edition, but never convert it to another edition.
 const (
-	// edition is the current schema edition, introduced in release 0.4.0. Do not raise it, because all existing
-	// databases would then be refused.
+	// edition is the current schema edition. Do not raise it, because all existing databases would then be refused.
 	edition = 16
 	// lastIncompatibleEdition is the schema edition of [store.LastIncompatibleRelease] and of the releases before it.
 	lastIncompatibleEdition = 12
@@ -81,24 +83,38 @@ func (m Migrations) CheckReadable(applied int64) error {
 	return nil
 }
 
-// CheckNoExternalCases guards against losing data when a database of release 0.4.0 is upgraded. That release could
-// import lists of cases from other systems, and upgrading deletes those lists. If the database has any,
-// CheckNoExternalCases returns a [*store.ExternalCasesError].
+// unsupportedIndicators matches the versions of the built-in indicator sets of releases 0.4.0 and 0.5.0. A district
+// records such a version when it is created.
+var unsupportedIndicators = regexp.MustCompile(`#(8f1ddeb4ef68|e5fced70071c|e12306324682)`)
+
+// CheckHistory returns a [*store.EditionError] if a database holds data of releases 0.4.0 to 0.6.0, which this release
+// cannot read. The schema does not show that, because a later release may have migrated it. Stores call CheckHistory
+// before they migrate a database, because afterwards no release could use it.
 //
-// The caller passes the number of migrations that the database has had, which identifies its release, and a function
-// that queries the database.
-func CheckNoExternalCases(ctx context.Context, applied int64, selectAll Query) error {
-	const withExternalCases = 1 // the schema of 0.4.0
-	if applied != withExternalCases {
+// applied is the number of migrations that the database has had, and selectAll queries the database. A database without
+// pending migrations has passed this check before, and is not read.
+func (m Migrations) CheckHistory(ctx context.Context, applied int64, selectAll Query) error {
+	if applied == 0 || applied >= m.Count() {
 		return nil
 	}
+	refusal := &store.EditionError{Found: edition, Wanted: edition, Release: journal.LastReleaseForUnsupported}
 
-	var lists []store.Item
-	if err := selectAll(ctx, &lists, sqlAllItems, store.ExternalListKind); err != nil {
+	// Rules editions never decrease within a district's log, so its first entry has the oldest.
+	var entries [][]byte
+	if err := selectAll(ctx, &entries, sqlFirstEntries); err != nil {
 		return err
 	}
-	if len(lists) == 0 {
-		return nil
+	if slices.ContainsFunc(entries, journal.IsUnsupported) {
+		return refusal
 	}
-	return &store.ExternalCasesError{Cases: store.CountExternalCases(lists), Lists: len(lists)}
+
+	// An old release may have configured a district that got its first case only later, or has none yet.
+	var records [][]byte
+	if err := selectAll(ctx, &records, sqlIndicatorRecords); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(records, unsupportedIndicators.Match) {
+		return refusal
+	}
+	return nil
 }

@@ -60,6 +60,11 @@ const (
 	sqlItems    = `select district, kind, name, value from motcua.item where district_id = $1 and kind = $2 order by name`
 	sqlAllItems = `select district, kind, name, value from motcua.item where $1 in ('', kind) order by district, kind, name`
 
+	// The cross join keeps SQLite from scanning the journal, because it fixes the order of the tables.
+	sqlFirstEntries = `select j.bytes from motcua.district d cross join motcua.journal j
+		where j.district_id = d.district_id and j.position = 1`
+	sqlIndicatorRecords = `select bytes from motcua.register where kind = 'indicators'`
+
 	sqlCursor  = `select position from motcua.reader where district_id = $1 and reader = $2`
 	sqlCursors = `select name, reader, position from motcua.reader join motcua.district using (district_id)`
 

@@ -51,7 +51,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
 	}
 
-	config := sqlite.Config{Path: db, Mode: sqliteModes[mode], Virtual: virtual, RemoveExternalCases: a.RemoveExternal}
+	config := sqlite.Config{Path: db, Mode: sqliteModes[mode], Virtual: virtual}
 	st, err := sqlite.Open(ctx, config)
 	if err != nil {
 		return nil, openError(db, mode, err)
@@ -114,11 +114,10 @@ func CheckNotTruncated(db string) error {
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
 	st, err := postgres.Open(ctx, postgres.Config{
-		URL:                 db,
-		Mode:                postgresModes[mode],
-		Virtual:             virtual,
-		Unsafe:              a.Unsafe,
-		RemoveExternalCases: a.RemoveExternal,
+		URL:     db,
+		Mode:    postgresModes[mode],
+		Virtual: virtual,
+		Unsafe:  a.Unsafe,
 	})
 	if unsafe, ok := errors.AsType[*postgres.SettingsError](err); ok {
 		return nil, unsafeServerError(unsafe)
@@ -200,10 +199,6 @@ func openError(db string, mode OpenMode, err error) error {
 	if edition, ok := errors.AsType[*store.EditionError](err); ok {
 		return incompatibleError(name, edition)
 	}
-	if external, ok := errors.AsType[*store.ExternalCasesError](err); ok {
-		return BadInput("%q was not upgraded, because it holds copies of cases from an external system (cases: %d, lists: %d), and this version no longer stores such copies. Upgrading deletes the copies and their personal data permanently, but keeps journals, configuration logs and checkpoints. If you need the copies, first make a backup with motcua 0.4.0. To upgrade, run motcua migrate --remove-external-cases",
-			name, external.Cases, external.Lists)
-	}
 
 	switch {
 	// Check this before ErrMissing, which it also matches. The advice differs, because motcua creates only the tables
@@ -239,14 +234,17 @@ func openError(db string, mode OpenMode, err error) error {
 	return Failed(RedactError(db, err), "cannot open database %q", name)
 }
 
-// incompatibleError returns the error for a database or backup whose schema this release cannot read or upgrade. The
-// message names the release that can open it, if that is known.
+// incompatibleError returns the error for a database or backup whose schema or data this release cannot read or
+// upgrade. The message names the release that can open it, if that is known.
 func incompatibleError(name string, cause *store.EditionError) error {
 	release := i18n.T("the release that wrote it")
 	if cause.Release != "" {
 		release = i18n.Verbatim("motcua " + cause.Release)
 	}
 	message := i18n.T("%q was written by an incompatible release of motcua, and was not changed; open it with %v, or create a new database in another folder", name, release)
+	if cause.Found == cause.Wanted {
+		message = i18n.T("%q holds data from before motcua 0.7.0, which this release cannot read. It was not changed; open it with %v, or create a new database", name, release)
+	}
 	return &ExitError{Status: StatusFailed, Message: message, Cause: cause}
 }
 

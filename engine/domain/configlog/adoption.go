@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -92,13 +91,7 @@ func (s *State) WithAdoptions(adoptions map[string][]Adoption) *State {
 
 // IsAdopted reports whether the district has ever recorded an [Adoption] of a version of the procedure. If so, those
 // decisions determine the version. Otherwise its configuration file does.
-//
-// Release 0.4.0 recorded adoptions without any details. They appear in s.adoptions as a nil list, and count too.
-func (s *State) IsAdopted(procedure string) bool {
-	adoptions, isListed := s.adoptions[procedure]
-	isOfOldRelease := isListed && adoptions == nil
-	return isOfOldRelease || s.HasAdoptionFor(s, procedure)
-}
+func (s *State) IsAdopted(procedure string) bool { return s.HasAdoptionFor(s, procedure) }
 
 // HasAdoptionFor reports whether s contains a past, current or future decision that the given district is to use a
 // version of the procedure.
@@ -155,7 +148,7 @@ func (s *State) CommonVersion(procedure string, at time.Time) (version int) {
 // IsWithdrawn reports whether a version of a procedure has been taken out of use by the given time. That is so if the
 // version was once adopted, and all its adoptions have ended or were cancelled.
 func (s *State) IsWithdrawn(procedure string, version int, at time.Time) bool {
-	isWithdrawn := s.IsFaulty(procedure, version) // release 0.4.0 recorded withdrawals, but not the ends of adoptions
+	isWithdrawn := s.IsFaulty(procedure, version)
 	for _, a := range s.adoptions[procedure] {
 		if a.Version != version {
 			continue
@@ -183,22 +176,13 @@ func (s *State) StartsAndEnds(from time.Time) (instants []time.Time) {
 }
 
 // setsAdoptions reports whether applying the record modifies State.adoptions.
-func setsAdoptions(r Record) bool {
-	return r.Kind == AdoptionsKind || r.Kind == string(organisation.AdoptionFact)
-}
+func setsAdoptions(r Record) bool { return r.Kind == AdoptionsKind }
 
 // setAdoptions replaces the adoptions of one procedure, or of the calendar, with those in r. An adoption is a decision
-// to use a particular version. The record's kind may be AdoptionsKind, or AdoptionFact from release 0.4.0. It returns
-// why the record is invalid, or the zero Text.
+// to use a particular version. It returns why the record is invalid, or the zero Text.
 func (s *State) setAdoptions(r *Record) (reason i18n.Text) {
 	var adoptions []Adoption
-	if r.Kind == AdoptionsKind {
-		reason = r.readBody(&adoptions)
-	} else if r.Key == BaseCalendar { // for a procedure, 0.4.0 recorded no details, so the list stays nil
-		adoptions = []Adoption{{From: r.At, By: r.By}}
-		reason = r.readBody(&adoptions[0])
-	}
-
+	reason = r.readBody(&adoptions)
 	s.adoptions[r.Key] = adoptions
 	return reason
 }

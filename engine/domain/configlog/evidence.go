@@ -30,31 +30,13 @@ const (
 	CopyKind = "copy"
 )
 
-// Kinds of records that only release 0.4.0 wrote. That release could import lists of external cases, which other
-// government systems manage.
-const (
-	ListKind         = "list"          // a list of external cases was imported
-	ListErasureKind  = "list-erasure"  // an applicant's data was erased; the key is the external case's code
-	ListReminderKind = "list-reminder" // a leader sent a reminder to the assignee; the key is the external case's code
-)
-
 func isEvidence(kind string) bool {
 	switch kind {
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, ApprovalKind,
-		OmissionKind, ScheduleKind, OverridesKind, TitleKind, WithdrawalKind, AdoptionsKind, CopyKind:
+	case TokenKind, InvitationKind, WebhookKind, ApprovalKind, OmissionKind, ScheduleKind, OverridesKind, TitleKind,
+		WithdrawalKind, AdoptionsKind, CopyKind:
 		return true
 	}
 	return false
-}
-
-// List describes a list of cases imported from another government system by motcua 0.4.0. It is the body of a record of
-// ListKind.
-type List struct {
-	System string        `json:"system"`
-	Day    calendar.Date `json:"day"`
-	File   string        `json:"file"`
-	Cases  int           `json:"cases"`
-	Digest string        `json:"digest"`
 }
 
 // Credential describes an access token or an invitation that was issued, without its secret. It is the body of a record
@@ -104,9 +86,6 @@ func (s *State) RecordsForEvidence(records []Record, by string, at time.Time) ([
 // zero Text.
 func (s *State) addEvidence(rec *Record) (reason i18n.Text) {
 	switch rec.Kind {
-	case ListKind, ListErasureKind, ListReminderKind:
-		s.hasLists = true
-		return i18n.Text{}
 	case WebhookKind:
 		return s.addWebhook(rec)
 	case ScheduleKind:

@@ -41,10 +41,8 @@ type Metadata struct {
 	OnlyOversees bool     `json:"only_oversees,omitempty"`
 	IsDepartment bool     `json:"is_department,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
-	// HasLists is true if the log mentions cases that release 0.4.0 imported from other systems.
-	HasLists   bool `json:"has_lists,omitempty"`
-	IsProvince bool `json:"is_province,omitempty"`
-	IsMember   bool `json:"is_member,omitempty"`
+	IsProvince   bool     `json:"is_province,omitempty"`
+	IsMember     bool     `json:"is_member,omitempty"`
 	// These version stamps show whether a district has yet to copy a change of shared configuration; see
 	// [Metadata.IsBehind].
 	//
@@ -103,7 +101,6 @@ func (s *State) Metadata() *Metadata {
 		Adopted:      s.adoptedMark,
 		Copy:         Copy{Mark: s.lastCopy.Mark, Next: s.lastCopy.Next},
 		HasLeft:      s.HasLeft(),
-		HasLists:     s.hasLists,
 		Overseers:    Overseers(org),
 		Bound:        boundDistricts(s.Timeline.Facts()),
 	}

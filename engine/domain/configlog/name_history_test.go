@@ -88,7 +88,6 @@ func TestCraftedFieldCannotForgeCommitmentToEarlierNames(t *testing.T) {
 	for _, person := range []organisation.Person{
 		{Name: "Bình\x00\x00\x00" + first.Commitment()},
 		{Name: "Bình", Email: "\x00\x00" + first.Commitment()},
-		{Name: "Bình", ListedAs: "\x00" + first.Commitment()},
 	} {
 		forged := Name{Person: person}
 		if forged.Commitment() == second.Commitment() {

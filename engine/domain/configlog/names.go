@@ -50,9 +50,6 @@ func (n Name) commitmentAfter(previous string) string {
 	if n.Email != "" {
 		value += "\x00" + withoutSeparator(n.Email)
 	}
-	if n.ListedAs != "" {
-		value += "\x00\x00" + withoutSeparator(n.ListedAs)
-	}
 	if previous != "" {
 		value += "\x00\x00\x00" + previous
 	}

@@ -42,11 +42,8 @@ func IsEditionOf(recorded, common *finding.IndicatorSet) bool {
 // change a released set, add its old hash here. Otherwise an audit would report every district that recorded the old
 // version as having altered the rules.
 var earlierEditions = map[string][]string{
-	"standard": {
-		"8f1ddeb4ef68901b0350b67c0de1ccfed74d4672f9b4dbfe77c6cdb66458cc40", // 0.4.0
-		"e123063246822749f1fd5df8a16ab1ee233914b82f1b64ca92afd1bdb54a1e31", // 0.5.0
-	},
-	"general": {"e5fced70071c7ac7d004d0c4a85d74e346a861757643c343e233b8ddca4ddc17"}, // 0.4.0
+	"standard": {},
+	"general":  {},
 }
 
 // maxPooledIndicatorSets is the maximum number of indicator sets that a Pool caches.

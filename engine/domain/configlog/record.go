@@ -57,8 +57,6 @@ type Record struct {
 	// Title is the district's initial title in JSON. It is set only in the first record; later titles have records of
 	// TitleKind.
 	Title string
-	// Origins is obsolete. Release 0.4.0 set it in some records, and it is kept because their hashes cover it.
-	Origins string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
@@ -81,7 +79,7 @@ const (
 	tagVirtual
 	tagOverrides
 	tagTitle
-	tagOrigins
+	_ // retired
 )
 
 // setHash computes r.Bytes and r.Hash from the other fields.
@@ -106,7 +104,6 @@ func (r *Record) encode(dst []byte) []byte {
 	w.Bool(tagVirtual, r.Virtual)
 	w.Text(tagOverrides, r.Overrides)
 	w.Text(tagTitle, r.Title)
-	w.Text(tagOrigins, r.Origins)
 	return w.Bytes()
 }
 
@@ -126,7 +123,6 @@ func Decode(b []byte) (Record, error) {
 		Virtual:   r.Bool(tagVirtual),
 		Overrides: r.Text(tagOverrides),
 		Title:     r.Text(tagTitle),
-		Origins:   r.Text(tagOrigins),
 		Bytes:     b,
 		Hash:      canonical.Hash(b),
 	}

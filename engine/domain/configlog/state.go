@@ -49,10 +49,8 @@ type State struct {
 	epochs        []Epoch              // oldest first
 	approval      int64                // the position of the latest record of ApprovalKind, or 0
 	webhooks      []Record             // oldest first; only Key, By and At are set
-	// hasLists is true if the log mentions cases that release 0.4.0 imported from other systems.
-	hasLists bool
-	names    Names               // salted hashes of the officers' current names
-	namings  map[string][]naming // each officer's name changes, oldest first
+	names         Names                // salted hashes of the officers' current names
+	namings       map[string][]naming  // each officer's name changes, oldest first
 
 	withdrawals []Withdrawal
 	schedule    Schedule
@@ -213,16 +211,15 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 		return false, s.setTitle(rec.Body)
 	case WithdrawalKind:
 		return false, s.addWithdrawal(rec)
-	case AdoptionsKind, string(organisation.AdoptionFact):
-		return rec.Kind != AdoptionsKind, s.setAdoptions(rec)
+	case AdoptionsKind:
+		return false, s.setAdoptions(rec)
 	case CopyKind:
 		return false, s.addCopy(rec)
 	case EpochKind:
 		return false, s.addEpoch(rec)
 	case ApprovalKind:
 		return false, s.addApproval(rec)
-	case ListKind, ListErasureKind, ListReminderKind, TokenKind, InvitationKind, WebhookKind, OmissionKind,
-		ScheduleKind, OverridesKind:
+	case TokenKind, InvitationKind, WebhookKind, OmissionKind, ScheduleKind, OverridesKind:
 		return false, s.addEvidence(rec)
 	case RevisionKind:
 		return false, rec.readBody(&s.Revision)

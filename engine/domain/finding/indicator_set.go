@@ -32,18 +32,13 @@ type configured[D any] struct {
 }
 
 // NewIndicatorSet validates data and builds the detectors that it names. If data is invalid, it returns nil and the
-// errors, starting with those of the indicators in order of id. Detectors and parameters that only earlier releases
-// supported are ignored.
+// errors, starting with those of the indicators in order of id.
 func NewIndicatorSet(data IndicatorSetData) (*IndicatorSet, []Diagnostic) {
 	data.Indicators = slices.Clone(data.Indicators)
 	slices.SortFunc(data.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 
-	// Compute the version, a hash of the data, before removing obsolete detectors and parameters. Otherwise it would
-	// not match the versions already recorded in configuration logs.
-	indicatorSet := &IndicatorSet{}
+	indicatorSet := &IndicatorSet{data: data}
 	indicatorSet.identify(data)
-	data, _ = indicator.WithoutRetired(data)
-	indicatorSet.data = data
 
 	check := checker{data: &data}
 	for i := range data.Indicators {

@@ -56,7 +56,7 @@ func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 }
 
 // DecodeHead is a faster form of [DecodeEntry] that parses only the fields Seq, At, Kind, Event, Actor, For, Command,
-// Digest and Rules. It reports no errors, so use it only for bytes that are known to be valid.
+// Digest and Rules. It reports no errors: fields that it cannot read are left zero.
 func DecodeHead(b []byte) (e Entry) {
 	var c codec
 	var prev [32]byte

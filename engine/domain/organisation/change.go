@@ -98,7 +98,6 @@ func (v *View) apply(change Fact) (err error) {
 		err = applyRow(&v.bindings, owner, name, body)
 	case ProcedureFact:
 		err = v.procedures.apply(key, body)
-	case AdoptionFact: // read by package configlog instead
 	case ContinuesFact:
 		err = applyRow(&v.continues, "", key, body)
 	case ContinuedByFact:

@@ -23,8 +23,6 @@ const (
 	LeaveFact       Kind = "leave"        // an officer's absence; key: officer, a space, the first day
 	BindingFact     Kind = "binding"      // the units that perform a role; key: "role" or "procedure/role"
 	ProcedureFact   Kind = "procedure"    // the version of a procedure in use; key: the procedure's name
-	// legacy (0.4.0): the district chose a version of a procedure or calendar; key: the procedure, or "" for a calendar
-	AdoptionFact    Kind = "adoption"
 	ContinuesFact   Kind = "continues"    // another district has merged into this one; key: that district
 	ContinuedByFact Kind = "continued by" // this district has merged into another; key: that district
 )

@@ -241,10 +241,6 @@ const (
 // has, such as reading the lists of cases.
 const ListReader = "list_reader"
 
-// ListKeeper is an obsolete built-in role, which loaded external cases in release 0.4.0. Old configuration logs may
-// still contain it, but a district file can no longer add it.
-const ListKeeper = "list_keeper"
-
 // AnyRole is a wildcard role. It is used when another district asks a unit for an opinion, because the two districts
 // may have no role names in common. It matches every role that is not built in, and also the built-in role ListReader.
 // A district file cannot name AnyRole.
@@ -252,7 +248,7 @@ const AnyRole = "*"
 
 // IsBuiltInRole reports whether role is defined by the engine, and not by a procedure.
 func IsBuiltInRole(role string) bool {
-	return role == Auditor || role == Administrator || role == ListKeeper || role == ListReader
+	return role == Auditor || role == Administrator || role == ListReader
 }
 
 // Officer is a person in a unit, with the roles they have there. A person may be in
@@ -308,9 +304,6 @@ type Person struct {
 	Name  string `json:"name,omitempty"`
 	Login string `json:"login,omitempty"`
 	Email string `json:"email,omitempty"`
-	// ListedAs is set only in records that release 0.4.0 stored. The field remains because the hashes in the
-	// configuration log cover it.
-	ListedAs string `json:"listed_as,omitempty"`
 }
 
 // Leave is a period in which an officer is absent. From and To are inclusive dates in the district's time zone.

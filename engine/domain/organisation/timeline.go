@@ -216,10 +216,8 @@ func (t *Timeline) WithPosition(position int64, recordedAt time.Time) *Timeline 
 }
 
 // DiffFile returns the changes that turn the district's latest configuration into the configuration in f. The file must
-// have passed [File.Check]. Facts of the kind [AdoptionFact] are left alone, because a file never contains them.
-func (t *Timeline) DiffFile(f *File) []Fact {
-	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), func(change Fact) bool { return change.Kind == AdoptionFact })
-}
+// have passed [File.Check].
+func (t *Timeline) DiffFile(f *File) []Fact { return Diff(t.Facts(), f.Facts()) }
 
 // Versions returns the versions of a procedure that the district has adopted, in order of adoption. A 0 marks a point
 // at which the district stopped running the procedure. For example, [1 2 0 3] means that it ran versions 1 and 2,

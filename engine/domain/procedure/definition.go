@@ -92,7 +92,6 @@ type BudgetDef struct {
 	Limits []LimitDef
 	Reason i18n.Text
 	// As holds the name of another state whose limits are copied into Limits, such as "review" for "within: as review".
-	// In a procedure published with release 0.4.0, it may name a timer.
 	As string
 }
 

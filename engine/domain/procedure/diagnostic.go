@@ -48,7 +48,6 @@ var messages = map[string]i18n.Text{
 	"C00":              i18n.T("invalid YAML: “{0}”; correct it"),
 	"C01":              i18n.T("unknown key “{0}”; correct or remove it"),
 	"C01 language":     i18n.T("this program reads version 1 of the procedure language, not “{0}”; write language: 1"),
-	"C01 from_parent":  i18n.T("the key “{0}” was removed; write “by: parent” instead"),
 	"C02":              i18n.T("key “{0}” appears twice; keep one"),
 	"C03 state":        i18n.T("there is no state “{0}”; declare it or correct the name"),
 	"C03 timer":        i18n.T("there is no timer “{0}”; declare it or correct the name"),

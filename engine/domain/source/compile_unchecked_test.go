@@ -24,7 +24,7 @@ func TestUncheckedCompileGivesSameSummaryAsFullCompile(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				compiled, def, diags := source.Published(file, text, shipped)
+				compiled, def, diags := source.Procedure(file, text, shipped)
 				if compiled == nil {
 					t.Fatal(diags.Err())
 				}

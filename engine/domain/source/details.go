@@ -129,7 +129,7 @@ func (d *Details) putOpeningDocuments(file *node) (lost []i18n.Text) {
 
 	names := map[string]string{} // maps each document's title to its name
 	for _, document := range documents.pairs {
-		// Files from release 0.5.0 still have "(bắt buộc)" in their titles.
+		// Compare titles without the mark "(bắt buộc)", as for the lines below.
 		title, _ := cutRequiredMark(tidy(titleOf(document.value).VI))
 		names[title] = document.key.text
 	}

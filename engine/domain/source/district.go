@@ -156,7 +156,6 @@ func districtKeys(f *organisation.File) mapping {
 		key("closures", with(&f.Closures, (*reader).closures)),
 		key("worked", items(&f.Worked, workedDayKeys)),
 		key("announced", items(&f.Announced, positiveInt[int])),
-		key("indicators", decodeFunc(ignoreIndicators)),
 		key("units", entries(&f.Units, unit)),
 		key("leave", items(&f.Leave, leaveKeys)),
 		key("roles", with(&f.Roles, (*reader).bindings)),
@@ -192,14 +191,6 @@ func standardUnit(u *organisation.StandardUnit, name string) decoder {
 		key("division", word(&u.Division)),
 		key("succeeds", words(&u.Succeeds)),
 	})
-}
-
-// ignoreIndicators decodes the obsolete key "indicators" of a district file. It ignores the value and records a
-// warning, so that old files still load.
-func ignoreIndicators(r *reader, _ *node, path string) {
-	diag := r.addError("C04", path)
-	diag.Message = i18n.T("“indicators” is ignored, because all districts have the same indicators; remove it")
-	diag.Warning = true
 }
 
 func unit(u *organisation.Unit, name string) decoder {
@@ -251,18 +242,8 @@ func officerKeys(o *organisation.Officer) mapping {
 		key("name", str(&o.Name)),
 		key("login", str(&o.Login)),
 		key("email", with(&o.Email, (*reader).email)),
-		key("listed_as", decodeFunc(warnOfRemovedKey)),
 		key("roles", words(&o.Roles)),
 	}
-}
-
-// warnOfRemovedKey is the decoder for an obsolete key of a district file. The key belonged to a feature that stored
-// external cases, which was removed after release 0.4.0. The value is ignored with a warning, so that old files still
-// load.
-func warnOfRemovedKey(r *reader, _ *node, path string) {
-	diag := r.addError("C04", path)
-	diag.Message = i18n.T("this key is obsolete, because motcua no longer stores cases from other systems; delete the key")
-	diag.Warning = true
 }
 
 // validEmail matches a single email address without a display name. Such an address is safe to put in a mail header.
@@ -417,16 +398,7 @@ func districtProcedureKeys(p *organisation.Procedure, name string) mapping {
 	return mapping{
 		key("version", positiveInt(&p.Version)),
 		key("roles", with(&p.Roles, (*reader).bindings)),
-		key("within", decodeFunc(ignoreShortenedLimits)),
 	}
-}
-
-// ignoreShortenedLimits decodes the obsolete key "within", with which a district could shorten a procedure's time
-// limits in release 0.4.0. It ignores the value and records a warning, so that old district files still load.
-func ignoreShortenedLimits(r *reader, _ *node, path string) {
-	diag := r.addError("C04", path)
-	diag.Message = i18n.T("“within” is ignored, because a district can no longer shorten time limits; remove it, and adopt a version with shorter limits")
-	diag.Warning = true
 }
 
 // countFromOne converts the path in a diagnostic from package organisation to this package's format. Package

@@ -493,12 +493,7 @@ func (c *districtCheck) checkRoleNames() {
 
 	names := slices.Sorted(maps.Keys(c.roles))
 	checkName := func(path, role string) {
-		switch {
-		case c.roles[role]:
-		case role == organisation.ListKeeper:
-			diag := c.report(path, "the role “%s” is obsolete, because motcua no longer stores cases from other systems; delete the role from this file", role)
-			diag.Warning = c.isRoleInForce(role) // only a warning if already in use, so that old files still load
-		case !c.isRoleInForce(role):
+		if !c.roles[role] && !c.isRoleInForce(role) {
 			c.addError("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}

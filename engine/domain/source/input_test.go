@@ -189,7 +189,6 @@ func TestInvalidFormKeysAreReported(t *testing.T) {
 		{"by: applicant", "by: desk", "C04 data.depth.by"},
 		{"depth: {", "fee_due: {", "C04 data.fee_due.by"},
 		{"by: applicant", "by: parent", ""},
-		{"by: applicant", "from_parent: true", "C01 data.depth.from_parent"},
 		{"by: office, ", "", "C70 data.protected"},
 		{"by: office", "by: applicant", ""},
 		{"online: true", "online: true\nneeds: [plan, depth, plot, protected, dug]", "C70 needs"},
@@ -197,11 +196,6 @@ func TestInvalidFormKeysAreReported(t *testing.T) {
 		if got := lint(edited(t, well, tc[0], tc[1])); got != tc[2] {
 			t.Errorf("%s: got %q, want %q", tc[1], got, tc[2])
 		}
-	}
-
-	_, _, diags := Procedure("p.yaml", []byte(edited(t, well, "by: applicant", "from_parent: true")), nil)
-	if !strings.Contains(formatDiagnostics(diags), "write “by: parent”") {
-		t.Errorf("faults with from_parent:\n%s\nwant the hint to write “by: parent”", formatDiagnostics(diags))
 	}
 }
 

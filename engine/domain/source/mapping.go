@@ -3,7 +3,6 @@ package source
 import (
 	"encoding"
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -92,12 +91,6 @@ func (m mapping) reportMissing(r *reader, path string, given []string) {
 // looks like a misspelling of a valid key, reportUnknownKey suggests that valid key and returns it. Otherwise it
 // returns "".
 func (r *reader) reportUnknownKey(path, key string, valid []string) (meant string) {
-	// This key existed in earlier releases, and has its own message.
-	if key == "from_parent" && strings.HasPrefix(path, "data.") {
-		r.addError("C01 from_parent", joinPath(path, key), key)
-		return ""
-	}
-
 	diag := r.addError("C01", joinPath(path, key), excerpt(key))
 
 	meant = nearest(key, valid)

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// withOldKeys spells the keys of a procedure file as releases up to 0.6.0 did.
+// withOldKeys spells the keys of a procedure file as in many published files.
 func withOldKeys(text string) string {
 	text = regexp.MustCompile(`(?m)^timers:`).ReplaceAllString(text, "clocks:")
 	return regexp.MustCompile(`\btransitions:`).ReplaceAllString(text, "moves:")

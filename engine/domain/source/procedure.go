@@ -22,17 +22,6 @@ func Procedure(
 	return Read(b).Compile(file, parsing(lookup))
 }
 
-// Published is like [Procedure], but for a version of a procedure that has already been published. Its cases must keep
-// running, so Published accepts one obsolete form that release 0.4.0 allowed: a state may copy a timer's limit with
-// "within: as TIMER".
-func Published(
-	file string, b []byte, lookup func(name string) ([]byte, error),
-) (*procedure.Machine, *procedure.Definition, Diagnostics) {
-	parsed := Read(b)
-	parsed.isPublished = true
-	return parsed.Compile(file, parsing(lookup))
-}
-
 // Lint is like [Procedure], but adds warnings for the author of a short-form file. It warns if a case is opened without
 // asking for the applicant's name (C74), and if one person could both examine and decide a case (C75). Both may be
 // deliberate, so [Procedure] does not repeat these warnings on every load. They are not added if the file has errors.
@@ -75,7 +64,6 @@ type Parsed struct {
 
 	reader      *reader
 	isProcedure bool       // whether Definition is complete enough to compile
-	isPublished bool       // whether to accept the obsolete syntax that Published allows
 	short       *shortForm // set only if the file is in the short form and was expanded
 }
 
@@ -134,8 +122,7 @@ func (p *Parsed) Compile(
 
 	others := &related{lookup: lookup, definitions: map[string]*procedure.Definition{}, broken: map[string]bool{}}
 	machine, compileDiagnostics := procedure.Compile(def, others.find, readDiagnostics...)
-	// Reject the obsolete "within: as TIMER", except in a version that has already been published.
-	if copies := copiedTimerLimits(def); len(copies) > 0 && !p.isPublished {
+	if copies := copiedTimerLimits(def); len(copies) > 0 {
 		machine = nil
 		compileDiagnostics = append(compileDiagnostics, copies...)
 	}

@@ -249,11 +249,6 @@ var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 var acts = []attack{
 	{"a district chooses its own indicators", func(s *scene) {
 		o := newOffice(s)
-		files := []source.File{{Name: "ward.yaml", Text: []byte(wardFile + "indicators: logs\n")}}
-		loaded, err := admin.For(o.engine.Operator()).LoadDistricts(o.Context(), files, admin.LoadOptions{By: "an"})
-		if text := render.Text(loaded, i18n.EN); err != nil || !strings.Contains(text+fmt.Sprint(loaded), "“indicators” is ignored") {
-			o.Errorf("no warning: %v\n%s", err, text)
-		}
 		o.open(march(9, 9), "prompt")
 		o.configure = func(c *engine.Config) { // as an operator's own program can
 			c.Indicators = func() (*finding.IndicatorSet, error) { return indicatorsets.IndicatorSet("logs") }

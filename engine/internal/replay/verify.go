@@ -82,7 +82,8 @@ func rejectedProof(why error) Verified {
 	return Verified{ProofCheck: auditview.ProofCheck{Message: i18n.ErrorText(why)}}
 }
 
-// checkFormat returns an error unless file is JSON whose "format" field names the current format of proofs.
+// checkFormat returns an error unless file is JSON whose "format" field names the current format of proofs. It also
+// returns an error if this release cannot read the proof's entries.
 func checkFormat(file []byte) error {
 	var head struct{ Format string }
 	if err := json.Unmarshal(file, &head); err != nil {
@@ -91,11 +92,25 @@ func checkFormat(file []byte) error {
 
 	switch head.Format {
 	case auditview.ProofFormat:
-		return nil
+		return checkEdition(file)
 	case incompatibleFormat:
-		return i18n.NewError("the proof was written by an incompatible release of motcua, and was not checked; verify it with motcua %s", store.LastIncompatibleRelease)
+		return incompatibleProof(store.LastIncompatibleRelease)
 	}
 	return errNoProof
+}
+
+// checkEdition returns an error if the proof's first entry, which has the oldest rules edition, is no longer supported.
+func checkEdition(file []byte) error {
+	var proof auditview.CaseProof
+	_ = json.Unmarshal(file, &proof) // the verifier reports a malformed proof
+	if len(proof.Entries) > 0 && journal.IsUnsupported(proof.Entries[0].Bytes) {
+		return incompatibleProof(journal.LastReleaseForUnsupported)
+	}
+	return nil
+}
+
+func incompatibleProof(release string) error {
+	return i18n.NewError("the proof was written by an incompatible release of motcua, and was not checked; verify it with motcua %s", release)
 }
 
 // checkWitness checks that an independent auditor has saved the proof's checkpoint. It takes the auditor's checkpoints,

@@ -24,9 +24,8 @@ type ConfigLogHistory struct {
 
 // Plan is a change to a district's configuration that is scheduled for a later date.
 type Plan struct {
-	// ID identifies the plan, so that it can be cancelled. It is omitted for a change of procedure version or calendar
-	// that release 0.4.0 scheduled, because such a plan cannot be cancelled by ID.
-	ID string `json:"id,omitempty"`
+	// ID identifies the plan, so that it can be cancelled.
+	ID string `json:"id"`
 	// On is the date on which the change will be recorded in the district's configuration log.
 	On calendar.Date `json:"on"`
 	// By is the ID of the officer who scheduled the change, or "command line" if it was scheduled from there.

@@ -57,17 +57,15 @@ func (a *Administration) history(n int, end int64) (history, error) {
 		// If a province manages the district, a local administrator may cancel only plans that local officers made. For
 		// anybody else, plan.By contains a colon or a space, as in "district:officer" or "command line".
 		isOwn := !strings.ContainsAny(plan.By, ": ")
-		if mayCancel && plan.ID != "" && (isOwn || !a.managesOnlyStaff()) {
+		if mayCancel && (isOwn || !a.managesOnlyStaff()) {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}
 		result.Plans = append(result.Plans, row)
 	}
 
-	// The changes are sorted oldest first, so take the rows from the end. Skip records of the kind "list". Releases up
-	// to 0.4.0 wrote one for each daily import of cases from another system, so they would swamp the other changes.
+	// The changes are sorted oldest first, so take the rows from the end.
 	remaining := slices.DeleteFunc(doc.Changes, func(ch adminview.ConfigLogChange) bool {
-		isOnNewerPage := end > 0 && ch.Position >= end
-		return ch.Kind == "list" || isOnNewerPage
+		return end > 0 && ch.Position >= end // shown on a newer page
 	})
 	for len(remaining) > 0 && len(result.Past) < n {
 		last := remaining[len(remaining)-1]

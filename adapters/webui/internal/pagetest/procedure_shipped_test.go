@@ -11,9 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 
-	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -204,7 +202,6 @@ func TestAssignedTaskProcedureNeedsUnitInputOnlyWhenTaskIsPlacedOrForwarded(t *t
 	}
 }
 
-// Release 0.5.0 set provinces up without these bindings.
 func TestAddingBuiltInProceduresAsksAdministratorForRoleMappingsProvinceConfigLacks(t *testing.T) {
 	act := newShippedProvince(t)
 	province := admin.For(act.in("tinh-mau"))
@@ -246,7 +243,6 @@ func TestAdministratorOfStandaloneWardCanAddBuiltInProcedure(t *testing.T) {
 	act.expect(act.get("khoa", "/decision?shipped=certified-copy"), http.StatusNotFound)
 }
 
-// Release 0.5.0 set provinces up without a unit that answers other wards.
 func TestRolloutWarnsIfProvinceConfigHasNoUnitToAnswerRequestsFromOtherWards(t *testing.T) {
 	const warning = "“officer”"
 	act := newShippedProvince(t)
@@ -294,68 +290,4 @@ func TestStandaloneWardCanAddAndRunProcedureThatConsultsAnotherCommune(t *testin
   units: {ubnd: {title: UBND, head: khoa, officers: {khoa: [administrator, signer], an: [one_stop, clerk, officer]}}}}`)
 	act.adoptShipped("khoa", "birth-registration", url.Values{"bind.van_phong": {"ubnd"}})
 	act.verifyBirthAlone()
-}
-
-func TestDistrictFileMappingOtherCommuneRoleToLocalUnitStillLoadsAndRuns(t *testing.T) {
-	const forAll = `
-language: 1
-district: xa-a
-calendar: vietnam
-units:
-  hall: {title: Hall, head: khoa, officers: {khoa: [signer], an: [one_stop, clerk, civil_status]}}
-  outside: {title: Outside, officers: {lan: [verifier], mai: [elsewhere]}}
-roles: {signer: hall, one_stop: hall, clerk: hall, civil_status: hall, verifier: outside, elsewhere: outside}
-procedures: {birth-registration: {}, verification-request: {version: 1}}
-`
-	forOne := strings.NewReplacer(
-		", mai: [elsewhere]", "", ", elsewhere: outside", "", "{}", "{roles: {elsewhere: outside}}",
-	).Replace(forAll)
-
-	for _, file := range []string{forAll, forOne} {
-		act := newFixtureOf(t, procedures.Load)
-		act.load(file)
-		act.load(file)
-		act.verifyBirthAlone()
-
-		_, err := engine.Open(t.Context(), engine.Config{
-			Store: memory.New(memory.Config{}), Files: fstest.MapFS{"ward.yaml": {Data: []byte(file)}},
-			Procedures: procedures.Load, Calendars: procedures.Calendar,
-		})
-		act.check(err)
-	}
-}
-
-func TestDistrictFileWithLegacyRoleNamesStillRunsBuiltInProcedures(t *testing.T) {
-	const file = `
-language: 1
-district: xa-a
-calendar: vietnam
-units:
-  top: {title: Leaders, head: anh, officers: {anh: [signer, assigner], bach: [assigner]}}
-  hall: {title: Hall, head: an, officers: {an: [one_stop, clerk, office, lead], chi: [civil_status, lead, supporter]}}
-roles: {signer: top, assigner: top, one_stop: hall, clerk: hall, office: hall, civil_status: hall, lead: hall,
-  supporter: hall}
-procedures: {civil-status-extract: {}, assigned-task: {}, task-opinion: {}}
-`
-	w := &walker{
-		fixture: newFixtureOf(t, procedures.Load), district: "xa-a", staff: []string{"an", "chi", "anh"},
-		detours: detours, now: monday, done: map[string]bool{}, taken: map[string]int{},
-	}
-	w.load(file)
-	loaded := w.districtFile()
-	w.load(file)
-	if again := w.districtFile(); again != loaded {
-		t.Errorf("a second load has changed the district to\n%s", again)
-	}
-	if signers := source.District("", []byte(loaded)).Unit("top").OfficersInRole("signer"); len(signers) != 1 {
-		t.Errorf("the signers are %v, want only anh", signers)
-	}
-
-	for _, name := range []string{"civil-status-extract", "assigned-task", "task-opinion"} {
-		text, err := procedures.Load(name)
-		w.check(err)
-		w.definitions = append(w.definitions, source.Read(text).Definition)
-	}
-	w.finish(w.receive("civil-status-extract"))
-	w.finish(w.receive("assigned-task"))
 }

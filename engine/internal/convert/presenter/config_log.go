@@ -199,12 +199,6 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 		return describeAs(change, r.epoch)
 	case configlog.ApprovalKind:
 		return r.Tr("database approved for use: the server sends messages and accepts access tokens again"), nil
-	case configlog.ListKind:
-		return describeAs(change, r.list)
-	case configlog.ListErasureKind:
-		return r.Tr("applicant's name and telephone erased from another system's case ") + change.Key, nil
-	case configlog.ListReminderKind:
-		return r.Tr("reminder about another system's case ") + change.Key, nil
 	case configlog.TokenKind:
 		return describeAs(change, func(id string, _, token *configlog.Credential) string {
 			return r.credential(r.Tr("token ")+id, token)
@@ -293,8 +287,6 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 		return describeAs(change, func(key string, old, now *int) string {
 			return r.nowAndBefore(r.Tr("procedure ")+titleOf(r.procedures, key), r.version(old), r.version(now))
 		})
-	case organisation.AdoptionFact:
-		return describeAs(change, r.adoption)
 	case organisation.ContinuesFact:
 		// This district has taken over another in a merger. Loading a district file never removes a merger, so removal
 		// needs no message.
@@ -311,17 +303,6 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 func (r *changeDescriber) epoch(_ string, _, epoch *configlog.Epoch) string {
 	doc := view.Epoch{Cause: string(epoch.Cause), Since: epoch.Since, At: r.at, LastNumber: epoch.LastNumber, Zone: r.zone}
 	return doc.Message().In(r.Lang)
-}
-
-// list describes the import of a list of cases from another government system. Release 0.5.0 removed such imports, but
-// older logs still record them.
-func (r *changeDescriber) list(_ string, old, now *configlog.List) string {
-	text := r.Tr("list of cases from %s, dated %s, file %q, cases: %d; digest %.12s",
-		now.System, r.zone.FormatDate(now.Day), now.File, now.Cases, now.Digest)
-	if old != nil {
-		text += r.Tr("; replaces %.12s", old.Digest)
-	}
-	return text
 }
 
 // credential describes the issue of an API token or a password link, saying who got it and when it expires. The
@@ -459,17 +440,6 @@ func (r *changeDescriber) version(n *int) string {
 		return ""
 	}
 	return r.Tr("version ") + fmt.Sprint(*n)
-}
-
-// adoption describes a kind of record that only old configuration logs contain. The record says that the district now
-// takes a procedure version or a calendar from the shared catalogue, instead of from its own configuration file. The
-// key is the name of the procedure.
-func (r *changeDescriber) adoption(key string, _, a *configlog.Adoption) string {
-	what := r.Tr("procedure ") + titleOf(r.procedures, key)
-	if a.Calendar != nil {
-		what = a.Calendar.Title.In(r.Lang) + r.Tr(", edition ") + a.Calendar.Edition
-	}
-	return what + r.Tr(": follows the catalogue, and no longer the district's file")
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -40,39 +39,6 @@ func TestProcedureVersionReadBeforeCacheClearIsNotCached(t *testing.T) {
 	}
 	if list, err := machines.List(t.Context()); err != nil || len(list) > 0 {
 		t.Errorf("the list has %d versions: %v", len(list), err)
-	}
-}
-
-func TestTimeLimitCopiedFromTimerIsAcceptedOnlyInAlreadyPublishedProcedure(t *testing.T) {
-	file := source.File{Name: "old.yaml", Text: []byte(`language: 1
-procedure: old
-version: 1
-title: Old
-legal: {basis: [Act]}
-roles: {desk: Desk}
-timers: {total: {title: Total, basis: [Act], within: 10 days}}
-open: {title: File, by: desk, to: work}
-states:
-  work: {owner: desk, duty: Work, within: as total, transitions: {end: {title: End, to: done}}}
-  done: {title: Done, outcome: done}
-`)}
-	stored := memory.New(memory.Config{})
-	if _, _, err := New(stored).Prepare(t.Context(), []source.File{file}, nil, nil); err == nil {
-		t.Error("Prepare() accepts a new version, want an error")
-	}
-
-	m, _, _ := source.Published(file.Name, file.Text, nil)
-	def := store.Definition{
-		Procedure: "old", Version: "1", RulesHash: m.RulesHash, TextsHash: m.TextsHash, Source: file.Text,
-	}
-	if err := stored.PutDefinitions(t.Context(), []store.Definition{def}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := New(stored).Find(t.Context(), "old", 1); err != nil {
-		t.Errorf("Find() = %v, want the published version", err)
-	}
-	if _, _, err := New(stored).Prepare(t.Context(), []source.File{file}, nil, nil); err != nil {
-		t.Errorf("Prepare() = %v for the published file, want no error", err)
 	}
 }
 

@@ -1,7 +1,6 @@
 package districtconfig
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -27,15 +26,11 @@ type Draft struct {
 	isOfFile  bool
 	adoptions map[string][]configlog.Adoption // the new list of adoptions for each procedure that the draft changes
 	bindings  []organisation.Fact
-	oldPlans  []Plan // adoptions scheduled by release 0.4.0, which Commit removes as plans
 	filePlans []Plan // district files that are scheduled for StandardOwner
 }
 
 // NewDraft starts a set of changes to the procedure versions and the calendar of a province or an independent district.
 // It takes that district's id and the author of the changes.
-//
-// Release 0.4.0 stored scheduled version changes outside the configuration log. NewDraft adds any such changes to the
-// draft, so that committing the draft migrates them.
 func (svc *Service) NewDraft(ctx context.Context, standardOwner, by string) (*Draft, error) {
 	state, err := svc.Node.ConfigLogs.Refresh(ctx, standardOwner)
 	if err != nil {
@@ -46,7 +41,7 @@ func (svc *Service) NewDraft(ctx context.Context, standardOwner, by string) (*Dr
 		return nil, err
 	}
 	draft := &Draft{
-		StandardOwner: state, Now: calendar.Later(now, state.At), adoptions: map[string][]configlog.Adoption{},
+		StandardOwner: state, Now: calendar.Later(now, state.At), by: by, adoptions: map[string][]configlog.Adoption{},
 	}
 
 	for _, log := range append(state.Timeline.Latest().Continues(), standardOwner) {
@@ -54,14 +49,8 @@ func (svc *Service) NewDraft(ctx context.Context, standardOwner, by string) (*Dr
 		if err != nil {
 			return nil, err
 		}
-		for _, plan := range plans {
-			if err := svc.takeOver(ctx, draft, plan); err != nil {
-				return nil, err
-			}
-		}
+		draft.filePlans = append(draft.filePlans, plans...)
 	}
-
-	draft.by = by
 	return draft, nil
 }
 
@@ -85,11 +74,8 @@ func withRunningVersion(standardOwner *configlog.State, procedure, author string
 		return list
 	}
 	first := configlog.Adoption{
-		Version: running, From: VirtualEpoch, Districts: []string{standardOwner.District}, By: author,
+		Version: running, From: VirtualEpoch, Districts: []string{standardOwner.District}, By: author, IsOfFile: true,
 	}
-	// Assume that a district file started the version (IsOfFile), unless an administrator adopted the procedure under
-	// release 0.4.0. That release recorded adoptions without a version or dates.
-	first.IsOfFile = !standardOwner.IsAdopted(procedure)
 	return append(list, first)
 }
 
@@ -266,83 +252,6 @@ func (svc *Service) Commit(ctx context.Context, draft *Draft) error {
 		}
 		return draft.records(state, now)
 	}
-	if _, err := svc.AppendToConfigLog(ctx, before.District, changes); err != nil {
-		return err
-	}
-	return svc.ReplacePlans(ctx, draft.oldPlans, nil, draft.by)
-}
-
-// oldAdoption is a scheduled change of procedure version or calendar, in the format that release 0.4.0 stored in a
-// Plan. It is read only to migrate such plans.
-type oldAdoption struct {
-	Calendar  *calendar.Data `json:"calendar,omitempty"`
-	Procedure string         `json:"procedure,omitempty"`
-	// From is the version that the district ran when the change was scheduled, and To is the new version. Zero means
-	// that the procedure does not run.
-	From int `json:"from,omitempty"`
-	To   int `json:"to,omitempty"`
-	// Withdraws is the version to withdraw as faulty, or 0.
-	Withdraws int `json:"withdraws,omitempty"`
-}
-
-// takeOver migrates a plan that release 0.4.0 stored. It adds the equivalent change to the draft, and marks the plan
-// for removal when the draft is committed.
-//
-// Such a plan replaces the calendar, or changes which version of a procedure is in force, if any. For example, a
-// downgrade from version 3 to 1 starts version 1 and ends versions 2 and 3. The change is dropped if the district has
-// since stopped the procedure or joined a province.
-//
-// A plan to apply a district's configuration file needs no migration, and is only appended to draft.filePlans.
-func (svc *Service) takeOver(ctx context.Context, draft *Draft, plan Plan) error {
-	old := plan.Adoption
-	if old == nil {
-		draft.filePlans = append(draft.filePlans, plan)
-		return nil
-	}
-	draft.by = plan.By
-	draft.oldPlans = append(draft.oldPlans, plan)
-
-	org := draft.StandardOwner.Timeline.Latest()
-	hasStopped := old.From != 0 && org.Version(old.Procedure) == 0
-	if hasStopped || org.Membership() != nil {
-		return nil
-	}
-
-	own := []string{draft.StandardOwner.District}
-	switch {
-	case old.Calendar != nil:
-		draft.Start(configlog.BaseCalendar, configlog.Adoption{Calendar: old.Calendar, From: plan.At})
-	case old.To != 0:
-		// Check that the version exists. A district relocated from another database brings only the versions that it
-		// has run.
-		if _, err := svc.Procedure(ctx, old.Procedure, old.To); err != nil {
-			return err
-		}
-		draft.Start(old.Procedure, configlog.Adoption{Version: old.To, From: plan.At, Districts: own})
-	}
-
-	isLeft := func(a configlog.Adoption) bool {
-		return a.Districts != nil && old.To < a.Version && a.Version <= cmp.Or(old.Withdraws, old.From)
-	}
-	ending := Ending{At: plan.At, Matches: isLeft, Districts: own, IsFaulty: old.Withdraws != 0}
-	_, err := draft.End(old.Procedure, ending)
+	_, err := svc.AppendToConfigLog(ctx, before.District, changes)
 	return err
-}
-
-// applyOldAdoption applies a change of procedure version or calendar that release 0.4.0 scheduled, once its date has
-// come. [Service.NewDraft] includes such changes in every new draft of the configuration, so it is enough to commit one
-// and update the district.
-func (svc *Service) applyOldAdoption(ctx context.Context, plan *Plan) error {
-	lineage, _, err := svc.LineageOf(ctx, plan.District)
-	if err != nil {
-		return err
-	}
-	draft, err := svc.NewDraft(ctx, lineage, plan.By)
-	if err != nil {
-		return err
-	}
-	if err := svc.Commit(ctx, draft); err != nil {
-		return err
-	}
-	return svc.Reconcile(ctx, lineage)
 }

@@ -226,8 +226,7 @@ func (o *organisations) checkAdoptions(file *checkedFile) (yieldsTo i18n.Text, e
 		switch {
 		case file.isUnattended() && !file.isNew && slices.ContainsFunc(problem.Procedures, file.wasChangedByHand):
 			return problem.Text, nil
-		// For compatibility with release 0.5.0, only warn if the file creates a district and lists no procedures for
-		// wards.
+		// Only warn if the file creates a district and lists no procedures for wards.
 		case file.isNew && file.WardProcedures == nil:
 			file.warnOfKept("procedures", problem.Text)
 		default:

@@ -99,14 +99,9 @@ func (l *fileList) isWithdrawnByHand(name string, version int) bool {
 		return !last.IsOfFile && !slices.ContainsFunc(own, l.isLive)
 	}
 
-	standardOwner := l.draft.StandardOwner
-	hasNoDates := l.districts != nil && standardOwner.IsAdopted(name) && len(l.adoptions(name)) == 0
-	if hasNoDates { // release 0.4.0 withdrew the procedure, and recorded no dates
-		return version == 0 || slices.Contains(standardOwner.Timeline.Versions(name), version)
-	}
-
 	// The version never ran in l.districts, but it may have been piloted elsewhere in the province and then withdrawn.
 	// Count that too, provided that the pilots were managed by commands rather than by a district file.
+	standardOwner := l.draft.StandardOwner
 	isOfFile := func(a configlog.Adoption) bool { return a.Version == version && a.IsOfFile }
 	return standardOwner.IsWithdrawn(name, version, l.draft.Now) &&
 		!slices.ContainsFunc(standardOwner.Adoptions(name), isOfFile)

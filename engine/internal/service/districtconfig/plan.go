@@ -51,9 +51,6 @@ type Plan struct {
 	// Salt is random data that is hashed with the plan. Without it, the digest could be used to guess an officer's name
 	// after the name has been erased.
 	Salt []byte `json:"salt,omitempty"`
-	// Adoption is a scheduled change of procedure version or calendar, found only in plans stored by release 0.4.0. Of
-	// the fields above, such a plan has only At and By.
-	Adoption *oldAdoption `json:"adoption,omitempty"`
 
 	// District and ID form the plan's key in the store, and are set when the plan is read. ID begins with the date, as
 	// YYYY-MM-DD.
@@ -154,7 +151,7 @@ func (svc *Service) PlannedDates(ctx context.Context, district string) ([]calend
 	plans, err := svc.Plans(ctx, district)
 	dates := []calendar.Date{}
 	for _, p := range plans {
-		if p.Adoption == nil && !slices.Contains(dates, p.Date()) {
+		if !slices.Contains(dates, p.Date()) {
 			dates = append(dates, p.Date())
 		}
 	}

@@ -122,8 +122,7 @@ func (svc *Service) ApplyPlansOf(ctx context.Context, district string, now time.
 		}
 		// One district's configuration file can affect other districts, by merging them or using their units. So count
 		// any mention of this district's id.
-		isOwnAdoption := plan.Adoption != nil && plan.District == district
-		return isOwnAdoption || bytes.Contains(plan.File, []byte(district))
+		return bytes.Contains(plan.File, []byte(district))
 	}
 
 	known := svc.plans.known.Load()
@@ -153,11 +152,7 @@ func (svc *Service) applyPlan(ctx context.Context, unchecked Plan) (applied bool
 		}
 	}
 
-	apply := svc.applyFile
-	if plan.Adoption != nil {
-		apply = svc.applyOldAdoption
-	}
-	if err := apply(ctx, plan); err != nil {
+	if err := svc.applyFile(ctx, plan); err != nil {
 		return false, err
 	}
 	return true, nil

@@ -120,16 +120,8 @@ func (p *Plan) eraseOfficer(officer string, stored map[string]organisation.Perso
 		p.Changes[i] = i18n.Text{VI: eraser.Replace(change.VI), EN: eraser.Replace(change.EN)}
 		found = found || p.Changes[i] != change
 	}
-	if found {
-		p.Changes = slices.DeleteFunc(p.Changes, quotesListedName)
-	}
 	return found
 }
-
-// quotesListedName reports whether a line that describes a scheduled configuration change is about listed_as. That
-// obsolete setting controlled how an officer's name appeared in lists. Release 0.4.0 wrote such lines, and they contain
-// personal names. They can be deleted, because the setting is no longer applied.
-func quotesListedName(change i18n.Text) bool { return strings.Contains(change.EN, " in lists: “") }
 
 // nameEraser returns a replacer that removes an officer's name from text by substituting the officer's ID. Each of the
 // given maps holds people's names by ID, and the officer may have a different name in each.

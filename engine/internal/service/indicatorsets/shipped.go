@@ -86,9 +86,6 @@ var general = sync.OnceValues(func() (*finding.IndicatorSet, error) {
 // text is invalid, the error is a *source.Error that lists the problems.
 func Read(file string, b []byte) (f *finding.IndicatorSet, err error) {
 	_, err = source.IndicatorSet(file, b, func(d indicator.Data) (diags []indicator.Diagnostic) {
-		if _, retired := indicator.WithoutRetired(d); len(retired) > 0 {
-			return retired
-		}
 		f, diags = finding.NewIndicatorSet(d)
 		return diags
 	})

@@ -232,13 +232,6 @@ func TestAuditDetectsDistrictMetadataThatDiffersFromConfigLog(t *testing.T) {
 			t.Errorf("Audit with %s planted says %q, %v; want it to name the metadata", altered, doc.Audit.Verdict.EN, err)
 		}
 	}
-
-	older := Replaced(stored, `"codes":`, `"calendar":"vietnam+ward-1","edition":"2026-09","codes":`)
-	Must(t, kv.Metadata.PutBytes(ctx, c, "ward-1", "", []byte(older)))
-	doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, "", audit.ClientOptions{})
-	if err != nil || strings.Contains(doc.Audit.Verdict.EN, "metadata") {
-		t.Errorf("Audit with fields that only 0.4.0 wrote says %q, %v; want no fault in the metadata", doc.Audit.Verdict.EN, err)
-	}
 }
 
 // The database is rolled back, and a configuration record is lost. The record that begins the new epoch then takes the

@@ -1,7 +1,6 @@
 package behaviour
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strings"
@@ -421,19 +420,4 @@ func TestEngineStartsAndKeepsAdoptedVersionAfterLibraryUpgradesBundledProcedure(
 			d.wantVersion(1)
 		}
 	}
-}
-
-// Release 0.5.0 stored a digest that did not cover procedure versions, and it started even if they had changed under
-// the same revision.
-func TestDeploymentAcceptsConfigChecksumWrittenByOlderRelease(t *testing.T) {
-	forEachKeeper(t, func(d *deployment) {
-		files := d.files(1, 1)
-		digest := fmt.Appendf(nil, "%x", sha256.Sum256([]byte(string(files["keeper.yaml"].Data)+ownCalendar)))
-		Must(d.T, kv.Revision.PutBytes(d.Context(), d.store, d.keeper, "1", digest))
-
-		d.start(files, 1, "")
-		d.start(d.files(1, 1, "title: Desk", "title: Counter"), 1, "“revision: 2”")
-		d.start(d.files(1, 2), 1, "“revision: 2”")
-		d.start(d.files(2, 2), 2, "")
-	})
 }

@@ -1,7 +1,7 @@
-// Package upgrade tests that this version of motcua can take over the databases of every release, on SQLite and on
-// PostgreSQL. Each test also runs on a database that today's code has just written. Each release freezes such a
-// database in the folder testdata, with a backup, checkpoints and a proof. The README there describes these fixtures.
-// The package has only tests.
+// Package upgrade tests that this version of motcua can take over the databases of every release from 0.7.0 on, on
+// SQLite and on PostgreSQL. Each test also runs on a database that today's code has just written. Each release freezes
+// such a database in the folder testdata, with a backup, checkpoints and a proof. The README there describes these
+// fixtures. The package has only tests.
 package upgrade
 
 import (
@@ -36,8 +36,8 @@ type backend struct {
 	dumpName string
 	// load copies a dump into a new database, and returns its address.
 	load func(t *testing.T, dump []byte) string
-	// open opens a database and applies the pending migrations. Only with isConfirmed may they remove external cases.
-	open func(t *testing.T, address string, isConfirmed bool) (store.Store, error)
+	// open opens a database and applies the pending migrations.
+	open func(t *testing.T, address string) (store.Store, error)
 	// schemaQuery returns one line of text for each object of the schema.
 	schemaQuery string
 }
@@ -55,8 +55,8 @@ var sqliteBackend = backend{
 		must(t, os.WriteFile(path, dump, 0o600))
 		return path
 	},
-	open: func(t *testing.T, path string, isConfirmed bool) (store.Store, error) {
-		config := sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true, RemoveExternalCases: isConfirmed}
+	open: func(t *testing.T, path string) (store.Store, error) {
+		config := sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true}
 		return sqlite.Open(t.Context(), config)
 	},
 	schemaQuery: sqliteSchema,
@@ -80,8 +80,8 @@ var postgresBackend = backend{
 		must(t, pgtest.Exec(url, string(dump)))
 		return url
 	},
-	open: func(t *testing.T, url string, isConfirmed bool) (store.Store, error) {
-		config := postgres.Config{URL: url, Mode: postgres.Create, Virtual: true, RemoveExternalCases: isConfirmed}
+	open: func(t *testing.T, url string) (store.Store, error) {
+		config := postgres.Config{URL: url, Mode: postgres.Create, Virtual: true}
 		return postgres.Open(t.Context(), config)
 	},
 	schemaQuery: postgresSchema,
@@ -195,7 +195,7 @@ func loadFixture(t *testing.T, dir string, b backend) fixture {
 // migrate opens the database at an address, which brings its schema up to date. The store is closed
 // when the test ends.
 func (b backend) migrate(t *testing.T, address string) store.Store {
-	s, err := b.open(t, address, true)
+	s, err := b.open(t, address)
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Close()) })
 	return s

@@ -114,7 +114,7 @@ units:
     parent: leaders
     head: chi
     officers:
-      chi: {name: Lê Thị Chi, email: chi@ward.example, roles: [civil_status, officer]}
+      chi: {name: Lê Thị Chi, email: chi@ward.example, roles: [officer]}
   inspection:
     title: Thanh tra | Inspection
     level: commune
@@ -129,11 +129,10 @@ roles:
   decider: [leaders]
   clerk: [leaders]
   one_stop: [desk]
-  civil_status: [justice]
+  van_phong: [justice]
   tu_phap: [justice]
   reception: [inspection]
   inspector: [inspection]
-  elsewhere: ["list-ward:office"]
 procedures:
   birth-bundle: {}
   birth-registration: {}
@@ -197,7 +196,7 @@ func generate(t *testing.T, b backend) string {
 }
 
 func (g generator) connect(address string) {
-	g.store = get(g.open(g.t, address, false))
+	g.store = get(g.open(g.t, address))
 	g.openEngine(g.t)
 	check(admin.MarkAttachments(g.ctx, g.eng, false))
 }

@@ -187,7 +187,7 @@ units:
     level: commune
     parent: board
     head: ha
-    officers: {ha: [head, examiner, civil_status], hung: [officer, examiner], khoa: [examiner]}
+    officers: {ha: [head, examiner, officer], hung: [officer, examiner], khoa: [examiner]}
   works:
     title: Xây dựng | Works
     level: commune
@@ -204,7 +204,7 @@ roles:
   archivist: [desk]
   cashier: [desk]
   kinh_te: [land]
-  civil_status: [land]
+  van_phong: [land]
   examiner: [land, works]
   survey: ["survey:field"]
   elsewhere: ["survey:field"]

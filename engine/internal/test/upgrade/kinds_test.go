@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -26,26 +25,9 @@ var kindDeclarations = []struct{ sort, folder, pattern string }{
 // absentKinds are the kinds that no fixture has, each with the reason.
 var absentKinds = map[string]string{
 	"item damage":      "only the audit copy of a damaged store has it",
-	"item pointer":     "only 0.5.0 and 0.6.0 wrote it, and the upgrade deletes it",
-	"item pointer-key": "only 0.5.0 and 0.6.0 wrote it, and the upgrade deletes it",
 	"item probe":       "it is deleted at once",
 	"item setup-lease": "it is held only while the first district is created",
 	"item tree":        "it is a cache, and the first is written after 4,096 entries",
-}
-
-// retiredKinds are those that today's code writes only to a database of 0.4.0, or not at all.
-var retiredKinds = []string{
-	"entry target_missed", "item voided", "item withdrawal", "record adoption", "record tightening",
-	"record list", "record list-erasure", "record list-reminder",
-}
-
-func TestFixtureOfRelease040ContainsEveryRetiredRecordKind(t *testing.T) {
-	stored := kindsOfFixture(t, "testdata/0.4.0/sqlite")
-	for _, kind := range retiredKinds {
-		if !stored[kind] {
-			t.Errorf("the fixture of 0.4.0 has no %s, so no test reads one", kind)
-		}
-	}
 }
 
 // A kind that the fixture of a release lacks could change without any test noticing.
@@ -54,9 +36,6 @@ func TestNewlyGeneratedFixtureContainsEveryCurrentRecordKind(t *testing.T) {
 	declared := declaredKinds(t)
 	for kind := range declared {
 		why, isAbsent := absentKinds[kind]
-		if slices.Contains(retiredKinds, kind) {
-			why, isAbsent = "it is retired", true
-		}
 		if !stored[kind] && !isAbsent {
 			t.Errorf("the fixture has no %s; add one to the generator", kind)
 		}

@@ -112,37 +112,13 @@ func (in *installation) checkRefiling(t *testing.T) {
 	opened, err := in.eng.As(view.Identity{District: "westbank", Officer: "kim"}).OpenCase(t.Context(), third)
 	must(t, err)
 	in.want.Cases["westbank/third"] = opened.Number
-	if in.hasInferredLinks() {
-		in.checkChain(t, "westbank/third", "westfield/sent-away", "westbank/refiled")
-	} else {
-		in.checkChain(t, "westbank/third", "westbank/refiled")
-	}
+	in.checkChain(t, "westbank/third", "westbank/refiled")
 
 	opened, err = in.eng.As(view.Identity{District: "westfield", Officer: "kim"}).OpenCase(t.Context(), refiling)
 	must(t, err)
 	in.want.Cases["westfield/unlinked"] = opened.Number
 	in.checkChain(t, "westfield/unlinked")
 	equal(t, "the version", in.read(t, "westfield/unlinked").Version, 3)
-}
-
-// checkInferredLinks checks that the links which the release inferred still stand, and that the items by which it
-// inferred them are gone. checkStates compares the due dates of these cases.
-func (in *installation) checkInferredLinks(t *testing.T) {
-	if !in.hasInferredLinks() {
-		return
-	}
-
-	replacement := in.read(t, "replacement")
-	equal(t, "its first receipt", replacement.Received, in.read(t, "voided").Received)
-	if !in.isOf040() {
-		in.checkChain(t, "westbank/refiled", "westfield/sent-away")
-	}
-
-	for _, kind := range []string{"voided", "pointer", "pointer-key"} {
-		items, err := in.store.Items(t.Context(), kind, "")
-		must(t, err)
-		equal(t, "the items of the kind "+kind, len(items), 0)
-	}
 }
 
 // ownReceipt derives the receipt code that a case was given at its opening. No public method returns that code after a
@@ -165,7 +141,6 @@ func (in *installation) checkTransfers(t *testing.T) {
 	in.checkChain(t, "town/successor", "town/transferred", "hamlet/successor")
 	equal(t, "the successor", in.read(t, "town/transferred").TransferredTo.Number, in.want.Cases["hamlet/successor"])
 
-	// The successors that 0.5.0 has opened record no origin.
 	first := in.ownReceipt(t, "town/transferred")
 	printed, err := in.in("town/successor", "my").ReceiptCode(t.Context(), in.want.Cases["town/successor"])
 	must(t, err)

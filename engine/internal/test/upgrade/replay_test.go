@@ -1,7 +1,6 @@
 package upgrade
 
 import (
-	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -57,12 +56,7 @@ func (f fixture) replayUnchanged(t *testing.T, s store.Store) error {
 func TestReplayCheckFailsIfFixturesJournalAttachmentsOrCheckpointsAreAltered(t *testing.T) {
 	dir := fresh(t, sqliteBackend)
 	execute := func(statement string) func(*testing.T, *fixture) {
-		return func(t *testing.T, f *fixture) {
-			db, err := sql.Open(f.name, f.address)
-			must(t, err)
-			_, err = db.ExecContext(t.Context(), statement)
-			must(t, errors.Join(err, db.Close()))
-		}
+		return func(t *testing.T, f *fixture) { f.execute(t, f.address, statement) }
 	}
 	for name, plant := range map[string]func(*testing.T, *fixture){
 		"another actor":  execute(`update journal set bytes = unhex(replace(hex(bytes), hex('oanh'), hex('binh')))`),

@@ -41,9 +41,14 @@ func TestAnUpgradedSchemaEqualsANewOne(t *testing.T) {
 	})
 }
 
-// migratedSchema migrates the database at an address, and returns the sorted lines of schemaQuery.
-func (b backend) migratedSchema(t *testing.T, address string) (lines []string) {
+// migratedSchema migrates the database at an address, and returns its schema.
+func (b backend) migratedSchema(t *testing.T, address string) []string {
 	b.migrate(t, address)
+	return b.schema(t, address)
+}
+
+// schema returns the sorted lines of schemaQuery.
+func (b backend) schema(t *testing.T, address string) (lines []string) {
 	db, err := sql.Open(b.name, address)
 	must(t, err)
 	defer db.Close()
@@ -60,9 +65,8 @@ func (b backend) migratedSchema(t *testing.T, address string) (lines []string) {
 	return lines
 }
 
-// An upgraded file keeps the tables of goose, which are no longer motcua's.
 const sqliteSchema = `
-select sql from sqlite_schema where sql is not null and name not in ('goose_db_version', 'sqlite_sequence')
+select sql from sqlite_schema where sql is not null
 union all select 'application_id ' || application_id from pragma_application_id
 union all select 'user_version ' || user_version from pragma_user_version
 union all select 'compatibility ' || version || ' ' || oldest from compatibility`

@@ -46,7 +46,6 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 		t.Run("proof", f.checkProof)
 
 		t.Run("states", in.checkStates)
-		t.Run("inferred links", in.checkInferredLinks)
 		t.Run("attachments", in.checkAttachments)
 		t.Run("confidential case", in.checkConfidentialCase)
 		t.Run("totals of the release", in.checkTotals)
@@ -55,18 +54,14 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 		t.Run("credentials", in.checkCredentials)
 		t.Run("key, draft and settings", in.checkKeyDraftAndSettings)
 		t.Run("applicant", in.checkApplicant)
-		if !f.isOf040() {
-			t.Run("standard", in.checkStandard)
-			t.Run("transfers", in.checkTransfers)
-			t.Run("reason for advice", in.checkReasonForAdvice)
-		}
+		t.Run("standard", in.checkStandard)
+		t.Run("transfers", in.checkTransfers)
+		t.Run("reason for advice", in.checkReasonForAdvice)
 
 		t.Run("moves", in.moveOpenCases)
 		t.Run("digests", in.checkDigests)
 		t.Run("scheduled file", in.checkScheduledFile)
-		if !f.isOf040() {
-			t.Run("refiling", in.checkRefiling)
-		}
+		t.Run("refiling", in.checkRefiling)
 		t.Run("file of the release", in.checkWardFile)
 		t.Run("deliveries", in.checkDeliveries)
 		t.Run("rebuilt totals", in.checkTotals)
@@ -86,16 +81,10 @@ func (in *installation) checkStates(t *testing.T) {
 	}
 }
 
-// Up to 0.5.0, an officer who asked for advice was not told that the adviser would read the reason.
 func (in *installation) checkReasonForAdvice(t *testing.T) {
 	advice := in.read(t, "town/advice")
 	equal(t, "readable", advice.IsReadable, true)
-
-	want := "Is the wall sound?"
-	if in.isOf050() {
-		want = ""
-	}
-	equal(t, "question", advice.Question+advice.QuestionNote, want)
+	equal(t, "question", advice.Question+advice.QuestionNote, "Is the wall sound?")
 }
 
 func (in *installation) checkAttachments(t *testing.T) {
@@ -294,7 +283,7 @@ func (in *installation) moveOpenCases(t *testing.T) {
 		_, err := in.in(m.Case, m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
 		must(t, err)
 		must(t, in.eng.RunOnce(t.Context()))
-		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), in.stateAfter(m))
+		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)
 		delete(unmoved, m.Case)
 	}
 	equal(t, "the open cases that were not moved", unmoved, map[string]bool{})
@@ -340,7 +329,7 @@ func (in *installation) checkDeliveries(t *testing.T) {
 	}
 
 	var events, posts []string
-	for _, district := range in.districtsWithCases() {
+	for _, district := range districtsWithCases {
 		all, err := in.eng.Operator().InDistrict(district).Cases(t.Context(), view.Query{})
 		must(t, err)
 		for _, c := range all.Cases {

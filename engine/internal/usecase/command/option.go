@@ -455,9 +455,9 @@ func (s *submission) questionsIn(subject *presenter.Case, open []journal.Questio
 // indexOfNamedFinding returns the index in subject.Found() of the finding that Command.Finding names, or -1 if there is
 // none.
 //
-// Ids from release 0.6.0 can be ambiguous. If several parties needlessly passed the case on, each gets a finding (see
-// NamesPasser) whose id ends in "@party". The old ids lack that suffix. For such an id, the first of these findings
-// that the actor may answer is preferred.
+// An id can be ambiguous. If several parties needlessly passed the case on, each gets a finding (see NamesPasser) whose
+// id ends in "@party". For an id without that suffix, the first of these findings that the actor may answer is
+// preferred.
 func (s *submission) indexOfNamedFinding(subject *presenter.Case) int {
 	found := subject.Found()
 	named := finding.IndexByID(found, s.cmd.Finding)

@@ -26,8 +26,7 @@ import (
 )
 
 const (
-	// versionsMark separates the content hash from the procedure versions in the digest of a district file. Digests
-	// stored by release 0.5.0 have only the hash.
+	// versionsMark separates the content hash from the procedure versions in the digest of a district file.
 	versionsMark = "+"
 	// unfinishedMark is appended to the stored digest while the file is being loaded, so that an interrupted load can
 	// be detected.
@@ -143,24 +142,21 @@ func (own ownDistrict) isDue(ctx context.Context, state *configlog.State) (bool,
 		return false, errmap.Wrap(err)
 	}
 	stored, isUnfinished := strings.CutSuffix(string(item), unfinishedMark)
-	withoutVersions, _, _ := strings.Cut(own.digest(), versionsMark)
 
 	// Detect an edit by comparing the file's fingerprint (digest) with the one stored when this revision was loaded.
-	// Release 0.5.0 left the procedure versions out of the fingerprint, so accept that form too.
 	//
 	// No comparison is possible if the district was loaded without a revision, such as from the command line.
 	isFromStart := revision == state.Revision
 	switch {
-	case isFromStart && (stored == own.digest() || stored == withoutVersions):
+	case isFromStart && stored == own.digest():
 		return isUnfinished, nil
-	case isFromStart && strings.Contains(stored, versionsMark):
+	case isFromStart && stored != "":
 		return false, errs.New(errs.ErrInvalid,
 			"the district file %s, its calendar or the versions of its procedures have changed since revision %d was loaded; write “revision: %d” in the district file",
 			own.Name, revision, revision+1)
 	}
 
-	// The file is not known to match the district. Only warn: release 0.5.0 accepted this, so an upgraded server must
-	// still start.
+	// The file is not known to match the district. Nor is it known to differ, so only warn.
 	own.log.WarnContext(ctx, "the district was not loaded from this file and calendar, and stays as it is; to load them, write “revision: "+
 		strconv.Itoa(revision+1)+"”", "file", own.Name)
 	return false, nil
@@ -290,8 +286,7 @@ func (own ownDistrict) options(ctx context.Context, isNew bool) (options distric
 // keepStaff copies the officers, unit heads and absences from the district's current configuration into a new
 // configuration file. It is used if the file lists no officers, so that loading the file does not remove the staff.
 //
-// It also copies any current unit that the file neither lists nor replaces. Until release 0.5.0, Engine.SetStaff could
-// create units that were in no file.
+// It also copies any current unit that the file neither lists nor replaces.
 func keepStaff(file, current *organisation.File) {
 	hasSuccessor := func(id string) bool {
 		succeeds := func(unit organisation.Unit) bool { return slices.Contains(unit.Succeeds, id) }

@@ -175,7 +175,7 @@ func findingCandidates(subject *presenter.Case) namematch.Candidates {
 			continue
 		}
 
-		withoutParty, _, _ := strings.Cut(id, "@") // release 0.6.0 also showed ids in this form
+		withoutParty, _, _ := strings.Cut(id, "@")
 		sharedIDs[f.Indicator] = cmp.Or(sharedIDs[f.Indicator], withoutParty)
 		all.Add(sharedIDs[f.Indicator], false, title, append(names, withoutParty)...)
 		all.Add(id, false, i18n.Text{})
