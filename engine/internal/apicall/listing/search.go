@@ -143,8 +143,7 @@ func (b *builder) withContinued(ctx context.Context, district, text string, ids 
 // follows the transfers, and stores the later cases in b.successors, so that the search finds them too. The logs
 // parameter lists the districts being searched.
 //
-// The search index alone is not enough, because cases from before edition 6 of the engine's rules do not record the
-// original number.
+// The search index alone is not enough, because it has only the number of an application's first case.
 func (b *builder) findSuccessors(ctx context.Context, logs []string) (err error) {
 	if b.office != "" {
 		b.successors, err = b.find.Successors(ctx, strings.TrimSpace(b.query.Text), logs)

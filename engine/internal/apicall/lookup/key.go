@@ -85,7 +85,7 @@ func (f *Finder) KeyHolders(ctx context.Context, first store.Key) ([]store.Key, 
 // key is the client's own reference for a case.
 //
 // The two cases must have the same key or, if the voided case has none, be recorded as the same application. The second
-// test alone would miss some replacements, including all those made before edition 6 of the engine's rules.
+// test alone would miss some replacements.
 func inheritsKey(voided, follower *casefile.Case) bool {
 	if voided.Key != "" {
 		return follower.Key == voided.Key

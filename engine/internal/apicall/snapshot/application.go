@@ -36,8 +36,7 @@ func (a Application) Current() txn.StoredCase { return a.Cases[len(a.Cases)-1] }
 func (a Application) Former() []txn.StoredCase { return slices.Clone(a.Cases[:len(a.Cases)-1]) }
 
 // Origin returns where, when and how the application was filed. An application can have several cases, for example
-// after a transfer. Origin reads the first, because before edition 6 of the engine's rules only the first case recorded
-// these details.
+// after a transfer. Origin reads the first.
 func (a Application) Origin() journal.Origin { return a.First().Application(a.First().Number) }
 
 // ApplicationOf returns the application to which a case belongs: the case itself, and the earlier and later cases that
