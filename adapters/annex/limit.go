@@ -148,6 +148,10 @@ var (
 	// time of day or the end of a range.
 	amountForm = pattern(`((?:ngày|tháng|trước|sau|lúc|\d ?[-–]|\d đến|\d hoặc|\d) ?)??(` + numberForm +
 		`) ?(?:\([\p{L} ]+\) ?)?(ngày|giờ|tiếng|phút|tuần|tháng|năm|h\b)( \(?(?:làm việc|lv\b|hành chính))?`)
+	// dateForm matches a date, in which amountForm would find a duration: "ngày 05 tháng 11 năm 2025" is not 11 years.
+	// The match includes a leading "ngày", so that "số 77 ngày 5/1/2027" (number 77 of that date) is not 77 days.
+	dateForm = pattern(`(?:ngày )?\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|ngày \d{1,2} tháng \d{1,2}\b|` +
+		`(?:\d{1,2} tháng )?\d+ năm \d{4}`)
 	bareNumber = pattern(`^(?:` + numberForm + `)$`)
 	looseMark  = pattern(`(\d) ?([,/]) ?(\d)`)
 	brackets   = pattern(`\([^()]*\)`)
@@ -218,7 +222,7 @@ func oneAmount(text, unit string) amount {
 // The ok result is false if a duration had to be dropped. That happens if it is invalid, is absurdly large, or is the
 // end of a range such as "3-5 ngày".
 func amountsIn(text, unit string) (list []amount, ok bool) {
-	text = inDigits(text)
+	text = dateForm().ReplaceAllString(inDigits(text), ";")
 	if bareNumber().MatchString(text) {
 		text += " " + unit
 	}

@@ -40,6 +40,7 @@ const (
 	QuestionWait    = "wait"    // a waiting period may really be an office's work
 	QuestionDecides = "decides" // it is unclear which step signs the result, or the steps seem out of order
 	QuestionAmends  = "amends"  // it is unclear whether the table amends a published procedure
+	QuestionLevel   = "level"   // nothing gives the level of government of a row in a catalogue sheet
 	QuestionCode    = "code"    // a row of a catalogue sheet has no valid national code
 )
 

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,12 +21,12 @@ import (
 // catalogue sheet (a list of procedures without steps).
 type Report struct {
 	// Decision identifies the official decision that published the procedures. It comes from Options.Decision or else
-	// from the annex, and may be "". It is not set for a catalogue sheet.
+	// from the file, and may be "". A row of a catalogue sheet can cite another decision.
 	Decision string `json:"decision"`
 	// WorksheetFile is the path of the worksheet. Save sets it.
 	WorksheetFile string `json:"worksheet"`
 	// Procedures lists the procedures that compile, including those that are withheld because of an open question.
-	// A row of a catalogue sheet whose time limit or code is in question is listed too, without a Name or Text.
+	// A row of a catalogue sheet whose level, time limit or code is in question is listed too, without a Name or Text.
 	Procedures []Procedure `json:"procedures"`
 	// Actors lists each distinct text that names who performs a step.
 	Actors []Actor `json:"actors"`
@@ -58,7 +59,7 @@ type Procedure struct {
 	Title string `json:"title"`
 	// Name is the procedure's identifier, such as "cap-lai-giay-phep-1-000001".
 	Name string `json:"name"`
-	// Level is the level of government that runs the procedure: "commune" or "province".
+	// Level is the level of government that runs the procedure: "commune", "province", or "" while it is in question.
 	Level string `json:"level"`
 	// File is the path to which Save wrote Text, or nil.
 	File *string `json:"file"`
@@ -431,6 +432,10 @@ func (out *reportPrinter) summary(r *Report) {
 	}
 
 	out.paragraph("Written: %d. Unchanged: %d. Held back: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
+	lacksLevel := slices.ContainsFunc(r.Questions, func(q Question) bool { return q.Code == QuestionLevel })
+	if r.IsList && lacksLevel {
+		out.tr("To give the level, import again with --level commune or --level province.")
+	}
 	switch {
 	case r.IsList && !r.Worksheet.hasQuestions():
 		out.tr("Line numbers refer to rows of the sheet. To correct a row, change it in the sheet and import the sheet again.")

@@ -30,6 +30,9 @@ func newRegistry(t *testing.T) *registry {
 func (r *registry) read(content string) *Report {
 	r.Helper()
 	opts := Options{Lang: i18n.EN, Decision: fmt.Sprintf("15/QĐ-UBND ngày 05/01/%d", r.year)}
+	if strings.HasPrefix(content, listHeading) {
+		opts.Level = commune
+	}
 	for _, name := range r.names {
 		opts.Catalogue.add(r.files[name], source.ReadHeading(r.files[name]).Version+1, true)
 	}

@@ -64,15 +64,24 @@ func columnsOf(headings []string) (positions []int) {
 }
 
 // isListHeading reports whether a row holds the column headings of a list of procedures. The row must have headings for
-// a title, a time limit and a fee. The fee is required because a table of steps can have the other two headings as
-// well.
+// a title and a time limit. An annex can have those two as well, so unless the row also has a heading for fees, it must
+// not mention steps or state a time limit.
 func isListHeading(cells []string) bool {
-	if len(cells) < 3 { // a quick exit for paragraphs of text, which are common
+	if len(cells) < 2 { // a quick exit for paragraphs of text, which are common
 		return false
 	}
 	columns := columnsOf(cells)
-	return min(columns[titleColumn], columns[limitColumn], columns[feeColumn]) >= 0
+	if min(columns[titleColumn], columns[limitColumn]) < 0 {
+		return false
+	}
+
+	isOfAnnex := func(cell string) bool { return stepsHeading().MatchString(words(cell)) || len(allAmounts(cell)) > 0 }
+	return columns[feeColumn] >= 0 || !slices.ContainsFunc(cells, isOfAnnex)
 }
+
+// stepsHeading matches the heading of a column that says what a step is, or who does it. The text must be in the form
+// that [words] returns.
+var stepsHeading = pattern(`^(?:(?:cac |thu tu |ten )?buoc|trinh tu|(?:noi dung )?cong viec|trach nhiem|nguoi)\b`)
 
 // joinHeadingRows returns the rows of a sheet with each two-row heading merged into a single row. Two rows are merged
 // only if together they form the column headings of a list of procedures.
@@ -162,7 +171,7 @@ func newListTable(r officefile.Row) *listTable {
 	}
 
 	if !isListHeading(r.Cells) {
-		table.diagnostic = i18n.NewError("this row's table needs columns for the title, the time limit and the fee; add the missing columns")
+		table.diagnostic = i18n.NewError("this row's table needs columns for the title and the time limit; add the missing columns")
 	}
 	return table
 }

@@ -1,6 +1,7 @@
 package annex
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -20,10 +21,11 @@ const (
 	dredgeRow      = "3;1.900006;Nạo vét giếng;03 ngày làm việc;Phòng Kinh tế;Không\n"
 )
 
-// readList imports a list in English.
+// readList imports a list in English. The level defaults to commune.
 func readList(t *testing.T, content string, opts Options) *Report {
 	t.Helper()
 	opts.Lang = i18n.EN
+	opts.Level = cmp.Or(opts.Level, commune)
 	report, err := Read(t.Context(), []byte(content), opts)
 	must(t, err)
 	if !report.IsList {
@@ -268,9 +270,48 @@ func TestCaptionThatNamesBothLevelsCountsForBoth(t *testing.T) {
 
 func TestGeneralNameOfDivisionIsRefusedOnceAsDefaultAndIgnoredInCell(t *testing.T) {
 	list := printedHeading + strings.ReplaceAll(digRow+fillRow, "Phòng Kinh tế", "Phòng chuyên môn")
-	_, err := Read(t.Context(), []byte(list), Options{Division: "Phòng chuyên môn"})
+	_, err := Read(t.Context(), []byte(list), Options{Level: commune, Division: "Phòng chuyên môn"})
 	if !strings.HasPrefix(fmt.Sprint(err), "“Phòng chuyên môn” is too general") {
 		t.Errorf("got %v, want an error about the general name", err)
 	}
 	wantRows(t, readList(t, list, Options{Division: "Văn phòng"}), "Đào giếng, Lấp giếng")
+}
+
+func TestListNeedsNoFeeColumnAndKeepsDecisionOfItsCaption(t *testing.T) {
+	const list = `DANH MỤC THỦ TỤC HÀNH CHÍNH CẤP XÃ (Kèm theo Quyết định số 77/QĐ-UBND ngày 05 tháng 11 năm 2025)
+STT;Mã TTHC;Tên thủ tục hành chính;Thời hạn giải quyết;Địa điểm thực hiện
+1;1.900004;Đào giếng;14 ngày làm việc;Trung tâm Phục vụ hành chính công
+2;1.900005;Lấp giếng;5 ngày làm việc;Trung tâm Phục vụ hành chính công
+`
+	opts := Options{Division: "Phòng Kinh tế"}
+	first := readList(t, list, opts)
+	for _, report := range []*Report{first, readAgain(t, first, opts)} {
+		wantRows(t, report, "Đào giếng, Lấp giếng")
+		wantParts(t, allTexts(report), "within: 14 ngày làm việc", "within: 5 ngày làm việc", "decision: 77/QĐ-UBND ngày 05/11/2025")
+	}
+
+	opts.Decision = "9/QĐ-UBND"
+	wantParts(t, allTexts(readAgain(t, first, opts)), "decision: 9/QĐ-UBND")
+}
+
+func TestHeadingsOfAnnexAreNotThoseOfList(t *testing.T) {
+	for _, cells := range []string{
+		"STT;Tên TTHC;Trình tự thực hiện;Cơ quan thực hiện;Thời gian thực hiện",
+		"Tên thủ tục: Đào giếng;thời hạn giải quyết: 5 ngày",
+	} {
+		if isListHeading(strings.Split(cells, ";")) {
+			t.Errorf("%q is taken for the headings of a list", cells)
+		}
+	}
+}
+
+func TestDateIsNeverDuration(t *testing.T) {
+	for _, text := range []string{
+		"ngày 05 tháng 11 năm 2025", "05 tháng 11 năm 2025", "tháng 3 năm 2027", "quý 4 năm 2026",
+		"Quyết định số 77 ngày 05/11/2025", "Nghị định 61 ngày 23 tháng 4 năm 2018",
+	} {
+		if got := allAmounts(text); got != nil {
+			t.Errorf("allAmounts(%q) = %v, want none", text, got)
+		}
+	}
 }

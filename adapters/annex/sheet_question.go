@@ -73,7 +73,7 @@ func parseAnswer(answer string) string {
 	return ""
 }
 
-// proposeLimit returns the most likely time limit in cell, in the syntax of procedure files, or "" if it finds none.
+// proposeLimit returns the time limit in cell, in the syntax of procedure files, or "" unless cell has exactly one.
 // unit is the unit that the column's heading states, or "". The question is zero if the cell is empty, or leaves no
 // doubt.
 //
@@ -92,12 +92,43 @@ func proposeLimit(cell, unit string) (proposal string, question i18n.Text) {
 	proposal, rest := withCutOff(likely, cell)
 	isAlone := found == cmp.Or(sameDayLimit(cell), oneAmount(cell, unit)) && unreadWords(rest, found) == ""
 	switch {
+	case !isAlone && hasOtherLimit(cell, found):
+		return "", i18n.T("“%s” states several time limits. Which limit applies to the whole procedure? Write it like “5 ngày làm việc”.", excerpt)
 	case !isAlone:
-		question = i18n.T("“%s” is not just one plain time limit. Which limit applies? Further limits and extensions are not imported.", excerpt)
+		question = i18n.T("“%s” says more than a time limit. Does the limit apply to the whole procedure? The other words are not imported.", excerpt)
 	case !isUnitSure || bareNumber().MatchString(cell):
 		question = i18n.T("Does “%s” count only working time? If so, the limit must end in “làm việc”; otherwise it also counts nights and days off.", excerpt)
 	}
 	return proposal, question
+}
+
+//i18n:keep vocabulary
+var (
+	// bracketedNumber matches the digits in "mười lăm (15) ngày".
+	bracketedNumber = pattern(`\((\d+)\) ?(ngày|giờ|phút|tuần|tháng|năm)`)
+	// spelledAmount matches a duration that has no digits, such as "mười lăm ngày" (fifteen days).
+	spelledAmount = pattern(`(?:^|\PL)(?:một|mốt|hai|ba|bốn|năm|lăm|sáu|bảy|tám|chín|mười|mươi|nửa) ` +
+		`(?:ngày|giờ|buổi|tuần|tháng|năm)`)
+	nextDay = pattern(`(?:ngày|làm việc) (?:tiếp theo|kế tiếp)|hôm sau`)
+)
+
+// hasOtherLimit reports whether cell states a time limit besides found, its earliest. The earliest is then often only a
+// stage, as in "5 days to check the papers, and 15 days to decide". A restatement in other units, as in "5 days (40
+// hours)", is no other limit.
+func hasOtherLimit(cell string, found amount) bool {
+	text := inDigits(bracketedNumber().ReplaceAllString(strings.ToLower(cell), "$1 $2"))
+	amounts, ok := amountsIn(hoursADay().ReplaceAllString(text, " "), "")
+	hasCutOff := strings.HasPrefix(found.unit, sameDay+",") // which explains a mention of the next day
+	if !ok || spelledAmount().MatchString(text) || (nextDay().MatchString(text) && !hasCutOff) {
+		return true
+	}
+
+	isRestated := func(a amount) bool { return a.isInHours() != found.isInHours() && a.minutes() == found.minutes() }
+	count := len(slices.DeleteFunc(amounts, isRestated))
+	if strings.Contains(text, sameDay) {
+		count++
+	}
+	return count > 1
 }
 
 // earliestLimit returns the duration that cell mentions first, or zero if it mentions none. If cell is only a number,
@@ -145,13 +176,26 @@ func likelyUnit(found amount, cell, unit string) (likely amount, isSure bool) {
 	return found, !found.isInHours()
 }
 
-// withhold adds r to the report as a procedure that has no file yet, together with the questions that hold it back.
-func (b *sheetBuilder) withhold(r *sheetRow) {
+// withhold adds r to the report as a procedure that has no file yet, because a question holds it back. level is "" if
+// that question is about the level of government.
+func (b *sheetBuilder) withhold(r *sheetRow, level string) {
 	b.report.Procedures = append(b.report.Procedures, Procedure{
-		Line: r.line, Title: plainTitle(r.title), Level: b.level, IsWithheld: true,
+		Line: r.line, Title: plainTitle(r.title), Level: level, IsWithheld: true,
 		TotalIn: map[string]string{}, Steps: []Step{},
 	})
+}
 
+// askAboutLevel withholds r, whose level of government is unknown. All such rows share one question. Their other
+// questions must wait, because the level decides which published procedures a row amends.
+func (b *sheetBuilder) askAboutLevel(r *sheetRow) {
+	b.withhold(r, "")
+	text := i18n.T("The list does not say which level of government handles these procedures. Is it the commune or the province?")
+	b.ask(b.open, r, question{code: QuestionLevel, text: text})
+}
+
+// askAboutCells withholds r, and asks about its code and its time limit, as far as they are in doubt.
+func (b *sheetBuilder) askAboutCells(r *sheetRow) {
+	b.withhold(r, b.level)
 	if !r.hasCode() {
 		text := i18n.T("What is the national code of “%s”? Write all its digits, like 1.000080.", shorten(r.title, 120))
 		b.ask(b.open, r, question{code: QuestionCode, words: strconv.Itoa(r.index), text: text, answer: r.Code})

@@ -19,13 +19,25 @@ func readAgain(t *testing.T, report *Report, opts Options) *Report {
 	return readList(t, string(report.Worksheet.csv()), opts)
 }
 
-func TestDoubtfulLimitInListIsProposedAndImportedOnlyOnceChecked(t *testing.T) {
+func TestDoubtfulLimitIsProposedOnlyIfCellHasOneAndImportedOnlyOnceChecked(t *testing.T) {
 	for _, test := range []struct{ heading, cell, want string }{
 		{"", "Bảy (07) ngày làm việc", "7 ngày làm việc"},
 		{"", "Trong thời hạn mười lăm (15) ngày", "15 ngày"},
-		{"", "04 ngày làm việc. Nếu từ chối thì báo ngay trong ngày.", "04 ngày làm việc"},
-		{"", "- 15 ngày;\n- xác minh thì thêm 3 ngày làm việc", "15 ngày"},
-		{"", "Trả ngay trong ngày, hoặc hôm sau nếu nhận sau 15 giờ; có thể thêm 2 ngày", "trong ngày, giờ chốt 15:00"},
+		{"", "04 ngày làm việc. Nếu từ chối thì báo cho người nộp.", "04 ngày làm việc"},
+		{"", "4 ngày (32 giờ) sau khi đo đạc", "4 ngày"},
+		{"", "6 ngày, theo Quyết định số 77 ngày 05 tháng 11 năm 2025", "6 ngày"},
+		{"", "Trả ngay trong ngày, hoặc hôm sau nếu nhận sau 15 giờ", "trong ngày, giờ chốt 15:00"},
+		{"", "04 ngày làm việc. Nếu từ chối thì báo ngay trong ngày.", ""},
+		{"", "Trong 05 ngày làm việc, cán bộ xem giấy tờ. Trong 15 ngày, Ủy ban ra quyết định.", ""},
+		{"", "5 ngày để kiểm tra và 5 ngày để quyết định", ""},
+		{"", "Ba (03) ngày để kiểm tra, 10 ngày để quyết định", ""},
+		{"", "03 ngày để kiểm tra, mười lăm ngày để quyết định", ""},
+		{"", "2 ngày để kiểm tra, 3-5 ngày để quyết định", ""},
+		{"", "Trong ngày làm việc tiếp theo", ""},
+		{"", "Trước ngày 15 tháng 12 năm 2026", ""},
+		{"", "Trước ngày 15 tháng 12 năm sau", ""},
+		{"", "- 15 ngày;\n- xác minh thì thêm 3 ngày làm việc", ""},
+		{"", "Trả ngay trong ngày, hoặc hôm sau nếu nhận sau 15 giờ; có thể thêm 2 ngày", ""},
 		{"", "1 ngày (trước 15 giờ)", "1 ngày"},
 		{"", "05 ngày (ngày làm việc)", "05 ngày làm việc"},
 		{"", "05 ngày (40 giờ làm việc)", "05 ngày làm việc"},
@@ -106,4 +118,25 @@ func TestDoubtfulLimitRaisesNoQuestionIfProcedureHasItsOwnSteps(t *testing.T) {
 	report := r.read(listHeading + r.changed(goatsRow, "9 Ngày làm việc", "9"))
 	r.wantQuestions(report, "")
 	wantParts(t, allTexts(report), "within: 6 ngày làm việc", "fee: 20.000 đồng")
+}
+
+func TestLevelThatNothingStatesIsQuestionThatOnlyOptionAnswers(t *testing.T) {
+	read := func(content, level string) *Report {
+		report, err := Read(t.Context(), []byte(content), Options{Lang: i18n.EN, Level: level, Accept: true})
+		must(t, err)
+		return report
+	}
+	for _, caption := range []string{"", "DANH MỤC THỦ TỤC VỀ ĐIỆN DO SỞ CÔNG THƯƠNG GIẢI QUYẾT\n", "DANH MỤC CẤP TỈNH, CẤP XÃ\n"} {
+		report := read(caption+printedHeading+digRow+fillRow+"B;CẤP XÃ\n"+dredgeRow, "")
+		worksheet := string(checkAll(report).Worksheet.csv())
+		for _, asked := range []*Report{report, read(worksheet, "")} {
+			wantRows(t, asked, "Nạo vét giếng")
+			newRegistry(t).wantQuestions(asked, QuestionLevel)
+		}
+
+		answered := read(worksheet, province)
+		if got := answered.Procedures; len(got) != 2 || answered.Withheld() > 0 || got[0].Level != province {
+			t.Errorf("with the level, the import gives\n%s\nwant two procedures of the province", answered.Text(i18n.EN))
+		}
+	}
 }

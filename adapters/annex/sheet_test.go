@@ -39,7 +39,7 @@ func (r *registry) publishRow(row string) Procedure {
 
 // checkSheet imports a catalogue sheet, whose procedures must compile, and must be unchanged by a second import.
 func checkSheet(t *testing.T, content []byte) *Report {
-	opts := Options{Lang: i18n.EN}
+	opts := Options{Lang: i18n.EN, Level: commune}
 	report, err := Read(t.Context(), content, opts)
 	if _, isInWords := errors.AsType[i18n.Error](err); isInWords {
 		return &Report{}
@@ -101,7 +101,7 @@ func TestInvalidCatalogueSheetRowIsSkippedAndReportedWithRowNumberAndReason(t *t
 		"1.000001;A;;;Phòng Kinh tế;1 ngày;70;000;Đơn": "more cells",
 	} {
 		standard := Catalogue{divisions: []view.Choice{{Value: "economy", Title: "Phòng Kinh tế, Hạ tầng và Đô thị"}}}
-		report, err := Read(t.Context(), []byte(listHeading+goatsRow+row), Options{Lang: i18n.EN, Catalogue: standard})
+		report, err := Read(t.Context(), []byte(listHeading+goatsRow+row), Options{Lang: i18n.EN, Level: commune, Catalogue: standard})
 		must(t, err)
 		if left := report.LeftOut; len(left) != 1 || left[0].Line != 3 || !strings.Contains(left[0].Why, want) {
 			t.Errorf("%s: left out %v, want %q in row 3", row, left, want)
@@ -160,7 +160,7 @@ func TestEachChangedCatalogueCellUpdatesProcedureImportedFromThatRow(t *testing.
 
 func TestSheetRowAmendsProcedureCompletelyOrNotAtAll(t *testing.T) {
 	r := newRegistry(t)
-	opts := Options{Lang: i18n.EN}
+	opts := Options{Lang: i18n.EN, Level: commune}
 	opts.Catalogue.divisions = []view.Choice{{Value: "kinh_te", Title: "Phòng Kinh tế"}}
 	opts.Catalogue.add(r.publishRow(goatsRow).Text, 2, true)
 
@@ -175,7 +175,7 @@ func TestSheetRowAmendsProcedureCompletelyOrNotAtAll(t *testing.T) {
 
 func TestImportOfOutdatedCatalogueRowWarnsThatNewerLegalDecisionIsDropped(t *testing.T) {
 	r := newRegistry(t)
-	opts := Options{Lang: i18n.EN}
+	opts := Options{Lang: i18n.EN, Level: commune}
 	later := r.publishRow(r.changed(goatsRow, "7/QĐ", "8/QĐ")).Text
 	opts.Catalogue.add(later, 3, true).formerDecisions = []string{i18n.Fold("7/QĐ-BNN")}
 

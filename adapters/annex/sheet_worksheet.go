@@ -11,7 +11,7 @@ import (
 
 // This file converts a catalogue sheet to a [Worksheet] and back. The worksheet has the headings and the rows that are
 // eligible for import. It keeps only the columns that are read, in the order of their kinds, and always has those up to
-// feeColumn. So codeColumn and answerColumn are also indexes into Row.Cells.
+// answerColumn. So codeColumn and answerColumn are also indexes into Row.Cells.
 
 // addedHeadings holds the headings of the columns that a worksheet has even if its list does not. They must match
 // headingStarts.
@@ -27,7 +27,7 @@ var addedHeadings = map[int]i18n.Text{
 func (b *sheetBuilder) addToWorksheet(r *listedRow) int {
 	var headings, cells []string
 	for column, position := range r.table.columns {
-		if position >= 0 || column <= feeColumn {
+		if position >= 0 || column <= answerColumn {
 			headings = append(headings, cmp.Or(r.table.heading(column), addedHeadings[column].In(b.opts.Lang)))
 			cells = append(cells, roundStored(strings.Join(r.lines(column), "\n")))
 		}
@@ -38,8 +38,10 @@ func (b *sheetBuilder) addToWorksheet(r *listedRow) int {
 		b.lastTable = r.table
 		sheet.Rows = append(sheet.Rows, Row{Line: r.table.line, Kind: KindHeading, Cells: headings})
 	}
-	// Record the level, because the captions that state it are not copied.
-	added := Row{Line: r.Line, Kind: KindProcedure, At: b.level, IsChecked: r.isChecked, Cells: cells}
+	added := Row{Line: r.Line, Kind: KindProcedure, IsChecked: r.isChecked, Cells: cells}
+	if b.knowsLevelOf(r) { // record the level, because the captions that state it are not copied
+		added.At = b.level
+	}
 	sheet.Rows = append(sheet.Rows, added)
 	return len(sheet.Rows) - 1
 }
@@ -60,6 +62,8 @@ func (w *Worksheet) list() *catalogueSheet {
 	for _, r := range w.Rows {
 		cells := officefile.Row{Line: r.Line, Cells: r.Cells}
 		switch r.Kind {
+		case KindNote:
+			list.caption += strings.Join(r.Cells, " ")
 		case KindHeading:
 			table = newListTable(cells)
 		case KindProcedure, "":
@@ -70,9 +74,9 @@ func (w *Worksheet) list() *catalogueSheet {
 	return list
 }
 
-// Answer writes the user's answer to a question about a catalogue sheet into each row that the question concerns. w and
-// question must come from the same [Report]. A time limit is imported only if isChecked is set; a code needs no check.
-// Import the worksheet again for the answer to take effect.
+// Answer writes the user's answer to a question about a time limit or code into each row of a catalogue sheet that the
+// question concerns. w and question must come from the same [Report]. A time limit is imported only if isChecked is
+// set; a code needs no check. Import the worksheet again for the answer to take effect.
 func (w *Worksheet) Answer(question Question, answer string, isChecked bool) {
 	for _, i := range question.Rows {
 		if question.Code == QuestionCode {

@@ -190,17 +190,24 @@ func findDecision(entries []*entry) string {
 		if e.heading != nil {
 			break
 		}
-		match := decisionNumber().FindStringSubmatch(e.duty)
-		if match == nil {
-			continue
+		if decision := decisionIn(e.duty); decision != "" {
+			return decision
 		}
-
-		number := strings.ReplaceAll(match[1], " ", "")
-		if hasDate := match[2] != ""; hasDate {
-			//i18n:keep stored
-			number += fmt.Sprintf(" ngày %02s/%02s/%s", match[2], match[3], match[4])
-		}
-		return number
 	}
 	return ""
+}
+
+// decisionIn is like [findDecision], but searches one text.
+func decisionIn(text string) string {
+	match := decisionNumber().FindStringSubmatch(text)
+	if match == nil {
+		return ""
+	}
+
+	number := strings.ReplaceAll(match[1], " ", "")
+	if hasDate := match[2] != ""; hasDate {
+		//i18n:keep stored
+		number += fmt.Sprintf(" ngày %02s/%02s/%s", match[2], match[3], match[4])
+	}
+	return number
 }

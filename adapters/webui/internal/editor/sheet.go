@@ -23,7 +23,7 @@ type sheetPart struct {
 	LeftOut [][]annex.LeftOut
 	// MoreLeftOut is the number of failed rows that did not fit into LeftOut.
 	MoreLeftOut int
-	// Open and Answered list the questions about time limits and codes.
+	// Open and Answered list the questions about levels, time limits and codes.
 	Open, Answered forms.DiagnosticList[sheetQuestion]
 	// NearTitles lists the questions whether a row with a familiar title describes a new procedure.
 	NearTitles forms.DiagnosticList[sheetQuestion]
@@ -45,6 +45,9 @@ func (q sheetQuestion) Name() string { return answerName(q.Question) }
 
 func answerName(q annex.Question) string { return fmt.Sprintf("answer.%s.%d", q.Code, q.Rows[0]) }
 
+// maxQuotedWords limits the rows and titles that a question names, because one question can concern a whole list.
+const maxQuotedWords = 60
+
 func listSheetQuestions(
 	report *annex.Report, all []annex.Question, isAnswered bool,
 ) forms.DiagnosticList[sheetQuestion] {
@@ -58,7 +61,8 @@ func listSheetQuestions(
 			titles = append(titles, report.Procedures[i].Title)
 		}
 		list = append(list, sheetQuestion{
-			Question: q, Where: strings.Join(lines, ", "), Titles: strings.Join(titles, "; "), IsAnswered: isAnswered,
+			Question: q, Where: abridge(strings.Join(lines, ", "), maxQuotedWords),
+			Titles: abridge(strings.Join(titles, "; "), maxQuotedWords), IsAnswered: isAnswered,
 		})
 	}
 	return forms.NewDiagnosticList(list)
@@ -121,6 +125,9 @@ func processSheet(req *ui.Request, page *annexPage, readErr error) error {
 		NearTitles:  listSheetQuestions(page.Report, nearTitles, false),
 		IsAccepted:  req.R.PostForm.Has("accept"),
 	}
+	page.AsksLevel = slices.ContainsFunc(page.Sheet.Open.Shown, func(q sheetQuestion) bool {
+		return q.Code == annex.QuestionLevel
+	})
 	if page.Sheet.IsAccepted {
 		for _, q := range nearTitles {
 			page.Report.Procedures[q.Procedures[0]].IsWithheld = false

@@ -18,7 +18,7 @@ B;THỦ TỤC HÀNH CHÍNH BỊ BÃI BỎ
 `
 	act := newStandardProvince(t, 1)
 	act.expect(act.get(jurist, annexURL), http.StatusOK, `name="division"`)
-	page := act.post(jurist, annexURL, url.Values{"pasted": {list}, "division": {"Phòng Kinh tế"}, "decision": {"9/QĐ-UBND"}})
+	page := act.post(jurist, annexURL, url.Values{"pasted": {list}, "level": {"commune"}, "division": {"Phòng Kinh tế"}, "decision": {"9/QĐ-UBND"}})
 	act.expect(page, http.StatusOK, "1 thủ tục mới", "theo dòng 3, thủ tục này đã bị bãi bỏ", "“Địa điểm thực hiện”")
 
 	form := sent(page, "worksheet")
@@ -44,6 +44,10 @@ func TestListWithLimitsInSentencesIsAnsweredInBrowserAndRuns(t *testing.T) {
 	b.Type("Phòng thẩm định", "Phòng Kinh tế")
 	b.Type("Quyết định", "9/QĐ-UBND")
 	b.Submit("Đọc bảng")
+	b.Expect("0 thủ tục mới; 4 dòng cần trả lời", "cấp xã hay cấp tỉnh?")
+	b.Inspect("list-level")
+	b.Type("Cấp", "Cấp xã")
+	b.Submit("Cập nhật câu trả lời")
 	b.Expect("0 thủ tục mới; 4 dòng cần trả lời", "Dòng 2, 3: Đào giếng; Lấp giếng")
 
 	b.Type("Thời hạn, dòng 2, 3", "4 ngày làm việc")
@@ -72,7 +76,7 @@ func TestListWithLimitsInSentencesIsAnsweredInBrowserAndRuns(t *testing.T) {
 func TestAcceptingNewTitlesOnImportPageAnswersNoQuestionAboutLimit(t *testing.T) {
 	const list = "Code;Title;Time limit;Fee;Decision;Division\n1.900007;Báo sạt lở;24 giờ;;9/QĐ-UBND;Phòng Kinh tế\n"
 	act := newStandardProvince(t, 1)
-	form := url.Values{"pasted": {list}, "accept": {"1"}, "publish": {"1"}}
+	form := url.Values{"pasted": {list}, "level": {"commune"}, "accept": {"1"}, "publish": {"1"}}
 	act.expect(act.post(jurist, annexURL, form), http.StatusOK, "1 dòng cần trả lời")
 	if files := act.publishedFiles(); len(files) > 0 {
 		t.Errorf("published %v without an answer", files)

@@ -8,11 +8,11 @@ import (
 )
 
 func TestPastedProcedureSpreadsheetCanBePreviewedAndPublishedInBrowser(t *testing.T) {
-	const sheet = `Code,Title,Sector,Decision,Division,Time limit,Fee,Documents
+	const sheet = `Code,Title,Sector,Decision,Division,Time limit,Fee,Documents,Level
 1.900001,Cấp thẻ cho đàn dê,Chăn nuôi,7/QĐ-UBND,Phòng Kinh tế,5 ngày làm việc,20.000 đồng,"Đơn xin thẻ
-Ảnh đàn dê"
-1.900002,Đổi thẻ,Chăn nuôi,7/QĐ-UBND,Phòng Kinh tế,3,,
-1.900003,Đào giếng,Thủy lợi,8/QĐ-UBND,Phòng Kinh tế,10 ngày,,
+Ảnh đàn dê",commune
+1.900002,Đổi thẻ,Chăn nuôi,7/QĐ-UBND,Phòng Kinh tế,3,,,commune
+1.900003,Đào giếng,Thủy lợi,8/QĐ-UBND,Phòng Kinh tế,10 ngày,,,commune
 `
 	act := newStandardProvince(t, 1)
 	user := jurist
@@ -42,7 +42,7 @@ func TestPastedProcedureSpreadsheetCanBePreviewedAndPublishedInBrowser(t *testin
 
 	// Those two still wait, and are no part of another sheet's adoption.
 	heading, _, _ := strings.Cut(sheet, "\n")
-	read(heading + "\n1.900004,Lấp ao,Thủy lợi,9/QĐ-UBND,Phòng Kinh tế,10 ngày,,")
+	read(heading + "\n1.900004,Lấp ao,Thủy lợi,9/QĐ-UBND,Phòng Kinh tế,10 ngày,,,commune")
 	b.Submit("Publish, and choose the districts next")
 	b.Submit("Confirm")
 	b.Expect("1 procedure", "Recorded for")
@@ -54,7 +54,7 @@ func TestProcedureSpreadsheetImportListsAtMost100ProblemsAndCountsRest(t *testin
 	act := newFixture(t)
 	expectListed := func(pasted, diag string, want int, texts ...string) {
 		t.Helper()
-		page := act.post("an", annexURL, url.Values{"pasted": {pasted}})
+		page := act.post("an", annexURL, url.Values{"pasted": {pasted}, "level": {"commune"}})
 		act.expect(page, http.StatusOK, texts...)
 		if listed := strings.Count(page.text, diag); listed != want {
 			t.Errorf("%q is listed %d times, want %d", diag, listed, want)
