@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// coverageText formats the report on whether wards follow their province's standard configuration. After a one-sentence
-// summary, it lists:
+// coverageText formats the report on whether wards follow their province's standard configuration. After a summary, it
+// lists:
 //
 //   - the deviations from the standard;
 //   - the roles that no officer fills;
@@ -37,14 +37,17 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	return p.String()
 }
 
-// CoverageVerdict returns a one-sentence summary, in lang, of whether every ward follows its province's standard
-// configuration. An example is "All 12 wards follow the standard exactly."
+// CoverageVerdict returns a summary, in lang, of whether every ward follows its province's standard configuration and
+// has the staff for it. An example is "All 12 wards follow the standard exactly."
 func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	exceptions := len(coverage.Exceptions)
 	switch {
 	case len(coverage.Titles) == 0:
 		return p.Tr("No district is loaded.")
+	case len(coverage.Vacancies) > 0:
+		verdict := p.Tr("Some cases cannot be finished, because a role is vacant.")
+		return verdict + textIf(exceptions > 0, " "+p.Tr("The standard also has %d {exception|exceptions}.", exceptions))
 	case coverage.Wards == 0 && exceptions > 0:
 		return p.Tr("No ward is known to follow a province’s standard.")
 	case exceptions > 0:

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -13,8 +14,24 @@ import (
 
 func districtCmd(app *app) *cobra.Command {
 	return cli.Group("district", app.Tr("Load and inspect districts: units, officers, roles and calendars"),
-		districtLoadCmd(app), districtExportCmd(app), districtShowCmd(app), districtHistoryCmd(app),
-		districtCloseCmd(app), districtJoinCmd(app), districtCancelCmd(app), districtEraseCmd(app), districtNewCmd(app))
+		districtLoadCmd(app), districtExportCmd(app), districtListCmd(app), districtShowCmd(app),
+		districtHistoryCmd(app), districtCloseCmd(app), districtJoinCmd(app), districtCancelCmd(app),
+		districtEraseCmd(app), districtNewCmd(app))
+}
+
+func districtListCmd(app *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "list",
+		Short: app.Tr("List the districts"),
+		Args:  cobra.NoArgs,
+		RunE: app.query(new(""), func(ctx context.Context, s *session, _ []string) error {
+			doc, err := s.Districts(ctx)
+			if err != nil {
+				return err
+			}
+			return app.Print(render.DistrictList(doc))
+		}),
+	}
 }
 
 func districtShowCmd(app *app) *cobra.Command {

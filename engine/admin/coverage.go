@@ -27,8 +27,8 @@ import (
 // If the store has several districts, two rules apply to a district that follows no province:
 //
 //   - It counts as differing, unless it only oversees other districts.
-//   - Its staff are checked only if it is the caller's own district, because reading thousands of districts would be
-//     slow.
+//   - Its staff are checked only for the operator, or if it is the caller's own district, because reading thousands of
+//     districts is slow.
 //
 // The caller needs [auth.OpProcedureShow].
 func (c Client) Coverage(ctx context.Context) (Coverage, error) {
@@ -139,9 +139,9 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 		if !meta.OnlyOversees {
 			s.add(meta.District, ExceptionIndependent, "", i18n.T("Keeps its own procedures and calendar"))
 		}
-		// Check the staff only for the caller's own district. There may be thousands of independent districts, and
-		// reading their configuration logs would take seconds.
-		if meta.District != s.Who.District {
+		// There may be thousands of independent districts, and reading their configuration logs takes seconds. That is
+		// too long for a page, but not for the operator, whose exit status must be right.
+		if !s.IsOperator && meta.District != s.Who.District {
 			return nil
 		}
 	}

@@ -70,7 +70,7 @@ func ShowCoverage(req *ui.Request) error {
 	page.Headline = page.Verdict
 	if hasCommonCatalogue(&doc) {
 		page.Common = slices.SortedFunc(slices.Values(doc.Common), ui.CompareTitles)
-		if len(doc.Exceptions) > 0 {
+		if len(doc.Exceptions) > 0 && len(doc.Vacancies) == 0 {
 			page.Headline = req.Tr("%d {procedure is|procedures are} identical in all %d wards.",
 				len(doc.Common), doc.Wards)
 		}
