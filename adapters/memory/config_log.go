@@ -90,19 +90,18 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	return s.write(ctx, func() error {
 		all := slices.Clone(s.definitions) // so that a conflict stores nothing
 		for _, def := range definitions {
-			if slices.ContainsFunc(all, def.Contradicts) { // this version of the procedure exists with other rules
-				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
+			isSameVersion := func(d store.Definition) bool {
+				return d.Procedure == def.Procedure && d.Version == def.Version
 			}
-
-			var latestTexts string
-			for _, other := range all {
-				if other.RulesHash == def.RulesHash {
-					latestTexts = other.TextsHash
-				}
+			isSame := func(d store.Definition) bool {
+				return d.RulesHash == def.RulesHash && d.TextsHash == def.TextsHash
 			}
-			if def.TextsHash != latestTexts {
+			switch {
+			case !slices.ContainsFunc(s.definitions, isSameVersion):
 				def.Source = bytes.Clone(def.Source)
 				all = append(all, def)
+			case !slices.ContainsFunc(s.definitions, isSame):
+				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
 		}
 

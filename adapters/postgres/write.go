@@ -169,7 +169,7 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	if err != nil {
 		return err
 	}
-	// The SQL function stores nothing if one of the versions already exists with different rules.
+	// The SQL function stores nothing if one of the versions already exists with other rules or texts.
 	if !stored {
 		return fmt.Errorf("the procedure version already exists: %w", store.ErrConflict)
 	}

@@ -148,8 +148,8 @@ const (
 
 	sqlNewDefinition = `insert into definition (procedure, version, rules_hash, texts_hash, source)
 		values (?1, ?2, ?3, ?4, ?5)`
-	sqlLatestTexts     = `select texts_hash from definition where rules_hash = ?1 order by number desc limit 1`
-	sqlOtherDefinition = `select count(rules_hash) from definition where procedure = ?1 and version = ?2 and rules_hash <> ?3`
+	sqlSameDefinition = `select count(texts_hash) from definition where rules_hash = ?1 and texts_hash = ?2`
+	sqlSameVersion    = `select count(rules_hash) from definition where procedure = ?1 and version = ?2`
 
 	// The sqlStray statements find inconsistent rows for [Store.Check]. They scan whole tables.
 	sqlStrayConfigLog = `select x'' as case_id, position as seq from register

@@ -105,7 +105,7 @@ var scans = map[string]bool{
 	"SQLDirectory":        true,
 	"sqlCursors":          true,
 	"sqlAllItems":         true,
-	"sqlOtherDefinition":  true,
+	"sqlSameVersion":      true,
 	"sqlFirstEntries":     true,
 	"sqlIndicatorRecords": true,
 	"sqlTables":           true,

@@ -128,10 +128,12 @@ type ConfigLogs interface {
 // Definitions is the part of a [Store] that keeps the published procedure files. The files are shared by all districts,
 // and are identified by the hashes of their rules and texts.
 type Definitions interface {
-	// PutDefinitions atomically stores definitions in the given order. It skips a definition if the latest one with the
-	// same RulesHash also has the same TextsHash. So of the texts A, A, B, A of one version, it stores A, B, A.
+	// PutDefinitions atomically stores definitions in the given order. A version that is already stored never changes:
+	// PutDefinitions skips a definition whose RulesHash and TextsHash are both stored, and returns ErrConflict for any
+	// other definition of that version.
 	//
-	// It returns ErrConflict if the same version of a procedure is already stored with a different RulesHash.
+	// A new version may come with several texts in one call, and all are stored. That lets a backup copy a database in
+	// which a release before 0.9.0 changed the texts of a published version.
 	PutDefinitions(ctx context.Context, ds []Definition) error
 	// ListDefinitions returns the definitions in the order in which they were stored, skipping the given number from
 	// the start. Definitions are never removed, so a caller can fetch just the new ones by passing the number that it

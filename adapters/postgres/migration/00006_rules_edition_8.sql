@@ -27,6 +27,38 @@ end
 $$;
 -- +goose StatementEnd
 
+drop function motcua.define_v6;
+
+-- +goose StatementBegin
+-- Stores the definitions of new versions. Returns false and stores none if a definition would change a stored version.
+create function motcua.define_v6(a_procedure text[], a_version text[], a_rules_hash bytea[], a_texts_hash bytea[], a_source bytea[]) returns boolean
+language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
+declare
+    stored bigint;
+    last bigint;
+begin
+    select c.size, c.size into strict stored, last from catalogue c where c.one = 1 for no key update;
+    perform 1 from definition d
+        join unnest(a_procedure, a_version, a_rules_hash, a_texts_hash) as a (procedure, version, rules_hash, texts_hash)
+        on d.procedure = a.procedure and d.version = a.version
+        where not exists (select from definition s where s.rules_hash = a.rules_hash and s.texts_hash = a.texts_hash);
+    if found then
+        return false;
+    end if;
+    for i in 1 .. cardinality(a_procedure) loop
+        perform 1 from definition d where d.rules_hash = a_rules_hash[i] and d.number <= stored;
+        if not found then
+            last := last + 1;
+            insert into definition (number, procedure, version, rules_hash, texts_hash, source)
+            values (last, a_procedure[i], a_version[i], a_rules_hash[i], a_texts_hash[i], a_source[i]);
+        end if;
+    end loop;
+    update catalogue c set size = last where c.one = 1;
+    return true;
+end
+$$;
+-- +goose StatementEnd
+
 revoke all on all functions in schema motcua from public;
 grant execute on all functions in schema motcua to motcua_app;
 

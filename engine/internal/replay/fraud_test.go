@@ -2,6 +2,7 @@ package replay_test
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"os"
 	"path/filepath"
@@ -44,6 +45,21 @@ func publish(at time.Time, file string) step {
 		_, err := admin.For(w.engine.Operator()).Publish(w.Context(), source.File{Name: "permit.yaml", Text: []byte(file)})
 		return err
 	}}
+}
+
+// reword stores file as a second text of the only procedure version, as releases before 0.9.0 could.
+func (s *scene) reword(file string) {
+	m, _, diags := source.Procedure("", []byte(file), nil)
+	must(s, diags.Err())
+	textsHash, err := hex.DecodeString(m.TextsHash)
+	must(s, err)
+
+	s.db.exec(s, `insert into @definition (number, procedure, version, rules_hash, texts_hash, source)
+		select 2, procedure, version, rules_hash, $1, $2 from @definition`, textsHash, []byte(file))
+	if s.db.schema != "" {
+		s.db.exec(s, "update @catalogue set size = 2")
+	}
+	s.start(s.store)
 }
 
 // show returns the text of a case, from an engine that has nothing cached.
@@ -251,9 +267,10 @@ var frauds = []attack{
 		s.onBoth("", weekFigures)
 		s.wantOnTime(1)
 	}},
-	{"a version is published with other texts", func(s *scene) {
+	{"a version has other texts from an earlier release", func(s *scene) {
 		before := s.show("good")
-		s.play(publish(thursday, strings.NewReplacer("| Sign", "| Refuse", "| Permit", "| Licence").Replace(permit)), open(thursday, "new"))
+		s.reword(strings.NewReplacer("| Sign", "| Refuse", "| Permit", "| Licence").Replace(permit))
+		s.play(open(thursday, "new"))
 		if after := s.show("good"); after != before || !strings.Contains(s.show("new"), "Licence") {
 			s.Errorf("only a new case may have the new texts:\n%s\n%s", after, s.show("new"))
 		}

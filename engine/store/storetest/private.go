@@ -246,36 +246,37 @@ func sampleDefinition(name, version, rules, texts, source string) store.Definiti
 }
 
 var definitionChecks = []Check{
-	{Name: "a definition that repeats the latest text of its version is skipped", Run: func(t testing.TB, s store.Store) {
+	{Name: "a definition that is already stored is skipped", Run: func(t testing.TB, s store.Store) {
 		a := sampleDefinition("copy", "2026.1", "a", "w", "first")
 		b := sampleDefinition("birth", "2026.1", "b", "w", "second")
-		corrected := sampleDefinition("copy", "2026.1", "a", "w2", "first, typo corrected")
+		next := sampleDefinition("copy", "2026.2", "c", "w2", "third")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a, b}))
 
 		again := a
 		again.Source = []byte("something else")
-		ok(t, s.PutDefinitions(ctx, []store.Definition{again, corrected}))
+		ok(t, s.PutDefinitions(ctx, []store.Definition{again, next}))
 		ok(t, s.PutDefinitions(ctx, nil))
 
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)
-		same(t, "definitions", got, []store.Definition{a, b, corrected})
+		same(t, "definitions", got, []store.Definition{a, b, next})
 		for after := range 5 {
 			rest, err := s.ListDefinitions(ctx, after)
 			ok(t, err)
 			same(t, fmt.Sprintf("definitions after %d", after), rest, got[min(after, 3):])
 		}
 	}},
-	{Name: "a version can return to an earlier text", Run: func(t testing.TB, s store.Store) {
+	{Name: "a version can get several texts only when it is first stored", Run: func(t testing.TB, s store.Store) {
 		cheap := sampleDefinition("copy", "1", "a", "w", "cheap")
 		dear := sampleDefinition("copy", "1", "a", "w2", "dear")
-		ok(t, s.PutDefinitions(ctx, []store.Definition{cheap, cheap, dear, cheap}))
-		ok(t, s.PutDefinitions(ctx, []store.Definition{cheap}))
+		free := sampleDefinition("copy", "1", "a", "w3", "free")
+		ok(t, s.PutDefinitions(ctx, []store.Definition{cheap, dear, cheap}))
 		ok(t, s.PutDefinitions(ctx, []store.Definition{dear}))
+		wantError(t, s.PutDefinitions(ctx, []store.Definition{cheap, free}), store.ErrConflict)
 
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)
-		same(t, "definitions", got, []store.Definition{cheap, dear, cheap, dear})
+		same(t, "definitions", got, []store.Definition{cheap, dear, cheap})
 	}},
 	{Name: "a procedure and version keeps its identity, and of several definitions all are kept or none", Run: func(t testing.TB, s store.Store) {
 		a := sampleDefinition("copy", "1", "a", "w", "x")

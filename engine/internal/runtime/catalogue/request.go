@@ -53,7 +53,7 @@ func (m *Machines) latestRequest(ctx context.Context, version Version, rulesHash
 
 // requestWithTexts returns the procedure of a request. Such a procedure is generated from the parent's procedure.
 //
-// A version can be republished with new wording, but an old case keeps its original titles. textsHash selects the
+// A store may hold several wordings of a version, and a case keeps its original titles. textsHash selects the
 // wording, and rulesHash identifies the expected rules. If the store lacks that wording, the latest wording is used.
 func (m *Machines) requestWithTexts(
 	ctx context.Context, version Version, rulesHash, textsHash string,

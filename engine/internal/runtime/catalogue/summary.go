@@ -28,7 +28,7 @@ func (m *Machines) Summary(ctx context.Context, name string, number int) (*sourc
 
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
-	if cache.summaries[version] == nil { // keep a summary that was cached meanwhile, because it may have newer wording
+	if cache.summaries[version] == nil {
 		cache.summaries[version] = source.Summarise(unchecked.Machine)
 	}
 	return cache.summaries[version], nil

@@ -171,8 +171,7 @@ func (s *Rehearsal) Districts(ctx context.Context, names ...string) ([]store.Dis
 }
 
 // PutDefinitions implements [store.Definitions]. It keeps the procedure definitions in memory. Unlike a real store, it
-// does not check whether a version already exists with different rules; the catalogue makes that check before
-// publishing.
+// does not check whether a version already exists; the catalogue makes that check before publishing.
 func (s *Rehearsal) PutDefinitions(_ context.Context, more []store.Definition) error {
 	s.definitionsMu.Lock()
 	defer s.definitionsMu.Unlock()

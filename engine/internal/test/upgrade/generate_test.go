@@ -224,7 +224,7 @@ func (g generator) fill() {
 	publish := func(text string) {
 		get(admin.For(operator).Publish(g.ctx, source.File{Name: "licence.yaml", Text: []byte(text)}))
 	}
-	publish(licence)
+	publish(replace(licence, "Cấp lại giấy phép", "Cấp lại giấy phép bị mất"))
 	publish(marketStall)
 	publish(quickStamp)
 	get(admin.For(operator).LoadDistricts(g.ctx, []source.File{{Name: "list-ward.yaml", Text: []byte(listWard)}}, admin.LoadOptions{}))
@@ -249,7 +249,6 @@ func (g generator) fill() {
 	g.openCase("ended", "an", engine.Opening{Procedure: "licence"}, nil)
 	g.do("ended", "an", "withdraw", nil)
 	g.do("ended", "an", engine.Erase, nil)
-	publish(replace(licence, "Cấp lại giấy phép", "Cấp lại giấy phép bị mất"))
 	publish(replace(replace(licence, "version: 1", "version: 2"), "3,5 ngày", "3 ngày"))
 	get(admin.For(operator).Adopt(g.ctx, admin.Adoption{Procedure: "licence", Version: 2}))
 	g.wait(time.Minute)

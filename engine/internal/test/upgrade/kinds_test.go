@@ -26,6 +26,7 @@ var kindDeclarations = []struct{ sort, folder, pattern string }{
 var absentKinds = map[string]string{
 	"item damage":      "only the audit copy of a damaged store has it",
 	"item probe":       "it is deleted at once",
+	"item publication": "only 0.8.0 wrote it, and nothing reads it",
 	"item setup-lease": "it is held only while the first district is created",
 	"item tree":        "it is a cache, and the first is written after 4,096 entries",
 }

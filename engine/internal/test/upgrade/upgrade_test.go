@@ -159,7 +159,8 @@ func (in *installation) checkCorrections(t *testing.T) {
 func (in *installation) checkVersions(t *testing.T) {
 	p, err := in.operator().Procedure(t.Context(), "licence", 1)
 	must(t, err)
-	equal(t, "the reworded title", p.Title.VI, "Cấp lại giấy phép bị mất")
+	// Releases up to 0.8.0 published this title over an earlier one.
+	equal(t, "the title", p.Title.VI, "Cấp lại giấy phép bị mất")
 	for _, line := range []string{"\nfollows: one-stop-3\n", "\nannex:"} {
 		if !strings.Contains(string(p.File), line) {
 			t.Errorf("the imported file lacks %q:\n%s", line, p.File)
