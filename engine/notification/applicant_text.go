@@ -40,6 +40,8 @@ About your case %s (%s):
 	switch {
 	case a.owed.topic == view.TopicSupplement:
 		a.writeMissing(body, site)
+	case !a.owed.cancels.IsZero():
+		body.Line("%s", body.Tr("Your appointment (%s) no longer holds. We will tell you the new date.", a.DueInWords(a.owed.cancels)))
 	// PromisedBefore is the date on the latest receipt. It is nil if that date still applies, or if no receipt had a
 	// date.
 	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:
@@ -69,6 +71,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	switch {
 	case a.progress.IsVoided: // whatever the topic, a voided case has no date or result to report
 		return p.Tr("was entered in error, and is cancelled")
+	case !a.owed.cancels.IsZero():
+		return p.Tr("has its appointment postponed")
 	case topic == view.TopicStatus:
 		return p.Tr("is being processed")
 

@@ -112,3 +112,39 @@ func withNotifications(before *City) *notifyingCity {
 	c.City = OpenCity(before.T, engine.Config{Store: before.Store, Plugins: []engine.Plugin{plugin}})
 	return c
 }
+
+// The receipt of Monday 2 March promises the result for Monday 9 March.
+func TestApplicantIsToldOnceThatPauseCancelsAppointmentAndThenOfNewDate(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "consult", "an")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "hoãn", "thứ hai 09/03", "không còn hiệu lực")
+
+	note := engine.Command{Event: engine.Note, Actor: "an", Input: map[string]any{engine.KeyReason: "Đã gọi điện"}}
+	Must(t, ErrOf(c.Do(t.Context(), id, note)))
+	c.expect(24*time.Hour, "")
+
+	c.Act(c.Row("ward", id).Children[0].ID, "agree", "dung")
+	wantWords(t, c.expect(20*time.Minute, "applicant:new_date")[0], "thứ ba 10/03")
+	c.expect(time.Hour, "")
+}
+
+func TestPauseThatCancelsNoAppointmentIsNotAnnounced(t *testing.T) {
+	t.Run("the date has passed", func(t *testing.T) {
+		c := cityOfApplicants(t, ProcedureTexts["permit"])
+		id := c.OpenWithContact(citizen)
+		c.expect(8*24*time.Hour, "")
+		c.Act(id, "consult", "an")
+		c.expect(time.Hour, "")
+	})
+	t.Run("the timer has stopped", func(t *testing.T) {
+		c := cityOfApplicants(t, Replaced(ProcedureTexts["permit"], "stops: [collect]", "stops: [sign]"))
+		c.Act(c.OpenWithContact(citizen), "pass", "an")
+		c.expect(time.Hour, "")
+	})
+	t.Run("the case is confidential", func(t *testing.T) {
+		c := cityOfApplicants(t, ConfidentialPermit)
+		c.Act(c.OpenWithContact(citizen), "consult", "an")
+		c.expect(time.Hour, "")
+	})
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -129,6 +130,18 @@ func (s status) follows(notified status, d *presenter.Case, progress *presenter.
 	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate
 }
 
+// cancelsAppointment reports whether a pause has taken away the date for the result that the applicant was last given,
+// while that date is still to come. For example, the receipt says 16 April, and on 14 April the timer is paused to ask
+// another commune. s is the current status of case d.
+//
+// A timer that has stopped cancels nothing, because the result may only be waiting for its stamp.
+func (s status) cancelsAppointment(notified status, d *presenter.Case, progress *presenter.Progress) bool {
+	hasAppointment := notified.isInProgress() && notified.Due.After(d.Now)
+	hasNoDate := s.isInProgress() && s.Due.IsZero() && !progress.IsWaiting
+	isPaused := func(timer sla.Timer) bool { return timer.Active && timer.Paused() }
+	return hasAppointment && hasNoDate && slices.ContainsFunc(d.File.Timers, isPaused)
+}
+
 // isDateReliable reports whether an applicant can rely on the date promised for the result. That is so if the case is
 // neither late nor waiting for the applicant.
 func isDateReliable(progress *presenter.Progress) bool {
@@ -190,6 +203,8 @@ type difference struct {
 	//     that the case was voided, but that is no longer true.
 	//   - "": there is nothing to correct.
 	replaces view.Topic
+	// cancels is the date for the result that the applicant knows, if a pause has cancelled it. Otherwise it is zero.
+	cancels time.Time
 }
 
 // differenceTo decides which message would bring an applicant up to date, by comparing the last message with the case's
@@ -248,6 +263,8 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	isStillReady := progress.IsReady && notified.Seq == lastDecision(presented)
 	isSameResult := notified.Ending == "" && (isSameEntry || isStillReady)
 	switch {
+	case current.cancelsAppointment(notified, presented, progress):
+		owed.cancels = notified.Due
 	case current.follows(notified, presented, progress):
 		return difference{}
 	case notified.Topic == view.TopicResult && isSameResult:
