@@ -31,6 +31,7 @@ type builder struct {
 	descending  bool
 	logCount    int               // the number of districts whose cases are merged
 	search      store.SearchTerms // the parsed Query.Text, or else one value from Query.Values
+	spaced      store.SearchTerms // the parsed Query.Text, with spaces for its apostrophes and hyphens
 	// office is set if Query.Text is a case number. A case number includes an office's code, such as "H29.12", and this
 	// field holds that code in normalised form: "h2912".
 	office       string
@@ -173,6 +174,7 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 		return b.collectNamed
 	case query.Text != "":
 		b.search, b.office = parseSearch(query.Text)
+		b.spaced, _ = parseSearch(record.Spaced(query.Text))
 		b.directBudget = snapshot.PageSize
 		return b.collectByText
 	case len(query.Values) > 0:
@@ -252,6 +254,10 @@ func (b *builder) collectExcept(ctx context.Context, district string, hidden map
 		return errmap.Wrap(err)
 	}
 	keyed, err := b.withKeyed(ctx, district, nil) // summaries do not contain the key
+	if err != nil {
+		return err
+	}
+	keyed, err = b.withRespelled(ctx, district, keyed) // the streams search for the typed spelling only
 	if err != nil {
 		return err
 	}

@@ -53,6 +53,10 @@ func (b *builder) collectByText(ctx context.Context, district string) (err error
 	if err != nil {
 		return err
 	}
+	ids, err = b.withRespelled(ctx, district, ids)
+	if err != nil {
+		return err
+	}
 	ids = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return hidden[id] })
 
 	loadedBefore := len(b.loaded)
@@ -62,6 +66,47 @@ func (b *builder) collectByText(ctx context.Context, district string) (err error
 	// The cases that withKeyed added can exceed the budget, and a store accepts no negative limit.
 	b.directBudget = max(0, b.directBudget-(len(b.loaded)-loadedBefore))
 	return nil
+}
+
+// withRespelled appends to ids the cases of a district that have the name in Query.Text with an apostrophe or a hyphen
+// for a space, or the other way round. It adds no duplicates.
+func (b *builder) withRespelled(ctx context.Context, district string, ids []uuid.UUID) ([]uuid.UUID, error) {
+	var found []uuid.UUID
+	for _, spelling := range record.OtherSpellings(b.query.Text) {
+		terms, _ := parseSearch(spelling)
+		for _, prefix := range terms.Prefixes {
+			if prefix == "" {
+				continue
+			}
+			more, err := b.Store.Search(ctx, district, prefix, snapshot.PageSize)
+			if err != nil {
+				return nil, errmap.Wrap(err)
+			}
+			found = append(found, more...)
+		}
+	}
+
+	isListed := setOf(ids)
+	found = slices.DeleteFunc(store.Distinct(found, len(found)), func(id uuid.UUID) bool { return isListed[id] })
+	for page := range slices.Chunk(found, snapshot.PageSize) {
+		private, err := b.Store.Private(ctx, district, page)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		for i, id := range page {
+			if b.matchesAny(private[i]) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids, nil
+}
+
+// matchesAny reports whether Query.Text matches one of a case's indexed values, in any spelling. The slice values holds
+// the search index records, and the personal values from which they were made.
+func (b *builder) matchesAny(values []store.PrivateValue) bool {
+	return slices.ContainsFunc(values, b.search.Matches) ||
+		slices.ContainsFunc(record.SpacedSearchValues(values), b.spaced.Matches)
 }
 
 // withKeyed appends to ids the cases of a district that an ordinary search for Query.Text misses. It adds no
@@ -247,7 +292,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	// Searchable fields are not personal data, so a match on one needs no permission.
 	m := item.Case.Machine
 	file := item.Case.File
-	if slices.ContainsFunc(record.FieldSearchValues(m, file.Data), b.search.Matches) {
+	if b.matchesAny(record.FieldSearchValues(m, file.Data)) {
 		return true, nil
 	}
 
@@ -278,7 +323,7 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	}
 	// The current values of the searchable fields were compared above, so only a personal value can still count.
 	personal := slices.DeleteFunc(private, record.IsFieldSearchValue)
-	return slices.ContainsFunc(personal, b.search.Matches), nil
+	return b.matchesAny(personal), nil
 }
 
 // matchesValues reports whether the case currently has every field value that Query.Values asks for.

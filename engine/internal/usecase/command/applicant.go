@@ -51,7 +51,7 @@ func (a *applicant) add(described *presenter.Case, name, value string) {
 	case record.ApplicantName:
 		a.ids = append(a.ids, text)
 	case described.ApplicantField():
-		a.names = append(a.names, text)
+		a.names = append(a.names, text, record.SearchText(record.Spaced(value)))
 		words := strings.Fields(strings.ToLower(norm.NFC.String(value)))
 		a.spellings = append(a.spellings, strings.Join(words, " "))
 	case described.ApplicantNumberField():
