@@ -170,6 +170,25 @@ func TestCaseListExportHasOneColumnPerFormFieldAcrossProcedureVersions(t *testin
 	}
 }
 
+func TestCaseListExportShowsValueOnlyUnderTitleOfItsOwnVersion(t *testing.T) {
+	act := newFixture(t)
+	measure := func(owner string, n int) string {
+		number := act.fileCase(owner)
+		cmd := engine.Command{Event: "measure", Actor: "an", Input: map[string]any{"floors": n}}
+		_, err := act.in("xa-a").Do(t.Context(), number, cmd)
+		act.check(err)
+		return number
+	}
+	older := measure("Nở", 3)
+	act.adoptPermit("Số tầng | Floors", "Số phòng | Rooms")
+	newer := measure("Tám", 12)
+
+	if rows := act.download("an", "procedure=permit"); !strings.HasSuffix(rows[0], "|Chủ hộ|Số phòng|Số tầng") {
+		t.Errorf("the headings are %q", rows[0])
+	}
+	act.expectDownload("an", "procedure=permit", older+unsubmitted+"Nở|Nở||3", newer+unsubmitted+"Tám|Tám|12")
+}
+
 func TestCaseListExportIsRefusedWithoutProcedureFilter(t *testing.T) {
 	act := newFixture(t)
 	act.fileCase("Trần Thị Nở")
