@@ -2,6 +2,7 @@ package pagetest
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
@@ -67,6 +68,37 @@ func TestObjectionMustBeSeenOnCasePageBeforeSubmittingOrSigning(t *testing.T) {
 	q.check(err)
 	if len(listed.Cases) != 1 || listed.Cases[0].ObjectionStands {
 		t.Errorf("at the hand-over, the list is %+v; want one unmarked case", listed.Cases)
+	}
+}
+
+func TestHeadWhomObjectionBarsFromSigningIsOfferedOwnStepAndNotReminder(t *testing.T) {
+	act := newFixtureWith(t, strings.NewReplacer(
+		"issues: receipt, to: sign}", "issues: receipt, to: consult}",
+		"sign: {title: Ký | Sign, to: done}",
+		`sign: {title: Ký | Sign, choose: [{when: "'refused' in outcomes", refuse: Objected}, {to: done}]}`,
+		"  done: {", `  consult:
+    owner: signer
+    duty: Chờ ý kiến | Await the opinion
+    waits_for: child
+    within: 3 working days
+    opens: {fire: {at: desk, within: 3 working days}}
+    transitions:
+      answered: {title: Đủ ý kiến | Answered, after: all children, to: sign}
+  done: {`).Replace(permit))
+	number := act.fileCase("Trần Thị Nở")
+	act.transition(number, "an", "submit")
+	act.check(act.RunOnce(t.Context()))
+	objection := engine.Command{Actor: "binh", Event: "object", Input: map[string]any{"reason": "Thiếu lối thoát hiểm"}}
+	_, err := act.in("xa-a").Do(t.Context(), number+".1", objection)
+	act.check(err)
+	act.check(act.RunOnce(t.Context()))
+
+	page := act.get("chi", "/cases/"+number)
+	act.expect(page, http.StatusOK, "Đôn đốc")
+	_, below, _ := strings.Cut(page.text, "Thiếu lối thoát hiểm")
+	visible, _, _ := strings.Cut(below, "<summary>Việc khác")
+	if !strings.Contains(visible, "do=send_back") || strings.Contains(visible, "Đôn đốc") {
+		t.Errorf("the head's visible actions are\n%s\nwant sending the case back, and no reminder", visible)
 	}
 }
 
