@@ -1,9 +1,12 @@
 package forms
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
@@ -213,16 +216,22 @@ func (in *Input) Date() calendar.Date {
 	return d
 }
 
-// Hours parses the input's value as one day's office hours, such as "08:00-12:00, 13:00-17:00". The ranges must be in
-// order and must not overlap. Hours returns nil if the value is empty or invalid, and marks an invalid value as an
-// error.
+// Hours parses the input's value as one day's office hours, such as "08:00-12:00, 13:00-17:00" or "7h30-11h30;
+// 13h-17h". The ranges must be in order and must not overlap. Hours returns nil if the value is empty or invalid, and
+// marks an invalid value as an error.
 func (in *Input) Hours() []calendar.Session {
 	if in.Value() == "" {
 		return nil
 	}
 
 	var hours []calendar.Session
-	plain := strings.NewReplacer(" ", "", "–", "-").Replace(in.Value())
+	plain := strings.NewReplacer(" ", "", "–", "-", ";", ",").Replace(strings.ToLower(i18n.Plain(in.Value())))
+	plain = typedTime.ReplaceAllStringFunc(plain, func(typed string) string {
+		parts := typedTime.FindStringSubmatch(typed)
+		hours, _ := strconv.Atoi(parts[1])
+		minutes, _ := strconv.Atoi(parts[2]) // 0 if there are none
+		return fmt.Sprintf("%02d:%02d", hours, minutes)
+	})
 	for typed := range strings.SplitSeq(plain, ",") {
 		span, ok := calendar.ParseSession(typed)
 		startsTooEarly := len(hours) > 0 && span.From < hours[len(hours)-1].To
@@ -234,6 +243,12 @@ func (in *Input) Hours() []calendar.Session {
 	}
 	return hours
 }
+
+// typedTime matches a time of day as offices write it, without spaces: "7:30", "7h30", "7g30", "7giờ30phút" or "17h".
+// The groups are the hours and the minutes.
+//
+//i18n:keep vocabulary
+var typedTime = regexp.MustCompile(`\b(\d\d?)(?::|h|giờ|g)(?:(\d\d)(?:phút|p|')?)?`)
 
 // Title parses the input's value as a title in one language or in two, as in "Một cửa | Desk". It marks an invalid
 // value as an error.

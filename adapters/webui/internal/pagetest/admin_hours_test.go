@@ -35,6 +35,24 @@ func TestAdministratorCanEditOfficeHours(t *testing.T) {
 	act.expect(act.get("khoa", "/admin/hours"), http.StatusOK, `value="07:30–11:30"`)
 }
 
+func TestOfficeHoursCanBeTypedAsOfficesWriteThem(t *testing.T) {
+	act, _ := newAdministered(t)
+	for _, wrong := range []string{"7h3-11h", "7h75-11h", "117h-11h", "7-11"} {
+		form := act.typeHours(url.Values{"monday": {wrong}})
+		act.expect(act.post("khoa", "/admin/hours", form), http.StatusUnprocessableEntity, "Hãy ghi giờ như")
+	}
+
+	act.change("/admin/hours", act.typeHours(url.Values{
+		"monday": {"7h30-11h30, 13h-17h"}, "tuesday": {"7:30 – 11:30; 13H00 - 17H00"},
+		"wednesday": {"7g30-11g30, 13g-17g"}, "thursday": {"7 giờ 30 phút - 11 giờ 30, 13 giờ - 17 giờ"},
+		"friday": {"07h30'-11h30p,13:00-17:00"},
+	}))
+	got := fmt.Sprint(source.District("", []byte(act.districtFile())).File.Sessions)
+	if want := "[{mon-fri [07:30-11:30 13:00-17:00] }]"; got != want {
+		t.Errorf("the sessions are %s, want %s", got, want)
+	}
+}
+
 func TestEditingOfficeHoursPreservesSeasonalHours(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.load(act.districtFile() + `sessions:
