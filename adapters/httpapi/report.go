@@ -34,7 +34,7 @@ func (c *call) showReport(
 	in *struct {
 		wire.DistrictParam
 		wire.AsOfParam
-		Unit      string `query:"unit" maxLength:"64" doc:"Only the cases and findings of this unit"`
+		Unit      string `query:"unit" maxLength:"64" doc:"Only the cases and findings of this unit and the units under it"`
 		Procedure string `query:"procedure" maxLength:"64" doc:"Only this procedure"`
 		From      string `query:"from" maxLength:"40" doc:"The start of the period, as a date or time; defaults to the beginning" example:"2026-12-01"`
 		To        string `query:"to" maxLength:"40" doc:"The end of the period, as a date or time; defaults to now" example:"2026-12-31"`

@@ -202,7 +202,7 @@ func (w auditWriter) replayed() string {
 		applications += audit.Figures[i].Cases
 	}
 	if len(audit.Figures) > 0 && applications < audit.Cases {
-		text = w.Tr("%s, including any requests to other offices and voided cases", text)
+		text = w.Tr("%s, including any requests to other offices, internal tasks and voided cases", text)
 	}
 
 	add := func(n int64, msg i18n.Msg) {

@@ -53,6 +53,10 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 		nil,
 	}
 
+	if tasks := sum.Tasks.Sentence(); !tasks.IsZero() {
+		totals.rows = append(totals.rows, []any{tasks.In(p.Lang)}, nil)
+	}
+
 	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	notes = append(notes,
 		p.Tr("Original due date met here: this district granted or refused the application by the first date that the applicant was given. A district that transfers an application counts as having missed that date, unless it transferred the application promptly."),

@@ -172,10 +172,11 @@ func TestStepOverrunAfterCasesDueDateIsStillAttributedToUnit(t *testing.T) {
 	}
 
 	// A report that ends before the office got the case has the same hours, because all of a case's time counts on the
-	// day that it missed its due date, the 9th.
-	for unit, want := range map[string]report.Steps{"office": doc.Units[0].Steps, "desk": doc.Units[1].Steps} {
+	// day that it missed its due date, the 9th. The office is under the desk.
+	office, desk := doc.Units[0].Steps, doc.Units[1].Steps
+	for unit, want := range map[string][]report.Steps{"office": {office}, "desk": {office, desk}} {
 		units := c.WardReport(report.ReportQuery{From: "2026-03-09", To: "2026-03-09", Unit: unit}).Units
-		if len(units) != 1 || units[0].Steps != want {
+		if !slices.EqualFunc(units, want, func(u report.UnitReport, steps report.Steps) bool { return u.Steps == steps }) {
 			t.Errorf("the report on %s has %+v, and the overview %+v", unit, units, want)
 		}
 	}

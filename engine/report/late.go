@@ -66,17 +66,27 @@ func (o *overview) compareLate(a, b *openCase) int {
 	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
 }
 
-// divideLate splits a district's late cases into two counts. It sets d.ResultOverdue to the number that are past the
-// applicant's due date. It sets d.StepLate to the number that have only missed the deadline of a step. The list must
-// contain all of the district's late cases.
+// divideLate recounts d.ResultOverdue, d.Tasks.Overdue and d.StepLate. The list must contain all of the district's late
+// cases.
 func (d *DistrictCount) divideLate(cases []*openCase) {
+	d.ResultOverdue = 0
+	d.Tasks.Overdue = 0
 	d.StepLate = 0
 	for _, c := range cases {
-		if c.IsStepLate() {
-			d.StepLate++
-		}
+		d.addLate(1, !c.IsStepLate(), c.own.IsTask())
 	}
-	d.ResultOverdue = len(cases) - d.StepLate
+}
+
+// addLate adds n late cases to the figure for their kind. isOverdue is false if they are late only in their step.
+func (d *DistrictCount) addLate(n int, isOverdue, isTask bool) {
+	switch {
+	case !isOverdue:
+		d.StepLate += n
+	case isTask:
+		d.Tasks.Overdue += n
+	default:
+		d.ResultOverdue += n
+	}
 }
 
 // addMostUrgent appends the most urgent late cases of a single district to the overview's list, o.doc.AnyOverdue. The

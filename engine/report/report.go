@@ -16,8 +16,8 @@ import (
 // ReportQuery selects the cases and the period of a report, and says how much detail to show when the report is
 // rendered as text.
 type ReportQuery struct {
-	// Unit and Procedure restrict the report to one unit or one procedure. Each is an id or a title, or empty for all.
-	// Confidential cases are included only if the caller is an auditor and sets Procedure.
+	// Unit restricts the report to one unit and the units under it, and Procedure to one procedure. Each is an id or a
+	// title, or empty for all. Confidential cases are included only if the caller is an auditor and sets Procedure.
 	Unit, Procedure string
 	// From and To bound the period. Each is a date such as "2026-03-09", or a date and time, in the district's time
 	// zone. A date includes the whole day. An empty From means the beginning of the history, and an empty To means now.

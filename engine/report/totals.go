@@ -92,8 +92,8 @@ func count(ctx context.Context, n *node.Node, names []string, now time.Time) (St
 		for _, group := range counts {
 			// Do not use Group.IsApplication here. A transferred application has a case in each district, and
 			// IsApplication counts only one of them, which may not be the open one. At most one is open, so count all
-			// open cases except child cases.
-			if isOpen := group.Outcome == ""; isOpen && !group.IsChild() {
+			// open cases except child cases and internal tasks.
+			if isOpen := group.Outcome == ""; isOpen && !group.IsChild() && !group.IsTask() {
 				totals.Open += group.Cases
 			}
 			totals.Overdue += group.Late

@@ -44,8 +44,8 @@ type Summary struct {
 	// Found lists the problems detected in the case, such as offices passing it back and forth. Each problem is given
 	// as the id of the rule that detected it. The ids are sorted, distinct and separated by spaces.
 	//
-	// Found may also begin with [ConfidentialMark], [ChildMark] or [ElsewhereMark], and it ends with "*" if the case is
-	// overdue. Reports group cases by Found, so these marks let them count such cases separately.
+	// Found may also begin with [ConfidentialMark], [ChildMark], [TaskMark] or [ElsewhereMark], and it ends with "*" if
+	// the case is overdue. Reports group cases by Found, so these marks let them count such cases separately.
 	Found string
 	// AwaitsAnswerFrom lists who has yet to respond to a problem detected in the case. The elements are separated by
 	// spaces, and have these forms:
@@ -251,6 +251,13 @@ const ChildMark = "+"
 // meaningful only if the cases were grouped with Grouping.Found set.
 func (g Group) IsChild() bool { return strings.HasPrefix(g.Found, ChildMark) }
 
+// TaskMark is the prefix of Summary.Found in an internal task. A confidential task has [ConfidentialMark] instead.
+const TaskMark = "%"
+
+// IsTask reports whether the group consists of internal tasks. The result is meaningful only if the cases were grouped
+// with Grouping.Found set.
+func (g Group) IsTask() bool { return strings.HasPrefix(g.Found, TaskMark) }
+
 // ElsewhereMark is the prefix of Summary.Found in a case that must not be counted as an application. An application
 // that is transferred between districts has a case in each district, and only one of those cases counts.
 const ElsewhereMark = "="
@@ -259,12 +266,13 @@ const ElsewhereMark = "="
 // for:
 //
 //   - child cases, such as requests to other offices
+//   - internal tasks
 //   - cases of a transferred application that is counted in another district
 //
 // The cases must have been grouped with Grouping.Found set, because g.Found carries these distinctions. Call
 // [Group.IsShared] first, to exclude confidential cases and others that statistics leave out.
 func (g Group) IsApplication() bool {
-	return !g.IsChild() && !strings.HasPrefix(g.Found, ElsewhereMark)
+	return !g.IsChild() && !g.IsTask() && !strings.HasPrefix(g.Found, ElsewhereMark)
 }
 
 // Uncounted is the Summary.Outcome of a voided case that appears in lists but is excluded from statistics.

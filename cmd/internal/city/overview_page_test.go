@@ -153,7 +153,7 @@ func checkAuditedFigures(t *testing.T, eng *engine.Engine, st store.Store) {
 	for _, f := range verdict.Figures {
 		d := year.District(f.District)
 		audited := [...]int{int(f.Cases), int(f.Overdue), int(f.InLoop), int(f.OnTime), int(f.Due), int(f.BuckPassing)}
-		shown := [...]int{d.Received, d.ResultOverdue + d.StepLate, d.Looping, d.OnTime, d.Due(), d.BuckPassing}
+		shown := [...]int{d.Received, d.ResultOverdue + d.StepLate + d.Tasks.Overdue, d.Looping, d.OnTime, d.Due(), d.BuckPassing}
 		if audited != shown {
 			t.Errorf("%s: the audit has %v, and the overview %v", f.District, audited, shown)
 		}

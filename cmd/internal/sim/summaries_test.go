@@ -40,7 +40,8 @@ func (w *world) compareSummaries() {
 			if c.Looping {
 				fresh = append(fresh, "~")
 			}
-			const marks = store.ConfidentialMark + store.ChildMark + store.ElsewhereMark + "*" // "*" means overdue
+			// "*" means overdue.
+			const marks = store.ConfidentialMark + store.ChildMark + store.TaskMark + store.ElsewhereMark + "*"
 			stored := strings.Fields(strings.Trim(s.Found, marks))
 			if fresh = slices.Compact(fresh); !slices.Equal(stored, fresh) {
 				w.fail("at %v the summary of %s has the findings %v, but the case has %v", w.now, c.Number, stored, fresh)

@@ -39,7 +39,14 @@ func (c *Case) Application(number string) journal.Origin {
 	return origin
 }
 
+// IsInternalTask reports whether the case is a task within the office, which statistics count apart from applications
+// and child cases. m is the case's procedure, or nil for a case from another system's log.
+func (c *Case) IsInternalTask(m *procedure.Machine) bool {
+	return m != nil && m.IsInternal() && c.Parent.Case == ""
+}
+
 // CountsAsApplication reports whether statistics should count the case as an application. A child case never counts.
+// The result does not depend on the procedure, so the caller must check [Case.IsInternalTask] too.
 //
 // An application that is transferred between districts has several cases, and must be counted only once. Normally its
 // last case counts. But if a case was already late when it was transferred, the first such case counts instead. A

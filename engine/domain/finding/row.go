@@ -16,9 +16,11 @@ type Row struct {
 	// IsChild marks a case that another case opened. Child cases are counted apart from applications, because many
 	// quick answers would make any rate look good.
 	IsChild bool
-	// IsApplication reports whether the case is counted as an application. It is false for a child case. An application
-	// that is transferred between districts has several cases, and IsApplication is true only for the case that is
-	// counted.
+	// IsTask marks an internal task, which is also counted apart.
+	IsTask bool
+	// IsApplication reports whether the case is counted as an application. It is false for a child case and for a task.
+	// An application that is transferred between districts has several cases, and IsApplication is true only for the
+	// case that is counted.
 	IsApplication bool
 	// IsOverdue reports whether the case is open and past a time limit at the end of its history, regardless of the
 	// period.
@@ -125,10 +127,12 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 		result = Settlement{At: hist.Resolved, IsLate: isLate}
 	}
 
+	isTask := hist.Case.IsInternalTask(hist.Machine)
 	row := Row{
 		Flow:          flowOf(hist.Case.CountsFrom(), hist.Resolved, result, from, to),
 		IsChild:       hist.Case.Parent.Case != "",
-		IsApplication: hist.Case.CountsAsApplication(),
+		IsTask:        isTask,
+		IsApplication: hist.Case.CountsAsApplication() && !isTask,
 		IsOverdue:     hist.Case.IsOverdue(hist.Machine),
 	}
 	if row.IsResolved && row.IsApplication {

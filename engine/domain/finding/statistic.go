@@ -70,7 +70,11 @@ type tasksReading struct{ Procedure string }
 func (r tasksReading) Values(s *Sum) []Value {
 	var tasks Outcomes
 	if i := slices.IndexFunc(s.Procedures, func(p ProcedureTally) bool { return p.Name == r.Procedure }); i >= 0 {
-		tasks = s.Procedures[i].Filed.Due
+		counted := &s.Procedures[i]
+		tasks = counted.Tasks.Due
+		if counted.Tasks.Received() == 0 { // an indicator may name a procedure that is not internal
+			tasks = counted.Filed.Due
+		}
 	}
 
 	return []Value{

@@ -70,6 +70,10 @@ func (s *Sum) addBreakdownOf(c countedCase) {
 		s.Filed.addToRate(a.IsLate())
 		s.procedureTally(c.History).Filed.addToRate(a.IsLate())
 	}
+	if c.Case.IsInternalTask(c.Machine) {
+		s.Tasks.addToRate(a.IsLate())
+		s.procedureTally(c.History).Tasks.addToRate(a.IsLate())
+	}
 
 	// Count the waits for outside bodies, even those that a head later excused. The Unruled field keeps the original
 	// cause of an excused wait.

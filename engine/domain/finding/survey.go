@@ -50,6 +50,8 @@ type Survey struct {
 	// Procedure, if set, restricts the survey to that procedure's cases. Unit, if set, restricts it to the cases that
 	// the unit has held and the findings that name the unit.
 	Procedure, Unit string
+	// SubUnits lists further units that count as Unit, such as those under it.
+	SubUnits []string
 	// Owner, if set, is the unit or officer for whom Breakdowns is computed.
 	Owner Owner
 	// Each, if set, is called with each case's history up to To. Procedure restricts these calls, but Unit does not.
@@ -226,8 +228,13 @@ func (s *Survey) selects(h *History) bool {
 		return false
 	}
 
-	isOfUnit := func(period history.HoldingPeriod) bool { return period.Assignee == s.Unit && !period.At.After(s.To) }
+	isOfUnit := func(period history.HoldingPeriod) bool { return s.Covers(period.Assignee) && !period.At.After(s.To) }
 	return s.Unit == "" || slices.ContainsFunc(h.HoldingPeriods[history.Units], isOfUnit)
+}
+
+// Covers reports whether unit is s.Unit or one of s.SubUnits. If s.Unit is empty, the survey covers every unit.
+func (s *Survey) Covers(unit string) bool {
+	return s.Unit == "" || s.Unit == unit || slices.Contains(s.SubUnits, unit)
 }
 
 // endedCase identifies a case that has ended. It holds the number of the entry that ended the case, and the deadline
@@ -469,7 +476,7 @@ func (s *Survey) finishCase(hist *history.History) {
 // addFindings runs the detectors on h and appends the resulting findings to s.Cases. It skips a finding that was last
 // updated before the reporting period, or that does not name s.Unit when s.Unit is set.
 func (s *Survey) addFindings(h *history.History) {
-	isOfUnit := func(p Party) bool { return p.Unit == s.Unit }
+	isOfUnit := func(p Party) bool { return s.Covers(p.Unit) }
 	found := Find(s.ConfigLog, h)
 	for i, f := range found {
 		concernsUnit := s.Unit == "" || slices.ContainsFunc(f.Parties, isOfUnit)
@@ -529,7 +536,7 @@ func (s *Survey) finishOfficeScan() {
 	}
 
 	for _, f := range s.office.found {
-		if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
+		if !f.At.Before(s.From) && s.Covers(f.Unit) {
 			s.Offices = append(s.Offices, f)
 		}
 	}

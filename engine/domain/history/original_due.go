@@ -85,9 +85,10 @@ func (h *History) OriginalDue() (shown *OriginalDue) {
 }
 
 // OriginalDueStatus reports whether the office met the due date that the applicant was promised before any
-// postponements. It returns the Status of [History.OriginalDue], or "" if the case has no such date.
+// postponements. It returns the Status of [History.OriginalDue], or "" if the case has no such date or is an internal
+// task.
 func (h *History) OriginalDueStatus() casefile.OriginalDueStatus {
-	if original := h.OriginalDue(); original != nil {
+	if original := h.OriginalDue(); original != nil && !h.Case.IsInternalTask(h.Machine) {
 		return original.Status
 	}
 	return ""

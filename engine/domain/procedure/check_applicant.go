@@ -11,7 +11,12 @@ import "slices"
 //   - The applicant must not be asked for a field that applicants may not fill in (error C70).
 //   - When the case begins to wait for the applicant, they should receive the documents that the office has just added,
 //     such as a fee notice (warning C71).
+//   - An internal procedure must have no applicant, or applications could be kept out of the statistics (error C77).
 func (c *compiler) checkApplicant() {
+	if c.m.internal && c.m.hasApplicant() {
+		c.addError("C77", "internal")
+	}
+
 	c.checkApplicantsInput(c.m.Open)
 	for _, state := range c.m.States {
 		for _, transition := range state.Transitions {

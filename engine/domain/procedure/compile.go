@@ -155,6 +155,7 @@ func (c *compiler) build() {
 		Fee:          def.Fee,
 		Sector:       def.Sector,
 		Confidential: def.Confidential,
+		internal:     def.Internal,
 		Classes:      sortedByName(def.Classes, func(n Named) string { return n.Name }),
 		Roles:        sortedByName(def.Roles, func(n Named) string { return n.Name }),
 		Documents:    sortedByName(def.Documents, func(d Document) string { return d.Name }),

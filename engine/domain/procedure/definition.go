@@ -29,6 +29,7 @@ type Definition struct {
 	Fee          i18n.Text       // "fee"
 	Sector       i18n.Text       // "sector"
 	Confidential bool            // "confidential"
+	Internal     bool            // "internal"
 	Classes      []Named         // "classes"
 	Roles        []Named         // "roles"
 	Documents    []Document      // "documents"

@@ -156,6 +156,7 @@ var messages = map[string]i18n.Text{
 	"C73":              i18n.T("due_at and roll_forward do not apply to a limit that ends at an exact time; remove them, or count in days"),
 	"C74":              i18n.T("the applicant's name is not asked for when a case is opened; declare the field applicant_name with “type: string” and “personal: true”, and list it under needs if the file has that key (only a file without fields gets this field automatically)"),
 	"C75":              i18n.T("one person with both roles can do the step “{0}” and then decide the case; add “not_by: {1}” to the deciding step"),
+	"C77":              i18n.T("an internal procedure cannot be opened by an applicant, issue a receipt or wait for an applicant; remove the key internal"),
 	"L01":              i18n.T("documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); use one event with at_most: 1, or give the reason under legal.differs.one_supplement"),
 	"L02":              i18n.T("timer “{0}” does not warn officers in time to send an apology, which must be sent at least a day before the due date (Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at to “1 working day before” or earlier, or give the reason under legal.differs.timely_apology"),
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),

@@ -42,8 +42,9 @@
 // "holder" for the assignee. The grammar of the rules is:
 //
 //	procedure = {"classes": [NAME], "clocks": {NAME: timer}, "confidential": true, "data": {NAME: field},
-//	             "documents": [NAME], "files": {DOCUMENT: files}, "language": INT, "loop_policy": {"at_most": INT},
-//	             "open": move, "procedure": NAME, "roles": [NAME], "states": {NAME: state}, "version": INT}
+//	             "documents": [NAME], "files": {DOCUMENT: files}, "internal": true, "language": INT,
+//	             "loop_policy": {"at_most": INT}, "open": move, "procedure": NAME, "roles": [NAME],
+//	             "states": {NAME: state}, "version": INT}
 //	field     = {"by": WORD, "max": BOUND, "min": BOUND, "pattern": REGEXP, "personal": true, "search": true,
 //	             "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}

@@ -56,6 +56,7 @@ func (m *Machine) Canonical() []byte {
 	})
 
 	form.set("confidential", m.Confidential)
+	form.set("internal", m.internal)
 	// The policy's message is display text, so it goes into Texts instead.
 	if m.LoopPolicy != nil {
 		form["loop_policy"] = object{"at_most": m.LoopPolicy.AtMost}

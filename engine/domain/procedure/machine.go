@@ -63,6 +63,7 @@ type Machine struct {
 	// TextsHash is the hexadecimal SHA-256 of the titles and other display texts. See [Machine.Texts].
 	TextsHash string
 
+	internal bool // see [Machine.IsInternal]
 	states   map[string]*State
 	fsms     *fsmPool
 	advisory *Machine // the generated procedure for advisory opinions, or nil if cases cannot ask for them
@@ -496,9 +497,27 @@ func (m *Transition) Extension(timer string) *Extension {
 // Stays reports whether the branch accepts the command but leaves the case in its current state.
 func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }
 
+// IsInternal reports whether the procedure's cases are tasks within the office, and not applications. Statistics count
+// such tasks apart. A procedure says so with the key "internal".
+//
+// Versions 1 to 3 of the shipped procedure "assigned-task" are internal too. They are older than the key, and a
+// published version cannot change.
+func (m *Machine) IsInternal() bool {
+	return m.internal || (m.Name == "assigned-task" && m.Version <= 3)
+}
+
+// hasApplicant reports whether an applicant may open a case, gets a receipt, or is waited for.
+func (m *Machine) hasApplicant() bool {
+	waitsForApplicant := func(s *State) bool { return s.WaitsFor == WaitsForApplicant }
+	return slices.Contains(m.Open.By, ByApplicant) ||
+		m.Open.IssuesReceipt() ||
+		len(m.transitionsIssuing(Receipt)) > 0 ||
+		slices.ContainsFunc(m.States, waitsForApplicant)
+}
+
 // IsReceivedAnywhere reports whether the front desk of one district may receive an application on behalf of another
-// district. For that, the procedure must not be confidential, officers must be able to open its cases, and it must
-// serve the public.
+// district. For that, the procedure must be neither confidential nor internal, officers must be able to open its cases,
+// and it must serve the public.
 //
 // A procedure serves the public if at least one of these is true:
 //
@@ -507,7 +526,7 @@ func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }
 //   - a state waits for the applicant.
 func (m *Machine) IsReceivedAnywhere() bool {
 	isRole := func(by string) bool { return m.Role(by) != nil }
-	if m.Confidential || !slices.ContainsFunc(m.Open.By, isRole) {
+	if m.Confidential || m.internal || !slices.ContainsFunc(m.Open.By, isRole) {
 		return false
 	}
 

@@ -28,6 +28,7 @@ func Format(def *procedure.Definition) []byte {
 	top.nest("legal", formatLegal(def.Legal))
 	top.set("fee", formatFee(def))
 	top.set("confidential", truth(def.Confidential))
+	top.set("internal", truth(def.Internal))
 
 	var data, timers form
 	for _, field := range def.Data {

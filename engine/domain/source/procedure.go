@@ -219,6 +219,7 @@ func headerKeys(d *procedure.Definition) mapping {
 		key("legal", with(&d.Legal, (*reader).legal)),
 		key("fee", with(&d.Fee, (*reader).fee)),
 		key("confidential", boolean(&d.Confidential)),
+		key("internal", boolean(&d.Internal)),
 		key("classes", entries(&d.Classes, named)),
 		key("roles", entries(&d.Roles, named)),
 		key("documents", entries(&d.Documents, document)),

@@ -42,7 +42,7 @@ type ListParams struct {
 	Procedure     string   `query:"procedure" maxLength:"64" doc:"Only cases of this procedure"`
 	State         string   `query:"state" maxLength:"64" doc:"Only cases in this state"`
 	Outcome       string   `query:"outcome" enum:"done,refused,withdrawn,lapsed,transferred,cancelled" doc:"Only cases with this outcome"`
-	Unit          string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit"`
+	Unit          string   `query:"unit" maxLength:"64" doc:"Only cases held by this unit or a unit under it"`
 	Officer       string   `query:"officer" maxLength:"128" doc:"Only cases claimed by this officer"`
 	WaitsFor      string   `query:"waits_for" enum:"applicant,agency,child,date,program" doc:"Only cases waiting for this party or event"`
 	Task          string   `query:"task" maxLength:"64" doc:"Only cases that wait for a program to do this task"`

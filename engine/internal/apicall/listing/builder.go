@@ -43,6 +43,9 @@ type builder struct {
 	streams      []*summaryStream
 	worklist     *view.Worklist // if not nil, an officer's work is collected here instead of in streams
 
+	// units holds, by district, Query.Unit and the units under it. It is set only for ReportFilter.SubUnits.
+	units map[string][]string
+
 	// These are the parsed period filters of query.Report.
 	onTimeIn, postponedIn, missedIn, overrunIn, passedIn    period
 	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
@@ -100,7 +103,7 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	// saves sorting.
 	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
 		isOnEarlierPage := b.after != nil && !b.follows(*b.after, item.position)
-		return isOnEarlierPage || !matchesQuery(b.query, &item.View.Case)
+		return isOnEarlierPage || !b.matchesQuery(&item)
 	})
 	slices.SortFunc(b.loaded, func(x, y Item) int { return b.compare(x.position, y.position) })
 
@@ -140,6 +143,10 @@ func (b *builder) collect(ctx context.Context, district string) error {
 		if err != nil {
 			return err
 		}
+	}
+
+	if err := b.findSubUnits(ctx, logs); err != nil {
+		return err
 	}
 
 	collectLog := b.prepareCollector()
@@ -363,7 +370,7 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 		return Item{}, err
 	}
 
-	isApplication := own.File.CountsAsApplication() && !own.Machine.Confidential
+	isApplication := own.File.CountsAsApplication() && !own.IsTask() && !own.Machine.Confidential
 	listed := &view.ListedCase{Case: own.Summary(), IsApplication: isApplication, Queue: own.Queue()}
 	if listed.AnyOverdue {
 		listed.Since = own.StepBegan()

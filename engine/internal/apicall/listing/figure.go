@@ -251,14 +251,16 @@ func (b *builder) matchesResultAndBreakdown(item *Item) bool {
 func (b *builder) matchesDays(item *Item) bool {
 	own := item.Case
 	filter := &b.query.Report
-	unit := filter.Charged
-	// The unit in filter.Charged normally restricts the period filters. If OverrunIn is set, the unit applies only to
-	// OverrunIn, so ignore it here.
-	if filter.OverrunIn != "" {
-		unit = ""
+	var units []string
+	switch {
+	case filter.Charged == "", filter.OverrunIn != "": // with OverrunIn, Charged restricts only that filter
+	case filter.SubUnits && b.query.Unit == "":
+		units = own.WithSubUnits(filter.Charged)
+	default:
+		units = []string{filter.Charged}
 	}
 
-	days := record.DaysOf(own.History, own.Breakdown(), own.Found(), unit)
+	days := record.DaysOf(own.History, own.Breakdown(), own.Found(), units...)
 	// With the OriginalDue filter, a case is judged by the first due date that the applicant was given. Use the day on
 	// which reports count that date as met or missed.
 	//

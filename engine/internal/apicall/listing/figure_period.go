@@ -58,7 +58,7 @@ func (b *builder) matchesPendingAfter(own *presenter.Case) bool {
 		return true
 	}
 	isChild := own.File.Parent.Case != ""
-	return !isChild && own.IsCounted() && own.WasPendingAfter(b.pendingAfter.last)
+	return !isChild && !own.IsTask() && own.IsCounted() && own.WasPendingAfter(b.pendingAfter.last)
 }
 
 // matchesTransitions reports whether a case passes the filter ReportFilter.MeasuredIn, which names a reporting period.
@@ -128,6 +128,6 @@ func needsReview(s *store.Summary, now time.Time) bool {
 	past := store.TimeRange{Until: now}
 	// Found lists the case's findings. It may begin with a marker for the kind of case, and a marker alone is not a
 	// finding.
-	hasFindings := s.Found != "" && s.Found != store.ChildMark && s.Found != store.ElsewhereMark
+	hasFindings := !slices.Contains([]string{"", store.ChildMark, store.TaskMark, store.ElsewhereMark}, s.Found)
 	return hasFindings || past.Contains(s.Late) || past.Contains(s.RefreshAt)
 }

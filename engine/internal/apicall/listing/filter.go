@@ -21,7 +21,7 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 	if item.workload != nil && !item.workload.includes(item) {
 		return false, nil
 	}
-	if !matchesQuery(b.query, &item.View.Case) || !b.matchesValues(item) || !b.matchesAgency(item) {
+	if !b.matchesQuery(item) || !b.matchesValues(item) || !b.matchesAgency(item) {
 		return false, nil
 	}
 	if !b.received.Contains(item.Case.File.CountsFrom()) {
@@ -43,13 +43,37 @@ func (b *builder) matchesItem(ctx context.Context, item *Item) (bool, error) {
 	return b.matchesHistory(ctx, item)
 }
 
-// matchesQuery reports whether c passes the query's simple filters, such as procedure, state, assignee and dates. These
-// filters need neither the case's journal nor its personal data.
-func matchesQuery(q *view.Query, c *view.Case) bool {
+// findSubUnits sets b.units for the districts in logs, if the query asks for the cases of a unit and those under it.
+func (b *builder) findSubUnits(ctx context.Context, logs []string) error {
+	if !b.query.Report.SubUnits || b.query.Unit == "" {
+		return nil
+	}
+
+	b.units = map[string][]string{}
+	for _, log := range logs {
+		district, err := b.District(ctx, log)
+		if err != nil {
+			return err
+		}
+		b.units[log] = district.WithSubUnits(b.query.Unit)
+	}
+	return nil
+}
+
+// fitsUnit reports whether a case that is held by unit, and stored in the district log, passes the filter Query.Unit.
+func (b *builder) fitsUnit(log, unit string) bool {
+	return fits(b.query.Unit, unit) || slices.Contains(b.units[log], unit)
+}
+
+// matchesQuery reports whether a loaded case passes the query's simple filters, such as procedure, state, assignee and
+// dates. These filters need neither the case's journal nor its personal data.
+func (b *builder) matchesQuery(item *Item) bool {
+	q := b.query
+	c := &item.View.Case
 	assignee := deref(c.Assignee)
 
 	stageFits := fits(q.Procedure, c.Procedure) && fits(q.State, c.State) && fits(q.Outcome, c.Outcome)
-	assigneeFits := fits(q.Unit, assignee.Unit) && fits(q.Officer, deref(assignee.Officer))
+	assigneeFits := b.fitsUnit(item.Case.File.District, assignee.Unit) && fits(q.Officer, deref(assignee.Officer))
 	waitFits := fits(q.Report.WaitsFor, c.WaitsFor) && fits(q.Task, c.Task)
 	if !stageFits || !assigneeFits || !waitFits || !matchesFlags(q, c) {
 		return false

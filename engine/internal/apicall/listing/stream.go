@@ -64,8 +64,10 @@ func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summary
 	stream := &summaryStream{
 		SummaryQuery: b.summaryQuery(district),
 		loaded:       loaded,
-		matches:      b.matchesSummary,
 		more:         true,
+		matches: func(summary *store.Summary) bool {
+			return b.fitsUnit(district, summary.Unit) && b.matchesSummary(summary)
+		},
 	}
 	b.streams = append(b.streams, stream)
 	return stream
@@ -125,6 +127,11 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Status = store.Open
 	} else if query.Ended {
 		filter.Status = store.Ended
+	}
+	// The store filters by one unit only, so leave several units to the stream. Only an open case has a unit.
+	if len(b.units[district]) > 1 {
+		filter.Unit = ""
+		filter.Status = store.Open
 	}
 	if filter.Outcome == string(procedure.Cancelled) {
 		filter.Outcome = "" // a voided case may be stored with the outcome store.Uncounted; matchesSummary accepts both

@@ -16,6 +16,9 @@ func (c *Case) IsCounted() bool {
 	return !c.File.Voided || finding.RowOf(c.History, c.Replacement, time.Time{}, c.History.Until).IsCounted()
 }
 
+// IsTask reports whether the case is an internal task, which the figures on applications leave out.
+func (c *Case) IsTask() bool { return c.File.IsInternalTask(c.Machine) }
+
 // IsPending reports whether the case is still open and has no result yet. c.History must be loaded.
 func (c *Case) IsPending() bool { return !c.File.Ended() && c.History.Resolved.IsZero() }
 

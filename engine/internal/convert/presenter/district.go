@@ -90,6 +90,18 @@ func (d *District) Calendar() *calendar.Calendar { return d.ConfigLog.LatestCale
 // Organisation returns the units and officers that the district has now.
 func (d *District) Organisation() *organisation.View { return d.ConfigLog.Timeline.Latest() }
 
+// WithSubUnits returns id, followed by the ids of all the units that are now under that unit, at any depth.
+func (d *District) WithSubUnits(id string) []string {
+	org := d.Organisation()
+	ids := []string{id}
+	for _, unit := range org.Units() {
+		if org.IsAbove(id, unit.ID) {
+			ids = append(ids, unit.ID)
+		}
+	}
+	return ids
+}
+
 // Unit returns the unit with the given id, or nil if there is none. It also finds dissolved units, and the units of
 // districts that were merged into this district.
 func (d *District) Unit(id string) *organisation.Unit {

@@ -36,24 +36,27 @@ type Days struct {
 // received on its day of receipt. Most other statistics count it on the first due date that it missed or, failing that,
 // on the day of its result. h, a and found are the case's history, time breakdown and findings.
 //
-// If unit is "", the result is for the whole district. Otherwise it is for that unit, which counts only the cases that
-// it took part in. A late case counts as late for a unit only if the unit caused part of the delay.
-func DaysOf(h *history.History, a *attribution.Breakdown, found []finding.Finding, unit string) (days Days) {
+// Without units, the result is for the whole district. Otherwise it is for those units together, which count only the
+// cases that one of them took part in. A late case counts as late for them only if one of them caused part of the
+// delay.
+func DaysOf(h *history.History, a *attribution.Breakdown, found []finding.Finding, units ...string) (days Days) {
+	isOfDistrict := len(units) == 0
 	countsOn := a.CountsOn()
 	received := h.Calendar.DateOf(h.Case.CountsFrom())
 	if countsOn != 0 { // a case's ending may be dated before its time of receipt
 		received = min(received, countsOn)
 	}
-	isOtherUnit := func(p finding.Passer) bool { return unit != "" && p.Unit != unit }
+	isOtherUnit := func(p finding.Passer) bool { return !isOfDistrict && !slices.Contains(units, p.Unit) }
 	days.Passing = NewPassing(received, slices.DeleteFunc(finding.PassersOf(h, found), isOtherUnit))
 
 	// Compare the district too, because a unit in another district can have the same id.
 	isUnit := func(party attribution.Party) bool {
-		return party.Unit == unit && (party.District == h.Case.District || party.District == h.DistrictAt(h.Until))
+		isHere := party.District == h.Case.District || party.District == h.DistrictAt(h.Until)
+		return isHere && slices.Contains(units, party.Unit)
 	}
-	hasShare := unit == "" || slices.ContainsFunc(a.Shares, func(s attribution.Share) bool { return isUnit(s.Party) })
+	hasShare := isOfDistrict || slices.ContainsFunc(a.Shares, func(s attribution.Share) bool { return isUnit(s.Party) })
 	hadPart := hasShare || slices.ContainsFunc(a.Spans, func(s attribution.Span) bool { return isUnit(s.Party) })
-	if !hadPart || h.Case.Parent.Case != "" {
+	if !hadPart || h.Case.Parent.Case != "" || h.Case.IsInternalTask(h.Machine) {
 		return days
 	}
 

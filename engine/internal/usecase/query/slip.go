@@ -189,11 +189,11 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		return slip, err
 	}
 
-	// Skip child cases, which are not applications. Skip confidential cases even if the caller may read them, because
-	// others may see the printed page. A page can therefore have fewer rows than its limit.
+	// Skip child cases and internal tasks, which are not applications. Skip confidential cases even if the caller may
+	// read them, because others may see the printed page. A page can therefore have fewer rows than its limit.
 	slip = district.LogbookSlip(query.From)
 	for _, item := range page {
-		if item.View.Parent != nil || item.Case.Machine.Confidential {
+		if item.View.Parent != nil || item.Case.IsTask() || item.Case.Machine.Confidential {
 			continue
 		}
 		if err := call.Read.AddJournal(ctx, item.Case); err != nil {
