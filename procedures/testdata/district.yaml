@@ -16,6 +16,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 2
+    version: 3
     roles: {signer: [ubnd]}
     within: {legal: same day cut-off 16:00, compare: 30 working minutes}

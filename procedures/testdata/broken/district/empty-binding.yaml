@@ -16,5 +16,5 @@ roles:
   clerk: []
 procedures:
   certified-copy:
-    version: 2
+    version: 3
     roles: {signer: [ubnd]}

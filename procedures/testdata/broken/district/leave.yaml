@@ -16,5 +16,5 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 2
+    version: 3
     roles: {signer: [ubnd]}

@@ -16,4 +16,4 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 2
+    version: 3

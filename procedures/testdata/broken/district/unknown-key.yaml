@@ -16,6 +16,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 2
+    version: 3
     transitions: {}
     roles: {signer: [ubnd]}
