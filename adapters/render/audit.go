@@ -100,26 +100,29 @@ func (p *Printer) auditSection(section *AuditSection) {
 // auditTable prints table with its long columns last, so that the others stay aligned in a narrow terminal.
 func (p *Printer) auditTable(indent string, table *AuditTable) {
 	var rows Table
-	add := func(no, number, used string, dates []string, actions, procedure string) {
+	add := func(no, number, used string, dates []string, who, actions, procedure string) {
 		cells := []string{no, number}
 		if table.HasLimitUsed {
 			cells = append(cells, used)
 		}
 		cells = append(cells, dates...)
+		if table.Who != "" {
+			cells = append(cells, who)
+		}
 		if table.HasActions {
 			procedure += ": " + actions
 		}
 		rows.Row(append(cells, procedure)...)
 	}
 
-	add(p.Tr("slip::No."), p.Tr("column::Case"), p.Tr("Limit used by then"), table.Dates,
+	add(p.Tr("slip::No."), p.Tr("column::Case"), p.Tr("Limit used by then"), table.Dates, table.Who,
 		i18n.Uncapitalise(p.Tr("What was recorded")), p.Tr("Procedure"))
 	for _, line := range table.Lines {
 		used := "-"
 		if line.LimitUsed != nil {
 			used = strconv.Itoa(*line.LimitUsed) + "%"
 		}
-		add(strconv.Itoa(line.No), line.Case, used, line.Dates, actionsText(line.Actions), line.Procedure)
+		add(strconv.Itoa(line.No), line.Case, used, line.Dates, line.Who, actionsText(line.Actions), line.Procedure)
 	}
 
 	p.Line("\n%s%s", indent, table.Caption)

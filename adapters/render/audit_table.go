@@ -16,7 +16,9 @@ type AuditTable struct {
 	// headings of the columns that follow.
 	HasActions, HasLimitUsed bool
 	Dates                    []string
-	Lines                    []AuditLine
+	// Who is the heading of the column of responsible parties, or "" if the table has none.
+	Who   string
+	Lines []AuditLine
 	// Note says which cases the table leaves out, if any.
 	Note string
 }
@@ -28,6 +30,7 @@ type AuditLine struct {
 	Actions         []AuditAction
 	LimitUsed       *int // a percentage, or nil if the case had no limit
 	Dates           []string
+	Who             string
 }
 
 // AuditAction says what was recorded in a case. If Case is set, it is the number of another case, which completes Text.
@@ -43,10 +46,14 @@ func (w auditWriter) selectRows(rows []auditview.AuditRow, list auditview.AuditL
 
 func (w auditWriter) districtLists(district *auditview.AuditFigures) (lists []AuditTable) {
 	if rows := w.selectRows(district.Rows, auditview.ListLate); len(rows) > 0 {
-		lists = append(lists, w.table(w.Tr("Legally late: %s", w.Cases(len(rows))), rows, w.Tr("Legally due")))
+		table := w.table(w.Tr("Legally late: %s", w.Cases(len(rows))), rows, w.Tr("Legally due"))
+		table.Who = w.Tr("Charged to")
+		lists = append(lists, table)
 	}
 	if rows := w.selectRows(district.Rows, auditview.ListBuckPassing); len(rows) > 0 {
-		lists = append(lists, w.table(w.Tr("Possible buck-passing: %s", w.Cases(len(rows))), rows, ""))
+		table := w.table(w.Tr("Possible buck-passing: %s", w.Cases(len(rows))), rows, "")
+		table.Who = w.Tr("Named in the findings")
+		lists = append(lists, table)
 	}
 	return lists
 }
@@ -157,6 +164,7 @@ func (w auditWriter) table(caption string, rows []auditview.AuditRow, dueHeading
 				Procedure: row.Procedure.In(w.Lang),
 				LimitUsed: row.LimitUsed,
 				Dates:     []string{w.dateOr(dateOf(row), "-"), w.result(row)},
+				Who:       row.Who.In(w.Lang),
 			})
 		}
 

@@ -9,16 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// writeFindingGroup prints the rest of a case's findings, after the caller has printed the most serious one. It also
-// prints the explanations given so far, and the parties that have yet to explain.
-func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at calendar.Zone) {
-	if len(item.Also) > 0 {
-		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))
+// awaitedFor returns the parties that have yet to explain f. Several may be asked, but one answer is enough.
+func awaitedFor(f *view.Finding) []string {
+	if f.IsAnswered {
+		return nil
 	}
-	for _, message := range item.Further {
-		p.Line("%s%s %s", indent, p.Tr("in addition:"), message)
-	}
-	p.writeAnswers(item.Answers, item.Respondents, indent, at)
+	return f.Respondents
 }
 
 // writeAnswers prints the explanations that people have given for a finding, and who accepted each explanation. It then

@@ -125,7 +125,7 @@ func (p *Printer) worklistRows(list []view.ListedCase) [][]string {
 // supervisor's question.
 func (p *Printer) whyCell(c *view.ListedCase) string {
 	var parts []string
-	if deref(c.Why) != view.WhyAsked {
+	if why := deref(c.Why); why != view.WhyAsked && why != view.WhyReminded {
 		parts = append(parts, p.whyListed(c))
 	}
 	if c.ObjectionStands {
@@ -144,8 +144,8 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 }
 
 // whyListed returns a phrase that tells an officer why a case is on their worklist, such as "yours" or "not claimed".
-// It has no phrase for view.WhyAsked (the officer only owes an explanation or a confirmation), so the caller must
-// handle that reason itself.
+// It has no phrase for view.WhyAsked or view.WhyReminded, because a head's message says more. The caller must handle
+// those reasons itself.
 func (p *Printer) whyListed(c *view.ListedCase) string {
 	switch deref(c.Why) {
 	case view.WhyHeld:

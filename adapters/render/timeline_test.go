@@ -167,7 +167,7 @@ func TestTimelineFactsListHoursPerUnitReturnsDueDateAndEachStepAsText(t *testing
 		"Tổ Hạ tầng: Thẩm định, 16 h, from 12:00 Tuesday 1 Dec to 12:00 Thursday 3 Dec",
 		"Tổ Kinh tế: Kiểm tra, 4 h, from 12:00 Thursday 3 Dec to 17:00 Thursday 3 Dec",
 		"Sent back to Tổ Hạ tầng: Thẩm định, 8 h, from 17:00 Thursday 3 Dec to 17:00 Friday 4 Dec",
-		"Tổ Kinh tế: Kiểm tra, 40 h, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; step late since 13:00 Tuesday 8 Dec",
+		"Tổ Kinh tế: Kiểm tra, 40 h, from 17:00 Friday 4 Dec to 17:00 Friday 11 Dec; charged from 13:00 Tuesday 8 Dec",
 		"Sent back to Tổ Hạ tầng: Thẩm định, 4 h, from 17:00 Friday 11 Dec to 12:00 Monday 14 Dec",
 	}
 	if diff := cmp.Diff(want, facts); diff != "" {

@@ -84,7 +84,7 @@ func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 	for _, want := range []string{
 		"Current assignee: Trần Văn Sang",
 		"Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)",
-		"over the step's limit so far",
+		"h so far",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 			t.Errorf("nothing says %q:\n%s", want, out)

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
@@ -67,31 +66,6 @@ func TestSubstituteGetsDueDateWarningIssuedBeforeAssigneeWentOnLeave(t *testing.
 	c, _, _ := newWarnedCases(t)
 	c.Load(WardWithMail + `leave: [{officer: an, from: "2026-03-09", to: "2026-03-09", substitute: binh}]`)
 	c.expect(10*time.Minute, "binh:due")
-}
-
-// The check is due on Tuesday evening, and the case returns to it on Wednesday.
-func TestLateStepNoteSaysNoTimeWasLeftOnlyIfCaseReturnedToAlreadyExpiredStep(t *testing.T) {
-	const note, entry = "bước này đã hết thời gian", "các lượt xử lý trước đã dùng hết thời gian"
-	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
-	id := c.OpenWithContact("")
-	hasNote := func(want bool) {
-		t.Helper()
-		detail, err := c.Client.InLanguage(i18n.VI).Case(t.Context(), id)
-		Must(t, err)
-		expiry := detail.History[len(detail.History)-1].Message
-		if strings.Contains(detail.LateStepNote, note) != want || strings.Contains(expiry, entry) != want {
-			t.Errorf("the case says %q and its last entry %q; want the note: %t", detail.LateStepNote, expiry, want)
-		}
-	}
-
-	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
-	hasNote(false)
-	c.Act(id, engine.Claim, "binh") // from the queue in which the time ran out
-	hasNote(false)
-	c.Act(id, "pass", "binh")
-	c.Act(id, "back", "chi")
-	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2).Add(time.Hour)))
-	hasNote(true)
 }
 
 func TestOfficerIsNotifiedWhenSupplementArrives(t *testing.T) {

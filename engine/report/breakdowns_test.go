@@ -230,24 +230,3 @@ func TestOverviewPraisesUnitOnlyWithTwentyStepsAndNoFinding(t *testing.T) {
 	}
 	expect("after the office has returned a case three times", "desk")
 }
-
-// The office twice returns the case for nothing. If the desk answers within two working days, its time is rework.
-func TestBottleneckNamesWhoPaysForItsRework(t *testing.T) {
-	for days, want := range map[int]string{2: "Office", 7: ""} {
-		c := overviewCity(t)
-		id := openMany(c, 1)[0]
-		back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "Not ours"}}
-		c.MustDo(id, "pass", "an", march(3, 9))
-		for i := 1; i <= 2; i++ {
-			Must(t, ErrOf(c.Do(t.Context(), id, back)))
-			c.MustDo(id, "pass", "an", march(3+i*days, 9))
-		}
-		Must(t, c.Advance(t.Context(), march(18, 9)))
-
-		got := overviewIn(c, "ward", "2026-03").Bottlenecks
-		i := slices.IndexFunc(got, func(b report.Bottleneck) bool { return b.Title == "Check" })
-		if i < 0 || got[i].ReworkChargedTo != want {
-			t.Errorf("answers after %d days: the bottlenecks are %+v, want Check charged to %q", days, got, want)
-		}
-	}
-}

@@ -181,6 +181,9 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	spans := c.Breakdown().Spans
 	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {
 		work.Received = spans[i].From
+		if turn := spans[i].Turn; turn != nil && work.Allowed != nil {
+			work.Allowed = new(turn.Allowed.Seconds())
+		}
 	} else { // the officer ended the visit without ever holding the case
 		work.Received = visit.End.Before.StepTimer.Started
 	}

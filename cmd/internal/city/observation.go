@@ -78,7 +78,9 @@ func (p *process) catchUp() error {
 		// is allowed after a reminder, and idle time restarts after a reorganisation.
 		switch entry.Kind {
 		case journal.Reminded:
-			p.reminders = append(p.reminders, entry.At)
+			if len(entry.Heads) == 0 {
+				p.reminders = append(p.reminders, entry.At)
+			}
 		case journal.Reorganised:
 			p.reorganisedAt = entry.At
 		}

@@ -8,17 +8,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// budget is the invariant that a case that has met every due date has no overrun in its own steps. A case is exempt if
+// budget is the invariant that a case that has met every due date has no late turn in its own steps. A case is exempt if
 // a stated time, a correction or a new calendar has changed its past. A wait for requests to other offices is checked
 // in those requests.
 type budget struct{}
 
 func (*budget) afterStep(w *world) {
-	hasOverrun := func(row view.BreakdownRow) bool { return row.AllowedSeconds != nil && row.OverrunSeconds > 0 }
+	isLate := func(turn view.Turn) bool { return turn.UsedSeconds > turn.AllowedSeconds }
+	hasLateTurn := func(row view.BreakdownRow) bool { return slices.ContainsFunc(row.Turns, isLate) }
 	for _, label := range sortedKeys(w.cases) {
 		c := w.cases[label]
-		if slices.ContainsFunc(c.Breakdown.Steps, hasOverrun) && !mayHaveOverrun(w, c) {
-			w.fail("case %s has met every due date, but has an excess", label)
+		if slices.ContainsFunc(c.Breakdown.Steps, hasLateTurn) && !mayHaveOverrun(w, c) {
+			w.fail("case %s has met every due date, but has a late turn", label)
 		}
 	}
 }
@@ -36,5 +37,5 @@ func mayHaveOverrun(w *world, c *view.CaseDetail) bool {
 		isCorrection := e.Correction != nil || e.Kind == journal.Reopened || e.Kind == journal.Recomputed
 		isChanged = isChanged || isCorrection || !e.Gap.To.IsZero()
 	})
-	return isChanged || !file.Predecessor.ReceivedAt.IsZero() || file.Balance.IsOverdrawn()
+	return isChanged || !file.Predecessor.ReceivedAt.IsZero()
 }

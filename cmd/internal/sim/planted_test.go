@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Each invariant about other offices must accept a correct run, and must fail once the test has falsified what the
@@ -48,8 +49,8 @@ delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing
 		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = "" }},
 		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = int64(3) }},
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
-		{"a punctual step is charged", "budget", atWard, "has an excess", func(w *world) {
-			w.cases["1.1"].Breakdown.Steps[0].OverrunSeconds = 1
+		{"a punctual step is charged", "budget", atWard, "has a late turn", func(w *world) {
+			w.cases["1.1"].Breakdown.Steps[0].Turns = []view.Turn{{UsedSeconds: 1}}
 		}},
 		{"a reopened answer hides an excess", "lateness", reopened, "lowers the number of late steps", func(w *world) {
 			w.invariants["lateness"].(*lateness).lateSteps++ // as before the last step

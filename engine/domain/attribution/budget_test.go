@@ -18,7 +18,7 @@ import (
 )
 
 // Binh gets the case at hour 4, and has 32 hours for it.
-func TestReenteredStepIsDueWhenItsTimeBudgetIsUsedUp(t *testing.T) {
+func TestReenteredStepIsDueWhenItsHoldersTurnIsUsedUp(t *testing.T) {
 	const (
 		supplement = "28 binh ask lacks=plan reason\n41 em supplied plan"
 		sentBack   = "28 binh submit\n30 chair back reason"
@@ -35,21 +35,21 @@ func TestReenteredStepIsDueWhenItsTimeBudgetIsUsedUp(t *testing.T) {
 	}{
 		{"after a supplement that pauses the timer", pausing, supplement, 49, 32},
 		{"after one that restarts it", licence, supplement, 73, 32},
-		{"after a return", licence, sentBack, 38, 32},
-		{"after two", licence, sentBack + "\n33 binh submit\n34 chair back reason", 39, 32},
-		{"after one that was taken back", licence, sentBack + "\n30 chair take_back\n31 chair back reason", 39, 32},
-		{"with a limit in days, first due at hour 40", inDays, sentBack, 42, 36},
-		{"with an earlier extension", licence, "5 binh prolong reason\n" + sentBack, 54, 48},
-		{"with a later extension", licence, sentBack + "\n31 binh prolong reason", 54, 48},
-		{"with a suspension", licence, "5 binh suspend reason\n10 binh resume\n" + sentBack, 43, 32},
+		{"after a return", licence, sentBack, 62, 32},
+		{"after two", licence, sentBack + "\n33 binh submit\n34 chair back reason", 66, 32},
+		{"after one that was taken back", licence, sentBack + "\n30 chair take_back\n31 chair back reason", 63, 32},
+		{"with a limit in days, first due at hour 40", inDays, sentBack, 66, 36},
+		{"with an earlier extension", licence, "5 binh prolong reason\n" + sentBack, 78, 48},
+		{"with a later extension", licence, sentBack + "\n31 binh prolong reason", 78, 48},
+		{"with a suspension", licence, "5 binh suspend reason\n10 binh resume\n" + sentBack, 62, 32},
 		{"after a reissue", licence, "28 binh submit\n29 chair sign\n30 kim issue\n31 em reissue reason", 63, 32},
 		{
 			"in a replacement", licence,
-			"28 em correction.void reason\n28 head correction.confirm\n28 em open\n29 em pass unit=land", 37, 32,
+			"28 em correction.void reason\n28 head correction.confirm\n28 em open\n29 em pass unit=land", 61, 32,
 		},
 		{"in a state that ends at expiry", silent, sentBack, 62, 32},
 		{"in a wait for an outside body", licence, referred, 41, 24},
-		{"at an office for which the desk acts", licenceAtRoads, referred, 31, 14},
+		{"at an office for which the desk acts", licenceAtRoads, referred, 41, 24},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, c.procedure, withoutRoads)
@@ -60,54 +60,35 @@ func TestReenteredStepIsDueWhenItsTimeBudgetIsUsedUp(t *testing.T) {
 
 			w.advance(c.due * 60)
 			a := attribution.Of(w.history())
-			row := a.Visits[len(a.Visits)-1].Row
-			if want := time.Duration(c.allowed) * time.Hour; row.Used != want || row.Allowed != want {
-				t.Errorf("at its due date the step has used %v of %v, want all of %v", row.Used, row.Allowed, want)
+			turn := a.Spans[len(a.Spans)-1].Turn
+			if want := time.Duration(c.allowed) * time.Hour; turn.Used != want || turn.Allowed != want {
+				t.Errorf("at its due date the turn has used %v of %v, want all of %v", turn.Used, turn.Allowed, want)
 			}
 		})
 	}
 }
 
-// wantEarlierVisits checks the sentence in which a case explains that earlier visits have used up part of its step's
-// time.
-func (w *ward) wantEarlierVisits(id, want string) {
-	w.t.Helper()
-	c, err := w.engine.Operator().InDistrict("ward").InLanguage("en").Case(w.t.Context(), id)
-	w.must(err)
-	if !strings.Contains(c.EarlierVisits, want) {
-		w.t.Errorf("Case().EarlierVisits = %q, want %q in it", c.EarlierVisits, want)
-	}
-}
-
-func TestCaseReturnedToStepShowsHoursUsedByEarlierVisits(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + "\n28 binh submit\n30 chair back reason")
-	w.wantEarlierVisits(w.id, "24 working hours of the 32 working hours")
-}
-
-func TestRepeatedReferralsToAnotherOfficeShareOneTimeLimit(t *testing.T) {
+func TestRepeatedReferralGivesAnotherOfficeItsWholeTimeLimit(t *testing.T) {
 	const again = "%[1]d minh assess in=tax\n%[1]d chair back reason\n%[1]d binh refer"
 
-	t.Run("10, 17 and 6 hours are 9 more than 24", func(t *testing.T) {
+	t.Run("10, 17 and 6 hours are 9 more than 24, but never late", func(t *testing.T) {
 		w := newWard(t, licenceAtRoads, wardFile)
 		w.play(reachesBinh + "\n5 binh refer\n" + fmt.Sprintf(again, 15))
-		w.wantEarlierVisits(w.request("tax").Case, "10 working hours of the 24 working hours")
-
 		w.play(fmt.Sprintf(again, 32) + "\n38")
 		w.want(`
 			check 4/8
 			examine 1/32
 			tax 10
 			sign 0/16
-			tax 17: roads 3
-			tax 6: roads 6`)
+			tax 17: procedure 3
+			tax 6: procedure 6`)
 	})
 
-	t.Run("with an extension until hour 40", func(t *testing.T) {
+	t.Run("with an extension from 24 hours to 35", func(t *testing.T) {
 		w := newWard(t, licenceAtRoads, wardFile)
 		w.play(reachesBinh + "\n5 binh refer\n6 binh request.extend request=tax due=2026-03-06 reason")
 		w.play(fmt.Sprintf(again, 35))
-		w.wantEarlierVisits(w.id, "30 working hours of the 35 working hours")
+		w.wantDue(70)
 	})
 }
 
@@ -208,10 +189,15 @@ func punctualBreakdown(t *rapid.T) *attribution.Breakdown {
 	return attribution.Of(h)
 }
 
-func TestTimeBreakdownShowsNoOverrunWhenEveryStepMeetsItsDueDate(t *testing.T) {
+func TestNobodyIsLateInTimeBreakdownWhenEveryStepMeetsItsDueDate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		if a := punctualBreakdown(t); a.Overrun() > 0 {
-			t.Fatalf("got an excess of %v, want none:\n%s", a.Overrun(), strings.Join(describe(a), "\n"))
+		a := punctualBreakdown(t)
+		for _, row := range a.Rows {
+			for _, turn := range row.Turns {
+				if turn.Late() > 0 {
+					t.Fatalf("a turn in %s is late by %v:\n%s", row.Step, turn.Late(), strings.Join(describe(a), "\n"))
+				}
+			}
 		}
 	})
 }

@@ -287,10 +287,10 @@ func TestReplacementCaseBreakdownIncludesTimeSpentOnVoidedCase(t *testing.T) {
 			79 cuc claim
 			91`)
 		w.want(`
-			check 9/8: desk 1
-			examine 62/32: binh 18, land 12
+			check 9/8: procedure 1
+			examine 62/32: binh 18, procedure 12
 			unrecorded 20/0: desk 20
-			late 3: desk 21 (41%), binh 18 (35%), land 12 (24%)`)
+			late 3: desk 20 (53%), binh 18 (47%)`)
 	})
 
 	t.Run("twice", func(t *testing.T) {
@@ -303,13 +303,12 @@ func TestReplacementCaseBreakdownIncludesTimeSpentOnVoidedCase(t *testing.T) {
 			77 head correction.confirm
 			87 em open
 			89`)
-		// The overrun of 20 is divided as 50 to 2.
 		w.want(`
 			check 7/8
-			examine 52/32: binh 18, land 1.23, works 0.77
+			examine 52/32: binh 18, procedure 2
 			unrecorded 20/0: desk 20
 			unrecorded 10/0: works 10
-			late 1: desk 20 (40%), binh 18 (36%), works 10.77 (22%), land 1.23 (2%)`)
+			late 1: desk 20 (42%), binh 18 (38%), works 10 (21%)`)
 	})
 
 	t.Run("under another procedure", func(t *testing.T) {
@@ -359,10 +358,10 @@ func TestReplacementCaseBreakdownIncludesTimeSpentOnVoidedCase(t *testing.T) {
 		w.play("91 chair rule from=44 to=91 reason")
 		w.id = replacement
 		w.want(`
-			check 21/8: desk 13
+			check 21/8: desk 9, procedure 4
 			examine 50/32: binh 8, excused 10
 			unrecorded 20/0: desk 20
-			late 3: desk 33 (65%), excused 10 (20%), binh 8 (16%)`)
+			late 3: desk 29 (62%), excused 10 (21%), binh 8 (17%)`)
 	})
 
 	t.Run("that cannot be read", func(t *testing.T) {
@@ -375,7 +374,7 @@ func TestReplacementCaseBreakdownIncludesTimeSpentOnVoidedCase(t *testing.T) {
 
 		a := attribution.Of(h)
 		wantBreakdown(t, a, `
-			check 2/4
+			check 2/8
 			late 3: procedure 3 (100%)`)
 		if !a.IsIncomplete {
 			t.Error("the account claims to be complete")
@@ -404,7 +403,7 @@ func TestStepRenamedByMigrationKeepsOneRowInTimeBreakdown(t *testing.T) {
 		51`)
 	w.want(`
 		check 4/8
-		appraise 42/32: binh 10
+		appraise 42/32: procedure 10
 		sign 5/16`)
 }
 

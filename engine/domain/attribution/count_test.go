@@ -5,11 +5,12 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 )
 
 // This file is a reference implementation that counts the time of a case minute by minute, as on a tally sheet. It uses
 // neither the time breakdown, package history nor the calendar. It reads no journal: the generator records on the sheet
-// what it has done. Only who pays for a minute of rework is copied from the breakdown; rework_test.go checks that.
+// what it has done. Only the verdicts on buck-passing, and when the step timer restarted, are copied from the engine.
 
 // minute is one working minute of a case.
 type minute struct {
@@ -22,11 +23,9 @@ type minute struct {
 	gap   int
 	// run is the run of the case timer, or 0 if the timer stood still. extension is what had been added to it by then.
 	run, extension int
-	// endsInPass is set if the assignee forwarded or released the case after this minute.
-	endsInPass bool
-	// payer is set if the minute is rework. Payers are charged in the order of their ranks.
-	payer string
-	rank  int
+	// holder is whose turn it is, as "unit" or "unit/officer". stint changes whenever the step timer restarts.
+	holder string
+	stint  int
 }
 
 // visit is one stay in a step.
@@ -39,12 +38,16 @@ type visit struct {
 	requests []*sheet
 	// isRecalled is set for the desk's time after a head has recalled the step from another office.
 	isRecalled bool
+	// began is its first minute. isSentBack is set if it ended in a return for nothing, and isCorrection if it mended
+	// returned work.
+	began                    int
+	isSentBack, isCorrection bool
 }
 
 // grant is an extension, with the minutes that the step and the case timer had until then.
 type grant struct {
-	visit              *visit
-	at, allowed, limit int
+	visit                     *visit
+	at, stint, allowed, limit int
 }
 
 // decision is a ruling. party is "excused" or a unit.
@@ -62,6 +65,8 @@ type sheet struct {
 	askedUnit string
 	// waits are those of its case during which a request was open, in order.
 	waits []*visit
+	// passers are the officers whom a finding names for passing the buck.
+	passers []string
 }
 
 // tally is minutes by party. Officers have the form "unit/officer".
@@ -99,100 +104,220 @@ func (s *sheet) ruled(m minute) minute {
 	return m
 }
 
-// rows groups the minutes before end into the rows of a time breakdown.
-func (s *sheet) rows(end int) map[any][]minute {
+// row returns the key of the row of a time breakdown to which m belongs.
+func (m minute) row() any {
 	type stepOfRun struct {
 		step string
 		run  int
 	}
 
+	switch {
+	case m.visit == nil:
+		return m.gap
+	case m.visit.step == "tax" || m.reason == "asked" || m.visit.isRecalled:
+		return m.visit
+	}
+	return stepOfRun{m.visit.step, m.visit.run}
+}
+
+// rows groups the minutes before end into the rows of a time breakdown.
+func (s *sheet) rows(end int) map[any][]minute {
 	rows := map[any][]minute{}
 	for _, m := range s.minutes {
-		var key any
-		switch {
-		case m.at >= end || m.reason == "waiting":
-			continue
-		case m.visit == nil:
-			key = m.gap
-		case m.reason == "outside" || m.reason == "asked" || m.visit.isRecalled:
-			key = m.visit
-		default:
-			key = stepOfRun{m.visit.step, m.visit.run}
+		if m.at < end && m.reason != "waiting" {
+			rows[m.row()] = append(rows[m.row()], m)
 		}
-		rows[key] = append(rows[key], s.ruled(m))
 	}
 	return rows
 }
 
-// chargesOf divides the overrun of a row among the parties. Officers are named only if namesOfficers is set.
-func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
-	if row[0].reason == "asked" {
-		return s.chargesOfWait(row)
-	}
-
-	type holding struct{ unit, officer string }
-	allowed := 0
-	isBeforePass := false
-	var rework []tally
-	first, second, others := tally{}, tally{}, tally{}
-	held := map[holding]int{}
-	for _, m := range slices.Backward(row) {
-		if m.visit != nil {
-			allowed = max(allowed, m.visit.allowed)
-		}
-		isBeforePass = isBeforePass || m.endsInPass
-		isNamed := m.reason == "held" && namesOfficers
-
-		switch {
-		case m.reason == "ruled" || m.reason == "vacant":
-			first[m.party]++
-		case m.payer != "":
-			for len(rework) <= m.rank {
-				rework = append(rework, tally{})
-			}
-			rework[m.rank][m.payer]++
-		case isBeforePass && isNamed:
-			second[m.party+"/"+m.officer]++
-		case isBeforePass:
-			second[m.party]++
-		case isNamed:
-			others[m.party]++
-			held[holding{m.party, m.officer}]++
-		default:
-			others[m.party]++
-		}
-	}
-
-	allowed = s.minutesCovered(row, allowed)
-	overrun := float64(len(row) - allowed)
-	charges := tally{}
-	for _, weights := range slices.Concat([]tally{first}, rework, []tally{second, others}) {
-		part := min(overrun, weights.total())
-		charges.spread(part, weights)
-		overrun -= part
-	}
-
-	for h, minutes := range held {
-		beyond := float64(max(minutes-allowed, 0))
-		charges[h.unit] -= beyond
-		charges[h.unit+"/"+h.officer] += beyond
-	}
-	return charges
+// countedTurn is a holder's turn. own has the minutes in which the holder was at work and not late.
+type countedTurn struct {
+	holder      string
+	visit       *visit
+	used, clock int
+	own         []lostMinute
 }
 
-// minutesCovered counts the minutes of a row that are within its time budget. A late extension covers no earlier
-// minute.
-func (s *sheet) minutesCovered(row []minute, allowed int) (n int) {
-	late := slices.DeleteFunc(slices.Clone(s.grants), s.isTimely)
-	for i, m := range row[:min(allowed, len(row))] {
-		wasOver := func(g grant) bool {
-			return m.visit.step == g.visit.step && m.visit.run == g.visit.run && m.at < g.at && i >= g.allowed
-		}
-		if !slices.ContainsFunc(late, wasOver) {
-			n++
+// lostMinute is a minute that a party lost in a row, or a minute of excess in it. at is when that turned out.
+type lostMinute struct {
+	row   any
+	party string
+	at    int
+	// sender is set if the minute was lost by a return for nothing.
+	sender string
+}
+
+// counter applies the rule of the guide to one minute after another.
+type counter struct {
+	*sheet
+	byRow map[any]tally
+	late  []grant // the extensions that came after the due date
+
+	turns    []*countedTurn
+	current  *countedTurn
+	previous minute
+
+	used, limit map[any]int
+	lost        map[lostMinute]int // by row and party
+
+	excused, free, chargeable, unpaid []lostMinute
+}
+
+// charges divides the overrun of each row among the parties, for the minutes before end.
+func (s *sheet) charges(end int) map[any]tally {
+	c := counter{sheet: s, byRow: map[any]tally{}, used: map[any]int{}, limit: map[any]int{}, lost: map[lostMinute]int{}}
+	c.late = slices.DeleteFunc(slices.Clone(s.grants), s.isTimely)
+	for key, row := range s.rows(end) {
+		c.byRow[key] = tally{}
+		if row[0].reason == "asked" {
+			c.byRow[key] = s.chargesOfWait(row)
 		}
 	}
-	return n
+
+	for _, m := range s.minutes {
+		switch {
+		case m.at >= end || m.reason == "waiting" || m.reason == "asked":
+		case m.visit == nil:
+			c.byRow[m.gap][s.ruled(m).party]++
+		default:
+			c.add(m)
+		}
+	}
+	for _, over := range c.unpaid {
+		c.byRow[over.row]["procedure"]++
+	}
+	return c.byRow
+}
+
+func unitOf(holder string) string {
+	unit, _, _ := strings.Cut(holder, "/")
+	return unit
+}
+
+func (c *counter) add(m minute) {
+	row, limit := m.row(), c.limitOf(m)
+	c.limit[row] = max(c.limit[row], limit)
+	turn := c.turnOf(m, limit)
+	turn.clock++
+
+	ruled := c.ruled(m)
+	spent := lostMinute{row: row, party: ruled.party, at: m.at}
+	couldWork := ruled.reason != "ruled" && m.reason != "vacant" && m.reason != "leave"
+	switch {
+	case ruled.reason == "ruled":
+		c.excused = append(c.excused, spent)
+	case !couldWork || m.holder != turn.holder:
+		c.lose(spent)
+	case turn.used >= limit:
+		turn.used++
+		c.byRow[row][turn.holder]++
+		return
+	case m.visit.isCorrection:
+		turn.used++
+		c.lose(spent)
+	default:
+		turn.used++
+		turn.own = append(turn.own, spent)
+	}
+
+	c.used[row]++
+	if c.used[row] > c.limit[row] {
+		c.pay(lostMinute{row: row, at: m.at}, turn.holder)
+	}
+}
+
+// limitOf returns the limit of m's step. An extension counts for the past only in its own turn, and if it was timely.
+func (c *counter) limitOf(m minute) int {
+	for _, g := range c.grants {
+		if g.visit == m.visit && m.at < g.at && (g.stint != m.stint || slices.Contains(c.late, g)) {
+			return g.allowed
+		}
+	}
+	return m.visit.allowed
+}
+
+// turnOf returns the turn to which m belongs. It counts the time of a holder who has let the case go as lost.
+func (c *counter) turnOf(m minute, limit int) *countedTurn {
+	last, previous := c.current, c.previous
+	isSameTimer := previous.visit == m.visit && previous.stint == m.stint && unitOf(previous.holder) == unitOf(m.holder)
+	i := slices.IndexFunc(c.turns, func(t *countedTurn) bool { return t.visit == m.visit && t.holder == m.holder })
+
+	switch {
+	case isSameTimer && m.holder == unitOf(m.holder): // the case is in the queue
+	case i >= 0:
+		c.current = c.turns[i]
+	case isSameTimer && last.holder == unitOf(m.holder) && 4*last.clock <= limit:
+		last.holder = m.holder
+	default:
+		c.current = &countedTurn{holder: m.holder, visit: m.visit}
+		c.turns = append(c.turns, c.current)
+	}
+	c.previous = m
+
+	isSentBack := last != nil && last.visit != m.visit && last.visit.isSentBack
+	if isSentBack || (last != nil && last.visit == m.visit && last.holder != m.holder) {
+		for _, spent := range last.own {
+			spent.at = m.at
+			if slices.Contains(c.passers, last.holder) {
+				spent.party = last.holder
+			}
+			if isSentBack {
+				spent.sender = last.holder
+			}
+			c.lose(spent)
+		}
+		last.own = nil
+	}
+	return c.current
+}
+
+// lose notes a lost minute. The minute that takes a party beyond a quarter of the limit makes all its minutes in that
+// row chargeable, also with earlier excess.
+func (c *counter) lose(lost lostMinute) {
+	key := lostMinute{row: lost.row, party: lost.party}
+	c.lost[key]++
+	c.free = append(c.free, lost)
+	if 4*c.lost[key] <= c.limit[lost.row] {
+		return
+	}
+
+	c.free = slices.DeleteFunc(c.free, func(other lostMinute) bool {
+		isAlike := other.row == lost.row && other.party == lost.party
+		if isAlike {
+			c.chargeable = append(c.chargeable, other)
+		}
+		return isAlike
+	})
+	if 4*(c.lost[key]-1) > c.limit[lost.row] {
+		return
+	}
+	c.unpaid = slices.DeleteFunc(c.unpaid, func(over lostMinute) bool {
+		return c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.at <= over.at })
+	})
+}
+
+// pay charges a minute of excess in the turn of holder.
+func (c *counter) pay(over lostMinute, holder string) {
+	isAny := func(lostMinute) bool { return true }
+	isPaid := c.chargeFirst(&c.excused, over, isAny) ||
+		c.chargeFirst(&c.free, over, func(l lostMinute) bool { return l.sender == holder }) ||
+		c.chargeFirst(&c.chargeable, over, isAny)
+	if !isPaid {
+		c.unpaid = append(c.unpaid, over)
+	}
+}
+
+// chargeFirst charges over to the first of losses that matches, and reports whether there is one.
+func (c *counter) chargeFirst(losses *[]lostMinute, over lostMinute, matches func(lostMinute) bool) bool {
+	i := slices.IndexFunc(*losses, matches)
+	if i < 0 {
+		return false
+	}
+	c.byRow[over.row][(*losses)[i].party]++
+	copy((*losses)[1:], (*losses)[:i])
+	*losses = (*losses)[1:]
+	return true
 }
 
 // isTimely reports whether an extension came by the due date. If the limit ran out at the end of a session, the start
@@ -220,9 +345,9 @@ func (s *sheet) chargesOfWait(row []minute) tally {
 		}
 
 		own := tally{}
-		for _, requestRow := range request.rows(end) {
-			for party, minutes := range request.chargesOf(requestRow, false) {
-				own[party] += minutes
+		for _, charges := range request.charges(end) {
+			for party, minutes := range charges {
+				own[unitOf(party)] += minutes
 			}
 		}
 
@@ -282,11 +407,12 @@ func (s *sheet) count(end, limit int) result {
 		extension, isMissed := lastMissed[m.run]
 		return isMissed && m.extension <= extension
 	}
-	for _, row := range s.rows(end) {
+	charges := s.charges(end)
+	for key, row := range s.rows(end) {
 		isShared := slices.ContainsFunc(row, isUnderMissedLimit)
-		for party, minutes := range s.chargesOf(row, true) {
+		for party, minutes := range charges[key] {
 			r.Charges[party] += minutes
-			if isShared {
+			if isShared && party != "procedure" {
 				r.Shares[party] += minutes
 			}
 		}

@@ -15,7 +15,8 @@ import (
 )
 
 // Binh keeps a case for 60 working hours in a step with a time budget of 32, and Cuc then has it for 30. Binh is
-// charged the hours by which he alone exceeded the budget. Their unit is charged the rest of the overrun.
+// charged the hours by which he missed his due date. Cuc meets hers. Their unit is charged the rest of the overrun,
+// because it changed officers.
 func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{Virtual: true})

@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/loop"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 )
@@ -84,6 +86,11 @@ type generator struct {
 	isSuspended    bool
 	isResolved     bool
 	received       int
+	// stint counts the starts of the step timer, and started is the last.
+	stint   int
+	started time.Time
+	// overdue has the minutes for which each holder has had the case after the step timer's due date.
+	overdue tally
 
 	file   string
 	leaves string
@@ -91,16 +98,17 @@ type generator struct {
 	absent map[string]absence
 }
 
-func newGenerator(t *rapid.T) *generator {
+func newGenerator(t *rapid.T, procedure string) *generator {
 	total := fmt.Sprint(totalMinutes, " working minutes")
 	g := &generator{
-		ward:   newWardAskingProvince(t, edited(licenceWithSurvey, "88 working hours", total)),
-		random: t,
-		did:    map[string]bool{},
-		run:    1,
-		file:   askingProvince,
-		staff:  maps.Clone(firstStaff),
-		absent: map[string]absence{},
+		ward:    newWardAskingProvince(t, edited(procedure, "88 working hours", total)),
+		random:  t,
+		did:     map[string]bool{},
+		run:     1,
+		overdue: tally{},
+		file:    askingProvince,
+		staff:   maps.Clone(firstStaff),
+		absent:  map[string]absence{},
 	}
 
 	g.pass(g.someMinutes())
@@ -157,16 +165,30 @@ func (g *generator) pass(minutes int) (from int) {
 
 // note puts the minutes since from on the sheets, as the case stands now.
 func (g *generator) note(from int) {
-	assignee := g.history().Case.Assignee
+	c := g.history().Case
+	assignee, timer := c.Assignee, &c.StepTimer
+	if !timer.Started.Equal(g.started) {
+		g.stint, g.started = g.stint+1, timer.Started
+	}
+	holder := assignee.Unit
+	if staff := g.staff[holder]; assignee.Officer != "" || len(staff) == 1 {
+		holder += "/" + cmp.Or(assignee.Officer, staff[0])
+	}
+
 	for at := from; at < g.now; at++ {
-		m := minute{at: at, visit: g.visit, run: g.run, extension: g.extension}
+		// A holder who has used up their own limit is shown one more minute.
+		if !timer.Due.IsZero() && (instant(at+1).After(timer.Due) || timer.Limit.N == 1) {
+			g.overdue[holder]++
+		}
+
+		m := minute{at: at, visit: g.visit, run: g.run, extension: g.extension, holder: holder, stint: g.stint}
 		switch {
 		case g.isSuspended || g.visit.step == "lacking":
 			m.reason = "waiting"
 			m.run = 0
 		case g.visit.step == "tax":
 			m.reason = "outside"
-			m.party = "tax office"
+			m.party, m.holder = "tax office", "tax office"
 		case g.visit.step == "opinions", g.visit.step == "survey" && !g.visit.isRecalled:
 			m.reason = "asked"
 		default:
@@ -188,9 +210,10 @@ func (g *generator) noteRequests(at int) {
 			request.waits = append(request.waits, g.visit)
 		}
 
-		m := minute{at: at, visit: opinion, reason: "unassigned", party: request.askedUnit}
+		m := minute{at: at, visit: opinion, reason: "unassigned", party: request.askedUnit, holder: request.askedUnit}
 		if name == "fire" {
 			m.reason, m.party, m.officer = g.whoHas("fire", "", at)
+			m.holder = "fire/lam"
 		}
 
 		isProvinceClosed := at/minutesPerDay == 5
@@ -246,7 +269,7 @@ func (g *generator) enter(step string) {
 		g.extension = 0
 		g.did["restart"] = true
 	}
-	g.visit = &visit{step: step, allowed: allowedHours[step] * 60, run: g.run}
+	g.visit = &visit{step: step, allowed: allowedHours[step] * 60, run: g.run, began: g.now}
 	for _, m := range g.sheet.minutes {
 		if m.visit != nil && m.visit.step == step && m.visit.run == g.run { // an extension outlasts its visit
 			g.visit.allowed = max(g.visit.allowed, m.visit.allowed)
@@ -304,11 +327,10 @@ func (g *generator) transition() {
 	event := strings.Fields(command)[0]
 	g.did[event] = true
 	g.isSuspended = event == "suspend"
-	if event == "forward" || event == "release" {
-		g.notePass()
-	}
 	if event == "prolong" {
-		before := grant{visit: g.visit, at: g.now, allowed: g.visit.allowed, limit: totalMinutes + g.extension}
+		before := grant{
+			visit: g.visit, at: g.now, stint: g.stint, allowed: g.visit.allowed, limit: totalMinutes + g.extension,
+		}
 		g.sheet.grants = append(g.sheet.grants, before)
 		g.extension += 16 * 60
 		g.visit.allowed += 16 * 60
@@ -329,20 +351,7 @@ func (g *generator) enterSupplementLate() {
 func (g *generator) assign() {
 	assignee := g.history().Case.Assignee
 	staff := g.staff[assignee.Unit]
-	head, assignedOfficer := staff[0], g.pick(staff...)
-	if g.try("%s assign officer=%s", head, assignedOfficer) && assignee.Officer == head && assignedOfficer != head {
-		g.notePass()
-	}
-}
-
-// notePass sets endsInPass on the last minute that the visit has used of its time budget.
-func (g *generator) notePass() {
-	for i, m := range slices.Backward(g.sheet.minutes) {
-		if m.visit == g.visit && m.reason != "waiting" {
-			g.sheet.minutes[i].endsInPass = true
-			return
-		}
-	}
+	g.try("%s assign officer=%s", staff[0], g.pick(staff...))
 }
 
 func (g *generator) answer() {
@@ -399,6 +408,7 @@ func (g *generator) dismiss() {
 	}
 	g.staff["works"] = []string{"giang"}
 	g.absent["hai"] = absence{} // he can get no leave any more
+	g.did["dismissal"] = true
 	g.file = edited(g.file, ", hai: [expert]", "")
 	g.loadWard()
 }
@@ -551,22 +561,50 @@ func (g *generator) reissue() {
 
 // generate returns a case after up to 25 random acts.
 func generate(t *rapid.T) *generator {
-	g := newGenerator(t)
+	g := newGenerator(t, licenceWithSurvey)
+	g.wander(g.wait, g.act)
+	g.copyVerdicts()
+	return g
+}
+
+// wander calls wait and act in turn, up to 25 times or until the case has a result.
+func (g *generator) wander(wait, act func()) {
 	for range 1 + g.number(25) {
-		g.note(g.pass(g.someMinutes()))
-		g.act()
+		wait()
+		act()
 		if g.isResolved && g.number(4) > 0 {
 			g.reissue()
 		}
 		if g.isResolved {
-			break
+			g.pass(g.someMinutes())
+			return
 		}
 	}
+	wait()
+}
 
-	if from := g.pass(g.someMinutes()); !g.isResolved {
-		g.note(from)
+func (g *generator) wait() { g.note(g.pass(g.someMinutes())) }
+
+// copyVerdicts notes on the sheet who passed the buck, and which returns led to work.
+func (g *generator) copyVerdicts() {
+	h := g.history()
+	passes := attribution.PassesOf(h, func() *attribution.Breakdown { return attribution.Of(h) })
+	for _, judgement := range passes.Judge(h.Case.Seq) {
+		g.sheet.passers = append(g.sheet.passers, judgement.Party.Unit+"/"+judgement.Party.Officer)
 	}
-	return g
+
+	var previous *visit
+	for _, m := range g.sheet.minutes {
+		if m.visit == nil || m.visit == previous {
+			continue
+		}
+		for _, pass := range passes {
+			if pass.Kind == loop.SendBack && pass.Shown > 0 && h.Entries[pass.Seq-1].At.Equal(instant(m.visit.began)) {
+				previous.isSentBack, m.visit.isCorrection = pass.IsEmpty, !pass.IsEmpty
+			}
+		}
+		previous = m.visit
+	}
 }
 
 // resultOf converts a time breakdown into the figures of the reference count.
@@ -599,7 +637,6 @@ func TestDelayBreakdownOfRandomCaseEqualsMinuteByMinuteReferenceCount(t *testing
 		a := attribution.Of(g.history())
 
 		checkSums(t, a)
-		g.sheet.copyPayers(a)
 		if found := differences(resultOf(a), g.sheet.count(g.now, totalMinutes)); len(found) > 0 {
 			t.Fatalf("the account differs from the count of minutes:\n%s\n\naccount:\n%s", strings.Join(found, "\n"), strings.Join(describe(a), "\n"))
 		}

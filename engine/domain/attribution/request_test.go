@@ -220,21 +220,21 @@ func TestExcusingChildRequestsDelayFromParentCaseIsRefused(t *testing.T) {
 const asksWorks = reachesBinh + `
 	10 binh request.ask request=works reason`
 
-func TestAdHocConsultationTimeIsChargedToAskerUntilItsDueDateThenToConsultedOffice(t *testing.T) {
+func TestAdHocConsultationTimeIsChargedToAskersUnitUntilItsDueDateThenToConsultedOffice(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
-		{"is the asker's until its date", asksWorks + `
+		{"is the unit's until its date", asksWorks + `
 			50 hai agree in=works`, `
-			examine 46/32: binh 14`},
+			examine 46/32: land 14`},
 		{"is its own after that", asksWorks + `
 			98 hai agree in=works
 			100`, `
-			examine 54/32: binh 22
+			examine 54/32: land 22
 			examine 42: works 42
-			late 12: works 42 (66%), binh 22 (34%)`},
+			late 12: works 42 (66%), land 22 (34%)`},
 		{"stays its own after an extension", asksWorks + `
 			66 binh request.extend request=works due=2026-03-13 reason
 			70 hai agree in=works`, `
-			examine 56/32: binh 24
+			examine 56/32: land 24
 			examine 10: works 10`},
 		{"stays the asker's if it is their own unit", reachesBinh + `
 			10 binh request.ask request=land reason
@@ -247,7 +247,7 @@ func TestAdHocConsultationTimeIsChargedToAskerUntilItsDueDateThenToConsultedOffi
 		{"ends with a recall", asksWorks + `
 			60 binh request.recall request=works reason
 			70`, `
-			examine 62/32: binh 30
+			examine 62/32: land 30
 			examine 4: works 4`},
 		{"excuses no later step", asksWorks + `
 			12 binh submit

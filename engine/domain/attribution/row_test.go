@@ -64,12 +64,12 @@ func TestOverrunWhileUnitIsUnstaffedIsChargedToParentUnit(t *testing.T) {
 }
 
 // Binh gets the case at hour 4, and An is his head.
-func TestOverrunIsChargedFirstToOfficerWhoHeldCaseBeforePassingItOn(t *testing.T) {
+func TestExcessIsChargedByNameOnlyToOfficerWhoPassedCaseOnAfterLong(t *testing.T) {
 	const forward = "34 binh forward unit=works reason\n"
 
 	for _, c := range []struct{ name, story, want string }{
 		{"a forward in the last hours", forward + "34 hai claim\n54", "50/32: binh 18"},
-		{"a slow receiver", forward + "36 hai claim\n74", "70/32: binh 30, hai 6, works 2"},
+		{"a slow receiver", forward + "36 hai claim\n74", "70/32: binh 30, hai 8"},
 		{"two forwards", forward + "44 hai forward unit=land reason\n52", "48/32: binh 16"},
 		{"a ruling", forward + "54 chair rule from=44 to=54 reason", "50/32: binh 8, excused 10"},
 		{"a forward that is taken back", forward + "34 binh take_back\n34 an assign officer=cuc\n54", "50/32: land 18"},
@@ -82,22 +82,6 @@ func TestOverrunIsChargedFirstToOfficerWhoHeldCaseBeforePassingItOn(t *testing.T
 			w.play(reachesBinh + "\n" + c.story)
 			w.want("check 4/8\nexamine " + c.want)
 		})
-	}
-}
-
-// Binh holds the case for 28, 20 and 20 hours of 32. After his release, Cuc takes 6 more.
-func TestOverrunOfRepeatedStepIsAttributedToOfficersMostRecentTurnsFirst(t *testing.T) {
-	for ending, want := range map[string]string{"72": "0\n16\n20", "72 binh release\n78 cuc submit": "2\n20\n20"} {
-		w := newWard(t, licence, wardFile)
-		w.play(reachesBinh + "\n32 binh submit\n32 chair back reason\n52 binh submit\n52 chair back reason\n" + ending)
-
-		var got []string
-		for _, visit := range attribution.Of(w.history()).Visits {
-			if visit.Step == "examine" {
-				got = append(got, hours(visit.Holdings[0].Overrun))
-			}
-		}
-		wantLines(t, got, want)
 	}
 }
 
@@ -151,21 +135,21 @@ func TestStepsLimitedOnlyByCaseDeadlineShareOneBreakdownRow(t *testing.T) {
 	rest := edited(licence, "within: 16 working hours\n", "within: rest of the total\n",
 		"duty: Stamp\n    within: 8 working hours", "duty: Stamp\n    within: rest of the total")
 
-	t.Run("the excess of earlier steps is not taken off", func(t *testing.T) {
+	t.Run("the first is due with the case, and the next gets a quarter of the total", func(t *testing.T) {
 		w := newWard(t, rest, wardFile)
 		w.play(reachesBinh + `
 			46 binh submit
 			106 chair sign
 			111`)
-		// The rest is 88 - 4 - 32, and its overrun of 13 is divided as 60 to 5.
+		// The chair has the 42 hours until hour 88, and Kim then has 22.
 		w.want(`
 			check 4/8
 			examine 42/32: binh 10
-			sign 65/52: board 4, chair 8, registry 1
-			late 23: binh 10 (43%), chair 8 (35%), board 4 (17%), registry 1 (4%)`)
+			sign 65/42: chair 18, procedure 5
+			late 23: chair 18 (64%), binh 10 (36%)`)
 	})
 
-	t.Run("a public posting is", func(t *testing.T) {
+	t.Run("a public posting uses up part of the total", func(t *testing.T) {
 		w := newWard(t, edited(rest, "waits_for: agency\n    agency: tax office", "waits_for: date"), wardFile)
 		w.play(reachesBinh + `
 			14 binh refer

@@ -70,6 +70,7 @@ func TestBlameForLateCaseIsSplitAmongOfficersAndUnitsInProportionToTheirOverruns
 			stamp 4/8
 			late 18: fire 26.04 (52%), roads 23.96 (48%)`,
 		},
+		// The journal shows no work after either return, so a finding names the chair.
 		{"it is returned twice", reachesBinh + `
 			32 binh submit
 			39 chair back reason
@@ -79,10 +80,10 @@ func TestBlameForLateCaseIsSplitAmongOfficersAndUnitsInProportionToTheirOverruns
 			87 chair sign
 			91 kim issue`, `
 			check 4/8
-			examine 68/32: binh 36
+			examine 68/32: chair 14, procedure 22
 			sign 15/16
 			stamp 4/8
-			late 3: binh 36 (100%)`,
+			late 3: chair 14 (100%)`,
 		},
 		{"an illness is excused", reachesBinh + `
 			88 binh submit

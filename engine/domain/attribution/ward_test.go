@@ -340,7 +340,7 @@ func nameOf(p attribution.Party) string {
 }
 
 // checkSums checks the invariants of every time breakdown. The spans have no gap or overlap, and each span that is not
-// a wait is in one row. The charges add up exactly to the overrun, and the shares cover the lateness.
+// a wait is in one row. The charges add up exactly to the overrun, and the table of shares to the lateness.
 func checkSums(t tester, a *attribution.Breakdown) {
 	t.Helper()
 	var notInRows time.Duration
@@ -368,8 +368,12 @@ func checkSums(t tester, a *attribution.Breakdown) {
 	for _, share := range a.Shares {
 		shared += share.Time
 	}
-	if shared < a.Lateness {
-		t.Errorf("the shares add up to %v of a lateness of %v", shared, a.Lateness)
+	if shared-a.Saved != a.Lateness {
+		t.Errorf("the shares are %v and the time saved is %v, but the lateness is %v", shared, a.Saved, a.Lateness)
+	}
+	isNobodys := func(s attribution.Share) bool { return s.Party.Kind == attribution.ProcedureParty }
+	if a.Saved > 0 && slices.ContainsFunc(a.Shares, isNobodys) {
+		t.Errorf("two lines balance the table: %v saved, and the shares %v", a.Saved, a.Shares)
 	}
 
 	for _, request := range a.Requests {

@@ -105,6 +105,7 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	for i := range c.Fold.Visits {
 		c.Fold.Visits[i].Step = m.Rename(c.Fold.Visits[i].Step)
 	}
+	c.Fold.Turn.interrupted = m.Rename(c.Fold.Turn.interrupted)
 	for i := range c.Fold.Entered {
 		c.Fold.Entered[i].State = m.Rename(c.Fold.Entered[i].State)
 	}

@@ -58,7 +58,8 @@ func (c *Case) IsReception(e *journal.Entry) bool {
 	if !c.Started() {
 		return true
 	}
-	leavesFirstState := e.Kind == journal.Moved && c.StepTimer.Run == 1
+	// A handover raises Run but not Visits, and a rollback lowers Run but not Visits.
+	leavesFirstState := e.Kind == journal.Moved && (c.StepTimer.Run == 1 || c.Visits == 1)
 	return leavesFirstState && slices.Contains(e.Issued, procedure.Receipt)
 }
 

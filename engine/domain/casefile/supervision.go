@@ -22,8 +22,10 @@ type Prompt struct {
 	// By is the ID of the unit head who sent the prompt.
 	By string
 	// Officer is the ID of the officer to whom the prompt was sent. It is "" for a reminder to a unit in which no
-	// officer has the case.
+	// officer has the case, and for one that was sent to Heads.
 	Officer string
+	// Heads lists the heads to whom a reminder about a loop was sent. It is never modified.
+	Heads []string
 }
 
 // OpenAnswer bars one person from reviewing an officer's answer. An answer is an explanation of a case, or a response
@@ -60,7 +62,8 @@ func (c *Case) applySupervision(e *journal.Entry) {
 // replaces any earlier reminder. A request replaces any earlier request to the same officer.
 func (c *Case) addPrompt(e *journal.Entry, kind journal.Kind, officer string) {
 	c.endPrompts(kind, officer)
-	c.Prompts = append(c.Prompts, Prompt{Seq: e.Seq, At: e.At, Kind: kind, By: e.Actor, Officer: officer})
+	prompt := Prompt{Seq: e.Seq, At: e.At, Kind: kind, By: e.Actor, Officer: officer, Heads: e.Heads}
+	c.Prompts = append(c.Prompts, prompt)
 }
 
 // endPrompts closes a unit head's open reminder or request, by removing it from c.Prompts. If kind is journal.Asked, it

@@ -68,7 +68,7 @@ func TestClaimReleaseAndAssignChangeAssigneeOnlyIfAuthorised(t *testing.T) {
 	}
 }
 
-func TestForwardingCaseBetweenUnitsKeepsItsStateAndStepDueDate(t *testing.T) {
+func TestForwardingCaseBetweenUnitsKeepsItsStateAndBeginsNewTurn(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 09:20", "hoa claim")
 	w.refused(t, "2026-03-02 09:30", "hoa forward unit=leaders reason=x", casefile.CodeNameTheUnit)
@@ -84,7 +84,7 @@ func TestForwardingCaseBetweenUnitsKeepsItsStateAndStepDueDate(t *testing.T) {
 	if h := w.c.Assignee; h.Unit != "south" || h.Role != "expert" || w.c.Visits != 1 {
 		t.Errorf("after the second forward: holder %+v, %d visits; want unit south, role expert, 1 visit", h, w.c.Visits)
 	}
-	w.due(t, "visit", "2026-03-04 09:00")
+	w.due(t, "visit", "2026-03-04 10:00")
 }
 
 func TestOpeningCaseRequiresChoosingUnitIfSeveralHaveRoleAndChoiceIsRemembered(t *testing.T) {

@@ -169,9 +169,18 @@ func (d *env) reviewable(onBehalfOf string) (seqs []int64) {
 	return slices.Compact(seqs) // Answers has one element for each person involved in an answer
 }
 
+// remind addresses a reminder to the heads who can end the case's loop, other than its sender. If there are none, as for
+// a case that is in no loop, the reminder goes to the assignee.
 func (d *decider) remind(e *journal.Entry) error {
 	e.Kind = journal.Reminded
-	e.Officer = d.c.Assignee.Officer
+	for _, head := range d.cmd.Heads {
+		if head != e.Actor && head != e.For && d.isOpenTo(head) {
+			e.Heads = append(e.Heads, head)
+		}
+	}
+	if len(e.Heads) == 0 {
+		e.Officer = d.c.Assignee.Officer
+	}
 	return d.emit(e)
 }
 

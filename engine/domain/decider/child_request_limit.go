@@ -16,8 +16,8 @@ import (
 // resolveLimit works out how long another office has to answer req, and sets req.Limit and req.Due. It selects one of
 // the limits that the procedure declares. The given journal entry is the one that will make the request.
 //
-// The request may be for a step that the case has visited before. If the step's time carries over between visits, the
-// office gets only what is left, and req.Balance is set too.
+// The request may be for a step that the case has visited before. The office then gets the same time as the step timer,
+// and req.Balance is set too.
 func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, req *journal.ChildRequest) error {
 	_, limit, err := d.chooseLimit(&declared.Within)
 	if err != nil {

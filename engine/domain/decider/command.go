@@ -98,6 +98,8 @@ type Command struct {
 	// Questions lists the detected problems, such as a long delay, that a person explains with [journal.EventAnswer].
 	// The first must concern that person. Any others that do not are ignored.
 	Questions []journal.Question
+	// Heads lists those who can end the loop, if the case is in one. [journal.EventRemind] is then addressed to them.
+	Heads []string
 
 	// Stated is a past time that Actor attests, or zero: when the application was really received, or when the
 	// applicant came with requested documents. It is accepted by some corrections, and by a transition that ends a wait

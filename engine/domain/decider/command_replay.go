@@ -104,6 +104,7 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 		Lacks:           entry.Lacks,
 		ExtraDocuments:  entry.ExtraDocuments,
 		Questions:       entry.Questions,
+		Heads:           entry.Heads,
 		Stated:          entry.StatedSupply(),
 		Classes:         entry.Classes,
 	}

@@ -132,12 +132,12 @@ func (w *whatIfCounter) readJournal(entries []journal.Entry) error {
 // stateEntered returns the name of the state that the entry enters, translated into the procedure version that [WhatIf]
 // assumes. The result differs from e.To if one of the case's migrations renamed the state.
 func (w *whatIfCounter) stateEntered(e *journal.Entry) string {
+	name := cmp.Or(e.To, w.c.State) // a handover starts the step timer in the same state
 	// Only a migration records that two versions name a state differently.
 	if w.Machine == nil || len(w.migrations) == 0 {
-		return e.To
+		return name
 	}
 	split := w.migrationsBeforeTried()
-	name := e.To
 
 	// If e is from an earlier version than w.Machine, apply the renames up to w.Machine.
 	for _, migration := range w.migrations[:split] {
@@ -335,6 +335,12 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 		if run != nil { // nil for a timer that sets no deadline, or was inherited after it stopped
 			w.noteNewLimit(e, change, run)
 		}
+	}
+
+	// A step that follows the total may get a new limit with any change, and that limit includes all extensions.
+	followsTotal := change.Timer == sla.StepTimer && e.Rules >= turnsEdition && isRefit(change)
+	if run != nil && followsTotal && w.m == nil {
+		run.recorded, run.extensions = change.Limit, nil
 	}
 }
 

@@ -250,7 +250,12 @@ func isQuestionAbout(found []Finding, i int, q journal.Question) bool {
 
 	at := ref.indexIn(found)
 	if at < 0 {
-		return false
+		// A finding of delay can also lose evidence. For example, it no longer cites the idle time of an officer who
+		// was within their own turn, which release 0.8.0 did.
+		f := &found[i]
+		isSameDelay := f.Family == Delay && f.Indicator == q.Indicator && f.Parties[0].Unit == ref.unit
+		isCited := func(seq int64) bool { return slices.Contains(f.Evidence, seq) }
+		return isSameDelay && slices.ContainsFunc(q.Evidence, isCited)
 	}
 
 	// Two findings with the same indicator and entries cannot be told apart, so the question applies to both. Delays

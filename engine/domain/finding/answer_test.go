@@ -120,3 +120,18 @@ func TestLongRouteFindingIsStillFoundByItsIDAfterCaseIsForwardedInFullCircle(t *
 		t.Errorf("%s no longer leads to its finding", id)
 	}
 }
+
+// Release 0.8.0 also cited entry 9, which ended the idle time of an officer who was within their own turn.
+func TestAnswerStillAppliesToDelayThatCitesFewerEntries(t *testing.T) {
+	overdue := func(unit string, evidence ...int64) finding.Finding {
+		parties := []finding.Party{{Part: finding.Held, Unit: unit}}
+		return finding.Finding{Indicator: "overdue", Family: finding.Delay, Parties: parties, Evidence: evidence}
+	}
+	found := []finding.Finding{overdue("land", 2, 5, 7), overdue("works", 2, 7)}
+
+	asked := journal.Question{Indicator: "overdue", Evidence: []int64{2, 5, 7, 9}, Parties: []journal.Assignee{{Unit: "land"}}}
+	answers := []*journal.Entry{{Kind: journal.Answered, Questions: []journal.Question{asked}}}
+	if land, works := finding.IsAnswered(found, 0, answers), finding.IsAnswered(found, 1, answers); !land || works {
+		t.Errorf("the answer applies to Land: %t, and to Works: %t; want only Land", land, works)
+	}
+}

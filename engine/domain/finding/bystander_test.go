@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // The applicant comes on 5 May, and the desk enters that a week later. The expert has had the case for one hour.
@@ -57,25 +56,6 @@ func TestOverdueOpinionBlamesNobodyIfEveryEligibleOfficerIsAmongItsRequesters(t 
 	w.nothingBut() // only one officer can take it, so it needs no assignment
 	w.do("29/05/2026 09:00")
 	w.wantParties("overdue", "held expert/expert2")
-}
-
-// The office takes longer than the step's whole budget, so its time is no prompt rework.
-func TestOverdueFindingOfChildCaseSaysIfTimeLimitWasUsedUpBeforeItOpened(t *testing.T) {
-	for used, want := range map[int64]bool{420: false, 480: true, 600: true} {
-		w := newWorld(t, "papers", standard(t))
-		w.addBoard()
-		w.machine = w.machine.Request("second")
-		w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
-		w.c.Balance = sla.Balance{Since: at("27/04/2026 08:00"), Allowed: 480, Used: used}
-		w.do("04/05/2026 08:00 parent open")
-		w.do("29/05/2026 09:00")
-
-		found := w.findings()
-		says := found[slices.IndexFunc(found, isOverdue)].Condition.EN
-		if strings.Contains(says, "already used up when this request arrived") != want || strings.Contains(says, "deadline") == want {
-			t.Errorf("with %d of 480 minutes used, the finding says: %s", used, says)
-		}
-	}
 }
 
 // correctedWorld is a world that had another calendar until some time.

@@ -30,7 +30,7 @@ func TestOverdueFindingNamesPartyThatCausedDelay(t *testing.T) {
 		away        []string // from 5 to 20 May
 		want        []string
 	}{
-		{name: "a return gives no new allowance", want: []string{"held expert/expert"}, story: `
+		{name: "a correction is the unit's loss", want: []string{"held expert"}, story: `
 			15/05/2026 16:00 expert submit draft
 			15/05/2026 16:30 leader return reason=x
 			25/05/2026 16:30 expert submit draft`},
@@ -90,7 +90,7 @@ func TestIdleFindingIsReplacedByOverdueFindingOnceCaseDueDatePasses(t *testing.T
 	w.wantParties("overdue")
 	w.do("26/05/2026 09:00")
 	w.wantParties("idle")
-	w.wantFindings("overdue", "1,2,4,6 26/05/2026 00:00 40h0m0s")
+	w.wantFindings("overdue", "1,2,4,6 26/05/2026 00:00 41h0m0s")
 }
 
 func TestDelayCausedByRepeatedReturnsIsReportedAsPingPongNotOverdue(t *testing.T) {
@@ -117,7 +117,7 @@ func TestChildCasePastItsDueDateGetsOverdueFindingWhileStillUnanswered(t *testin
 		04/05/2026 09:00 parent open
 		05/05/2026 09:00 asked claim
 		12/05/2026 09:00`)
-	w.wantParties("overdue", "held asked") // its officer has had 40 of the 47 hours
+	w.wantParties("overdue", "held asked/asked") // its officer took over the date of the queue
 }
 
 // The expert overruns the step, and the leader has the case when its time limit expires.

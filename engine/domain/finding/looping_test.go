@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -12,6 +13,7 @@ func TestCaseRowFilterAndAuditAgreeOnLoops(t *testing.T) {
 	const (
 		returnedOnce  = "1 lea submit draft=1; 2 sam back reason; 3 lea submit draft=2"
 		returnedTwice = returnedOnce + "; 4 sam back reason"
+		ignored       = "1 lea submit draft=1; 2 sam back reason; 3 lea submit draft=1; 4 sam back reason"
 	)
 	for _, c := range []struct {
 		name, story string
@@ -20,8 +22,10 @@ func TestCaseRowFilterAndAuditAgreeOnLoops(t *testing.T) {
 	}{
 		{"a straight path", misrouted, 0, false},
 		{"one return", returnedOnce, 1, false},
-		{"the second return", returnedTwice, 2, true},
-		{"a return that is undone", returnedTwice + "; 4 sam take_back", 1, false},
+		{"the second return of mended work", returnedTwice, 2, false},
+		{"the second return of the same draft", ignored, 2, true},
+		{"a new draft after that", ignored + "; 5 lea submit draft=2", 2, false},
+		{"a return that is undone", ignored + "; 4 sam take_back", 1, false},
 		{"a result", returnedTwice + "; 5 lea submit draft=3; 6 sam sign", 2, false},
 		{"a forward and back", loopOfUnits, 1, true},
 		{"round three units", misrouted + "; 3 pam forward unit=land reason", 1, true},
@@ -55,32 +59,15 @@ func TestCaseRowFilterAndAuditAgreeOnLoops(t *testing.T) {
 	}
 }
 
-func TestCaseThatComesBackToSpentBudgetDoesNotSayStepLate(t *testing.T) {
+func TestCaseThatComesBackAfterUsingMostOfItsLimitDoesNotExpire(t *testing.T) {
 	for story, want := range map[string]bool{
-		"49 lea mark plan=2": false,
+		"49 lea mark plan=2": true,
 		"47 lea submit; 48 sam back reason; 50 lea mark plan=2": false,
-		"48 lea submit; 49 sam back reason; 50 lea mark plan=2": true,
-		"48 lea submit; 49 sam back reason":                     true,
+		"47 lea submit; 48 sam back reason; 98 lea mark plan=2": true,
 	} {
-		c := playMatter(t, story).show(i18n.EN)
-		headline := c.SLAStatus(c.Calendar, c.AsOf.At).Headline.In(i18n.EN)
-		if (headline == "Returned with no time left") != want {
-			t.Errorf("%s: the headline is %q", story, headline)
+		isExpiry := func(e view.Entry) bool { return e.Kind == journal.Expired && e.Deadline.IsStep }
+		if got := slices.ContainsFunc(playMatter(t, story).show(i18n.EN).History, isExpiry); got != want {
+			t.Errorf("%s: the step has expired: %t, want %t", story, got, want)
 		}
-	}
-}
-
-func TestFeedDoesNotBlameUnitThatGotCaseBackWithNoTimeLeft(t *testing.T) {
-	m := playMatter(t, "48 lea submit; 49 sam back reason; 50 lea mark plan=2")
-	client := m.engine.Operator().InDistrict(m.show(i18n.EN).District).InLanguage(i18n.EN)
-	events, err := client.Feed(t.Context(), view.FeedID{}, 100)
-	m.must(err)
-
-	var messages []string
-	for i := range events {
-		messages = append(messages, events[i].Entry.Message)
-	}
-	if want := "earlier visits had used up this step's time"; !slices.Contains(messages, want) {
-		t.Errorf("the feed lacks %q: %q", want, messages)
 	}
 }

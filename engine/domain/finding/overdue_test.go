@@ -243,7 +243,7 @@ func TestDelayFromVacantPostIsBlamedOnParentUnitButDelayFromStaffLeaveIsNot(t *t
 	})
 }
 
-// Nobody has the expert's role for two days, which are charged to the board. The findings of both units cite the same
+// Nobody has the expert's role for three days, which are charged to the board. The findings of both units cite the same
 // entries.
 func TestOverdueFindingsOfTwoUnitsKeepIDsAndAnswersAsCaseProceeds(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
@@ -252,7 +252,7 @@ func TestOverdueFindingsOfTwoUnitsKeepIDsAndAnswersAsCaseProceeds(t *testing.T) 
 		f.Unit("expert").Officers = f.Unit("expert").Officers[:1]
 	})
 	w.do("04/05/2026 08:00 desk open")
-	w.withoutExperts("04/05/2026 18:00", "06/05/2026 18:00")
+	w.withoutExperts("04/05/2026 18:00", "07/05/2026 18:00")
 	w.wantStableIDs(
 		"22/05/2026 08:00",
 		"26/05/2026 08:00",
@@ -264,8 +264,8 @@ func TestOverdueFindingsOfTwoUnitsKeepIDsAndAnswersAsCaseProceeds(t *testing.T) 
 		"03/06/2026 10:00 leader assign officer=leader2",
 		"03/06/2026 11:00 leader2 sign",
 	)
-	// Signing is 35 hours over. Of the 49 before the last pass, the case lay unassigned for 41.
-	wantHoursOverdue(t, w.findings(), "board 16", "expert 25", "leader 29.285555555555554")
+	// Signing is 35 hours over. The queue was 17 hours late, and the unit lost the rest before the last turn.
+	wantHoursOverdue(t, w.findings(), "board 24", "expert 17", "leader 35")
 }
 
 func TestCaseGetsNoFalseFindingWhenRelatedCasesJournalIsUnavailable(t *testing.T) {

@@ -34,7 +34,6 @@ func claimedPermit(t *testing.T) *world {
 
 func TestReplacementCaseTakesOverOverdueFindingOfVoidedCaseWithoutDuplicatingIt(t *testing.T) {
 	shelver := []string{"held appraiser/appraiser2"}
-	withUnit := []string{"held appraiser/appraiser2, held appraiser"} // the second case lay unassigned for 8 hours
 	for _, c := range []struct {
 		name                    string
 		voids                   []string
@@ -42,7 +41,7 @@ func TestReplacementCaseTakesOverOverdueFindingOfVoidedCaseWithoutDuplicatingIt(
 	}{
 		{"the timer runs out in the replacement", []string{"25/05/2026 16:00"}, nil, shelver},
 		{"it had run out before", []string{"26/05/2026 16:00"}, shelver, shelver},
-		{"voided twice", []string{"22/05/2026 16:00", "25/05/2026 16:00"}, nil, withUnit},
+		{"voided twice", []string{"22/05/2026 16:00", "25/05/2026 16:00"}, nil, shelver},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := claimedPermit(t)

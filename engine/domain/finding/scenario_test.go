@@ -42,7 +42,7 @@ func TestOverdueFindingBlamesOfficerWhoSatOnCaseNotSignerWhoGotItAtLastMinute(t 
 		25/05/2026 16:40 expert submit
 		26/05/2026 08:10 leader sign`)
 	w.wantFindings("overdue", "1,2,4,6,7 25/05/2026 17:00 39h40m0s")
-	w.wantParties("overdue", "held expert/expert, held expert") // it lay unassigned for 8 h 10 min
+	w.wantParties("overdue", "held expert/expert") // he took over the date of the queue
 	if diff := cmp.Diff(map[string]string{"leader": "10m0s"}, w.late("legal", "01/06/2026 08:00")); diff != "" {
 		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
 	}
@@ -60,7 +60,7 @@ func TestLatenessOverHolidaysCountsOnlyWorkingDays(t *testing.T) {
 		15/01/2026 09:00 desk open complex=true
 		15/01/2026 10:00 expert claim
 		24/02/2026 17:00`)
-	w.wantFindings("overdue", "1,2,4,6 24/02/2026 00:00 103h0m0s")
+	w.wantFindings("overdue", "1,2,4,6 24/02/2026 00:00 104h0m0s")
 	if diff := cmp.Diff(map[string]string{"expert": "24h0m0s"}, w.late("legal", "24/02/2026 17:00")); diff != "" {
 		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
 	}
@@ -70,8 +70,9 @@ func TestLatenessOverHolidaysCountsOnlyWorkingDays(t *testing.T) {
 }
 
 // A unit is abolished overnight and its cases are handed on, which is not buck-passing. The step is 232 hours over its
-// 48. The units had it for 168 and 112 hours, and share the overrun in that proportion.
-func TestAbolishedUnitAndSuccessorShareOverrunProportionally(t *testing.T) {
+// 48. The units had it for 168 and 112 hours, so their officers were 120 and 64 hours late. The first unit
+// also bears the 48 hours of the unfinished turn.
+func TestAbolishedUnitAndSuccessorEachBearTheirOwnTurn(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.play(`
 		02/06/2025 08:00 ward open
@@ -87,8 +88,8 @@ func TestAbolishedUnitAndSuccessorShareOverrunProportionally(t *testing.T) {
 	w.play(`
 		01/07/2025 00:00 ward forward unit=commune reason=x
 		18/07/2025 17:00`)
-	w.wantParties("overdue", "held commune/an, held commune", "held ward/ward, held ward")
-	w.wantFindings("overdue", "3,4,5 18/07/2025 00:00 92h48m0s", "1,2,3,4,5 18/07/2025 00:00 139h12m0s")
+	w.wantParties("overdue", "held ward/ward, held ward", "held commune/an")
+	w.wantFindings("overdue", "1,2,3,4,5 18/07/2025 00:00 168h0m0s", "4,5,6 18/07/2025 00:00 64h0m0s")
 	w.nothingBut("overdue")
 	if diff := cmp.Diff(map[string]string{"ward": "40h0m0s", "commune": "112h0m0s"}, w.late("legal", "18/07/2025 17:00")); diff != "" {
 		t.Errorf("time held after the legal due date (-want +got):\n%s", diff)
@@ -117,7 +118,7 @@ func TestUnitWaitingForLateConsultationIsNotBlamed(t *testing.T) {
 		05/05/2026 09:00 asked claim
 		15/05/2026 17:00 asked answer`)
 	w.wantFindings("overdue", "1,2,3,4,5 15/05/2026 17:00 32h0m0s")
-	w.wantParties("overdue", "held asked/asked, held asked") // it lay unassigned for 8 hours
+	w.wantParties("overdue", "held asked/asked") // he took over the date of the queue
 
 	lead := newWorld(t, "licence", standard(t))
 	lead.play(`

@@ -68,11 +68,10 @@ func TestStagnantCasesGetFindingsButLegitimatelySlowCasesDoNot(t *testing.T) {
 			04/05/2026 17:00 desk send_reminder
 			06/05/2026 15:00 expert claim
 			18/05/2026 09:00 expert submit draft`, nil},
-		{"taken late, and then untouched", "idle", `
+		{"taken late, and finished within the new turn", "idle", `
 			04/05/2026 08:00 desk open
 			07/05/2026 09:00 expert claim
-			19/05/2026 09:00 expert submit draft`,
-			[]string{"2,5 19/05/2026 09:00 64h0m0s"}},
+			19/05/2026 09:00 expert submit draft`, nil},
 		{"a deputy during leave", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
@@ -142,7 +141,7 @@ func TestSilentConsultedBodyIsReportedAsOverdue(t *testing.T) {
 	w := open(t)
 	w.do("01/06/2026 09:00")
 	w.wantFindings("overdue", "1,2,4,5,6 19/05/2026 00:00 0s")
-	w.wantParties("overdue", "held consulted") // its officer took it an hour after it came
+	w.wantParties("overdue", "held consulted/consulted") // its officer took over the date of the queue
 
 	w = open(t)
 	w.do("14/05/2026 09:00 consulted agree opinion")

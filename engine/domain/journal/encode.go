@@ -160,6 +160,7 @@ func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	str(c, 73, &entry.TransferredTo.Case)
 	str(c, 74, &entry.TransferredTo.District)
 	c.boolean(75, &entry.BreaksOriginalDue)
+	strs(c, 80, &entry.Heads)
 }
 
 func (c *codec) requestChange(tag uint64, change *RequestChange) {

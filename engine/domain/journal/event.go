@@ -41,7 +41,7 @@ const (
 // Built-in commands by which the head of a unit supervises a case, and officers respond. Their names are not reserved:
 // if the current state has a transition of the same name, the command makes that transition.
 const (
-	// EventRemind reminds the assignee to act on the case.
+	// EventRemind reminds the assignee to act on the case or, if the case is in a loop, the heads who can end it.
 	EventRemind = "send_reminder"
 	// EventAsk asks the officer in [decider.Command.Officer] for an explanation. By default it asks the assignee.
 	EventAsk = "ask_explanation"

@@ -25,6 +25,7 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 		t.setDue(change)
 	case Resume:
 		t.resume(at)
+		t.Limit = cmp.Or(change.Limit, t.Limit)
 		t.setDue(change)
 	case Promise:
 		t.Promised = change.Promised
@@ -32,6 +33,7 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 		t.recalculate(change)
 	case Backdate:
 		t.FirstDue = change.FirstDue
+		t.Limit = cmp.Or(change.Limit, t.Limit)
 		t.setDue(change)
 		if change.Later && !t.Active {
 			t.Expired = t.Expired && t.EndedLate()
@@ -43,6 +45,7 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}
+		t.Limit = cmp.Or(change.Limit, t.Limit)
 		t.setDue(change)
 	default:
 		t.setLimit(change)

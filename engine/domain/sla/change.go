@@ -14,12 +14,12 @@ type Change struct {
 	Kind  Kind   // what happened
 	// Run, Limit, LimitIndex and FirstDue are new values for the [Timer] fields of the same names. All four are set for
 	// Start and Inherit. Other kinds set only those that they need, such as Limit for Extend, Run for Recalculate, and
-	// FirstDue for Recompute.
+	// FirstDue for Recompute. Resume, Recompute and Backdate set Limit for a step that gets the rest of the total.
 	Run        int
 	Limit      Limit
 	LimitIndex int
 	FirstDue   time.Time
-	// Balance is set for Start if the case has come back to a step. It records how much time the earlier visits used.
+	// Balance is set for Start if the case has come back to a step, or has changed hands in it.
 	Balance Balance
 	// Added is the amount of time that an extension adds. For CorrectExtension it is the corrected amount, or zero if
 	// the extension is removed.

@@ -12,6 +12,7 @@
 //   - [Timer.Apply] rebuilds the timer from the stored changes. It needs no calendar, so a later change to the calendar
 //     does not rewrite history.
 //   - [Counter.NextAlarm] returns the timer's next warning or expiry.
+//   - [Budget.Allowance] says how long one holder's turn in a step may last.
 //   - [Timer.KeepLimit] records a limit before it is replaced, so that an extension or a restart cannot hide a delay.
 //
 // The API of this package may change in any release.

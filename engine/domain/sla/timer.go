@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// StepTimer is the name of the timer that counts the time limit of a case's current step. It restarts for each step.
-// Each step has its own limit, so every restart resets Timer.FirstDue and Timer.FirstStarted, which other timers keep
-// from their first run.
+// StepTimer is the name of the timer that counts the time limit of a case's current step. It restarts for each step,
+// and for each new [Holder]. Every restart resets Timer.FirstDue and Timer.FirstStarted, which other timers keep from
+// their first run.
 const StepTimer = "visit"
 
 // Timer tracks one time limit of a case. A timer can be restarted, and each period from a start to a stop is called a
@@ -30,8 +30,7 @@ type Timer struct {
 	// LimitIndex, as is needed when the case has migrated to a version that declares a different limit. FirstLimit
 	// overrides the limit at FirstLimitIndex in the same way.
 	BaseLimit, FirstLimit Limit
-	// Balance is set if the case has come back to a step. The step then gets only the time that its earlier visits left
-	// unused.
+	// Balance is set if the case has come back to a step, or has changed hands in it.
 	Balance Balance
 
 	// Started and Stopped are the start and the end of the latest run. FirstStarted is the start of run 1.

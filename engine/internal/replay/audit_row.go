@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/history"
@@ -34,12 +35,62 @@ func (ca *caseAudit) lateRow() auditview.AuditRow {
 	if ca.breakdown.IsLate() {
 		row.Due = ca.history.Calendar.DueDate(ca.breakdown.Missed[0].Due)
 	}
+
+	var charged []i18n.Text
+	for _, share := range ca.breakdown.Shares {
+		charged = append(charged, i18n.Join([]i18n.Text{ca.partyTitle(share.Party), calendar.DurationText(share.Time)}, " "))
+	}
+	row.Who = i18n.Join(charged, "; ")
 	return row
 }
 
-// passingRow describes the case for the list of district, with the titles of the findings that name that district.
+// impersonalParties has the titles of the parties that have neither a unit nor a title of their own.
+var impersonalParties = map[attribution.Kind]i18n.Text{
+	attribution.UnitParty:      i18n.T("The desk that received the case"),
+	attribution.ExcusedParty:   i18n.T("party::Excused"),
+	attribution.BacklogParty:   i18n.T("party::Backlog on paper"),
+	attribution.ProcedureParty: i18n.T("party::Nobody in particular"),
+}
+
+// partyTitle names a party of the case's time breakdown. An officer is named by id, so that a copy without personal data
+// gives the same report.
+func (ca *caseAudit) partyTitle(party attribution.Party) i18n.Text {
+	if party.Unit == "" {
+		return cmp.Or(party.Agency, impersonalParties[party.Kind])
+	}
+
+	state := ca.state
+	isElsewhere := party.District != ca.c.District && party.Request != ""
+	if isElsewhere {
+		state = ca.OtherConfigLog(party.District)
+	}
+	title := i18n.Verbatim(party.Unit)
+	if state != nil {
+		if unit := state.Timeline.UnitAt(party.Unit, ca.history.Until); unit != nil {
+			title = unit.Title
+		}
+	}
+	if isElsewhere {
+		title = i18n.T("%s (%s)", title, party.District)
+	}
+	if party.Officer != "" {
+		title = i18n.T("%s (%s)", party.Officer, title)
+	}
+	return title
+}
+
+// passerTitle names the officer, unit or other office that a finding names for passing the buck.
+func (ca *caseAudit) passerTitle(passer finding.Party) i18n.Text {
+	if office, isOffice := journal.ParseOffice(passer.Unit); isOffice {
+		return office.Title(ca.m)
+	}
+	return ca.partyTitle(attribution.Party{District: ca.c.District, Unit: passer.Unit, Officer: passer.Officer})
+}
+
+// passingRow describes the case for the list of district, with the titles of the findings that name that district, and
+// the parties that they name.
 func (ca *caseAudit) passingRow(district string) auditview.AuditRow {
-	var titles []i18n.Text
+	var titles, named []i18n.Text
 	for i := range ca.found {
 		passers := finding.PassersOf(ca.history, ca.found[i:i+1])
 		if len(passers) == 0 || passers[0].District != district {
@@ -51,11 +102,15 @@ func (ca *caseAudit) passingRow(district string) auditview.AuditRow {
 		if !slices.Contains(titles, title) {
 			titles = append(titles, title)
 		}
+		if passer := ca.passerTitle(found.Parties[0]); !slices.Contains(named, passer) {
+			named = append(named, passer)
+		}
 	}
 
 	row := ca.plainRow()
 	row.List = auditview.ListBuckPassing
 	row.What = i18n.Join(titles, "; ")
+	row.Who = i18n.Join(named, "; ")
 	return row
 }
 

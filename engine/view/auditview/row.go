@@ -22,6 +22,9 @@ type AuditRow struct {
 	Received calendar.Date `json:"received"`
 	// What names the action that needs an explanation. For a possible refiling, it says how the earlier case ended.
 	What i18n.Text `json:"what,omitzero"`
+	// Who lists the parties that are charged with a late case's delay, with their hours, or those that are named for
+	// passing the buck. An officer appears under their id, because names are personal data.
+	Who i18n.Text `json:"who,omitzero"`
 	// On is the day of that action.
 	On calendar.Date `json:"on,omitempty"`
 	// Entry is the sequence number of the journal entry that records the action.

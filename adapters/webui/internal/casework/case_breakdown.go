@@ -22,7 +22,7 @@ type breakdownTable struct {
 	Waiting *breakdownRow
 	// Late says how late the case is. It is "" if the case is on time.
 	Late    string
-	Shares  []shareLine
+	Shares  []render.ShareLine
 	Notes   []string
 	Rulings []forms.RulingLine
 }
@@ -33,6 +33,7 @@ type breakdownRow struct {
 	Title, Note            string
 	Used, Allowed, Overrun string
 	IsOver                 bool
+	Turns                  []render.TurnLine
 	Charges                []chargeLine
 	Spans                  []spanLine
 	Requests               []requestRows
@@ -50,14 +51,11 @@ type requestRows struct {
 // chargeLine says how much of a step's overrun one party caused, and why.
 type chargeLine struct{ Party, Hours, Why string }
 
+// Height returns the number of table rows that r takes: one for the step, one for each turn, and one for the periods.
+func (r breakdownRow) Height() int { return len(r.Turns) + 2 }
+
 // spanLine is one interval of the time that a step used.
 type spanLine struct{ Period, Hours, Text string }
-
-// shareLine says how much of a case's lateness one party caused.
-type shareLine struct {
-	Party, Hours, Percent string
-	Value                 float64 // Percent as a number
-}
 
 // newBreakdownTable builds the table that shows how much time each step of a case used, and who caused any delay. It
 // returns nil if there is no time to show yet, or if the user may not see these figures.
@@ -80,15 +78,11 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 	isLate := len(breakdown.Shares) > 0 // a case that is on time has no shares
 	if isLate {
 		table.Late = render.Lateness(breakdown, req.Lang)
+		table.Shares = render.ShareLines(breakdown, req.Lang)
 	}
 	if breakdown.LateSeconds >= 8*60*60 { // the page's headline then counts days
 		table.Notes = append(slices.Clip(table.Notes),
 			req.Tr("Where the delay is given in working days, a day that has begun counts as a whole day."))
-	}
-	for _, share := range breakdown.Shares {
-		line := shareLine{Party: share.Party.Title, Value: share.Percent}
-		line.Hours, line.Percent = render.ShareFigures(breakdown, &share, req.Lang)
-		table.Shares = append(table.Shares, line)
 	}
 	return table
 }
@@ -105,6 +99,7 @@ func breakdownRows(req *ui.Request, breakdown *view.TimeBreakdown, zone calendar
 func newBreakdownRow(req *ui.Request, step *view.BreakdownRow, zone calendar.Zone) breakdownRow {
 	row := breakdownRow{Title: step.Title, Note: step.Note, IsOver: step.OverrunSeconds > 0}
 	row.Used, row.Allowed, row.Overrun = render.RowFigures(step, req.Lang)
+	row.Turns = render.TurnLines(step, req.Lang)
 
 	for _, charge := range step.Charges {
 		row.Charges = append(row.Charges, chargeLine{charge.Party.Title, req.Hours(charge.Seconds), charge.Why})

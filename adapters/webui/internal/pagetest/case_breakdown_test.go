@@ -11,7 +11,8 @@ import (
 )
 
 // The desk's time budget is the 23 working hours until Wednesday's close. An has the case for 32 hours, until Friday at
-// 09:00, and Bình for four. So the overrun is 13 hours: nine are An's, and four the unit's.
+// 09:00, and Bình for four. So the overrun is 13 hours. An missed his date by nine, and a finding names him for the
+// handover that cost the other four. The last 13 of his hours began on Wednesday at 12:00.
 func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
@@ -24,7 +25,7 @@ func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 	})
 	act.check(err)
 
-	picture := act.expectPath(101, number, "Nguyễn Văn An (Một cửa) 0-96 over at 56", "Lê Thị Bình (Một cửa) 96-101")
+	picture := act.expectPath(101, number, "Nguyễn Văn An (Một cửa) 0-96 over at 51", "Lê Thị Bình (Một cửa) 96-101")
 	overrun := map[string]time.Duration{}
 	for _, lane := range picture.Lanes {
 		overrun[lane.Short] = lane.Overrun
@@ -38,7 +39,8 @@ func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		`id="breakdown">`, "</small> 36 giờ</td>", `<b class="danger">13 giờ</b>`,
 		"</small> 2 ngày làm việc (ở hồ sơ này là 23 giờ)</td>",
-		"Nguyễn Văn An (Một cửa): <b>13 giờ</b> <small>giữ hồ sơ 32 giờ trước khi hồ sơ được chuyển đi</small>",
+		"Nguyễn Văn An (Một cửa): <b>13 giờ</b> <small>Trễ hạn trong lượt xử lý của mình (9 giờ); chuyển hồ sơ đi mà chưa xử lý (4 giờ).</small>",
+		`<th scope="row">Lê Thị Bình (Một cửa)</th>`, `<td class="figure danger">9 giờ</td>`,
 		"<span>20/11/2026 09:00 – 20/11/2026 14:00</span> <b>4 giờ</b> <span>Lê Thị Bình (Một cửa)</span>")
 
 	user := "an"

@@ -117,16 +117,22 @@ func TestReceptionFormRequiresApplicantNameAndPaymentFormShowsFeeDue(t *testing.
 }
 
 // The desk and then the leaders leave a case untouched for two weeks each.
-func TestCasePageGroupsTwoDelayFindingsIntoOneLine(t *testing.T) {
+func TestCasePageShowsWhoOwesAnExplanationUnderTheFindingThatAsksForIt(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
 	p.transition(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 28)))
 	lines := p.get("binh", "/cases/"+number).section("findings") // neither finding names her
-	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Một cửa (người đứng đầu: Nguyễn Văn An); Phạm Chi (Lãnh đạo)")
-	if n := strings.Count(lines.text, `class="tag`); n != 1 {
-		t.Errorf("two delays take %d lines", n)
+	items := strings.Split(lines.text, `class="tag`)[1:]
+	want := []string{"Một cửa (người đứng đầu: Nguyễn Văn An)", "Phạm Chi (Lãnh đạo)"}
+	if len(items) != len(want) {
+		t.Fatalf("two delays by different parties take %d lines", len(items))
+	}
+	for i, party := range want {
+		if !strings.Contains(items[i], "Chưa có giải trình của "+party+".") {
+			t.Errorf("finding %d does not await %s alone:\n%s", i+1, party, items[i])
+		}
 	}
 }
 

@@ -70,10 +70,9 @@ func TestTimelineStartsNewBarOnHandoverWaitOrSuspensionButNotOnClaim(t *testing.
 	}
 }
 
-// The leaders' time budget is the limit of their first state visit, from Monday at 10:00 to Tuesday's close: 14 hours.
-// They used one on Monday, and a second for prompt rework, so their own time runs out on Wednesday at 15:00. In all they
-// use 42 hours, because 24 November is a holiday. Chi was the assignee in every visit and caused the rework, so the
-// whole overrun of 28 hours is hers.
+// Each of Chi's turns has 14 hours, like the first, from Monday at 10:00 to Tuesday's close. She takes 1, 1 and 40,
+// because 24 November is a holiday. So she is 26 hours late, from Wednesday at 16:00, and also bears the two hours
+// before her empty returns.
 func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
@@ -81,15 +80,16 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 		act.moveAt(round[0], number, "an", "submit")
 		act.moveAt(round[1], number, "chi", "send_back")
 	}
-	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-5 returned", "Lãnh đạo 5-6",
-		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 54", "Một cửa 216-217 returned")
+	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2 over at 1", "Một cửa 2-5 returned",
+		"Lãnh đạo 5-6 over at 5", "Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 55", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		"<h2>Thời gian trễ hạn đến nay thuộc về: Phạm Chi (Lãnh đạo) 28 giờ</h2>", `class="timeline is-overdue"`,
 		"<li>Lãnh đạo chiếm 42 giờ: vượt 28 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
-	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hồ sơ quay lại không được tính thời hạn mới")
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
-		"another 1 h is their own repeat of the step after sending the case away (they held it for 42 h in all)")
+		"Sent the case back for nothing (2 h); missed their own due date (26 h).",
+		"<span>Time saved elsewhere</span> <b>−26 h</b>")
 
 	act.check(act.Advance(t.Context(), hoursOn(241)))
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,

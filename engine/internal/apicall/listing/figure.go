@@ -304,20 +304,15 @@ func (b *builder) matchesPassing(passing record.Passing) bool {
 // query's filters on the step and on the responsible unit, officer or outside body.
 func (b *builder) overrunOf(a *attribution.Breakdown) (overrun time.Duration) {
 	for _, row := range a.ReportedRows() {
-		// Each row is a step, and its charges say who caused the step's overrun.
-		//
-		// A step may wait for another office to answer a request (IsAsked). Normally skip such a step, because the
-		// request is a separate case with its own overrun. But reports treat an office in another district as an
-		// outside body, so count its overrun if the query filters by Agency.
-		charges := row.Charges
-		if row.IsAsked() {
-			charges = row.ChargesElsewhere()
-		}
-		isLeftToRequests := row.IsAsked() && b.query.Report.Agency == ""
-		if isLeftToRequests || !fits(b.query.Report.Step, row.Step) {
+		if !fits(b.query.Report.Step, row.Step) {
 			continue
 		}
 
+		// Reports treat an office in another district as an outside body, so count it if the query filters by Agency.
+		charges := row.ChargesHere()
+		if b.query.Report.Agency != "" {
+			charges = append(charges, row.ChargesElsewhere()...)
+		}
 		for _, charge := range charges {
 			if b.matchesCharged(charge.Party) {
 				overrun += charge.Time

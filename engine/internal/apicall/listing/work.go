@@ -233,6 +233,16 @@ func (w *workload) includes(item *Item) bool {
 		why = view.WhyHeld
 	}
 
+	// A reminder about a loop concerns only the heads to whom it was sent, whoever has the case.
+	listed.Prompts = slices.DeleteFunc(listed.Prompts, func(p view.Prompt) bool {
+		isRecipient := func(person string) bool { return slices.Contains(p.Heads, person) }
+		return len(p.Heads) > 0 && !slices.ContainsFunc(w.people, isRecipient)
+	})
+	isReminded := slices.ContainsFunc(listed.Prompts, func(p view.Prompt) bool { return len(p.Heads) > 0 })
+	if isReminded && (why == view.WhyAsked || why == view.WhyReturned) {
+		why = view.WhyReminded
+	}
+
 	listed.Why = &why
 	if isSubstituting := owner > 0; isSubstituting {
 		listed.For = new(w.people[owner])
@@ -335,7 +345,7 @@ const endedCaseLifetime = 90 * 24 * time.Hour
 // such case maps to:
 //
 //   - true if a head has asked the officer for an explanation;
-//   - false if it only has a correction that somebody must confirm.
+//   - false if it only has a correction that somebody must confirm, or a reminder to the heads who can end its loop.
 //
 // It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. changed lists the
 // cases for which the index is out of date. Such a case is included only if its journal shows that the officer owes an
@@ -353,7 +363,7 @@ func (b *builder) casesAwaitingAnswer(
 	for id, parties := range awaiting {
 		if slices.Contains(strings.Fields(parties), officer+record.Questioned) {
 			asked[id] = true
-		} else if strings.HasPrefix(parties, record.AwaitsHead) { // the mark of a pending correction
+		} else if strings.HasPrefix(parties, record.AwaitsHead) { // a pending correction, or a reminder to heads
 			asked[id] = false
 		}
 	}

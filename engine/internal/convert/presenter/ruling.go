@@ -90,11 +90,14 @@ func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview 
 	return doc
 }
 
-// chargesOf returns the total overrun that is charged to each party, over all steps of a case.
+// chargesOf returns the total overrun that is charged to each party, over all steps of a case. It leaves out the
+// overrun that is nobody's.
 func chargesOf(a *attribution.Breakdown) (all attribution.Charges) {
 	for _, row := range a.Rows {
 		for _, charge := range row.Charges {
-			all.Add(charge.Party, charge.Time)
+			if charge.Party.Kind != attribution.ProcedureParty {
+				all.Add(charge.Party, charge.Time)
+			}
 		}
 	}
 	return all

@@ -78,7 +78,7 @@ func isReturn(entry *history.Entry) bool {
 type OfficerPart struct {
 	Officer, Unit string // ids of the officer and their unit
 	// Held is the working time for which the officer had the case. Overrun is the delay that is charged to them,
-	// including any rework that they bear for sending the case away.
+	// including any time that they lost by passing the buck.
 	Held, Overrun time.Duration
 	// HasFinished reports whether the officer ended the visit. IsReturn reports whether they did so by sending the case
 	// back.

@@ -53,16 +53,19 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 		`"party":{"kind":"officer","district":"ward","unit":"office","officer":"chi","agency":null,"request":null},"entry":2},` +
 		`{"from":"2026-03-02T03:00:00Z","to":"2026-03-06T03:00:00Z","seconds":115200,"step":"wait","reason":"asked",` +
 		`"party":null,"entry":3}],"steps":[` +
-		`{"step":"decide","used_seconds":3600,"allowed_seconds":82800,"overrun_seconds":0,"charges":[]},` +
-		`{"step":"wait","used_seconds":115200,"allowed_seconds":null,"overrun_seconds":64800,` +
+		`{"step":"decide","used_seconds":3600,"allowed_seconds":82800,"overrun_seconds":0,` +
+		`"turns":[{"party":{"kind":"officer","district":"ward","unit":"office","officer":"chi","agency":null,"request":null},` +
+		`"used_seconds":3600,"allowed_seconds":82800}],"charges":[]},` +
+		`{"step":"wait","used_seconds":115200,"allowed_seconds":null,"overrun_seconds":64800,"turns":[],` +
 		`"charges":[{"party":` + throughRequest + `,"seconds":64800}]}],` +
-		`"late_seconds":7200,"shares":[{"party":` + throughRequest + `,"seconds":64800,"percent":100}]}`
+		`"late_seconds":7200,"saved_seconds":57600,"shares":[{"party":` + throughRequest + `,"seconds":64800,"percent":100}]}`
 	if diff := cmp.Diff(want, asJSON(t, shown.Breakdown)); diff != "" {
 		t.Errorf("account of the case (-want +got):\n%s", diff)
 	}
 
 	request := shown.Children[0].Breakdown
 	want = `[{"step":"asked","used_seconds":115200,"allowed_seconds":50400,"overrun_seconds":64800,` +
+		`"turns":[{"party":` + brigade("null") + `,"used_seconds":115200,"allowed_seconds":50400}],` +
 		`"charges":[{"party":` + brigade("null") + `,"seconds":64800}]}]`
 	if diff := cmp.Diff(want, asJSON(t, request.Steps)); diff != "" {
 		t.Errorf("steps of the request's account (-want +got):\n%s", diff)
@@ -70,10 +73,10 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 
 	text := render.Text(shown, i18n.EN)
 	for _, line := range []string{
-		"→ Prevention (brigade): 18 h — through request " + shown.Number + ".1",
+		"→ Prevention (brigade): 18 h — Delayed request " + shown.Number + ".1.",
 		"Request " + shown.Number + ".1: Prevention (brigade)",
 		"32 h 1 working day (14 h in this case) 18 h",
-		"Late by 2 h of working time: Prevention (brigade) 18 h over the step's limit so far",
+		"Late by 2 h of working time so far: Prevention (brigade) 18 h Delayed request",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), line) {
 			t.Errorf("nothing says %q:\n%s", line, text)

@@ -106,18 +106,18 @@ func dueDatesOf(doc view.CaseDetail) string {
 // The survey office returns a case three times and then measures, each time an hour after the ward's transition.
 func TestDueDatesAreSameWhetherStepIsDoneByOwnUnitOtherDistrictOrOutsideBody(t *testing.T) {
 	// Six working days from Monday 2 March end on Tuesday 10 March. The office's two rows are 16 office hours.
-	// The returns leave it 15, 14 and 12 of them, and the ward 7, 5 and 4 of its 8.
+	// After each return, the ward has its 8 hours again, and the office its 16.
 	story := []struct {
 		hour        int // on Monday, counted from 9:00
 		event, want string
 	}{
 		{1, "prepare", "measure until Wed 4 10:00, of Tue 10 17:00"},
-		{2, "return_case", "prepare until Tue 3 10:00, of Tue 10 17:00"},
-		{5, "prepare", "measure until Wed 4 12:00, of Tue 10 17:00"},
-		{6, "return_case", "prepare until Tue 3 11:00, of Tue 10 17:00"},
-		{7, "prepare", "measure until Wed 4 14:00, of Tue 10 17:00"},
-		{24, "return_case", "prepare until Tue 3 14:00, of Tue 10 17:00"},
-		{25, "prepare", "measure until Wed 4 15:00, of Tue 10 17:00"},
+		{2, "return_case", "prepare until Tue 3 11:00, of Tue 10 17:00"},
+		{5, "prepare", "measure until Wed 4 14:00, of Tue 10 17:00"},
+		{6, "return_case", "prepare until Tue 3 15:00, of Tue 10 17:00"},
+		{7, "prepare", "measure until Wed 4 16:00, of Tue 10 17:00"},
+		{24, "return_case", "prepare until Wed 4 09:00, of Tue 10 17:00"},
+		{25, "prepare", "measure until Thu 5 10:00, of Tue 10 17:00"},
 		{26, "measure", "examine until Wed 4 11:00, of Tue 10 17:00"},
 	}
 	offices := []struct{ name, district, binding string }{

@@ -65,10 +65,11 @@ func TestNewAssigneeIsNotChargedWithEarlierDelay(t *testing.T) {
 	l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 1, 0)
 	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 14).Add(time.Hour)))
 	after := l.seenBy("son")
-	if !after.AnyOverdue || !after.EarliestDue.Equal(*before.EarliestDue) {
-		t.Errorf("overdue %v, due %v", after.AnyOverdue, after.EarliestDue)
+	if !after.AnyOverdue || !after.Result.Due.Equal(*before.Result.Due) || !after.Step.Due.After(after.AsOf.At) {
+		t.Errorf("overdue %v, result due %v, step due %v; want only a new date for the step",
+			after.AnyOverdue, after.Result.Due, after.Step.Due)
 	}
-	if charges := asJSON(t, after.Breakdown.Steps); !strings.Contains(charges, `"an"`) || strings.Contains(charges, `"binh"`) {
+	if charges := asJSON(t, after.Breakdown.Steps[0].Charges); !strings.Contains(charges, `"an"`) || strings.Contains(charges, `"binh"`) {
 		t.Errorf("want a charge for An, and none for Binh: %s", charges)
 	}
 

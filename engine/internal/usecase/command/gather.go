@@ -46,6 +46,8 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 		return x.findOriginal(ctx, sub)
 	case journal.EventAnswer:
 		return x.prepareAnswer(ctx, sub)
+	case journal.EventRemind:
+		return x.prepareReminder(ctx, sub)
 	}
 	return nil
 }
@@ -58,6 +60,16 @@ func (x executor) prepareCorrection(ctx context.Context, sub *submission) error 
 		return err
 	}
 	return x.loadCorrectionInputs(ctx, sub, current.Case)
+}
+
+// prepareReminder finds out who can end the case's loop, which the decider cannot do because it knows no findings.
+func (x executor) prepareReminder(ctx context.Context, sub *submission) error {
+	described, err := x.Read.Case(ctx, sub.key)
+	if err != nil {
+		return err
+	}
+	sub.heads = described.HeadsOfLoop()
+	return nil
 }
 
 // prepareAnswer prepares a command in which somebody explains a finding, which is a suspected irregularity in the case.

@@ -67,6 +67,7 @@ type submission struct {
 	// questions is set if the command explains suspected irregularities in the case. It lists those that the
 	// explanation may cover; see [submission.questionsIn].
 	questions   []journal.Question
+	heads       []string                // for a reminder, those who can end the case's loop
 	duplicateOf string                  // the number of the original case, when voiding a duplicate
 	migration   *decider.MigrationInput // only for Migrate
 
@@ -326,6 +327,7 @@ func (s *submission) prepare(
 		Channel:           s.channel,
 		Documents:         s.erase, // the decider expects the values to erase in Documents
 		Questions:         s.questions,
+		Heads:             s.heads,
 		DuplicateOf:       s.duplicateOf,
 		NumberTakenBy:     s.numberTakenBy,
 		HasOtherApplicant: s.hasOtherApplicant,

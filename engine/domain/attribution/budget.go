@@ -1,0 +1,95 @@
+package attribution
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// This file works out which time limit was in force during a span. Corrections of the calendar or of the case's data
+// apply to the past, and so does an extension that came before the case was due. An extension of a late case applies
+// only from when it was granted, so that it does not erase anybody's delay.
+
+// extension records that a time limit was extended during a visit, and how much time the visit was allowed before.
+type extension struct {
+	at            time.Time
+	allowedBefore time.Duration
+}
+
+// budgetDuring returns the budget of the step in which span was spent. The span's row must have one.
+func (a *Breakdown) budgetDuring(span *Span) sla.Budget {
+	row := span.row
+	if !row.getsRest {
+		return sla.Budget{Limit: row.limitDuring(span)}
+	}
+
+	total := cmp.Or(span.Visit.total, row.Spans[len(row.Spans)-1].Visit.total)
+	isInForce := func(limit sla.PastLimit) bool {
+		return isExtendedLate(&limit) && span.From.Before(whole(limit.Stopped))
+	}
+	if i := slices.IndexFunc(total.Past, isInForce); i >= 0 {
+		total = total.Past[i].Timer()
+	}
+
+	cal := a.history.Calendar
+	return sla.Budget{
+		IsRest:    true,
+		Limit:     running(cal, total.Started, total.Due, total.Pauses),
+		TotalLeft: running(cal, span.From, calendar.Later(span.From, total.Due), total.Pauses),
+	}
+}
+
+// limitDuring returns the fixed limit of r's step during one of its spans.
+func (r *Row) limitDuring(span *Span) (limit time.Duration) {
+	// A visit's timer leaves out the time that was used before. Add that back, unless it belongs to an earlier row.
+	opening := r.Spans[0].Visit.balance
+	spentElsewhere := min(opening.Used, opening.Allowed)
+
+	for _, other := range r.Spans {
+		if !other.Visit.Due.IsZero() { // a visit has no due date if its timer never ran
+			spent := time.Duration(other.Visit.balance.Spent()-spentElsewhere) * time.Minute
+			limit = max(limit, spent+other.givenByTimer())
+		}
+		if !other.From.Before(span.From) && limit > 0 {
+			break
+		}
+	}
+	return limit
+}
+
+// givenByTimer returns the working time that the step timer allowed for the whole visit, as of s.
+func (s *Span) givenByTimer() time.Duration {
+	for _, granted := range s.Visit.extensions {
+		isLate := func(limit sla.PastLimit) bool { return isExtendedLate(&limit) && limit.Stopped.Equal(granted.at) }
+		if s.From.Before(whole(granted.at)) && s.Visit.total != nil && slices.ContainsFunc(s.Visit.total.Past, isLate) {
+			return granted.allowedBefore
+		}
+	}
+	return s.Visit.allowed
+}
+
+func isExtendedLate(limit *sla.PastLimit) bool { return limit.ExtendedBy != "" && limit.EndedLate() }
+
+// splitAtLateExtensions cuts the spans wherever a late case was extended, so that one limit is in force in each.
+func splitAtLateExtensions(spans []Span) []Span {
+	for i := 0; i < len(spans); i++ {
+		visit := spans[i].Visit
+		if visit == nil || visit.total == nil {
+			continue
+		}
+
+		var granted []time.Time
+		for _, limit := range visit.total.Past {
+			if isExtendedLate(&limit) {
+				granted = append(granted, limit.Stopped)
+			}
+		}
+		if len(granted) > 0 {
+			spans = slices.Replace(spans, i, i+1, split(spans[i], granted)...)
+		}
+	}
+	return spans
+}

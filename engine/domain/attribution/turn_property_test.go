@@ -1,0 +1,162 @@
+package attribution_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/finding"
+)
+
+// turnGenerator makes cases that often change hands, and may ask for an optional opinion. In some, the examiner gets
+// the rest of the total. In others, a supplement only pauses the total.
+type turnGenerator struct {
+	*generator
+	isRest bool
+}
+
+func newTurnGenerator(t *rapid.T) turnGenerator {
+	variants := []string{
+		licenceWithSurvey,
+		edited(licenceWithSurvey, "stops: [lacking, ", "paused_in: [lacking]\n    stops: ["),
+		edited(licenceWithSurvey, "32 working hours", "rest of the total"),
+	}
+	i := rapid.IntRange(0, len(variants)-1).Draw(t, "variant")
+	return turnGenerator{newGenerator(t, variants[i]), i == 2}
+}
+
+func (g turnGenerator) act() {
+	isAsked := slices.ContainsFunc(g.history().Case.Children, func(child casefile.Child) bool {
+		return child.Name == "registry" && child.Open()
+	})
+	switch n := g.number(10); {
+	case g.visit.step != "examine" || n > 5:
+		g.generator.act()
+	case isAsked && n > 2:
+		g.try("kim agree in=registry")
+	case n == 0:
+		g.try("%s request.ask request=registry reason", g.actor())
+	case n < 3:
+		g.assign()
+	default:
+		g.try("%s %s", g.actor(), g.pick("claim", "release", "forward unit=land reason", "forward unit=works reason"))
+	}
+}
+
+func (g turnGenerator) wander(wait func()) { g.generator.wander(wait, g.act) }
+
+func (g turnGenerator) fail(a *attribution.Breakdown, format string, args ...any) {
+	g.random.Logf("breakdown:\n%s", strings.Join(describe(a), "\n"))
+	g.random.Fatalf(format, args...)
+}
+
+func TestDeciderAndBreakdownGiveEveryTurnTheSameDueDate(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		g := newTurnGenerator(t)
+		g.wander(func() {
+			g.wait()
+			g.compareDates()
+		})
+	})
+}
+
+// compareDates compares the step timer's due date with that of the current turn in the breakdown.
+func (g turnGenerator) compareDates() {
+	h := g.history()
+	a, timer := attribution.Of(h), &h.Case.StepTimer
+	last := &a.Spans[len(a.Spans)-1]
+	if last.AwaitsOpinion && !timer.Paused() && !timer.Expired {
+		g.fail(a, "the step timer runs while an opinion is awaited")
+	}
+	if last.Turn == nil || last.Wait != "" || last.AwaitsOpinion {
+		return
+	}
+
+	due := a.TurnDue(last.From, h.Until, func(span *attribution.Span) bool { return span.AwaitsOpinion })
+	apart := h.Calendar.Between(calendar.Earliest(due, timer.Due), calendar.Later(due, timer.Due))
+	// The breakdown allows more if the timer also counted the time for which the case was closed by mistake, if the
+	// staff changed during the turn, or if the date cannot move because the step was recalled from another office.
+	mayBeLater := g.did["reopening"] || g.did["dismissal"] || g.visit.isRecalled
+	isUsedUp := timer.Limit.N == 1 // the holder has missed an earlier date, and is shown one more minute
+	if apart >= time.Second && !isUsedUp && !(mayBeLater && due.After(timer.Due)) {
+		g.fail(a, "the step timer is due at %v, and the turn at %v", timer.Due, due)
+	}
+
+	// The breakdown never allows less than the timer, so also check that the timer did not allow too much.
+	limit := time.Duration(g.visit.allowed) * time.Minute
+	if !g.isRest && !mayBeLater && !g.did["prolong"] && !isUsedUp && last.Turn.Allowed != limit {
+		g.fail(a, "the turn is allowed %v, want the step's limit of %v", last.Turn.Allowed, limit)
+	}
+}
+
+// A ruling is no exception, because it can charge only a unit. The one exception is a corrected time of receipt, which
+// moves the date of a step that gets the rest of the total after the fact.
+func TestOfficerIsChargedByNameOnlyAfterDueDateOrForPassingTheBuck(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		g := newTurnGenerator(t)
+		g.wander(g.wait)
+		if g.isRest && g.did["earlier receipt"] {
+			return
+		}
+
+		detail, err := g.engine.Operator().InDistrict("ward").Case(t.Context(), g.id)
+		g.must(err)
+		var passers []string
+		for _, f := range detail.Findings {
+			for _, party := range f.Parties {
+				if f.Family == finding.BuckPassing {
+					passers = append(passers, party.Unit+"/"+party.Officer)
+				}
+			}
+		}
+
+		a := attribution.Of(g.history())
+		for party, minutes := range resultOf(a).Charges {
+			if strings.Contains(party, "/") && minutes > g.overdue[party] && !slices.Contains(passers, party) {
+				g.fail(a, "%s is charged %v minutes, but had the case for %v after its date", party, minutes, g.overdue[party])
+			}
+		}
+	})
+}
+
+// Two kinds of line can fall. One is the balancing line. The other is an office's part of a wait for several requests,
+// which is divided in proportion to their overruns.
+func TestTableOfChargesAddsUpAndTimeAloneLowersNoCharge(t *testing.T) {
+	charges := func(a *attribution.Breakdown) (all attribution.Charges) {
+		for _, row := range a.Rows {
+			for _, charge := range row.Charges {
+				isProportional := len(row.Requests) > 1
+				if charge.Party.Kind != attribution.ProcedureParty && !isProportional {
+					all.Add(charge.Party, charge.Time)
+				}
+			}
+		}
+		return all
+	}
+
+	rapid.Check(t, func(t *rapid.T) {
+		g := newTurnGenerator(t)
+		g.wander(func() {
+			before := charges(attribution.Of(g.history()))
+			for range 3 {
+				g.note(g.pass(1 + g.someMinutes()/2))
+				a := attribution.Of(g.history())
+				checkSums(t, a)
+
+				after := charges(a)
+				for _, charge := range before {
+					if now := after.Of(charge.Party); now < charge.Time {
+						g.fail(a, "the charge of %s fell from %v to %v", nameOf(charge.Party), charge.Time, now)
+					}
+				}
+				before = after
+			}
+		})
+	})
+}

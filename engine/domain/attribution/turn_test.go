@@ -1,0 +1,213 @@
+package attribution_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+)
+
+// wantDue checks that the step is due at a working hour, or at the closing time just before it.
+func (w *ward) wantDue(hour int) {
+	w.t.Helper()
+	wantDueAt(w.t, w.history(), hour)
+}
+
+func wantDueAt(t tester, h *history.History, hour int) {
+	t.Helper()
+	got, want := h.Case.StepTimer.Due, instant(hour*60)
+	if got.IsZero() || got.After(want) || h.Calendar.Between(got, want) != 0 {
+		t.Errorf("the step is due at %v, want hour %d, %v", got, hour, want.UTC())
+	}
+}
+
+// turnsOf returns the turns in a step, each written as "holder used/allowed" in hours.
+func turnsOf(a *attribution.Breakdown, step string) (lines []string) {
+	for _, row := range a.Rows {
+		for _, turn := range row.Turns {
+			if row.Step == step {
+				lines = append(lines, fmt.Sprintf("%s %s/%s", nameOf(turn.Holder), hours(turn.Used), hours(turn.Allowed)))
+			}
+		}
+	}
+	return lines
+}
+
+// The step has 32 hours, and reaches Land at hour 4.
+func TestEachHolderOfStepHasDueDateOfTheirOwn(t *testing.T) {
+	const queued = "0 em open\n4 em pass unit=land\n"
+
+	for _, c := range []struct {
+		name, story string
+		due         int
+		turns       string
+	}{
+		{"a claim within the first quarter", "12 binh claim\n13", 36, "binh 9/32"},
+		{"a later claim", "13 binh claim\n14", 45, "land 9/32\nbinh 1/32"},
+		{"a release", "4 binh claim\n10 binh release\n20", 36, "binh 6/32"},
+		{"a release and a new claim", "4 binh claim\n10 binh release\n20 binh claim\n21", 36, "binh 7/32"},
+		{"a colleague after a release", "4 binh claim\n10 binh release\n11 cuc claim\n12", 43, "binh 6/32\ncuc 1/32"},
+		{
+			"a colleague and back", "4 binh claim\n14 an assign officer=cuc\n19 an assign officer=binh\n20",
+			41, "binh 11/32\ncuc 5/32",
+		},
+		{
+			"a forward and back", "4 binh claim\n14 binh forward unit=works reason\n17 hai forward unit=land reason\n18",
+			39, "binh 11/32\nworks 3/32",
+		},
+		{
+			"a handover during a suspension", "4 binh claim\n10 binh suspend reason\n15 an assign officer=cuc\n21 cuc resume\n22",
+			53, "binh 6/32\ncuc 1/32",
+		},
+		{"an opinion", "4 binh claim\n10 binh request.ask request=works reason\n30 hai agree in=works\n31", 56, "binh 7/32"},
+		{
+			"a handover during an opinion",
+			"4 binh claim\n10 binh request.ask request=works reason\n20 an assign officer=cuc\n30 hai agree in=works\n31",
+			62, "binh 6/32\ncuc 1/32",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(queued + c.story)
+			w.wantDue(c.due)
+			wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), c.turns)
+		})
+	}
+}
+
+func TestLateClaimByOnlyOfficerOfUnitGainsNoTime(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n5 binh submit\n6 chair sign\n13 kim claim")
+	w.wantDue(14)
+}
+
+func TestHandoverDoesNotPostponeStepThatEndsByItself(t *testing.T) {
+	const consult = "      consult: {"
+	w := newWard(t, edited(licence, consult, "      silence: {title: Silence, after: expiry, to: sign}\n"+consult), wardFile)
+	w.play(reachesBinh + "\n10 binh request.ask request=works reason\n20 an assign officer=cuc")
+	w.wantDue(36)
+}
+
+// The desk has used 7 of its 8 hours, and Binh 10 of his 32, when he asks for the plan.
+func TestOnlyStepThatMadeCaseWaitResumesItsClock(t *testing.T) {
+	w := newWard(t, edited(licence,
+		"stops: [lacking, ", "paused_in: [lacking]\n    stops: [", `["plan?"], to: examine`, `["plan?"], to: check`,
+	), wardFile)
+	w.play("0 em open\n0 em claim\n7 em pass unit=land\n7 binh claim\n17 binh ask lacks=plan reason\n21 em supplied plan")
+	w.wantDue(29)
+	w.play("23 em pass unit=land")
+	w.wantDue(45)
+}
+
+// Binh gets the case at hour 4, and the step has 32 hours.
+func TestExcessOfTurnsIsChargedToEarlierLossBeyondAQuarter(t *testing.T) {
+	for _, c := range []struct{ name, story, want string }{
+		{"a quarter is free", "12 an assign officer=cuc\n44", "40/32: procedure 8"},
+		{"more is not", "13 an assign officer=cuc\n45", "41/32: land 9"},
+		{"brief losses add up", "9 an assign officer=cuc\n14 an assign officer=an\n46", "42/32: land 10"},
+		{"no excess, no charge", "24 an assign officer=cuc\n36", "32/32"},
+		{
+			"the oldest loss comes first",
+			"16 chair forward unit=works reason\n16 hai claim\n28 chair forward unit=land reason\n28 an assign officer=cuc\n52",
+			"48/32: land 12, works 4",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(reachesBinh + "\n" + c.story)
+			w.want("check 4/8\nexamine " + c.want)
+		})
+	}
+}
+
+// Binh has used 30 of his 32 hours when he asks for an opinion. The wait is free for 8 hours.
+func TestChargeJumpsWhenLossPassesAQuarter(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n34 binh request.ask request=works reason\n39")
+	w.want("check 4/8\nexamine 35/32: procedure 3")
+	if got := attribution.Of(w.history()).SteadyFor; got != 3*time.Hour {
+		t.Errorf("SteadyFor = %v, want 3h", got)
+	}
+
+	w.play("43")
+	w.want("check 4/8\nexamine 39/32: land 7")
+}
+
+// The case is opened on Monday 2 March, so 30 days end on Wednesday 1 April.
+func TestRestOfTotalFollowsTotalTimer(t *testing.T) {
+	procedure := edited(licence,
+		"88 working hours", "30 days", "32 working hours", "rest of the total", "legal: 16 working hours", "legal: 5 days")
+
+	for story, want := range map[string]string{
+		"5":                                      "2026-04-01",
+		"34 binh suspend reason\n42 binh resume": "2026-04-06", // 3 days, and 4 April is a Saturday
+		"34 binh prolong reason":                 "2026-04-06",
+		"34 an assign officer=cuc":               "2026-04-01",
+	} {
+		w := newWard(t, procedure, wardFile)
+		w.play(reachesBinh + "\n" + story)
+		h := w.history()
+		if step, total := h.Case.StepTimer.Due, h.Case.ResultTimer().Due; !step.Equal(total) {
+			t.Errorf("after %q the step is due at %v, and the case at %v", story, step, total)
+		}
+		if got := h.Calendar.DueDate(h.Case.StepTimer.Due).String(); got != want {
+			t.Errorf("after %q the step is due on %s, want %s", story, got, want)
+		}
+	}
+}
+
+// The total is 88 hours, and its quarter 22.
+func TestTurnInRestOfTotalLastsAtLeastAQuarterOfIt(t *testing.T) {
+	for story, due := range map[string]int{
+		"60 an assign officer=cuc":                            88,
+		"80 an assign officer=cuc":                            102,
+		"95 an assign officer=cuc":                            117,
+		"14 an assign officer=cuc\n80 an assign officer=binh": 92,
+	} {
+		w := newWard(t, edited(licence, "32 working hours", "rest of the total"), wardFile)
+		w.play(reachesBinh + "\n" + story)
+		w.wantDue(due)
+	}
+}
+
+func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play("0 em open")
+	loaded := w.history()
+
+	c := &casefile.Case{ID: "upgraded", District: "ward"}
+	var entries []journal.Entry
+	decide := func(edition, hour int, cmd decider.Command) *history.History {
+		t.Helper()
+		cmd.ID = "id"
+		now := instant(hour * 60).UTC()
+		var decision decider.Decision
+		log := loaded.ConfigLog
+		w.must(decider.DecideUnder(edition, loaded.Machine, log, log.Organisation(), c, &cmd, now, &decision))
+		for _, entry := range decision.Entries {
+			w.must(casefile.Apply(c, &entry))
+			entries = append(entries, entry)
+		}
+		return must(history.Of(log, loaded.Machine, entries, now))
+	}
+	assign := func(officer string) decider.Command {
+		return decider.Command{Event: journal.EventAssign, Actor: "an", Officer: officer}
+	}
+
+	decide(7, 0, decider.Command{Event: journal.EventOpen, Actor: "em"})
+	decide(7, 4, decider.Command{Event: "pass", Actor: "em", Unit: "land"})
+	decide(7, 4, assign("binh"))
+	wantDueAt(t, decide(7, 30, assign("cuc")), 36)
+
+	// Cuc keeps the date that she inherited, but is charged by the new rule.
+	h := decide(8, 50, decider.Command{Event: journal.EventRelease, Actor: "cuc"})
+	wantDueAt(t, h, 36)
+	wantBreakdown(t, attribution.Of(h), "check 4/8\nexamine 46/32: land 14")
+
+	wantDueAt(t, decide(8, 50, assign("an")), 82)
+}

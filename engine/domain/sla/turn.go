@@ -1,0 +1,42 @@
+package sla
+
+import "time"
+
+// Holder is the officer whose turn it is to do a step. Officer is "" while the case is in the queue of Unit.
+type Holder struct{ Unit, Officer string }
+
+// Budget is the working time that a step offers to each holder. The step timer and the time breakdown both take a
+// turn's time from [Budget.Allowance], so that people are charged only for the dates that they were shown.
+type Budget struct {
+	// Limit is the step's time limit or, if IsRest is set, the limit of the whole case.
+	Limit time.Duration
+	// IsRest means that the step gets the rest of the total. TotalLeft is then the time until the case is due.
+	IsRest    bool
+	TotalLeft time.Duration
+}
+
+// Allowance returns the length of a turn, of which its holder has already had the time used.
+//
+// A turn gets the step's whole limit, whatever other holders did before. In a step that gets the rest of the total, it
+// ends when the case is due, but lasts at least a quarter of the total. For example, if the total is 80 hours and 30
+// are left, a new turn gets 30. If 5 are left, it gets 20.
+func (b Budget) Allowance(used time.Duration) time.Duration {
+	if b.IsRest {
+		return max(used+b.TotalLeft, Quarter(b.Limit).Truncate(time.Minute))
+	}
+	return b.Limit
+}
+
+// Quarter returns the part of a limit that counts as brief. A stay of up to that length in a unit's queue becomes part
+// of the turn of whoever takes the case, and a loss of up to that length is charged to nobody.
+func Quarter(limit time.Duration) time.Duration { return limit / 4 }
+
+// UsedBy returns how many working minutes holder has spent on their turn in step, according to visits.
+func (c Counter) UsedBy(holder Holder, step string, visits []StateVisit) (used int64) {
+	for _, visit := range visits {
+		if visit.Step == step && visit.Holder == holder {
+			used += c.minutesUntil(&visit, visit.Stopped)
+		}
+	}
+	return used
+}
