@@ -53,9 +53,9 @@ func withdrawAndRefile(p *process) {
 
 	label := Label{Indicator: "passed-on", From: p.latest.Opened, Units: []string{p.latest.Assignee.Unit}}
 	if leave := p.minutesOnLeave(officer, tookOn); leave > 0 {
-		began := p.file.StepTimer.Started
+		began := p.file.StepBegan()
 		atWork := p.workingMinutes(began, p.city.now) - leave
-		switch excess := atWork - max(2*workingDay, p.workingMinutes(began, p.latest.Due)/2); {
+		switch excess := atWork - max(2*workingDay, p.workingMinutes(p.file.StepTimer.Started, p.latest.Due)/2); {
 		case excess < -margin:
 			label.Control, label.Units = true, nil
 		case excess <= margin:

@@ -2,6 +2,7 @@ package city
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -33,26 +34,42 @@ func (p *process) labelOverdue() {
 
 	// Ignore steps during which none of the missed timers was running, because they did not make the case late.
 	steps := slices.DeleteFunc(p.stepTimes(p.city.now), func(t *stepTime) bool { return !p.ranDuring(missed, t) })
-	shares := map[party]time.Duration{}
-	var total time.Duration
+	var book ledger
 	for _, t := range steps {
-		p.divideOverrun(t, shares)
-		total += t.overrun
+		p.divideOverrun(t, &book)
 	}
-	// a case can be late although no step was, if the steps' limits add up to more than the case's
-	total = max(total, lateness)
-
+	// The rest of the lateness is nobody's.
+	total := max(book.total, lateness)
 	if total == 0 {
 		p.labelLateByNoTime(steps, missed)
 		return
 	}
 
 	largest := map[string]time.Duration{}
-	for party, share := range shares {
+	for party, share := range book.shares {
 		largest[party.unit] = max(largest[party.unit], share)
 	}
 	for _, t := range steps {
 		p.labelDelaysIn(t, largest, total, missed)
+	}
+	p.labelDoubtfulExcess(steps, &book, missed)
+}
+
+// labelDoubtfulExcess records that the engine may blame any unit of a case that had to be done twice, for the excess of
+// the repeated steps. Who lost that time depends on whether each return led to work, which this check does not judge.
+func (p *process) labelDoubtfulExcess(steps []*stepTime, book *ledger, missed []sla.PastLimit) {
+	if book.doubtful == 0 {
+		return
+	}
+
+	var units []string
+	for _, t := range steps {
+		for _, s := range t.stays {
+			if unit := s.assignee.Unit; unit != "" && !slices.Contains(units, unit) {
+				units = append(units, unit)
+				p.labelLate(Label{From: s.from, Units: []string{unit}, Ambiguous: "a step was repeated"}, missed)
+			}
+		}
 	}
 }
 
@@ -106,8 +123,7 @@ func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 //
 // There is no delay to share out, so the blame depends on the step that was in progress at the deadline:
 //
-//   - If the step had time left, or a unit had no staff while it held the case in that step, nobody is blamed.
-//   - If units passed the case on instead of finishing the step, the first of them is blamed.
+//   - If the holder's turn had time left, or a unit had no staff while it held the case in that step, nobody is blamed.
 //   - Otherwise the unit that held the case at the deadline is blamed.
 func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	due := missed[0].Due
@@ -116,14 +132,11 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 			continue
 		}
 
-		for _, s := range t.stays {
-			if s.assignee.Unit == "" || !s.from.Before(due) || s.to.Before(due) || t.used < t.allowed {
-				continue
+		for _, turn := range p.turnsOf(t) {
+			hadCase := slices.ContainsFunc(turn.stays, func(s stay) bool { return s.from.Before(due) && !s.to.Before(due) })
+			if turn.holder.unit != "" && hadCase && turn.used >= turn.allowed {
+				p.labelLate(Label{From: due, Units: []string{turn.holder.unit}}, missed)
 			}
-			if i := slices.IndexFunc(t.stays, func(s stay) bool { return s.endsInPass }); i >= 0 {
-				s = t.stays[i]
-			}
-			p.labelLate(Label{From: due, Units: []string{s.assignee.Unit}}, missed)
 		}
 	}
 }
@@ -206,62 +219,46 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 		t := steps[i]
 		t.stays = append(t.stays, s)
 		t.used += p.cal.Between(s.from, s.to)
-		t.allowed = max(t.allowed, s.limit) // a step gets no fresh time budget when the case returns to it
+		t.allowed = max(t.allowed, s.limit) // all the turns are measured against one limit
 	}
 
 	for i, t := range steps {
 		kind := t.stays[0].step.kind
-		// A work step without a time limit of its own gets whatever the earlier steps have left of the case's total
-		// time. This always applies to steps of the kind workInRest.
-		if kind == workInRest || (kind == work && t.allowed == noLimit) {
-			t.allowed = p.restOfTotal(t, steps[:i])
+		// A work step without a timer of its own gets whatever is left of the case's total time.
+		if kind == work && t.allowed == noLimit {
+			t.allowed = p.restOfTotal(t.stays[0].from)
 		}
 
 		switch {
 		case kind == waitForRequests: // a wait inherits the overrun of the child cases that it waits for
 			t.overrun = p.overrunOfRequests(t, steps[:i], steps[i+1:])
 		case t.allowed != noLimit: // a step without a limit cannot overrun
-			t.overrun = max(t.used-t.allowed, 0)
+			var late time.Duration
+			for _, turn := range p.turnsOf(t) {
+				late += turn.late()
+			}
+			t.overrun = max(t.used-t.allowed, late)
 		}
 	}
 	return steps
 }
 
-// restOfTotal returns the time budget of a step that has no limit of its own. Such a step gets what the earlier steps
-// have left of the case's total time, but does not pay for their lateness. For example, if the case has 40 hours, and
-// an earlier step took 12 hours instead of 8, the result is 32 hours.
+// restOfTotal returns the time budget of a step that has no limit of its own, and begins at the given time. Such a step
+// gets what is left of the case's total time, but at least a quarter of it.
 //
 // The total comes from the case's first timer. The result is noLimit if that timer is missing, has no due date, or last
 // started after the step began.
-func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
+func (p *process) restOfTotal(from time.Time) time.Duration {
 	if len(p.file.Timers) == 0 {
 		return noLimit
 	}
 	total := &p.file.Timers[0]
-	if total.Due.IsZero() || t.stays[0].from.Before(total.Started) {
+	if total.Due.IsZero() || from.Before(total.Started) {
 		return noLimit
 	}
 
-	rest := runningTime(p.cal, total.Started, total.Due, total.Pauses)
-	var takenByWaits time.Duration
-	for _, other := range earlier {
-		var used time.Duration
-		for _, s := range other.stays {
-			used += runningTime(p.cal, calendar.Later(s.from, total.Started), s.to, total.Pauses)
-		}
-
-		// Deduct only the time during which the timer was running, and never the step's overrun.
-		taken := min(used, other.used-other.overrun)
-		// If the case waited several times for one child case, all of the child's delay is charged to the last wait.
-		// That can exceed the wait's length, which makes the deduction negative. Refund at most what was deducted for
-		// the earlier waits.
-		if other.stays[0].step.kind == waitForRequests {
-			taken = max(taken, -takenByWaits)
-			takenByWaits += taken
-		}
-		rest -= taken
-	}
-	return max(rest, 0) // the earlier steps may have been allowed more than the whole timer
+	left := runningTime(p.cal, from, calendar.Later(from, total.Due), total.Pauses)
+	return max(left, runningTime(p.cal, total.Started, total.Due, total.Pauses)/4)
 }
 
 // overrunOfRequests returns how much delay to blame on a step in which the case waited for its child cases. For
@@ -307,65 +304,137 @@ func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) 
 	return largest
 }
 
-// divideOverrun decides who is to blame for a step's overrun, the time by which the step exceeded its budget. It adds
-// each unit's and officer's part to the shares map. Blame is assigned in this order, until the overrun is used up:
-//
-//   - Time in which the assigned unit had no staff is charged to its parent unit.
-//   - If somebody passed the case on instead of finishing the step, the time until then is charged to whoever held the
-//     case.
-//   - The rest is divided among the units, in proportion to how long each held the case. An officer bears part of it
-//     only for holding the case longer than the step's whole budget.
-func (p *process) divideOverrun(t *stepTime, shares map[party]time.Duration) {
-	if t.overrun == 0 {
+// turn is the time that one holder spent on one task in a step.
+type turn struct {
+	holder party
+	stays  []stay
+	// used is the holder's own time. clock also includes absences, and the time in the queue after a release.
+	used, clock, allowed time.Duration
+	// lost has the time in which the holder could not work, by the unit that bears it.
+	lost map[string]time.Duration
+	// isUnfinished is true if the task went to somebody else.
+	isUnfinished bool
+}
+
+func (t *turn) late() time.Duration { return max(t.used-t.allowed, 0) }
+
+// turnsOf divides the time in a step into turns. An officer who takes the case from the queue within the first quarter
+// continues the queue's turn.
+func (p *process) turnsOf(t *stepTime) (turns []*turn) {
+	var current *turn
+	for _, s := range t.stays {
+		holder := party{s.assignee.Unit, s.assignee.Officer}
+		isOfTask := func(t *turn) bool { return t != nil && t.stays[0].task == s.task && t.stays[0].state == s.state }
+		own := slices.IndexFunc(turns, func(t *turn) bool { return isOfTask(t) && t.holder == holder })
+		isInUnit := isOfTask(current) && current.holder.unit == holder.unit
+
+		previous := current
+		switch {
+		case isInUnit && holder.officer == "":
+		case own >= 0:
+			current = turns[own]
+		case isInUnit && current.holder.officer == "" && current.clock <= current.allowed/4:
+			current.holder = holder
+		default:
+			current = &turn{holder: holder, lost: map[string]time.Duration{}}
+			turns = append(turns, current)
+		}
+		if isOfTask(previous) && previous.holder != holder {
+			previous.isUnfinished = true
+		}
+		p.addStay(current, s, t.allowed)
+	}
+	return turns
+}
+
+// addStay adds s to t. stepLimit applies if the step has no timer.
+func (p *process) addStay(t *turn, s stay, stepLimit time.Duration) {
+	t.stays = append(t.stays, s)
+	if t.allowed == 0 || s.limit != noLimit {
+		t.allowed = max(t.allowed, cmp.Or(max(s.limit, 0), stepLimit))
+	}
+
+	vacancies := p.vacanciesOf(s)
+	all, staffed := p.cal.Between(s.from, s.to), runningTime(p.cal, s.from, s.to, vacancies)
+	away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(s.assignee.Officer)))
+	own := runningTime(p.cal, s.from, s.to, away)
+	if s.awaitsOpinion || s.assignee.Officer != t.holder.officer {
+		own = 0
+	}
+
+	if !s.awaitsOpinion {
+		t.clock += all
+	}
+	t.used += own
+	t.lost[s.assignee.Unit] += staffed - own
+	t.lost[p.unitAbove(s)] += all - staffed
+}
+
+// ledger adds up who is to blame for a late case.
+type ledger struct {
+	shares map[party]time.Duration
+	// total is the sum of the shares, of the delay that is not the district's, and of doubtful.
+	total time.Duration
+	// doubtful is the excess of the steps that were repeated.
+	doubtful time.Duration
+	// losses lists the time that units have lost and not yet been charged for, oldest first.
+	losses []loss
+}
+
+type loss struct {
+	unit string
+	time time.Duration
+}
+
+// divideOverrun decides who is to blame for a step's overrun. A holder bears the time by which they outlasted their own
+// turn. The rest goes to the units that have lost more than a quarter of a step's limit so far, or else to nobody.
+func (p *process) divideOverrun(t *stepTime, book *ledger) {
+	if kind := t.stays[0].step.kind; (kind != work && kind != workInRest) || t.allowed == noLimit {
+		book.charge(party{unit: t.stays[0].assignee.Unit}, t.overrun)
 		return
 	}
 
-	vacant, passed := map[party]time.Duration{}, map[party]time.Duration{}
-	staffed, held := map[party]time.Duration{}, map[party]time.Duration{}
-	isPassedIn := map[string]bool{}
-	for _, s := range slices.Backward(t.stays) {
-		vacancies := p.vacanciesOf(s)
-		atWork := runningTime(p.cal, s.from, s.to, vacancies)
-		vacant[party{unit: p.unitAbove(s)}] += p.cal.Between(s.from, s.to) - atWork
-
-		// Time without an assigned officer, or while that officer was on leave, is charged to the unit.
-		unit, assignee := party{unit: s.assignee.Unit}, party{s.assignee.Unit, s.assignee.Officer}
-		away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(assignee.officer)))
-		present := runningTime(p.cal, s.from, s.to, away)
-
-		isPassedIn[s.state] = isPassedIn[s.state] || s.endsInPass
-		if isPassedIn[s.state] {
-			passed[assignee] += present
-			passed[unit] += atWork - present
-		} else {
-			held[assignee] += present
-			staffed[unit] += atWork
+	excess := t.overrun
+	var units []string
+	lost := map[string]time.Duration{}
+	for _, turn := range p.turnsOf(t) {
+		book.charge(turn.holder, turn.late())
+		excess -= turn.late()
+		if turn.isUnfinished {
+			turn.lost[turn.holder.unit] += turn.used - turn.late()
+		}
+		for _, unit := range slices.Sorted(maps.Keys(turn.lost)) {
+			if !slices.Contains(units, unit) {
+				units = append(units, unit)
+			}
+			lost[unit] += turn.lost[unit]
+		}
+	}
+	for _, unit := range units {
+		if lost[unit] > t.allowed/4 {
+			book.losses = append(book.losses, loss{unit, lost[unit]})
 		}
 	}
 
-	left := t.overrun
-	for _, weights := range []map[party]time.Duration{vacant, passed, staffed} {
-		var all time.Duration
-		for _, weight := range weights {
-			all += weight
-		}
-		for who, weight := range weights {
-			shares[who] += portion(min(left, all), weight, all)
-		}
-		left = max(left-all, 0)
+	if slices.ContainsFunc(t.stays, func(s stay) bool { return s.task > 1 }) {
+		book.doubtful += excess
+		book.total += excess
+		return
 	}
-
-	// An officer's share is taken out of the unit's, so that it does not count twice.
-	for assignee, used := range held {
-		beyond := max(used-t.allowed, 0)
-		shares[assignee] += beyond
-		shares[party{unit: assignee.unit}] -= beyond
+	for i := range book.losses {
+		part := min(excess, book.losses[i].time)
+		book.charge(party{unit: book.losses[i].unit}, part)
+		book.losses[i].time -= part
+		excess -= part
 	}
 }
 
-// portion returns amount * part / whole, rounded down to whole seconds.
-func portion(amount, part, whole time.Duration) time.Duration {
-	return (amount / time.Second) * (part / time.Second) / max(whole/time.Second, 1) * time.Second
+func (l *ledger) charge(who party, amount time.Duration) {
+	if l.shares == nil {
+		l.shares = map[party]time.Duration{}
+	}
+	l.shares[who] += amount
+	l.total += amount
 }
 
 // vacanciesOf returns the parts of the given period in which the unit that held the case had nobody at work, because of

@@ -24,7 +24,11 @@ type stay struct {
 	// assignee is who held the case. If the case was unclaimed and only one officer could do the work, it names that
 	// officer.
 	assignee journal.Assignee
-	// limit is the working time that the step was allowed, or noLimit.
+	// task changes whenever a step has to be done anew, as after a return.
+	task int
+	// awaitsOpinion is true if the assignee was waiting for an optional opinion of another unit.
+	awaitsOpinion bool
+	// limit is the working time that the assignee's turn was allowed, or noLimit.
 	limit time.Duration
 	// endsInPass is true if the stay ended because the assignee chose to pass the work to somebody else.
 	endsInPass bool
@@ -34,7 +38,7 @@ type stay struct {
 const noLimit = -1
 
 // step identifies a part of a case's life that has its own time budget, such as the work in one state or one wait for
-// another agency. If a case returns to a step, all its visits share one budget.
+// another agency. If a case returns to a step, its visits are added up.
 type step struct {
 	kind  stepKind
 	state string
@@ -81,13 +85,19 @@ func (p *process) noteStay(e *journal.Entry) {
 		}
 	}
 
+	if p.tasks == nil {
+		p.tasks = map[string]int{}
+	}
+	if e.To != "" && !p.file.Fold.Turn.IsSameTask {
+		p.tasks[e.To]++
+	}
 	if next, isOwed := p.stayFrom(at); isOwed {
+		next.task = p.tasks[next.state]
 		p.stays = append(p.stays, next)
 	}
 }
 
-// isPassBy reports whether the entry shows the assignee choosing to pass the case to somebody else. If the step runs
-// late, the time before such a pass is blamed on that assignee.
+// isPassBy reports whether the entry shows the assignee choosing to pass the case to somebody else.
 //
 // An officer passes a case by releasing or reassigning it, and a unit by forwarding it. A forward does not count if the
 // unit no longer has the step's role, because the unit then had no choice.
@@ -130,8 +140,10 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		next.step.began = file.StepTimer.Started
 	case "":
 		next.assignee = file.Assignee
-		// The step timer allows only what earlier visits to this step have left over. Add their time back, to get the
-		// step's whole budget.
+		next.awaitsOpinion = slices.ContainsFunc(file.Children, func(ch casefile.Child) bool {
+			return file.AwaitsOpinion(&ch)
+		})
+		// The step timer leaves out the time that the assignee used earlier. Add it back, to get their whole turn.
 		if next.limit != noLimit {
 			next.limit += time.Duration(file.StepTimer.Balance.Spent()) * time.Minute
 		}
