@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -13,13 +14,14 @@ import (
 // The scores of the late stories. limits.md quotes them.
 const (
 	recordedRight   = 24
-	recordedCharged = 4
+	recordedCharged = 0
+	recordedNamed   = 0
 )
 
 func TestSharesOfDelayScoreNoWorseThanBaseline(t *testing.T) {
 	testenv.NeedFull(t)
 
-	var total, right, charged int
+	var total, right, charged, named int
 	for _, s := range readStories(t) {
 		if s.innocent == nil {
 			continue
@@ -28,9 +30,13 @@ func TestSharesOfDelayScoreNoWorseThanBaseline(t *testing.T) {
 		shares := sharesOf(cases)
 		isRight := shares.isLargest(s.culprit)
 		wronged := slices.DeleteFunc(slices.Clone(s.innocent), func(officer string) bool {
-			return !shares.hasFifth(officer) && !isNamedAsOverdue(officer, slices.Concat(cases, requests))
+			return !shares.hasFifth(officer) && !isNamedBy("overdue", officer, slices.Concat(cases, requests))
 		})
-		t.Logf("%-11s largest share right: %-5t innocent but charged: %v", s.name, isRight, wronged)
+		calledLate := slices.DeleteFunc(slices.Clone(s.innocent), func(officer string) bool {
+			return !isCalledLate(officer, slices.Concat(cases, requests))
+		})
+		t.Logf("%-11s largest share right: %-5t innocent but charged: %v, or called late: %v",
+			s.name, isRight, wronged, calledLate)
 
 		total++
 		if isRight {
@@ -39,12 +45,17 @@ func TestSharesOfDelayScoreNoWorseThanBaseline(t *testing.T) {
 		if len(wronged) > 0 {
 			charged++
 		}
+		if len(calledLate) > 0 {
+			named++
+		}
 	}
 
 	t.Logf("Of %d late stories, the largest share is right in %d, and an innocent officer is charged in %d.",
 		total, right, charged)
-	if right < recordedRight || charged > recordedCharged {
-		t.Errorf("want at least %d right, and at most %d with an innocent officer charged", recordedRight, recordedCharged)
+	t.Logf("An idle finding or a step's expiry names an innocent officer in %d.", named)
+	if right < recordedRight || charged > recordedCharged || named > recordedNamed {
+		t.Errorf("want at least %d right, at most %d with an innocent officer charged, and at most %d with one named",
+			recordedRight, recordedCharged, recordedNamed)
 	}
 }
 
@@ -103,10 +114,23 @@ func (all shares) hasFifth(officer string) bool {
 	return own > 0 && 5*own >= total
 }
 
-func isNamedAsOverdue(officer string, cases []view.CaseDetail) bool {
+// isCalledLate reports whether an idle finding names officer, or a step expired while officer held the case.
+func isCalledLate(officer string, cases []view.CaseDetail) bool {
+	for _, c := range cases {
+		for _, e := range c.History {
+			isExpiry := e.Kind == journal.Expired && e.Deadline.IsStep && e.Deadline.Class == view.ClassOverdue
+			if isExpiry && orEmpty(e.Assignee.Officer) == officer {
+				return true
+			}
+		}
+	}
+	return isNamedBy("idle", officer, cases)
+}
+
+func isNamedBy(indicator, officer string, cases []view.CaseDetail) bool {
 	isOfficer := func(p finding.Party) bool { return p.Officer == officer }
 	names := func(f view.Finding) bool {
-		return f.Indicator == "overdue" && slices.ContainsFunc(f.Parties, isOfficer)
+		return f.Indicator == indicator && slices.ContainsFunc(f.Parties, isOfficer)
 	}
 	return slices.ContainsFunc(cases, func(c view.CaseDetail) bool { return slices.ContainsFunc(c.Findings, names) })
 }
