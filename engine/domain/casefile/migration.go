@@ -124,5 +124,4 @@ func (c *Case) RenameStates(m journal.StateMap) {
 		counts = Upsert(counts, name, renamed, func(t *journal.Tally) string { return t.Name })
 	}
 	c.StateCounts = counts
-
 }

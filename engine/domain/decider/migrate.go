@@ -353,7 +353,7 @@ func (d *decider) migratedTotal(old *env) (sla.Timer, error) {
 // the case to a new procedure version. It applies the Migrated entry e to a copy of the case, and refuses the migration
 // if any of these would happen at once:
 //
-//   - a due date, or an earlier target set by the district, is missed;
+//   - a due date is missed;
 //   - a wait ends;
 //   - the case changes state.
 func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error {

@@ -80,7 +80,7 @@ func (d *decider) fire(a *alarm) error {
 }
 
 // recordDeadline adds an entry to the decision when a timer reaches one of its dates. That may be a warning time, the
-// district's own earlier target, the due date, or the date promised in an apology for a delay.
+// due date, or the date promised in an apology for a delay.
 func (d *decider) recordDeadline(a *alarm) error {
 	e := d.draftAlarm(a, journal.Expired)
 	e.Deadline = journal.DeadlineEvent{Timer: a.timer.Name, Run: a.timer.Run, Due: a.timer.Due}

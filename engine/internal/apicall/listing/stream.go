@@ -166,9 +166,8 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 		return nil
 	}
 
-	// Query both for a due date in the past and for lateness, because neither implies the other. A case that misses
-	// only its district's own, earlier target is past due but not late. A suspended case can be late, but has no due
-	// date.
+	// Query both for a due date in the past and for lateness, because a suspended case can be late without having a
+	// due date.
 	pastDue := stream.SummaryQuery
 	pastDue.Due.Until = calendar.Earliest(pastDue.Due.Until, b.At)
 	late := stream.SummaryQuery
