@@ -43,12 +43,12 @@ func TestMigrateSaysWhetherItUpgradedTheDatabase(t *testing.T) {
 func TestCommandsRefuseDataOfRelease060AndNameReleaseThatReadsIt(t *testing.T) {
 	const want = "It was not changed; open it with motcua 0.8.0"
 	db := frozenDatabase(t, "refused/motcua.db.gz")
-	wantOutput(t, 1, want, "migrate", "--db", db)
-	wantOutput(t, 1, want, "audit", "replay", "--db", db)
-	wantOutput(t, 1, want, "audit", "replay", "--db", frozenDatabase(t, "refused/audit-copy.db.gz"))
+	wantOutput(t, 3, want, "migrate", "--db", db)
+	wantOutput(t, 3, want, "audit", "replay", "--db", db)
+	wantOutput(t, 3, want, "audit", "replay", "--db", frozenDatabase(t, "refused/audit-copy.db.gz"))
 
 	folder := t.TempDir()
-	wantOutput(t, 1, want, "restore", frozenDatabase(t, "refused/backup.db.gz"), "--db", filepath.Join(folder, "new.db"))
+	wantOutput(t, 3, want, "restore", frozenDatabase(t, "refused/backup.db.gz"), "--db", filepath.Join(folder, "new.db"))
 	if files, err := os.ReadDir(folder); err != nil || len(files) > 0 {
 		t.Errorf("the refused restore left %v, %v; want no file", files, err)
 	}

@@ -18,4 +18,3 @@ procedures:
   certified-copy:
     version: 3
     roles: {signer: [ubnd]}
-    within: {legal: same day cut-off 16:00, compare: 30 working minutes}

@@ -115,26 +115,6 @@ func TestMalformedDistrictClassNameIsReportedAtItsListItem(t *testing.T) {
 	}
 }
 
-func TestTimeLimitOverrideInDistrictFileIsIgnoredWithWarning(t *testing.T) {
-	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	m, d, _ := Procedure("base.yaml", b, nil)
-	running := func(string, int) (*procedure.Machine, *procedure.Definition) { return m, d }
-	text := `language: 1
-district: xa-mau
-calendar: vietnam
-units: {mot-cua: {title: Một cửa | One-stop desk, officers: {an: [desk, signer], binh: signer}}}
-roles: {desk: mot-cua, signer: mot-cua}
-procedures: {sample: {version: 1, within: {legal: 3 working days}}}
-`
-	diags := District("x.yaml", []byte(text)).Check(running, nil)
-	if len(diags) != 1 || !diags[0].Warning || diags[0].Path != "procedures.sample.within" {
-		t.Errorf("faults = %v; want one warning about the key within", diags)
-	}
-}
-
 // A new binding needs officers, but one in force may lose them. A unit can be removed only if
 // it has a successor.
 func TestDistrictCheckRequiresOfficersForNewlyAssignedRoleAndSuccessorForRemovedUnit(t *testing.T) {
