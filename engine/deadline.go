@@ -24,7 +24,8 @@ import (
 //
 //   - Result.Overdue means that the applicant is still waiting after the due date. Messages for people use the word
 //     "overdue" only for such a case. Query.ResultOverdue lists these cases.
-//   - Result.Missed means that the result is late or was late. It stays true after the case has ended.
+//   - Result.Missed means that the result is late or was late. It stays true after the case has ended. A missed
+//     timer counts only if it gave the applicant's due date when it expired.
 //   - Step.Overdue means that the current step is late.
 //   - AnyOverdue means that the case is open, and an office has missed the due date of at least one timer. If
 //     Result.Overdue is false, messages describe such a case as "step late".

@@ -22,7 +22,8 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 	c.Fold.isDuplicate = c.Voided && e.Correction.DuplicateOf != ""
 	c.TransferredTo = e.TransferredTo
 	c.Fold.endingBreaksOriginalDue = e.BreaksOriginalDue
-	c.Fold.leftLate = c.IsTransferred() && c.HasMissedLimit()
+	// The new case in the other district has recorded this answer, so it must be that of the entry's own rules.
+	c.Fold.leftLate = c.IsTransferred() && (c.HasMissedLimit() || (e.Rules < 8 && c.WasLateUnderEdition7()))
 	c.Suspension = journal.Suspension{}
 	c.Fold.ParentTransition = ""
 
@@ -42,7 +43,7 @@ func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
 // void was requested at 14:00 on Tuesday, and false if it was requested on Wednesday.
 func (c *Case) ExpiredAwaitingVoid() bool {
 	requested := c.Fold.voidRequestedAt
-	wasLate := func(t sla.Timer) bool { return len(t.Missed(requested)) > 0 }
+	wasLate := func(t sla.Timer) bool { return len(c.MissedResultDues(&t, requested)) > 0 }
 	return !requested.IsZero() && c.HasMissedLimit() && !slices.ContainsFunc(c.Timers, wasLate)
 }
 
@@ -78,7 +79,9 @@ func (c *Case) WentBackToPaper(cal *calendar.Calendar) bool {
 	if !c.Voided || !c.Fold.IsBacklog || !c.Predecessor.ReceivedAt.IsZero() {
 		return false
 	}
-	wasOverdue := func(t sla.Timer) bool { return !t.FirstDue.IsZero() && t.FirstDue.Before(c.Opened) }
+	wasOverdue := func(t sla.Timer) bool {
+		return !t.FirstDue.IsZero() && t.FirstDue.Before(c.Opened) && !c.IsInternalDue(t.Name, t.FirstDue)
+	}
 	return slices.ContainsFunc(c.Timers, wasOverdue) && c.isInTimeByOpening(cal)
 }
 
@@ -88,8 +91,8 @@ func (c *Case) WentBackToPaper(cal *calendar.Calendar) bool {
 //
 // A timer that was restarted has several runs. Every run that has stopped is checked.
 func (c *Case) isInTimeByOpening(cal *calendar.Calendar) bool {
-	isLate := func(run *sla.Timer) bool {
-		if !run.EndedLate() {
+	isLate := func(name string, run *sla.Timer) bool {
+		if !run.EndedLate() || c.IsInternalDue(name, run.Due) {
 			return false
 		}
 		due, _, err := cal.Due(run.Limit.Limit, calendar.Later(run.Started, c.Opened), run.Pauses)
@@ -97,10 +100,11 @@ func (c *Case) isInTimeByOpening(cal *calendar.Calendar) bool {
 		// run stays late.
 		return err != nil || run.Stopped.After(due)
 	}
-	isPastLate := func(past sla.PastLimit) bool { return isLate(past.Timer()) }
 
 	for i := range c.Timers {
-		if timer := &c.Timers[i]; isLate(timer) || slices.ContainsFunc(timer.Past, isPastLate) {
+		timer := &c.Timers[i]
+		isPastLate := func(past sla.PastLimit) bool { return isLate(timer.Name, past.Timer()) }
+		if isLate(timer.Name, timer) || slices.ContainsFunc(timer.Past, isPastLate) {
 			return false
 		}
 	}

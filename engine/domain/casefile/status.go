@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -131,59 +130,12 @@ func (c *Case) IsOverdue(m *procedure.Machine) bool {
 	return slices.ContainsFunc(c.Timers, func(timer sla.Timer) bool { return timer.Active && timer.Expired })
 }
 
-// ResultTimer returns the timer that gives the date on which the applicant is due to get the result. It returns nil if
-// the case has ended or no such timer is active.
-//
-// Several timers in c.Timers may be active, some of which limit only a part of the work. ResultTimer chooses the timer
-// that started first and, in a tie, the timer with the latest due date. The date on the applicant's receipt is chosen
-// by the same rule.
-func (c *Case) ResultTimer() *sla.Timer {
-	if c.Ended() {
-		return nil
-	}
-	// A child case may have only a step timer, which then gives the date of its result. The timer is not used while the
-	// case is waiting, because it then counts somebody else's time.
-	if !c.IsStepTimer(sla.StepTimer) && c.Wait == "" {
-		return &c.StepTimer
-	}
-
-	var result *sla.Timer
-	for i := range c.Timers {
-		timer := &c.Timers[i]
-		if !timer.Active {
-			continue
-		}
-		if result == nil || cmp.Or(timer.FirstStarted.Compare(result.FirstStarted), result.Due.Compare(timer.Due)) < 0 {
-			result = timer
-		}
-	}
-	return result
-}
-
-// IsResultOverdue reports whether the case is open and has missed the date on which the applicant was due to get the
-// result. It returns false for a child case, because a late child is only a late step of its parent's application.
-func (c *Case) IsResultOverdue() bool {
-	t := c.ResultTimer()
-	return t != nil && t.Expired && c.Parent.Case == ""
-}
-
 // IsStepTimer reports whether the named timer limits only a single step, and not the whole case. Normally that means
 // that the name is [sla.StepTimer].
 //
 // The exception is a child case with no other timer. Its one timer limits the whole case, so the result is false.
 func (c *Case) IsStepTimer(name string) bool {
 	return name == sla.StepTimer && (c.Parent.Case == "" || len(c.Timers) > 0)
-}
-
-// HasMissedLimit reports whether the case has ever missed an overall time limit, even if the timer has since stopped or
-// been extended. The limit of a single step does not count. In a child case without other timers, the step timer is the
-// overall limit and does count; see [Case.IsStepTimer].
-func (c *Case) HasMissedLimit() bool {
-	hasRunOut := func(t sla.Timer) bool { return t.Expired || t.WasLate() }
-	if !c.IsStepTimer(sla.StepTimer) {
-		return hasRunOut(c.StepTimer)
-	}
-	return slices.ContainsFunc(c.Timers, hasRunOut)
 }
 
 var textSupplied = i18n.T("all requested documents have been supplied")

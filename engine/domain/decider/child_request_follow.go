@@ -189,7 +189,7 @@ func (d *decider) followExtension(draft *journal.Entry) error {
 		return err
 	}
 
-	timer := d.c.ResultTimer()
+	timer := d.resultTimer()
 	if timer == nil { // no active timer gives the case a due date, as when it has no case timer and is waiting
 		return d.emit(draft)
 	}

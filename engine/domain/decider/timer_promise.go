@@ -18,8 +18,8 @@ import (
 // result is paused.
 func (d *decider) offerPromiseAlarm(first *alarm) error {
 	fold := &d.c.Fold
-	timer := d.c.ResultTimer()
-	promised := d.c.Promised()
+	timer := d.resultTimer()
+	promised := timer.PromisedAfterDue()
 	if promised.IsZero() || timer.Paused() {
 		return nil
 	}
@@ -101,7 +101,7 @@ func (d *env) promiseDate(e *journal.Entry, way route) error {
 // The transition that sends the apology may also extend the time limit. dueBeforePromise ignores that extension, so
 // that the apology can promise the extended due date.
 func (d *env) dueBeforePromise(now time.Time) time.Time {
-	timer := d.c.ResultTimer()
+	timer := d.resultTimer()
 	if timer == nil {
 		return time.Time{}
 	}

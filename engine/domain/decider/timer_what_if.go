@@ -40,6 +40,9 @@ type WhatIfRun struct {
 	// WasLate reports whether the run was actually late, and WouldBeLate whether it would be late under the
 	// [Assumptions].
 	WasLate, WouldBeLate bool
+	// IsInner reports that the run is of a declared timer, but that its due date was internal, so that missing it does
+	// not make the case late; see [casefile.Case.IsInternalDue].
+	IsInner bool
 }
 
 // WhatIf works out whether a case would have been late under different assumptions, such as another calendar or
@@ -88,6 +91,7 @@ func WhatIf(
 		if timer := c.Timer(run.Timer); timer != nil && !run.isWait {
 			isOfRun := func(miss sla.Miss) bool { return miss.Run == run.timer.Run }
 			run.WasLate = slices.ContainsFunc(timer.Missed(now), isOfRun)
+			run.IsInner = run.Timer != sla.StepTimer && c.IsInternalDue(run.Timer, run.firstDueOrEnd(timer, now))
 		}
 		if err := counter.judge(run, cmp.Or(run.end, now)); err != nil {
 			return nil, err
@@ -208,6 +212,17 @@ type recordedRun struct {
 	// actual is this run as it really happened, including the corrections that Assumptions.Without tells WhatIf to
 	// ignore. It is nil for a simulated timer.
 	actual *recordedRun
+}
+
+// firstDueOrEnd returns the first due date that the run missed by now. If it missed none, the result is the last
+// instant of the run. timer is the run's timer as the case has it now.
+func (run *recordedRun) firstDueOrEnd(timer *sla.Timer, now time.Time) time.Time {
+	for _, miss := range timer.Missed(now) {
+		if miss.Run == run.timer.Run {
+			return miss.Due
+		}
+	}
+	return cmp.Or(run.end, now).Add(-calendar.Tick)
 }
 
 // replacedLimit is the time limit, without extensions, that a timer had until a migration to another procedure version

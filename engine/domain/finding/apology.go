@@ -49,6 +49,9 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	if !e.IsOverdue() || e.Deadline.Timer == sla.StepTimer || s.Case.ExpiredAwaitingVoid() {
 		return
 	}
+	if s.Case.IsInternalDue(e.Deadline.Timer, e.Deadline.Due) { // the applicant was never given this date
+		return
+	}
 
 	expiry := s.Expiry(e)
 	timer := e.Before.DeclaredTimer(e.Deadline.Timer)

@@ -1,12 +1,10 @@
 package finding
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // Row says how one case is counted in the statistics for a period; see [RowOf]. Reports, workbooks and audits add up
@@ -214,7 +212,7 @@ func ReplacementBy(c *casefile.Case) Replacement {
 		return NotReplaced
 	case c.IsDuplicate(), c.ExpiredAwaitingVoid():
 		return ReplacementDropped
-	case isAnswered(c), slices.ContainsFunc(c.Timers, func(k sla.Timer) bool { return k.WasLate() }):
+	case isAnswered(c), c.HasMissedLimit():
 		return ReplacementCounts
 	}
 	return ReplacementDropped

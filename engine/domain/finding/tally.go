@@ -170,9 +170,9 @@ const (
 // judge returns whether a case was early, on time or late as of the given time. basis selects the date to compare with:
 // the current due date, or a new date promised in an apology for delay.
 //
-// A case can have several timers, and is late if any of them was late. Otherwise it gets the verdict of the timer that
-// ran last, because only that one shows whether the case finished early. In a tie, the worse verdict applies. If no
-// timer has a limit, the result is [unlimited].
+// A case can have several timers, and is late if any of them missed a date that was due to the applicant. Otherwise it
+// gets the verdict of the timer that ran last, because only that one shows whether the case finished early. In a tie,
+// the worse verdict applies. If no timer has a limit, the result is [unlimited].
 func judge(h *History, basis dueKind, now time.Time) verdict {
 	result := unlimited
 	var lastEnd time.Time // the latest end so far among the timers that have a limit
@@ -204,12 +204,16 @@ func judge(h *History, basis dueKind, now time.Time) verdict {
 // judgeDeadline returns whether a timer was early, on time or late, given the time until which it ran.
 //
 // Normally the timer is late if it missed any of its due dates, even one that was later replaced. If the caller passes
-// promisedDue, and the office has apologised for the delay and promised a new date, only the promised date counts.
+// promisedDue, and the office has apologised for the delay and promised a new date, only the promised date counts. A
+// timer with only internal due dates is [unlimited].
 func judgeDeadline(h *History, timer *sla.Timer, by dueKind, at time.Time) verdict {
+	isLate := len(h.Case.MissedResultDues(timer, at)) > 0
 	switch {
+	case !isLate && h.Case.IsInternalDue(timer.Name, timer.Due):
+		return unlimited
 	case by == promisedDue && !timer.Promised.IsZero():
 		return judgeTimer(timer, timer.Promised, h.Calendar, at)
-	case len(timer.Missed(at)) > 0:
+	case isLate:
 		return endedLate
 	case timer.Due.IsZero() && !timer.FirstDue.IsZero(): // the case ended while the timer was paused
 		return endedInTime

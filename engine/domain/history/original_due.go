@@ -63,8 +63,9 @@ var severity = map[casefile.OriginalDueStatus]int{
 // it. It returns nil for a child case, and for a case that has never had a due date. The related cases (h.Relatives)
 // need not be loaded.
 //
-// A case with several timers has one original due date for each timer. OriginalDue then returns the missed date with
-// the worst Status, as ranked by [severity]. If none was missed, it returns the date that falls last.
+// A case with several timers has one original due date for each timer. OriginalDue ignores the internal ones, and
+// returns the missed date with the worst Status, as ranked by [severity]. If none was missed, it returns the date that
+// falls last.
 func (h *History) OriginalDue() (shown *OriginalDue) {
 	if h.Case.Parent.Case != "" {
 		return nil
@@ -75,6 +76,9 @@ func (h *History) OriginalDue() (shown *OriginalDue) {
 		// any timer, ignore the inherited dates of timers that it has not started.
 		timer := h.Case.DeclaredTimer(given.Timer)
 		if timer == nil && len(h.Case.Timers) > 0 {
+			continue
+		}
+		if timer != nil && h.Case.IsInternalDue(timer.Name, given.Due) && !h.hasMissed(timer) {
 			continue
 		}
 		if original := h.judgeOriginalDue(given, timer); shown == nil || original.precedes(shown) {
@@ -128,7 +132,7 @@ func (h *History) TimeGainedAsChild() (gain time.Duration) {
 
 	for _, given := range h.ledger.OriginalDues {
 		timer := h.Case.DeclaredTimer(given.Timer)
-		if timer == nil || h.hasMissed(timer) {
+		if timer == nil || h.hasMissed(timer) || h.Case.IsInternalDue(timer.Name, given.Due) {
 			continue
 		}
 
@@ -294,10 +298,10 @@ func (p *OriginalDue) isCovered(miss time.Duration) bool {
 	return confirmed > 0 && confirmed >= miss // a miss outside office hours is 0, but still needs confirmation
 }
 
-// hasMissed reports whether the timer had missed a legal due date by h.Until, even if it was restarted or extended
+// hasMissed reports whether the timer had made the case late by h.Until, even if it was restarted or extended
 // afterwards.
 func (h *History) hasMissed(timer *sla.Timer) bool {
-	return len(timer.Missed(h.Until)) > 0
+	return len(h.Case.MissedResultDues(timer, h.Until)) > 0
 }
 
 // endOfWork returns when the work that a timer measures was finished or abandoned, or h.Until if it is still

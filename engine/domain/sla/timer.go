@@ -68,6 +68,28 @@ func (t *Timer) Paused() bool {
 // tells those runs apart. IsInRun returns false if t is nil.
 func (t *Timer) IsInRun(run int) bool { return t != nil && t.Active && t.Run == run }
 
+// WasActiveAt reports whether any run of t had started, and had not stopped, at the given time. A run that is active
+// now counts as active at any time since its start.
+func (t *Timer) WasActiveAt(at time.Time) bool {
+	covers := func(past PastLimit) bool { return !at.Before(past.Started) && at.Before(past.Stopped) }
+	isInLatestRun := !at.Before(t.Started) && (t.Active || at.Before(t.Stopped))
+	return isInLatestRun || slices.ContainsFunc(t.Past, covers)
+}
+
+// PromisedAfterDue returns t.Promised if that date is later than the due date, and otherwise zero. It also returns zero
+// if t is nil, or is paused without a due date, because the two dates cannot be compared then.
+func (t *Timer) PromisedAfterDue() time.Time {
+	if t == nil {
+		return time.Time{}
+	}
+
+	isDueDeferred := t.Paused() && t.Due.IsZero()
+	if isDueDeferred || !t.Promised.After(t.Due) {
+		return time.Time{}
+	}
+	return t.Promised
+}
+
 // WasLate reports whether t has missed a deadline in either of two ways:
 //
 //   - t stopped after its due date

@@ -103,6 +103,7 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	var actual, supposed, actualStep, supposedStep result
 	for _, run := range runs {
 		switch {
+		case run.IsInner: // missing it would not have made the case late
 		case run.Timer != sla.StepTimer || len(w.m.Deadlines()) == 0:
 			actual = max(actual, resultIf(run.WasLate, late))
 			supposed = max(supposed, resultIf(run.WouldBeLate, late))

@@ -124,7 +124,7 @@ func (c *Case) restartCauses(e *journal.Entry, change *sla.Change, t *sla.Timer)
 	}
 
 	for _, past := range t.Past {
-		if past.Run < change.Run && past.EndedLate() {
+		if past.Run < change.Run && past.EndedLate() && !c.File.IsInternalDue(t.Name, past.Due) {
 			due := c.FormatDue(past.Due)
 			return append(causes, c.tr("the case still counts as late, because the time limit had already run out at %s", due))
 		}

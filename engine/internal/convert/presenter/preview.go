@@ -99,7 +99,7 @@ func (c *Case) previewDues(doc *view.Preview, event string, corrected *casefile.
 		}
 		// Warn if the limit would count as missed. A stopped timer can be late although Expired is not set.
 		if timer.Expired || timer.EndedLate() {
-			newText += c.missedNote(!corrected.IsStepTimer(timer.Name))
+			newText += c.missedNote(!corrected.IsInternalDue(timer.Name, timer.Due))
 		}
 
 		moved := view.MovedDue{Timer: timer.Name, Old: timeOrNull(old.Due), New: timeOrNull(timer.Due)}
@@ -326,7 +326,7 @@ func (c *Case) reopening(preview *decider.Preview) (outcome, aside string) {
 	if !status.Due.IsZero() {
 		outcome += c.tr(", due ") + c.FormatDue(status.Due)
 		if status.Due.Before(after.At) {
-			outcome += c.missedNote(!after.IsStepTimer(status.DueTimer))
+			outcome += c.missedNote(!after.IsInternalDue(status.DueTimer, status.Due))
 		}
 	}
 

@@ -114,6 +114,9 @@ func (r readers) compareWhatIf() {
 			lastStep = run
 			continue
 		}
+		if run.IsInner {
+			continue
+		}
 		wasLate = wasLate || run.WasLate
 		wouldBeLate = wouldBeLate || run.WouldBeLate
 	}
