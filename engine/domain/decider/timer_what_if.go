@@ -189,6 +189,7 @@ type recordedRun struct {
 	calendar string           // the version of the calendar that last gave the run's due date
 	end      time.Time        // zero if the run has not ended
 	isWait   bool             // the run is a visit to a waiting state
+	event    string           // the event of the entry that started the run
 	stays    []*journal.Entry // for a visit: the transitions that stayed in the state
 
 	// acceptsTransfer means that the visit began when the office accepted a case transferred from another district. The
@@ -374,7 +375,7 @@ func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous
 		previous.end = e.EffectiveAt()
 	}
 
-	run := &recordedRun{seq: e.Seq, timer: sla.Timer{Run: change.Run}, calendar: e.Calendar}
+	run := &recordedRun{seq: e.Seq, event: e.Event, timer: sla.Timer{Run: change.Run}, calendar: e.Calendar}
 	run.Timer = change.Timer
 	if run.Timer == sla.StepTimer {
 		run.State = w.stateEntered(e)
@@ -539,8 +540,8 @@ func (w *whatIfCounter) drop(isUndone func(seq int64) bool) {
 // runOverVisits works out, for [WhatIf], how a timer from another procedure version would have run in this case. The
 // timer is w.Timers[index].
 //
-// It goes through the states that the case visited, and starts, pauses and stops the timer as its declaration says.
-// Each start adds an element to w.runs.
+// It goes through the states that the case visited, and starts, restarts, pauses and stops the timer as its declaration
+// says. Each start adds an element to w.runs.
 //
 // Some timers start when the office accepts the case. If the case was transferred from another district, they count
 // from its arrival instead.
@@ -549,6 +550,23 @@ func (w *whatIfCounter) runOverVisits(index int) {
 	recorded := w.runs // excludes the runs that the loop appends
 
 	var run *recordedRun // nil while the timer is stopped
+	begin := func(visit *recordedRun, start time.Time, seq int64) {
+		// The journal may have no extensions for this timer, so borrow those of the recorded timers that started at the
+		// same entry or later.
+		run = &recordedRun{
+			WhatIfRun:  WhatIfRun{Timer: declared.Name},
+			timer:      sla.Timer{Started: start},
+			tried:      visit.timerLimits[index],
+			extensions: timerExtensionsSince(recorded, seq),
+		}
+		w.runs = append(w.runs, run)
+	}
+	runUntil := func(visit *recordedRun, end time.Time) {
+		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, w.pausesDuring(visit, declared)...))
+		run.calendar = visit.calendar
+		run.end = end
+	}
+
 	for _, visit := range recorded {
 		if visit.Timer != sla.StepTimer {
 			continue
@@ -567,21 +585,18 @@ func (w *whatIfCounter) runOverVisits(index int) {
 			if visit.acceptsTransfer && slices.Contains(declared.Starts, visit.State) {
 				start, startSeq = w.c.Arrived, 1
 			}
-
-			// The journal may have no extensions for this timer, so borrow those of the recorded timers that started at
-			// the same entry or later.
-			run = &recordedRun{
-				WhatIfRun:  WhatIfRun{Timer: declared.Name},
-				timer:      sla.Timer{Started: start},
-				tried:      visit.timerLimits[index],
-				extensions: timerExtensionsSince(recorded, startSeq),
-			}
-			w.runs = append(w.runs, run)
+			begin(visit, start, startSeq)
+		} else if slices.Contains(declared.Restarts, visit.event) {
+			begin(visit, visit.timer.Started, visit.seq)
 		}
 
-		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, w.pausesDuring(visit, declared)...))
-		run.calendar = visit.calendar
-		run.end = visit.end
+		for _, stay := range visit.stays {
+			if at := stay.EffectiveAt(); slices.Contains(declared.Restarts, stay.Event) && at.After(run.timer.Started) {
+				runUntil(visit, at)
+				begin(visit, at, stay.Seq)
+			}
+		}
+		runUntil(visit, visit.end)
 	}
 }
 

@@ -69,6 +69,9 @@ func (c *compiler) checkLateFacts(g *graph, spans []timerSpan) {
 	known := g.knownNames()
 
 	for i, timer := range c.m.Timers {
+		if len(timer.Restarts) > 0 { // a restart chooses the limit again, so a later value can still have an effect
+			continue
+		}
 		c.checkLateFactsOf(g, known, runningLimit{
 			path:     "timers." + timer.Name + ".within",
 			budget:   timer.Within,

@@ -10,11 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// timerSpan records the states in which one timer may be active. Both slices are indexed by state. A timer is "on" from
+// timerSpan records the states in which one timer may be active. The slices are indexed by state. A timer is "on" from
 // when it starts until it stops, even while it is paused.
 type timerSpan struct {
 	on      []bool // running or paused
 	running []bool // on and not paused
+	off     []bool // not started, or stopped
+	starts  []bool // a case may enter the state with the timer off, and the timer is then on
 }
 
 // everStarts reports whether there is any state in which the timer may be active.
@@ -24,6 +26,7 @@ func (s timerSpan) everStarts() bool { return slices.Contains(s.on, true) }
 // c.m.Timers. It also reports these problems:
 //
 //   - A timer never starts (C24).
+//   - An entry under "starts" or "restarts" can never have an effect (C76).
 //   - A transition waits for a timer that is never active in its state (C16).
 //   - A timer stops while the office still has work, and no other timer runs (C41).
 //   - A deadline keeps running during a wait that has no time limit (C37). The case would become overdue although the
@@ -37,6 +40,7 @@ func (c *compiler) checkTimerSpans(g *graph) []timerSpan {
 		if !spans[i].everStarts() && slices.Contains(g.reached, true) {
 			c.addError("C24 never", "timers."+timer.Name)
 		}
+		c.checkIdleStarts(g, timer, spans[i])
 	}
 
 	for s, state := range g.states {
@@ -55,6 +59,43 @@ func (c *compiler) checkTimerSpans(g *graph) []timerSpan {
 
 	c.checkUntimed(g, spans)
 	return spans
+}
+
+// checkIdleStarts reports warning C76 for each entry under the timer's "starts" that a case meets only while the timer
+// is already on, and for each entry under "restarts" that never finds it on.
+func (c *compiler) checkIdleStarts(g *graph, timer *Timer, span timerSpan) {
+	// Another error can make an entry look idle. A generated child procedure has no author to warn.
+	if hasErrors(c.diagnostics) || c.isDerived {
+		return
+	}
+
+	var starting, restarting []string
+	for s, state := range g.states {
+		if span.starts[s] {
+			starting = append(starting, state.Name)
+		}
+		for _, transition := range state.Transitions {
+			if span.off[s] && !slices.Contains(timer.Stops, state.Name) && timer.isStartedBy(transition) {
+				starting = append(starting, transition.Event)
+			}
+			staysOn := func(e edge) bool { return e.transition == transition && timer.isOnAfter(g.states[e.to], true) }
+			if span.on[s] && (transition.canStay() || slices.ContainsFunc(g.out[s], staysOn)) {
+				restarting = append(restarting, transition.Event)
+			}
+		}
+	}
+
+	for _, name := range slices.Concat(timer.Starts, timer.StartTransitions) {
+		if !slices.Contains(starting, name) {
+			c.warn("C76", "timers."+timer.Name+".starts", name)
+		}
+	}
+	for _, event := range timer.Restarts {
+		if !slices.Contains(restarting, event) {
+			path := "timers." + timer.Name + ".restarts"
+			c.add(Diagnostic{Code: "C76", Cause: "restarts", Path: path, Args: []string{event}, Warning: true})
+		}
+	}
 }
 
 // checkExpiryTriggers reports error C16 if a state has a transition that fires when a timer expires, but that timer is
@@ -80,13 +121,15 @@ func (g *graph) spanOf(timer *Timer) timerSpan {
 	span := timerSpan{
 		on:      make([]bool, len(g.states)),
 		running: make([]bool, len(g.states)),
+		off:     make([]bool, len(g.states)),
+		starts:  make([]bool, len(g.states)),
 	}
-	off := make([]bool, len(g.states))
 
 	var enter func(s int, wasOn bool)
 	enter = func(s int, wasOn bool) {
 		isOn := timer.isOnAfter(g.states[s], wasOn)
-		seen := off
+		span.starts[s] = span.starts[s] || (isOn && !wasOn)
+		seen := span.off
 		if isOn {
 			seen = span.on
 		}
@@ -115,6 +158,10 @@ func (g *graph) spanOf(timer *Timer) timerSpan {
 
 func (k *Timer) isStartedBy(transition *Transition) bool {
 	return slices.Contains(k.StartTransitions, transition.Event)
+}
+
+func (k *Timer) isRestartedBy(transition *Transition) bool {
+	return slices.Contains(k.Restarts, transition.Event)
 }
 
 // isOnAfter reports whether the timer is on (running or paused) after a case enters the given state. wasOn says whether
@@ -167,7 +214,8 @@ const maxSteps = 100_000
 // published procedures have the same flaw.
 //
 // Only "designed" paths count, which are those on which nothing goes wrong. Such a path never repeats a state, sends
-// the case back or extends the timer. It also uses no transition that all states share, such as withdrawal.
+// the case back, or extends or restarts the timer. It also uses no transition that all states share, such as
+// withdrawal.
 func (c *compiler) checkDesignedPaths(g *graph, spans []timerSpan) {
 	for i, declared := range c.m.Timers {
 		if declared.IsPeriod { // the timer sets no deadline, so no work has to fit within it
@@ -216,13 +264,18 @@ type pathSearch struct {
 	best    []int // the longest path so far; the field longest holds its total time
 }
 
-// starts returns the indexes of the reachable states in which the timer can start. The search for the timer's longest
-// path begins at each of them.
+// starts returns the indexes of the reachable states in which the timer can start or restart. The search for the
+// timer's longest path begins at each of them.
 func (ps *pathSearch) starts() []int {
 	var starts []int
 	for s := range ps.g.states {
 		if ps.g.reached[s] && ps.span.on[s] && ps.timer.startsIn(ps.g, s) {
 			starts = append(starts, s)
+		}
+		for _, e := range ps.g.out[s] {
+			if ps.span.on[s] && ps.timer.isRestartedBy(e.transition) && ps.timer.isOnAfter(ps.g.states[e.to], true) {
+				starts = append(starts, e.to)
+			}
 		}
 	}
 	return starts
@@ -258,10 +311,10 @@ func (ps *pathSearch) visit(s int, length int64) {
 // isDesigned reports whether edge e is normal progress for a case that has passed through the states in ps.path. Only
 // normal progress counts when checking that a procedure's steps fit within a timer's limit.
 //
-// A transition is not normal progress if it sends the case back, extends the timer, or revisits a state. Nor is a
-// transition that all states share, such as withdrawal.
+// A transition is not normal progress if it sends the case back, extends or restarts the timer, or revisits a state.
+// Nor is a transition that all states share, such as withdrawal.
 func (ps *pathSearch) isDesigned(e edge) bool {
-	if e.branch.SendsBack || e.transition.everywhere {
+	if e.branch.SendsBack || e.transition.everywhere || ps.timer.isRestartedBy(e.transition) {
 		return false
 	}
 	extendsTimer := slices.ContainsFunc(e.transition.Extends, func(x Extension) bool {
@@ -571,6 +624,7 @@ func (c *compiler) checkTimers() {
 		}
 
 		c.checkSet(path+".starts", timer.Starts, c.checkStart)
+		c.checkSet(path+".restarts", timer.Restarts, c.checkRestart)
 		c.checkSet(path+".stops", timer.Stops, c.checkStateName)
 		c.checkSet(path+".paused_in", timer.PausedIn, func(at, name string) {
 			c.checkStateName(at, name)
@@ -627,6 +681,17 @@ func (c *compiler) checkStart(path, name string) {
 		if transition.Event == name && slices.ContainsFunc(transition.destinations(), c.def.hasState) {
 			c.addError("C24 leaves", path, name)
 		}
+	}
+}
+
+// checkRestart validates one name in a timer's "restarts" key, which must be a declared event (error C03).
+func (c *compiler) checkRestart(path, name string) {
+	switch {
+	case c.def.hasEvent(name):
+	case c.def.hasState(name):
+		c.addError("C03 restarts", path, name)
+	default:
+		c.addError("C03 event", path, name)
 	}
 }
 

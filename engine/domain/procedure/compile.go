@@ -225,6 +225,7 @@ func (c *compiler) buildTimer(def TimerDef) *Timer {
 		Basis:    def.Basis,
 		Within:   c.buildBudget("timers."+def.Name+".within", def.Within),
 		Ending:   def.Ending,
+		Restarts: sortedSet(def.Restarts),
 		Stops:    sortedSet(def.Stops),
 		PausedIn: sortedSet(def.PausedIn),
 		WarnAt:   sortedWarnings(def.WarnAt),

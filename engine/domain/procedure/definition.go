@@ -79,6 +79,7 @@ type TimerDef struct {
 	Within   BudgetDef
 	Ending   calendar.Ending // from the keys "due_at" and "roll_forward"
 	Starts   []string        // names of states or events; if a name is both, it means the state
+	Restarts []string        // names of events
 	Stops    []string
 	PausedIn []string
 	WarnAt   []sla.Warning

@@ -83,6 +83,9 @@ func (t arc) label(m *Machine, lang i18n.Lang) []string {
 		if timer.isStartedBy(transition) {
 			lines = append(lines, timer.Title.In(lang)+": "+timer.startLabel().In(lang))
 		}
+		if timer.isRestartedBy(transition) {
+			lines = append(lines, timer.Title.In(lang)+": "+i18n.T("restarts from zero").In(lang))
+		}
 	}
 	// A branch without a destination enters no state, so no state can start, pause or stop a timer.
 	if branch.To != "" {

@@ -48,8 +48,8 @@
 //	field     = {"by": WORD, "max": BOUND, "min": BOUND, "pattern": REGEXP, "personal": true, "search": true,
 //	             "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}
-//	timer     = {"deadline": false, "paused_in": [STATE], "starts": [STATE or EVENT], "stops": [STATE],
-//	             "warn_at": [warning], "within": [guarded]}
+//	timer     = {"deadline": false, "paused_in": [STATE], "restarts": [EVENT], "starts": [STATE or EVENT],
+//	             "stops": [STATE], "warn_at": [warning], "within": [guarded]}
 //	state     = {"agency": {"en": TEXT, "vi": TEXT}, "at": OFFICE, "follows": "steps-1", "forward_to": [ROLE],
 //	             "moves": {EVENT: move}, "onward": EVENT, "opens": {NAME: child}, "owner": ROLE, "steps": [step],
 //	             "task": NAME, "waits_for": WORD, "warn_at": [warning], "within": [guarded]}

@@ -110,6 +110,7 @@ func (k *Timer) form() object {
 	form := compact(object{
 		"within":    mapSlice(k.Within.Limits, GuardedLimit.form),
 		"starts":    sortedSet(slices.Concat(k.Starts, k.StartTransitions)),
+		"restarts":  k.Restarts,
 		"stops":     k.Stops,
 		"paused_in": k.PausedIn,
 		"warn_at":   mapSlice(k.WarnAt, warningForm),

@@ -85,6 +85,7 @@ type Timer struct {
 	Ending           calendar.Ending
 	Starts           []string // the states that start the timer
 	StartTransitions []string // events that also start the timer; their transitions do not change the state
+	Restarts         []string // events that make the timer count from zero if it is running or paused
 	Stops            []string
 	PausedIn         []string
 	WarnAt           []sla.Warning
@@ -97,11 +98,12 @@ type Timer struct {
 // starts it.
 func (k *Timer) StartsAtOpening() bool { return len(k.Starts) == 0 && len(k.StartTransitions) == 0 }
 
-// RunsLike reports whether two timers are started, paused and stopped by the same states and transitions. Their time
-// limits may differ. It is used to compare a timer across two versions of a procedure.
+// RunsLike reports whether two timers are started, restarted, paused and stopped by the same states and transitions.
+// Their time limits may differ. It is used to compare a timer across two versions of a procedure.
 func (k *Timer) RunsLike(o *Timer) bool {
 	startsAlike := slices.Equal(k.Starts, o.Starts) && slices.Equal(k.StartTransitions, o.StartTransitions)
-	return startsAlike && slices.Equal(k.PausedIn, o.PausedIn) && slices.Equal(k.Stops, o.Stops)
+	haltsAlike := slices.Equal(k.PausedIn, o.PausedIn) && slices.Equal(k.Stops, o.Stops)
+	return startsAlike && haltsAlike && slices.Equal(k.Restarts, o.Restarts)
 }
 
 // State is a state of a procedure's state machine. In an open state, Owner names the role that is responsible for the

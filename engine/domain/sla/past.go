@@ -42,7 +42,7 @@ func (t *Timer) KeepLimit(change *Change, event string, seq int64, at time.Time)
 	// Stop a copy, because t itself may keep running.
 	old := *t
 	old.Pauses = slices.Clone(t.Pauses)
-	if old.Active { // on a restart, the timer has already stopped and keeps that stop time
+	if old.Active { // a timer that has already stopped keeps that stop time
 		old.stop(at)
 	}
 

@@ -274,6 +274,7 @@ func formatTimer(k procedure.TimerDef) (f form) {
 	}
 
 	f.set("starts", set(k.Starts))
+	f.set("restarts", set(k.Restarts))
 	f.set("stops", set(k.Stops))
 	f.set("paused_in", set(k.PausedIn))
 	f.set("warn_at", listOf(k.WarnAt, formatWarning))

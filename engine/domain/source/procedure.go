@@ -129,9 +129,10 @@ func (p *Parsed) Compile(
 
 	for _, f := range compileDiagnostics {
 		// A file that lists only steps automatically gets a document for the draft result. Do not warn that the
-		// applicant cannot see this document (C71), because the author cannot change that.
-		isTemplatesDraft := p.short != nil && f.Code == "C71" && f.Args[0] == procedure.Draft
-		if isTemplatesDraft {
+		// applicant cannot see this document (C71), because the author cannot change that. The same goes for the states
+		// that start its timer (C76).
+		isTemplatesDraft := f.Code == "C71" && f.Args[0] == procedure.Draft
+		if p.short != nil && (isTemplatesDraft || f.Code == "C76") {
 			continue
 		}
 
@@ -382,6 +383,7 @@ func timerKeys(k *procedure.TimerDef, name string) mapping {
 		key("due_at", only("midnight", &k.Ending.AtMidnight)),
 		key("roll_forward", only("true", &k.Ending.RollsForward)),
 		key("starts", words(&k.Starts)),
+		key("restarts", words(&k.Restarts)),
 		key("stops", words(&k.Stops)),
 		key("paused_in", words(&k.PausedIn)),
 		key("warn_at", with(&k.WarnAt, (*reader).warnings)),

@@ -12,7 +12,7 @@ func permitWithTimer(t *testing.T, keys string) string {
 
 func TestTimerOptionsChangeRulesHashAndSurviveFormatting(t *testing.T) {
 	keysByHash := map[string]string{}
-	for _, keys := range []string{"", "due_at: midnight", "roll_forward: true", "starts: [verify]"} {
+	for _, keys := range []string{"", "due_at: midnight", "roll_forward: true", "starts: [verify]", "restarts: [verify]"} {
 		m, def, diags := Procedure("", []byte(permitWithTimer(t, keys)), nil)
 		if m == nil {
 			t.Fatalf("Procedure() with %q reports %v, want no error", keys, diags)
@@ -32,6 +32,8 @@ func TestInvalidTimerKeysAreReported(t *testing.T) {
 	for _, test := range []struct{ keys, old, new, want string }{
 		{keys: "due_at: noon", want: "expected midnight"},
 		{keys: "roll_forward: false", want: "expected true"},
+		{keys: "restarts: [sign, check]", want: "“check” is a state"},
+		{keys: "restarts: [verifi]", want: "did you mean “verify”"},
 		{keys: "starts: [submit]", want: "can leave its state"},
 		{"due_at: midnight", "working days", "hours", "ends at an exact time"},
 		{"starts: [apologise]", "data.kind == 'shop'", "data.doubtful", "C21"},
@@ -41,6 +43,31 @@ func TestInvalidTimerKeysAreReported(t *testing.T) {
 		m, _, diags := Procedure("", []byte(text), nil)
 		if m != nil || !strings.Contains(diags.Err().Error(), test.want) {
 			t.Errorf("Procedure() with %q and %q reports %v, want an error with %q", test.keys, test.new, diags, test.want)
+		}
+	}
+}
+
+func TestIdleStartsAndRestartsGetWarning(t *testing.T) {
+	for keys, want := range map[string]string{
+		"starts: [check]":                 "",
+		"starts: [verify, sign]":          "", // a case can reach sign without verify, and be sent back
+		"starts: [check, verify]":         "“verify” under starts",
+		"starts: [check, sign]":           "“sign” under starts",
+		"restarts: [verify, submit]":      "",
+		"restarts: [sign]":                "“sign” under restarts", // the timer stops in collect
+		"restarts: [give_result]":         "“give_result” under restarts",
+		"restarts: [supplied, apologise]": "“supplied” under restarts",
+	} {
+		_, _, diags := Procedure("", []byte(permitWithTimer(t, keys)), nil)
+		var got []string
+		for _, diag := range diags {
+			if diag.Code == "C76" {
+				idle, _, _ := strings.Cut(diag.Text().EN, " never")
+				got = append(got, idle)
+			}
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("the idle entries of %q are %q, want %q", keys, got, want)
 		}
 	}
 }

@@ -115,10 +115,13 @@ func (c *Case) inheritedCauses(change *sla.Change) []string {
 	return causes
 }
 
-// restartCauses explains the due date of a timer that had stopped and was restarted from zero. If an earlier run missed
-// its due date, a further phrase says that the case still counts as late.
+// restartCauses explains the due date of a timer that was restarted from zero. If an earlier run missed the
+// applicant's date, a further phrase says that the case still counts as late.
 func (c *Case) restartCauses(e *journal.Entry, change *sla.Change, t *sla.Timer) []string {
 	causes := []string{c.tr("the time limit had stopped, and restarted from zero")}
+	if declared := c.Machine.Timer(t.Name); declared != nil && slices.Contains(declared.Restarts, e.Event) {
+		causes[0] = c.tr("the time limit restarted from zero")
+	}
 	if why := c.startCause(e, change); why != "" {
 		causes = append(causes, why)
 	}
