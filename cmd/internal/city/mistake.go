@@ -253,7 +253,7 @@ func withdrawUntilOverdue(p *process) {
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
 	p.require(err == nil) // an error means that the time is outside the calendar's range
 	// Both the case (hasDaysLeft) and its step must be on time at the withdrawal, or the delay would not be the desk's
-	// fault. The engine reopens a case only within ten working days, so allow nine.
+	// fault. Any case can be reopened within ten working days, so allow nine.
 	p.require(p.hasDaysLeft() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
 
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// reopenWithin is how long after its ending a case may be reopened.
+// reopenWithin is how long after its ending any case may be reopened.
 var reopenWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // Ending identifies the journal entry that ended a case by a transition or a transfer. Reopening the case undoes that
@@ -25,12 +25,39 @@ type Ending struct {
 // returns 0 if the case is open, was voided, or ended in its very first entry.
 func (c *Case) EndingSeq() int64 { return c.Fold.Ending.Seq }
 
-// ReopenUntil returns the deadline for reopening the case, which is 10 working days after it ended. It returns the zero
-// time if the case has no ending that can be undone; see [Case.EndingSeq].
+// ReopenUntil returns the deadline for reopening the case: 10 working days after it ended, or the date on which its
+// result would have been due, whichever is later. For example, a case that is due on 30 March and is withdrawn on
+// Monday 2 March can be reopened until 30 March. If it is withdrawn on 23 March, it can be reopened until 6 April. A
+// timer that was paused at the ending counts as if it had resumed then.
+//
+// The result is zero if the case has no ending that can be undone; see [Case.EndingSeq].
 //
 // Pass the case's own calendar and the district's latest calendar, which may have gained days off since the case ended.
 // The deadline is counted in both, and the later result is returned.
 func (c *Case) ReopenUntil(own, latest *calendar.Calendar) time.Time {
+	until := c.TenDaysAfterEnding(own, latest)
+	if until.IsZero() {
+		return until
+	}
+
+	timers := c.Timers
+	if before := c.BeforeEnding(); before != nil && before.ResultTimer() == &before.StepTimer { // a child case
+		timers = []sla.Timer{c.StepTimer}
+	}
+	for i := range timers {
+		timer := &timers[i]
+		if c.IsInternalDue(timer.Name, timer.Due) {
+			continue
+		}
+		// After an error, as for a limit that is a date, recounted is zero and the recorded date stands.
+		recounted, _, _ := latest.Due(timer.Limit.Limit, timer.Started, timer.Pauses)
+		until = calendar.Later(until, calendar.Later(timer.Due, recounted))
+	}
+	return until
+}
+
+// TenDaysAfterEnding is like [Case.ReopenUntil], but ignores the case's due date, as edition 7 of the rules did.
+func (c *Case) TenDaysAfterEnding(own, latest *calendar.Calendar) time.Time {
 	if c.Fold.Ending.Seq == 0 {
 		return time.Time{}
 	}

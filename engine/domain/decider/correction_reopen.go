@@ -16,10 +16,15 @@ import (
 // lastTimeToReopen returns the deadline for reopening the ended case; see [casefile.Case.ReopenUntil]. The deadline is
 // counted in working days, so it can move later if days off are added to the district's calendar after the case ends.
 func (d *env) lastTimeToReopen(now time.Time) time.Time {
-	if d.calendars == nil {
-		return d.c.ReopenUntil(d.cal, d.cal)
+	latest := d.cal
+	if d.calendars != nil {
+		latest = cmp.Or(d.calendars.CalendarAt(now), d.cal)
 	}
-	return d.c.ReopenUntil(d.cal, cmp.Or(d.calendars.CalendarAt(now), d.cal))
+
+	if d.isBeforeEdition8() {
+		return d.c.TenDaysAfterEnding(d.cal, latest)
+	}
+	return d.c.ReopenUntil(d.cal, latest)
 }
 
 // checkReopen returns why c cannot be reopened, or a zero text if its ending allows that. The deadline for reopening is
@@ -367,7 +372,7 @@ var (
 func (d *env) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 {date}") }
 
 func textReopenTooLate(at string) i18n.Text {
-	return i18n.T("a case can be reopened only within ten working days after it ends, and that period expired at %s%s", at, openAnew)
+	return i18n.T("a case can be reopened only within ten working days after it ends, or until its due date if that is later, and that period expired at %s%s", at, openAnew)
 }
 
 func textOutsideWait(from, until string) i18n.Text {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -69,7 +70,7 @@ type Survey struct {
 
 	present  *Survey // a second survey, which counts the cases as of Now; see readsTwice
 	open     map[string]*history.History
-	ended    []endedCase                 // the ended cases whose histories are still in the open map, in log order
+	ended    []endedCase                 // the ended cases whose histories are still in the open map, sorted by until
 	replaced map[string]bool             // IDs of the voided cases that have a replacement, in all logs so far
 	answers  map[string][]*journal.Entry // responses to findings, by case
 	later    map[string][]*journal.Entry // entries after To that apply retroactively, by case
@@ -169,7 +170,9 @@ func (s *Survey) appendEntry(id string, h *history.History, e *journal.Entry) er
 	// deadline of its own, because it reopens with the parent. Keep it until Finish.
 	if h.Case.Ended() && e.Actor != journal.Parent {
 		until := h.Case.ReopenUntil(h.Calendar, s.ConfigLog.CalendarAt(endOfTime))
-		s.ended = append(s.ended, endedCase{id: id, seq: e.Seq, until: until})
+		// Keep the queue sorted, or one case with a distant due date would hold all later ones in memory.
+		i := sort.Search(len(s.ended), func(i int) bool { return s.ended[i].until.After(until) })
+		s.ended = slices.Insert(s.ended, i, endedCase{id: id, seq: e.Seq, until: until})
 	}
 	return nil
 }
@@ -251,7 +254,7 @@ var endOfTime = time.Date(9000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // surveyPage is the number of cases that a survey finishes in one batch, to avoid a separate store read for each case.
 const surveyPage = 500
 
-// finishEnded limits memory use while s scans a district's log. It takes the oldest batch of ended cases, computes
+// finishEnded limits memory use while s scans a district's log. It takes the first batch of ended cases, computes
 // their results, and discards their histories. entryTime is the time of the log entry being read.
 //
 // An ended case can be reopened for a limited time, so finishEnded does nothing until that time is over for a full
@@ -265,10 +268,8 @@ func (s *Survey) finishEnded(entryTime time.Time) error {
 	// Timestamps in the log can be out of order by up to LogSkew. Wait that much longer, so as not to miss an entry
 	// that reopens a case just before its deadline.
 	oldest := s.ended[:surveyPage]
-	for _, ended := range slices.Backward(oldest) {
-		if !ended.until.Add(history.LogSkew).Before(entryTime) {
-			return nil
-		}
+	if !oldest[surveyPage-1].until.Add(history.LogSkew).Before(entryTime) {
+		return nil
 	}
 	s.ended = s.ended[surveyPage:]
 

@@ -3,7 +3,9 @@ package finding_test
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +15,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -204,4 +208,37 @@ func TestSurveyCountsEveryCaseInExactlyOneOutcomeColumn(t *testing.T) {
 			rt.Errorf("counts in another order of the log: %s", diff)
 		}
 	})
+}
+
+// The first case can be reopened for a year. It must not keep the cases that end after it in memory.
+func TestSurveyReleasesEndedCasesBehindOneWithDistantDueDate(t *testing.T) {
+	w := newTown(t)
+	text, err := os.ReadFile("testdata/town/letter.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	slow := strings.NewReplacer("procedure: letter", "procedure: slow", "3 working days", "12 months").Replace(string(text))
+	w.machines["slow"], _, _ = source.Procedure("slow.yaml", []byte(slow), nil)
+
+	w.open("slow", "slow", at("02/03/2026 08:00"))
+	w.do("slow", at("02/03/2026 08:30"), "expert", "issue")
+	for i := range 500 {
+		w.open(fmt.Sprint(i), "letter", at("02/03/2026 09:00"))
+		w.do(fmt.Sprint(i), at("02/03/2026 10:00"), "expert", "issue")
+	}
+	w.open("last", "letter", at("01/04/2026 09:00"))
+
+	var released []string
+	w.survey(finding.Survey{
+		To: at("01/04/2026 10:00"),
+		ReadAhead: func(page []*finding.History) ([][]*journal.Entry, error) {
+			for _, h := range page {
+				released = append(released, h.Case.ID)
+			}
+			return make([][]*journal.Entry, len(page)), nil
+		},
+	})
+	if len(released) != 500 || slices.Contains(released, "slow") {
+		t.Errorf("released %d cases early, want the 500 letters alone", len(released))
+	}
 }
