@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -101,7 +102,11 @@ func formatClosures(closures []calendar.Closure) string {
 		if n > 1 {
 			fmt.Fprintf(&text, "to: %q, ", closures[n-1].Date)
 		}
-		fmt.Fprintf(&text, "title: %s | %s}\n", first.Title.VI, first.Title.EN)
+		if first.Title.VI == first.Title.EN { // an imported name, which may contain anything
+			fmt.Fprintf(&text, "title: %q}\n", first.Title.EN)
+		} else {
+			fmt.Fprintf(&text, "title: %s | %s}\n", first.Title.VI, first.Title.EN)
+		}
 		closures = closures[n:]
 	}
 	return text.String()
@@ -113,13 +118,42 @@ func formatClosures(closures []calendar.Closure) string {
 // The zone parameter is an IANA time zone, such as "Europe/Paris". If there is no such zone, the error is a
 // *source.Error.
 func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]byte, error) {
-	last := first + 9
-	var undecided []string
-	for year := first + 2; year <= last; year++ {
-		undecided = append(undecided, strconv.Itoa(year))
+	newYear := calendar.Closure{
+		Date:  calendar.DateOf(first, time.January, 1),
+		Title: i18n.Verbatim(i18n.T("New Year's Day").In(l)),
 	}
-	b := skeleton("zoned-calendar", name, l, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(last),
-		"UNDECIDED", strings.Join(undecided, ", "), "ZONE", strconv.Quote(zone))
+	return HolidayCalendarSkeleton(name, l, first, zone, []int{first, first + 1}, []calendar.Closure{newYear})
+}
+
+// HolidayCalendarSkeleton is like [ZonedCalendarSkeleton], but the calendar has the given holidays, which must be
+// sorted by date. If zone is "", the calendar has the time and the office hours of Viet Nam.
+//
+// known lists the years whose holidays are given, and must not be empty. The calendar starts with the year first, and
+// ends eight years after the last known year. All its other years are provisional.
+func HolidayCalendarSkeleton(
+	name string, l i18n.Lang, first int, zone string, known []int, holidays []calendar.Closure,
+) ([]byte, error) {
+	last := slices.Max(known) + 8
+	var undecided []string
+	for year := first; year <= last; year++ {
+		if !slices.Contains(known, year) {
+			undecided = append(undecided, strconv.Itoa(year))
+		}
+	}
+
+	kind := "zoned-calendar"
+	if zone == "" {
+		kind = "calendar"
+	}
+	b := skeleton(kind, name, l,
+		"FIRST", strconv.Itoa(first),
+		"LAST", strconv.Itoa(last),
+		"UNDECIDED", strings.Join(undecided, ", "),
+		"ZONE", strconv.Quote(zone),
+		"CLOSURES\n", formatClosures(holidays),
+		"NONE", " []",
+		"WORKED\n", "",
+	)
 	_, err := source.Calendar(name+".yaml", b)
 	return b, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -89,38 +88,6 @@ func (a *app) newProcedure(ctx context.Context, arg, calendarName string) error 
 	return a.PrintEither(written, message+a.Tr("to try it in a browser: %s", demo)+"\n")
 }
 
-// calendarNewCmd builds `motcua calendar new`, which writes a starter working calendar. By default the calendar covers
-// two years, and has the holidays of Viet Nam. With another country's --zone, it covers ten years, and the user must
-// fill in the holidays.
-func calendarNewCmd(app *app) *cobra.Command {
-	firstYear := app.Now().Year()
-	var zone string
-	skeleton := func(name string) ([]byte, string, error) {
-		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)
-		// Treat Viet Nam's own zone as the default, so that the user still gets its holidays.
-		if zone != "" && zone != "Asia/Ho_Chi_Minh" && zone != "Asia/Saigon" {
-			// The rest of the file is a fixed template, so an error can only come from the zone or the year.
-			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
-			if err != nil {
-				return nil, "", cli.BadInput("cannot create a calendar for the time zone %q and the year %d; check the year, and use an IANA zone name, such as Europe/London", zone, firstYear)
-			}
-			return text, next, nil
-		}
-
-		// This fails if the national calendar does not cover a year, and that year's holidays cannot be predicted.
-		text, err := procedures.CalendarSkeleton(name, app.Lang, firstYear)
-		if err != nil {
-			return nil, "", cli.BadInput("there is no built-in list of holidays for %d and the following year; choose another year with --from", firstYear)
-		}
-		return text, next, nil
-	}
-
-	cmd := app.newFileCommand(app.Tr("Create NAME.yaml with a starter working calendar"), skeleton)
-	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start the calendar in this year; the calendar covers two years, or ten years if you give --zone")
-	app.Flags(cmd).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
-	return cmd
-}
-
 // districtNewCmd builds `motcua district new`, which writes the configuration file for a small starter district. The
 // district uses the procedures and the calendar in the current folder, or else built-in Vietnamese defaults.
 //
@@ -195,7 +162,7 @@ func calendarInFolder(folder string) (found string) {
 	return found
 }
 
-// newFileCommand builds a "new NAME" subcommand, such as `motcua calendar new`, with the given one-line help. The
+// newFileCommand builds a "new NAME" subcommand, such as `motcua district new`, with the given one-line help. The
 // subcommand generates a starter file with the given function, writes it as NAME.yaml, and suggests what to run next.
 // It never overwrites a file.
 func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command {

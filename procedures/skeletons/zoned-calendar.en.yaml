@@ -16,5 +16,5 @@ sessions:                    # office hours; the first line that matches a date 
   - {days: mon-fri, hours: ["09:00-17:00"]}
 
 closures:                    # days off; for several days in a row, add “to” with the last day
-  - {date: "FIRST-01-01", title: New Year's Day}
+CLOSURES
 # - {date: "FIRST-12-25", to: "FIRST-12-26", title: Christmas}

@@ -16,5 +16,5 @@ sessions:                    # giờ làm việc; dòng đầu tiên hợp ngày
   - {days: mon-fri, hours: ["09:00-17:00"]}
 
 closures:                    # ngày nghỉ; to là ngày cuối của một đợt
-  - {date: "FIRST-01-01", title: Tết Dương lịch | New Year's Day}
+CLOSURES
 # - {date: "FIRST-12-25", to: "FIRST-12-26", title: Giáng sinh | Christmas}

@@ -46,6 +46,10 @@ type reader struct {
 func parseYAML(file string, b []byte) (*reader, *node) {
 	keyEstimate := bytes.Count(b, []byte(":"))
 	r := &reader{file: file, positions: make(Positions, keyEstimate)}
+	if bytes.HasPrefix(bytes.TrimLeft(b, "\ufeff \r\n"), []byte("BEGIN:VCALENDAR")) {
+		r.addErrorAt(Position{1, 1}, "C00 icalendar", "")
+		return r, nil
+	}
 	if len(b) > maxBytes {
 		size := strconv.Itoa(len(b)>>10) + " KB"
 		r.addErrorAt(Position{1, 1}, "C04", "", size, i18n.T("a file of at most 256 KB").String())

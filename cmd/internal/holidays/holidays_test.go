@@ -1,0 +1,120 @@
+package holidays
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/procedures"
+)
+
+// published returns an iCalendar file with the given events, whose lines are separated by "\n".
+func published(events ...string) string {
+	text := "BEGIN:VCALENDAR\nVERSION:2.0\n"
+	for _, event := range events {
+		text += "BEGIN:VEVENT\n" + event + "\nEND:VEVENT\n"
+	}
+	return strings.ReplaceAll(text+"END:VCALENDAR\n", "\n", "\r\n")
+}
+
+const day = "DTSTART;VALUE=DATE:20260304\nSUMMARY:A"
+
+var readable = []struct{ name, text, want string }{
+	{"no end", published(day), "2026-03-04 A; [2026]"},
+	{"the end is not closed", published(day + "\nDTEND;VALUE=DATE:20260306"), "2026-03-04 A; 2026-03-05 A; [2026]"},
+	{"the end repeats the start", published(day + "\nDTEND:20260304"), "2026-03-04 A; [2026]"},
+	{"a duration", published(day + "\nDURATION:P2D"), "2026-03-04 A; 2026-03-05 A; [2026]"},
+	{"into the next year", published("DTSTART:20261231\nDTEND:20270102"), "2026-12-31 Holiday; 2027-01-01 Holiday; [2026]"},
+	{"one day twice", published(day, day, "DTSTART:20260304\nSUMMARY:B"), "2026-03-04 A, B; [2026]"},
+	{"out of order", published("DTSTART:20280101\nSUMMARY:B", day), "2026-03-04 A; 2028-01-01 B; [2026 2028]"},
+	{"an odd name", published(day + `\, "b": c | d\n` + "\u200b\n #ZONE"), `2026-03-04 A, "b": c / d #ZONE; [2026]`},
+	{"a byte order mark and lower case", "\ufeff" + strings.ToLower(published(day)), "2026-03-04 a; [2026]"},
+	{"a faulty description", published(day + "\nDESCRIPTION;=:x\nmore"), "2026-03-04 A; [2026]"},
+	{"an alarm", published(day + "\nBEGIN:VALARM\nDURATION:PT5M\nEND:VALARM"), "2026-03-04 A; [2026]"},
+	{"a time of day", published("DTSTART;TZID=Europe/London:20260304T130000\nSUMMARY:A"), "without 2026-03-04 A; []"},
+	{"a rule", published(day + "\nRRULE:FREQ=YEARLY"), "without 2026-03-04 A; []"},
+	{"more dates", published(day + "\nRDATE;VALUE=DATE:20270304"), "without 2026-03-04 A; []"},
+	{"cancelled", published(day + "\nSTATUS:CANCELLED"), "without 2026-03-04 A; []"},
+	{"too early", published("DTSTART:20251225\nSUMMARY:B", day), "2026-03-04 A; without 2025-12-25 B; [2026]"},
+}
+
+func TestReadClosesDaysOfAllDayEventsAndListsOtherEvents(t *testing.T) {
+	for _, test := range readable {
+		file, err := Read([]byte(test.text), 2026)
+		if err != nil {
+			t.Errorf("%s: %v", test.name, err)
+			continue
+		}
+
+		var got strings.Builder
+		for _, closure := range file.Closures {
+			fmt.Fprintf(&got, "%s %s; ", closure.Date, closure.Title.EN)
+		}
+		for _, event := range file.LeftOut {
+			fmt.Fprintf(&got, "without %s %s; ", event.Date, event.Title)
+		}
+		fmt.Fprint(&got, file.Years)
+		if got.String() != test.want {
+			t.Errorf("%s: got %s, want %s", test.name, &got, test.want)
+		}
+	}
+}
+
+func TestReadRefusesBadAndHugeFiles(t *testing.T) {
+	var many []string
+	for range maxHolidays + 1 {
+		many = append(many, day)
+	}
+
+	for _, test := range []struct{ name, text, want string }{
+		{"empty", "", "not an iCalendar file"},
+		{"a web page", "<html>", "not an iCalendar file"},
+		{"cut off", strings.TrimSuffix(published(day), "END:VCALENDAR\r\n"), "may be incomplete"},
+		{"an event without its end", published(day + "\nBEGIN:VEVENT\n" + day), "not valid"},
+		{"an event without its beginning", published(day + "\nEND:VEVENT\n" + day), "near line 7"},
+		{"Latin-1", published(day + "\xe9"), "near line 5"},
+		{"a long line", published(day + "\nDTEND" + strings.Repeat(";A=b", 100_000) + ":20260305"), "near line 6"},
+		{"deep nesting", published(strings.Repeat("BEGIN:X\n", 100_000)), "not valid"},
+		{"no start", published("SUMMARY:A"), "“A”: DTSTART"},
+		{"30 February", published("DTSTART:20260230"), "DTSTART"},
+		{"an end before the start", published(day + "\nDTEND:20260303"), "DTEND"},
+		{"an end years later", published(day + "\nDTEND:20620305"), "DTEND"},
+		{"centuries", published(day, "DTSTART:90260304"), "from 2026 to 9026"},
+		{"too many", published(many...), "more than 1000"},
+		{"too large", published("X:" + strings.Repeat("x", maxBytes)), "larger than 2 MB"},
+	} {
+		if _, err := Read([]byte(test.text), 0); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: the error is %v, want %q", test.name, err, test.want)
+		}
+	}
+}
+
+// Every file gets a translated error, or becomes a calendar with exactly the closures that were read.
+func FuzzRead(f *testing.F) {
+	for _, test := range readable {
+		f.Add(test.text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		file, err := Read([]byte(text), 1000)
+		if err != nil {
+			if message := i18n.ErrorText(err); message.VI == message.EN {
+				t.Errorf("the error %q is not translated", message.EN)
+			}
+			return
+		}
+		if len(file.Closures) == 0 || file.Years[len(file.Years)-1] > 9000 {
+			return
+		}
+
+		written, err := procedures.HolidayCalendarSkeleton("town", i18n.EN, file.Years[0], "", file.Years, file.Closures)
+		if err != nil {
+			t.Fatalf("the calendar is refused: %v\n%s", err, written)
+		}
+		cal, _ := source.Calendar("town.yaml", written)
+		if got := cal.Data().Closures; len(got) != len(file.Closures) {
+			t.Errorf("the calendar closes %v, want %v", got, file.Closures)
+		}
+	})
+}
