@@ -114,11 +114,12 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 	if len(dues) == 0 {
 		t.Fatalf("no due of %s\n%s", limit, played)
 	}
-	at, err := time.Parse("02/01/2006 15:04", dues[len(dues)-1][1])
+	due := dues[len(dues)-1][1]
+	date, err := time.Parse("02/01/2006", strings.Fields(due)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	return at
+	return day(t, date.Format("Mon ")+due)
 }
 
 // people writes the scenario commands of a procedure, and makes up the inputs that its transitions need.
