@@ -2,6 +2,8 @@ package procedure
 
 import (
 	"slices"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // checkGraph runs the checks that need the whole compiled state machine, such as whether every state is reachable. The
@@ -51,34 +53,53 @@ func (c *compiler) checkEnds(g *graph) {
 		ends[s] = state.Final() && state.Outcome != Withdrawn && state.Outcome != Cancelled
 	}
 
-	canEnd := g.reachBack(ends, c.isAlwaysPossible)
+	canEnd := g.reachBack(ends, func(e edge) bool { return c.whyNotAlwaysPossible(e).IsZero() })
 	for s, state := range g.states {
-		if g.reached[s] && !state.Final() && !canEnd[s] {
-			c.addError("C09", "states."+state.Name)
+		if !g.reached[s] || state.Final() || canEnd[s] {
+			continue
 		}
+
+		var reasons []i18n.Text
+		for _, e := range g.out[s] {
+			if reason := c.whyNoWayOut(e, g.states[e.to]); !slices.Contains(reasons, reason) {
+				reasons = append(reasons, reason)
+			}
+		}
+		c.add(Diagnostic{Code: "C09", Path: "states." + state.Name, Hint: i18n.Join(reasons, "; ")})
 	}
 }
 
-// isAlwaysPossible reports whether a case can always make the transition of the given edge, whatever has happened
-// before. It is used to check that no case can get stuck.
-//
-// The result is false if, for example, the transition has a condition or may be used only a limited number of times. A
-// condition that merely chooses between the transition's branches does not make it false.
-func (c *compiler) isAlwaysPossible(e edge) bool {
+// whyNoWayOut explains why e, which leads to the state to, does not count for a state in which a case can get stuck.
+func (c *compiler) whyNoWayOut(e edge, to *State) i18n.Text {
+	reason := c.whyNotAlwaysPossible(e)
+	switch {
+	case to.Outcome == Withdrawn || to.Outcome == Cancelled:
+		reason = i18n.T("it only withdraws or cancels the case")
+	case reason.IsZero():
+		reason = i18n.T("a case can also get stuck in “%s”", to.Name)
+	}
+	return i18n.T("“%s” does not count, because %s", e.transition.Event, reason)
+}
+
+// whyNotAlwaysPossible returns why a case may be unable to make the transition of e. It returns the zero Text if the
+// transition is possible whatever has happened before. A condition that merely chooses between the transition's
+// branches is no obstacle.
+func (c *compiler) whyNotAlwaysPossible(e edge) i18n.Text {
 	transition := e.transition
-	if transition.AtMost > 0 || transition.When != nil {
-		return false
-	}
-
-	// These transitions wait for something that may never happen: the parent case ends, a child case ends, a timer
-	// expires, or the applicant supplies documents.
 	isOnlyByParent := slices.Equal(transition.By, []string{ByParent})
-	if isOnlyByParent || transition.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied) {
-		return false
-	}
 
-	// A loop policy limits how often a case can be sent back.
-	return !e.branch.SendsBack || c.m.LoopPolicy == nil
+	switch {
+	case transition.When != nil:
+		return i18n.T("its condition under when may be false")
+	case transition.AtMost > 0:
+		return i18n.T("at_most limits how often it can be made")
+	// The parent case may never end, nor a child case. A timer may never expire, and the applicant may never come.
+	case isOnlyByParent, transition.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied):
+		return i18n.T("it waits for something that may never happen")
+	case e.branch.SendsBack && c.m.LoopPolicy != nil:
+		return i18n.T("loop_policy may refuse it")
+	}
+	return i18n.Text{}
 }
 
 // checkSupplements validates the states that wait for a supplement, meaning missing documents that the applicant was

@@ -535,19 +535,15 @@ func (c *compiler) checkLimitOrShare(path string, limit sla.Limit) {
 // checkShare validates a state's time limit that is a share of the time allowed for the whole case. The share must be a
 // fraction, such as "40 of 80 working hours", or "rest of the total".
 //
-// There must also be a clear total to share. So the procedure must have exactly one timer that sets a deadline, and its
-// limit must be a duration and not an end date. Violations are error C04.
+// There must also be a clear total to share. Violations are error C04.
 func (c *compiler) checkShare(path string, share sla.Limit) {
-	deadlines := c.def.deadlines()
-	hasTotal := len(deadlines) == 1 && !deadlines[0].Within.hasUntil()
-
 	isInMinutes := share.Unit == calendar.WorkingMinute && share.CutOff == 0
 	isPart := isInMinutes && 0 < share.N && share.N <= share.Of && !share.IsRest
 	isRest := share == sla.Limit{IsRest: true}
 	isWellFormed := isPart || isRest
 
 	switch {
-	case !hasTotal:
+	case !c.def.HasTotal():
 		c.addError("C04", path, share.String(), wantOwnLimit)
 	case !isWellFormed:
 		c.addError("C04", path, share.String(), wantShare)

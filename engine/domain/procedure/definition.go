@@ -259,6 +259,13 @@ func (d *Definition) deadlines() []TimerDef {
 	return slices.DeleteFunc(slices.Clone(d.Timers), func(k TimerDef) bool { return k.IsPeriod })
 }
 
+// HasTotal reports whether the procedure has a total time of which a state can get a share, such as "rest of the
+// total". That needs exactly one timer that sets a deadline, and its limit must be a duration and not an end date.
+func (d *Definition) HasTotal() bool {
+	deadlines := d.deadlines()
+	return len(deadlines) == 1 && !deadlines[0].Within.hasUntil()
+}
+
 func (d *Definition) timer(name string) *TimerDef {
 	return find(d.Timers, func(k TimerDef) bool { return k.Name == name })
 }

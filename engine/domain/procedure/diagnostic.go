@@ -22,7 +22,7 @@ type Diagnostic struct {
 	Path    string
 	Args    []string // values for {0}, {1}, … in the message; some have the form "Vietnamese | English"
 	Warning bool
-	Hint    i18n.Text // optional advice, added by the parser
+	Hint    i18n.Text // optional advice, mostly added by the parser
 }
 
 // String returns the path, the code and the English message.
@@ -155,6 +155,7 @@ var messages = map[string]i18n.Text{
 	"C70 returned":     i18n.T("a time limit depends on the field “{0}”, whose value an applicant can supply in a child case; add by: office or by: applicant to the child case's field"),
 	"C71":              i18n.T("this transition adds the document “{0}” and then waits for the applicant, who cannot see that document; to show it to the applicant, list it under the key issues. If the document is internal, add it in an earlier transition"),
 	"C72":              i18n.T("“as {0}” gives this step the timer's whole limit again, so a case can be late although no step is late; write “rest of the total”, or give the step its own limit"),
+	"C72 own":          i18n.T("“as {0}” gives this step the timer's whole limit again, so a case can be late although no step is late; give the step its own limit"),
 	"C73":              i18n.T("due_at and roll_forward do not apply to a limit that ends at an exact time; remove them, or count in days"),
 	"C74":              i18n.T("the applicant's name is not asked for when a case is opened; declare the field applicant_name with “type: string” and “personal: true”, and list it under needs if the file has that key (only a file without fields gets this field automatically)"),
 	"C75":              i18n.T("one person with both roles can do the step “{0}” and then decide the case; add “not_by: {1}” to the deciding step"),

@@ -168,12 +168,17 @@ func resolveShared(d *procedure.Definition) {
 // copiedTimerLimits returns an error (C72) for each state that copies a timer's limit with "within: as TIMER". Such a
 // state gets the timer's whole limit afresh, so a case could be late although none of its steps is late.
 func copiedTimerLimits(d *procedure.Definition) (diags []procedure.Diagnostic) {
+	cause := ""
+	if !d.HasTotal() { // the usual message advises "rest of the total", which C04 would refuse
+		cause = "own"
+	}
+
 	for _, state := range d.States {
 		name := state.Within.As
 		isNamed := func(timer procedure.TimerDef) bool { return timer.Name == name }
 		if name != "" && slices.ContainsFunc(d.Timers, isNamed) {
 			path := "states." + state.Name + ".within"
-			diags = append(diags, procedure.Diagnostic{Code: "C72", Path: path, Args: []string{name}})
+			diags = append(diags, procedure.Diagnostic{Code: "C72", Cause: cause, Path: path, Args: []string{name}})
 		}
 	}
 	return diags

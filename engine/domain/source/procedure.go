@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -136,7 +137,7 @@ func (p *Parsed) Compile(
 			continue
 		}
 
-		f.Hint = hintFor(def, f, others.broken)
+		f.Hint = cmp.Or(f.Hint, hintFor(def, f, others.broken))
 		if p.short != nil { // translate the path in the expanded procedure to a path in the file
 			f.Path = p.short.origin(f.Path)
 		}

@@ -71,3 +71,32 @@ func TestIdleStartsAndRestartsGetWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestCopiedTimerLimitIsAdvisedRestOfTotalOnlyIfProcedureHasTotal(t *testing.T) {
+	text := strings.NewReplacer(
+		"within: 2 working days", "within: as legal",
+		"timers:\n", "timers:\n  inner: {title: Inner, basis: [Rule], within: 9 days, stops: [supplement, collect]}\n",
+	).Replace(example(t, "The long form"))
+
+	_, _, diags := Procedure("", []byte(text), nil)
+	if got := formatDiagnostics(diags); !strings.Contains(got, "C72") || strings.Contains(diags.Err().Error(), "rest of the total") {
+		t.Errorf("Procedure() reports %v, want C72 without the advice to write “rest of the total”", diags.Err())
+	}
+}
+
+func TestStuckStateIsToldWhyEachTransitionIsNoWayOut(t *testing.T) {
+	text := strings.NewReplacer(
+		"not_by: submit,", "when: data.kind == 'shop',",
+		"outcome: lapsed", "outcome: cancelled",
+	).Replace(example(t, "The long form"))
+
+	_, _, diags := Procedure("", []byte(text), nil)
+	for _, want := range []string{
+		"“sign” does not count, because its condition under when may be false",
+		"“withdraw” does not count, because it only withdraws or cancels the case",
+	} {
+		if err := diags.Err(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("Procedure() reports %v, want %q", err, want)
+		}
+	}
+}

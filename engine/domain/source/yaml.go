@@ -62,7 +62,7 @@ func parseYAML(file string, b []byte) (*reader, *node) {
 	}
 	r.lines = strings.Split(text, "\n")
 
-	tokens := lexer.Tokenize(text)
+	tokens := rejoinColons(lexer.Tokenize(text))
 	if !r.checkBounds(tokens) {
 		return r, nil
 	}
@@ -73,6 +73,44 @@ func parseYAML(file string, b []byte) (*reader, *node) {
 		return r, nil
 	}
 	return r, r.buildDocument(parsed)
+}
+
+// rejoinColons corrects a fault of the YAML library. In a list inside braces, as in {within: [1 day cut-off 22:00]},
+// the library ends a key at every colon. In YAML, a colon that no space follows is part of the text.
+//
+// The library also reads {to:done} as a key and its value. That is left alone, because published files may rely on it.
+func rejoinColons(tokens token.Tokens) (joined token.Tokens) {
+	isPlain := func(tok *token.Token) bool {
+		return tok != nil && tok.Indicator == token.NotIndicator && tok.Type != token.InvalidType
+	}
+
+	var brackets []token.Type // those that are open, the innermost last
+	for i := 0; i < len(tokens); i++ {
+		tok := tokens[i]
+		switch tok.Type {
+		case token.MappingStartType, token.SequenceStartType:
+			brackets = append(brackets, tok.Type)
+		case token.MappingEndType, token.SequenceEndType:
+			brackets = brackets[:max(len(brackets)-1, 0)]
+		}
+
+		isInList := len(brackets) > 0 && brackets[len(brackets)-1] == token.SequenceStartType
+		isInText := tok.Type == token.MappingValueType && isPlain(tok.Prev) && isPlain(tok.Next) &&
+			strings.TrimLeft(tok.Next.Origin, " \t\n") == tok.Next.Origin
+		if !isInList || !isInText {
+			joined.Add(tok)
+			continue
+		}
+
+		text := joined[len(joined)-1]
+		gap := text.Origin[len(strings.TrimRight(text.Origin, " ")):]
+		text.Type = token.StringType
+		text.Value += gap + ":" + tok.Next.Value
+		text.Origin += ":" + tok.Next.Origin
+		text.Next = nil
+		i++
+	}
+	return joined
 }
 
 // decodeFile parses the YAML file b, and decodes its top-level map with the decoders in keys. The returned reader holds

@@ -5,16 +5,28 @@ import (
 	"testing"
 )
 
-func TestNameWithColonGetsQuotingHint(t *testing.T) {
-	r, root := parseYAML("", []byte(`roles: {bare: [west:justice], quoted: ["west:justice"]}`))
-	roles := root.pairs[0].value.pairs
+func TestColonWithoutSpaceIsTextInListInsideBraces(t *testing.T) {
+	for list, want := range map[string][]string{
+		`[west:justice, "west:justice"]`:     {"west:justice", "west:justice"},
+		`[1 day cut-off 22:00]`:              {"1 day cut-off 22:00"},
+		`[08:00-12:00, 13:00-17:00]`:         {"08:00-12:00", "13:00-17:00"},
+		`[Act 5 :2, Mark 3:16 and 4:1, end]`: {"Act 5 :2", "Mark 3:16 and 4:1", "end"},
+		"[a:b,\n  c:true]":                   {"a:b", "c:true"},
+	} {
+		r, root := parseYAML("", []byte("outer: {list: "+list+", next:value}"))
+		if len(r.diagnostics) > 0 {
+			t.Errorf("%s is refused: %v", list, r.diagnostics)
+			continue
+		}
 
-	if got := r.names(roles[1].value, "roles.quoted"); !slices.Equal(got, []string{"west:justice"}) {
-		t.Errorf("the quoted name is read as %q", got)
-	}
-	r.names(roles[0].value, "roles.bare")
-	if len(r.diagnostics) != 1 || r.diagnostics[0].Hint.EN != hintColon.EN {
-		t.Errorf("the faults are %v", r.diagnostics)
+		pairs := root.pairs[0].value.pairs
+		var got []string
+		for _, item := range pairs[0].value.items {
+			got = append(got, item.text)
+		}
+		if !slices.Equal(got, want) || pairs[1].value.text != "value" {
+			t.Errorf("%s is read as %q and followed by %q, want %q and \"value\"", list, got, pairs[1].value.text, want)
+		}
 	}
 }
 
