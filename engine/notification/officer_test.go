@@ -32,7 +32,7 @@ func (c *notifyingCity) assign(id, officer string) {
 func TestNewAssigneeGetsDueDateWarningOnceEvenIfItWasIssuedBeforeAssignment(t *testing.T) {
 	c, id, _ := newWarnedCases(t)
 	c.assign(id, "binh")
-	wantWords(t, c.expect(10*time.Minute, "binh:due")[0], "17:00", "đã hết thời gian")
+	wantWords(t, c.expect(10*time.Minute, "binh:due")[0], "Hạn 17:00 thứ hai 09/03")
 	c.assign(id, "an")
 	c.expect(10*time.Minute, "")
 	c.assign(id, "binh")
@@ -40,7 +40,8 @@ func TestNewAssigneeGetsDueDateWarningOnceEvenIfItWasIssuedBeforeAssignment(t *t
 	c.Act(id, "pass", "binh")
 	c.expect(10*time.Minute, "chi:due")
 
-	const want = "opened claimed expired warned assigned assigned assigned moved"
+	// An had used up his limit, so his turn expires again when the case comes back to him.
+	const want = "opened claimed expired warned assigned assigned expired assigned moved"
 	if got := EntryKinds(c.Entries("ward", id)); got != want {
 		t.Errorf("journal = %s, want %s", got, want)
 	}
