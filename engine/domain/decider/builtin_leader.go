@@ -169,8 +169,8 @@ func (d *env) reviewable(onBehalfOf string) (seqs []int64) {
 	return slices.Compact(seqs) // Answers has one element for each person involved in an answer
 }
 
-// remind addresses a reminder to the heads who can end the case's loop, other than its sender. If there are none, as for
-// a case that is in no loop, the reminder goes to the assignee.
+// remind addresses a reminder to the heads who can end the case's loop, other than its sender. If there are none, as
+// for a case that is in no loop, the reminder goes to the assignee.
 func (d *decider) remind(e *journal.Entry) error {
 	e.Kind = journal.Reminded
 	for _, head := range d.cmd.Heads {

@@ -52,8 +52,8 @@ var impersonalParties = map[attribution.Kind]i18n.Text{
 	attribution.ProcedureParty: i18n.T("party::Nobody in particular"),
 }
 
-// partyTitle names a party of the case's time breakdown. An officer is named by id, so that a copy without personal data
-// gives the same report.
+// partyTitle names a party of the case's time breakdown. An officer is named by id, so that a copy without personal
+// data gives the same report.
 func (ca *caseAudit) partyTitle(party attribution.Party) i18n.Text {
 	if party.Unit == "" {
 		return cmp.Or(party.Agency, impersonalParties[party.Kind])
