@@ -164,7 +164,7 @@ func (c *Case) applyReopening(reopening *journal.Entry) {
 	// A rollback cancels transitions that may have entered states or requested extra documents. Keep the current
 	// counts, because visit numbers and document names are derived from them and must not be reused.
 	if returnsToWait {
-		before.Visits = c.Visits
+		before.Visits = max(c.Visits, c.StepTimer.Run) // handovers take Run beyond Visits
 		before.ExtraDocuments = c.ExtraDocuments
 	}
 	c.carryOverTo(before, reopening)
