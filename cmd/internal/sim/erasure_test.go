@@ -25,6 +25,12 @@ func isObjection(wr *write) bool {
 	return wr.seen != nil && wr.seen.Parent != nil && wr.step.get("event") == "object"
 }
 
+// mayBeProtected reports whether the reason of a write may be another unit's, which an open case keeps.
+func mayBeProtected(wr, erasing *write) bool {
+	isOwn := wr.step.get("by") == erasing.step.get("by")
+	return erasing.seen.Outcome == "" && !isOwn && wr.step.get("event") != engine.Note
+}
+
 // erasedBy returns the markers that an accepted write has erased.
 func erasedBy(w *world, erasing *write) (markers []string) {
 	s := erasing.step
@@ -34,6 +40,7 @@ func erasedBy(w *world, erasing *write) (markers []string) {
 		case s.action() == "forget" && wr.step.get("officer") == s.get("officer"):
 			markers = append(markers, wr.markers["name"])
 		case s.get("field") == engine.KeyReason && isObjection(wr): // the asking case keeps a copy, which its own head erases
+		case s.get("field") == engine.KeyReason && mayBeProtected(wr, erasing):
 		case s.action() == "erase" && wr.step.get("case") == s.get("case") && cmp.Or(wr.caseID, erasing.caseID) == erasing.caseID:
 			markers = append(markers, wr.markers[strings.Replace(s.get("field"), engine.ActorApplicant, procedure.Phone, 1)])
 		}

@@ -1,11 +1,13 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -19,6 +21,75 @@ func (d *env) authoriseErase(now time.Time) (string, error) {
 		return "", d.refuse(casefile.CodeNotYours, textErasesEvidence)
 	}
 	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
+}
+
+// A ProtectedReason is a reason that cannot be erased yet; see [ProtectedReasons].
+type ProtectedReason struct {
+	Seq  int64              // the first entry that has the reason
+	Text journal.Commitment // that entry's Reason
+	Unit string             // the unit that gave the reason, or "" if that is no known unit of the case's district
+}
+
+// ProtectedReasons returns the reasons in entries, the journal of c, that the head who holds c may not erase. While a
+// case is open, those are the reasons of all units that this head does not lead, because they may be the other side's
+// evidence in a dispute. For example, a drafter who heads his unit cannot erase why the signer sent his draft back.
+//
+// Notes, the head's own words and those of the applicant or a program are never protected. Nothing is protected once
+// the case has ended.
+func ProtectedReasons(org *organisation.Timeline, c *casefile.Case, entries []journal.Entry) []ProtectedReason {
+	if c.Ended() {
+		return nil
+	}
+
+	today := org.Latest()
+	var head string
+	if unit := today.Unit(today.CurrentUnit(c.Assignee.Unit)); unit != nil {
+		head = unit.Head
+	}
+
+	var protected []ProtectedReason
+	seen := map[journal.Commitment]bool{}
+	for i := range entries {
+		e := &entries[i]
+		if e.Reason.IsZero() || seen[e.Reason] {
+			continue
+		}
+		seen[e.Reason] = true
+
+		author := cmp.Or(e.For, e.Actor)
+		isOfNoUnit := author == journal.Applicant || author == journal.Program
+		if e.Kind == journal.Noted || e.Kind == journal.Erased || isOfNoUnit || author == head {
+			continue
+		}
+
+		holder := entries[max(i-1, 0)].Assignee.Unit
+		if unit := unitOfReason(org.At(e.At), c, e, holder); !today.Leads(head, unit) {
+			protected = append(protected, ProtectedReason{Seq: e.Seq, Text: e.Reason, Unit: unit})
+		}
+	}
+	return protected
+}
+
+// unitOfReason returns the unit that gave the reason in e, or "" if that is no unit in org. An officer who belongs to
+// several units speaks for holder, the unit that had the case, if that is one of them.
+func unitOfReason(org *organisation.View, c *casefile.Case, e *journal.Entry, holder string) string {
+	if child := c.Child(e.Child.ID); child != nil && e.Actor == journal.Engine { // the reason came with an answer
+		if child.District != c.District {
+			return ""
+		}
+		return child.Unit
+	}
+
+	author := cmp.Or(e.For, e.Actor)
+	if org.IsMember(author, holder) {
+		return holder
+	}
+	for _, unit := range org.Units() {
+		if unit.HasMember(author) {
+			return unit.ID
+		}
+	}
+	return ""
 }
 
 // eraseForm adds the field "What to erase" at the top of o, the form for erasing personal data. The field has no

@@ -3,6 +3,7 @@ package casework
 import (
 	"errors"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
@@ -36,11 +37,39 @@ func hasErasableText(entry *view.Entry) bool {
 	return entry.ReasonText != "" && entry.Kind != view.EntryErased
 }
 
-// offerErasure links each note and reason in the history of c to the form that erases it.
-func (j *Journal) offerErasure(c *view.CaseDetail) {
+// erasableEntries returns the numbers of the entries of c whose note or reason the user may erase.
+func erasableEntries(req *ui.Request, c *view.CaseDetail) ([]string, error) {
+	option, err := eraseOption(req, c)
+	if err != nil {
+		return nil, err
+	}
+	if option == nil {
+		return nil, nil
+	}
+
+	// There is no entry 0, so the form offers the entries that can be erased instead.
+	probe := engine.Command{Event: engine.Erase, Input: map[string]any{engine.KeyField: 0}}
+	doc, err := req.Client.Options(req.Ctx(), c.ID, probe)
+	if err != nil {
+		return nil, err
+	}
+
+	var entries []string
+	for _, field := range ui.Deref(forms.FindOption(doc.Options, engine.Erase)).Form {
+		for _, choice := range field.Choices {
+			entries = append(entries, choice.Value)
+		}
+	}
+	return entries, nil
+}
+
+// offerErasure links the notes and reasons of the given entries, in the history of c, to the form that erases them.
+func (j *Journal) offerErasure(c *view.CaseDetail, entries []string) {
 	for i := range j.Rows {
-		if row := &j.Rows[i]; hasErasableText(&c.History[row.Seq-1]) {
-			query := url.Values{"do": {engine.Erase}, erasedEntryParam: {strconv.FormatInt(row.Seq, 10)}}
+		row := &j.Rows[i]
+		seq := strconv.FormatInt(row.Seq, 10)
+		if hasErasableText(&c.History[row.Seq-1]) && slices.Contains(entries, seq) {
+			query := url.Values{"do": {engine.Erase}, erasedEntryParam: {seq}}
 			row.EraseURL = ui.CaseURL(c.Number) + "?" + query.Encode() + "#do"
 		}
 	}

@@ -2,12 +2,10 @@ package presenter
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,28 +21,6 @@ func (c *Case) Notice(e *journal.Entry) *string {
 		return c.withReceiptNotice(c.openingNotice())
 	}
 	return nil
-}
-
-// ErasureNotice returns the warning to show after a case's personal data has been erased. It says which other copies of
-// the data are erased too, and which remain, such as those in backups.
-//
-// A transferred or replaced case leaves copies in other cases. The titles of the districts that hold such copies are in
-// districts.
-func (c *Case) ErasureNotice(erasure *journal.Entry, districts []string) string {
-	var text string
-	if c.File.Parent.Case != "" {
-		text += c.tr("The parent case is not changed. ")
-	}
-	if len(c.File.Children) > 0 {
-		text += c.tr("The data is also erased in this case's requests and child cases, unless they are in another database. ")
-	}
-	if c.File.Follows != "" && !record.ErasesOneText(erasure) {
-		text += c.tr("The earlier case that is linked to this one has its own copy of the data; erase that copy too. ")
-	}
-	if len(districts) > 0 {
-		text += c.tr("The case was transferred or replaced, so a copy of its data remains at %s; ask that office to erase the copy too. ", strings.Join(districts, ", "))
-	}
-	return text + c.tr("Earlier backups still contain this data; delete or replace them too")
 }
 
 // openingNotice returns a warning for the officer who has just opened the case, or nil if there is none. It warns in

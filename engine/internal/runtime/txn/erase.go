@@ -20,6 +20,13 @@ import (
 // Erase deletes the personal data that a committed Erased entry lists, first from the case itself and then from its
 // child cases at every depth. It never changes a parent or a sibling of the case. Erase is idempotent, so background
 // work can call it again to finish an interrupted erasure.
+//
+// A child case always loses the copies that it was sent. What was written in the child itself is kept in three
+// situations, because it may be another office's evidence:
+//
+//   - The child is in another district than its parent.
+//   - The erasure lists the texts of single entries, as every erasure of reasons in an open case does.
+//   - The text is a note or a reason, and the child is still open.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
@@ -29,30 +36,29 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 		return err
 	}
 
-	// Descendants always lose their exact copies of the erased values. If a person asked for the erasure, they also
-	// lose other values of the same fields and documents, so collect those names.
-	//
-	// An entry by the engine only passes on an ancestor's erasure, perhaps much later. It must not erase by name,
-	// because that could delete newer values.
 	var names []string
-	if isOwn := entry.Actor != journal.Engine; isOwn {
-		for _, value := range entry.Documents {
-			names = append(names, value.Name)
-		}
+	for _, value := range entry.Documents {
+		names = append(names, value.Name)
 	}
 	return cs.eraseInChildren(ctx, loaded, entry, names)
 }
 
 // eraseInCase carries out an erasure of personal data in one case, without its children. It deletes the personal values
-// and attachments that the given entry lists. It also deletes the drafts that officers have saved for the case.
+// and attachments that the given entry lists. It also deletes the drafts that officers have saved for the case, unless
+// the entry is the engine's.
 func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key, entry); err != nil {
 		return err
 	}
-	// Delete all the drafts, because any draft may quote a personal value. Ignore ErrReadOnly, which comes from a query
-	// that applies a pending erasure only in memory. The real erasure deletes the drafts later.
-	if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
-		return err
+
+	// Delete all the drafts, because any draft may quote a personal value. But the engine may be passing on the erasure
+	// of another district, which must not reach them.
+	if entry.Actor != journal.Engine {
+		// Ignore ErrReadOnly, which comes from a query that applies a pending erasure only in memory. The real erasure
+		// deletes the drafts later.
+		if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
+			return err
+		}
 	}
 	return cs.EraseOwn(ctx, key, entry)
 }
@@ -89,10 +95,19 @@ func (cs *Cases) eraseInChild(
 		return err
 	}
 
+	isForeign := ref.District != parent.Case.District
 	names = namesInChild(parent.Machine, child.Machine, ref, names)
-	values, err := cs.valuesToErase(ctx, key, erasure, names)
+	values, err := cs.valuesToErase(ctx, key, erasure, names, isForeign)
 	if err != nil {
 		return err
+	}
+
+	// Beyond the border of a district, only the copies of the values that are erased here remain to be erased. Treat
+	// them as an erasure by the engine, which reaches nothing else.
+	passedOn := &journal.Entry{Actor: erasure.Actor, At: erasure.At, Documents: values}
+	if isForeign {
+		passedOn.Actor = journal.Engine
+		erasure = passedOn
 	}
 
 	// Record the erasure in the child's own journal before deleting the values.
@@ -101,7 +116,7 @@ func (cs *Cases) eraseInChild(
 		if err := cs.Send(ctx, key, cmd, erasure.At, nil); err != nil {
 			return err
 		}
-		if err := cs.eraseInCase(ctx, key, &journal.Entry{Documents: values}); err != nil {
+		if err := cs.eraseInCase(ctx, key, passedOn); err != nil {
 			return err
 		}
 	}
@@ -148,125 +163,114 @@ func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names [
 }
 
 // valuesToErase lists the personal values that a child case must lose because of an erasure in one of its ancestors.
-// The key identifies the child, and the erasure parameter is the ancestor's entry that records the erasure.
+// key identifies the child, and isForeign says that it is in another district than its parent. Each result also lists
+// the value's attached files.
 //
-// The child loses every copy of an erased value. It also loses its own values with the given names, unless they were
-// written after the erasure. Each result also lists the value's attached files.
+// The child loses its copies of the erased values, and its values with the given names unless they were written after
+// the erasure. [Cases.Erase] lists the exceptions.
 func (cs *Cases) valuesToErase(
-	ctx context.Context, key store.Key, erasure *journal.Entry, names []string,
+	ctx context.Context, key store.Key, erasure *journal.Entry, names []string, isForeign bool,
 ) ([]journal.Document, error) {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return nil, err
 	}
-	if record.ErasesOneText(erasure) {
-		text := erasure.Documents[0].Commitment
-		copies := copiesOf(text, private)
-		if len(copies) == 0 {
-			return nil, nil
-		}
-		return []journal.Document{record.EntryText(copies[0].Seq, text)}, nil
-	}
-
-	caseJournal, err := cs.ReadJournal(ctx, key)
+	child, err := cs.ReadJournal(ctx, key)
 	if err != nil {
 		return nil, err
 	}
 
-	// Find the last entry that is not later than the erasure. The erasure may be delivered again at any time, and must
-	// not then delete values that were written after it.
-	var lastSeq int64
-	files := map[journal.Commitment]journal.Files{}
-	for _, entry := range caseJournal.Entries {
-		if !entry.At.After(erasure.At) {
-			lastSeq = entry.Seq
-		}
-		for _, document := range entry.Documents {
-			files[document.Commitment] = document.Files
-		}
-	}
+	// An entry by the engine only passes on an ancestor's erasure, perhaps much later. It must not erase by name,
+	// because that could delete newer values.
+	isOfTexts := record.ErasesEntryTexts(erasure)
+	isOnlyOfCopies := isOfTexts || erasure.Actor == journal.Engine
 
-	erased, lastCopy := namesErasedBy(erasure, private)
+	// A field can have had several values over time. Those before a copy are erased with it.
+	lastCopy := map[string]int64{}
 	for _, value := range private {
-		if value.Seq <= lastSeq && slices.Contains(names, value.Name) {
-			erased = append(erased, value.Name)
+		if isListed(erasure, value) {
+			lastCopy[value.Name] = value.Seq
 		}
 	}
 
-	// A field can have had several values over time, and the store erases all of them up to a given entry. List them
-	// all, because the journal must record each value that is deleted.
 	var values []journal.Document
 	for _, value := range private {
-		if value.Seq <= max(lastSeq, lastCopy) && slices.Contains(erased, value.Name) {
-			commitment := record.Commitment(value.Salt, value.Value)
-			values = append(values, journal.Document{
-				Name: value.Name, Commitment: commitment, Files: files[commitment],
-			})
+		if value.Seq < 1 || value.Seq > int64(len(child.Entries)) { // only in a damaged store
+			continue
 		}
+		entry := &child.Entries[value.Seq-1]
+
+		// The erasure may be delivered again at any time, and must not then delete values that were written after it.
+		isNamed := slices.Contains(names, value.Name) && !entry.At.After(erasure.At)
+		isOfSameField := isNamed || value.Seq <= lastCopy[value.Name]
+		isReached := isListed(erasure, value) || (isOfSameField && !isOnlyOfCopies)
+
+		wasSent := entry.Opening != nil || entry.Actor == journal.Parent
+		isReasonOfOpenCase := value.Name == procedure.NeedReason && !child.Case.Ended()
+		isKept := !wasSent && (isForeign || isOnlyOfCopies || isReasonOfOpenCase)
+		if !isReached || isKept {
+			continue
+		}
+
+		erased := journal.Document{Name: value.Name, Commitment: record.Commitment(value.Salt, value.Value)}
+		if isOfTexts {
+			erased = record.EntryText(value.Seq, erased.Commitment)
+		}
+		for _, document := range entry.Documents {
+			if document.Commitment == erased.Commitment {
+				erased.Files = document.Files
+			}
+		}
+		values = append(values, erased)
 	}
 	return values, nil
 }
 
-// EraseOwn deletes personal values from one case. The given entry records the erasure, and lists the values. EraseOwn
-// does not touch attachments or child cases.
-//
-// A field or document can have had several values over time, and its earlier values are deleted too. Later values are
-// kept, because officers may enter new values before an interrupted erasure is completed. The erasure of a
-// [record.EntryText] deletes only that text.
+// EraseOwn deletes from one case the personal values that entry, the record of an erasure, lists. It does not touch
+// other values of the same name, attachments or child cases.
 func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return err
 	}
 
-	if record.ErasesOneText(entry) {
-		for _, value := range copiesOf(entry.Documents[0].Commitment, private) {
-			if _, err := cs.store.Erase(ctx, key.District, key.Case, value.Seq, value.Seq, value.Name); err != nil {
-				return err
-			}
-		}
-		return nil
+	// Each call to a store may rewrite its files, so erase consecutive values of one name together.
+	type run struct {
+		name        string
+		first, last int64
 	}
-
-	// On a repeated erasure no values are left. Return early, because the store treats an empty list of names as all
-	// values of the case.
-	names, lastSeq := namesErasedBy(entry, private)
-	if len(names) == 0 {
-		return nil
-	}
-	// If the applicant's id is erased, also erase the lookup key (handle) derived from it. That key would otherwise
-	// still link the case to the person's other cases.
-	if slices.Contains(names, record.ApplicantName) {
-		names = append(names, store.HandleName)
-	}
-
-	_, err = cs.store.Erase(ctx, key.District, key.Case, 1, lastSeq, names...)
-	return err
-}
-
-// copiesOf returns the values in private that have the given commitment.
-func copiesOf(commitment journal.Commitment, private []store.PrivateValue) []store.PrivateValue {
-	return slices.DeleteFunc(slices.Clone(private), func(value store.PrivateValue) bool {
-		return record.Commitment(value.Salt, value.Value) != commitment
-	})
-}
-
-// namesErasedBy finds which of a case's stored personal values an erasure covers. The given entry records the erasure,
-// and identifies each value by a salted hash.
-//
-// It returns the distinct names of the matching values, sorted, and the highest Seq among those values. If no value
-// matches, it returns nil and 0.
-func namesErasedBy(entry *journal.Entry, private []store.PrivateValue) (names []string, lastSeq int64) {
+	var runs []*run
+	current := map[string]*run{}
 	for _, value := range private {
-		commitment := record.Commitment(value.Salt, value.Value)
-		isSameValue := func(erased journal.Document) bool { return erased.Commitment == commitment }
-		if slices.ContainsFunc(entry.Documents, isSameValue) {
-			names = append(names, value.Name)
-			lastSeq = max(lastSeq, value.Seq)
+		switch {
+		case !isListed(entry, value):
+			delete(current, value.Name)
+		case current[value.Name] != nil:
+			current[value.Name].last = value.Seq
+		default:
+			current[value.Name] = &run{name: value.Name, first: value.Seq, last: value.Seq}
+			runs = append(runs, current[value.Name])
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names), lastSeq
+
+	for _, r := range runs {
+		// If the applicant's id is erased, also erase the lookup key (handle) derived from it. That key would otherwise
+		// still link the case to the person's other cases.
+		names := []string{r.name}
+		if r.name == record.ApplicantName {
+			names = append(names, store.HandleName)
+		}
+		if _, err := cs.store.Erase(ctx, key.District, key.Case, r.first, r.last, names...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isListed reports whether erasure lists the salted hash of value.
+func isListed(erasure *journal.Entry, value store.PrivateValue) bool {
+	commitment := record.Commitment(value.Salt, value.Value)
+	return slices.ContainsFunc(erasure.Documents, func(d journal.Document) bool { return d.Commitment == commitment })
 }
 
 // DraftName returns the name under which an officer's draft for an event of a case is stored in [kv.Draft]. The format

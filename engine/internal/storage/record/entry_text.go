@@ -10,8 +10,8 @@ import (
 
 const entryTextPrefix = procedure.NeedReason + "#"
 
-// EntryText returns what an Erased entry lists when only the note or reason of entry seq is erased. Its name, such as
-// "reason#3", tells it from "reason", which stands for all notes and reasons of the case and of its child cases.
+// EntryText returns what an Erased entry lists for the note or reason of entry seq, when other texts may remain. Its
+// name, such as "reason#3", tells it from "reason", which stands for all notes and reasons of an ended case.
 func EntryText(seq int64, text journal.Commitment) journal.Document {
 	return journal.Document{Name: entryTextPrefix + strconv.FormatInt(seq, 10), Commitment: text}
 }
@@ -26,7 +26,8 @@ func EntryOfText(name string) int64 {
 	return seq
 }
 
-// ErasesOneText reports whether erasure lists an [EntryText].
-func ErasesOneText(erasure *journal.Entry) bool {
-	return len(erasure.Documents) == 1 && EntryOfText(erasure.Documents[0].Name) != 0
+// ErasesEntryTexts reports whether erasure lists the texts of single entries; see [EntryText]. Such an erasure lists
+// nothing else.
+func ErasesEntryTexts(erasure *journal.Entry) bool {
+	return len(erasure.Documents) > 0 && EntryOfText(erasure.Documents[0].Name) != 0
 }

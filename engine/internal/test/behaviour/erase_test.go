@@ -95,11 +95,12 @@ func TestResumedErasureKeepsNotesWrittenAfterItWasInterrupted(t *testing.T) {
 	Must(t, c.RunOnce(t.Context()))
 
 	for _, at := range cases {
-		private, err := store.PrivateOf(t.Context(), db, at.district, uuid.MustParse(at.id))
-		Must(t, err)
-		notes := slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Name != engine.KeyReason })
-		if len(notes) != 1 || string(notes[0].Value) != "after" {
-			t.Errorf("the case of %s keeps the notes %+v, want only the later one", at.officer, notes)
+		want := []string{"before", "after"}
+		if at.district == "ward" {
+			want = want[1:]
+		}
+		if got := slices.Compact(storedReasons(c, at.district, at.id)); !slices.Equal(got, want) {
+			t.Errorf("the case of %s keeps the notes %q, want %q", at.officer, got, want)
 		}
 	}
 	c.CheckAudit()

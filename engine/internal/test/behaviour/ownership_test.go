@@ -36,6 +36,8 @@ roles: {desk: Desk, boss: Boss, police: Police}
 documents: {form: Form, minutes: Minutes}
 data: {name: {type: string, personal: true, title: Name}}
 open: {title: Submit, by: desk, needs: [form, name], issues: receipt, to: check}
+everywhere:
+  withdraw: {title: Withdraw, by: desk, to: withdrawn}
 states:
   check:
     owner: desk
@@ -62,6 +64,7 @@ states:
       answered: {title: Answered, after: all children, to: sign}
   sign: {owner: boss, duty: Sign, within: 1 working day, transitions: {sign: {title: Sign, issues: result, to: done}}}
   done: {title: Done, outcome: done}
+  withdrawn: {title: Withdrawn, outcome: withdrawn}
 `
 
 // policeOfEveryRole has a leader, a head, an officer, an auditor and an administrator.
@@ -232,7 +235,7 @@ func TestNoBuiltinCommandOnChildCaseChangesParentsOwnData(t *testing.T) {
 	}
 }
 
-func TestErasingFieldsOfParentCaseAlsoErasesSameFieldsInItsChildCases(t *testing.T) {
+func TestErasureInParentCaseTakesOnlyTheCopiesThatItSentToAnotherDistrict(t *testing.T) {
 	c := newInspection(t)
 	for _, id := range c.requests {
 		Must(t, c.send("police", "nam", id, engine.Note, anyReason))
@@ -250,14 +253,23 @@ func TestErasingFieldsOfParentCaseAlsoErasesSameFieldsInItsChildCases(t *testing
 	for _, field := range []string{"form", "minutes", "name", engine.KeyReason} {
 		Must(t, c.send("ward", "an", c.id, engine.Erase, Erasure(field).Input))
 	}
-	if got := countStored(t, c.files, before); got != 0 {
-		t.Errorf("%d files are stored after the erasures, want none", got)
+	if got := countStored(t, c.files, c.private("police", written)); got != 1 {
+		t.Errorf("the request has %d files, want the form that the police attached", got)
 	}
-	for name, id := range c.requests {
-		for _, value := range c.private("police", id) {
-			if value.Name != record.ErasureName {
-				t.Errorf("the request %s keeps %s = %q, want it erased", name, value.Name, value.Value)
+	if got := countStored(t, c.files, before); got != 2 {
+		t.Errorf("%d files are stored after the erasures, want the police's form and minutes", got)
+	}
+	for name, want := range map[string][]string{
+		"written": {"reason", "question", "reason"}, "view": {"reason"}, "inspect": {"reason", "minutes"},
+	} {
+		var got []string
+		for _, value := range c.private("police", c.requests[name]) {
+			if !strings.HasPrefix(value.Name, "@") {
+				got = append(got, value.Name)
 			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the request %s keeps %q, want %q", name, got, want)
 		}
 	}
 

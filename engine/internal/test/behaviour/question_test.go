@@ -4,9 +4,12 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"math"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
@@ -259,7 +262,10 @@ func TestObjectionNamesOfficeAndDayEvenIfItsReasonCannotBeRead(t *testing.T) {
 	want("another unit", q.shownTo("ward", "dung", q.parent).Children[0], "")
 
 	q.erase("ward", "an", q.parent, engine.KeyReason)
-	want("after an erasure, the asker", q.shownTo("ward", "chi", q.parent).Children[0], "")
+	want("after an erasure in the open case, the asker", q.shownTo("ward", "chi", q.parent).Children[0], reason)
+
+	Must(t, ErrOf(q.Store.Erase(t.Context(), "ward", uuid.MustParse(q.parent), 1, math.MaxInt64, engine.KeyReason)))
+	want("without a copy, the asker", q.shownTo("ward", "chi", q.parent).Children[0], "")
 
 	q.store.Inject(storetest.Fault{District: "brigade"})
 	want("during an outage, the asker", q.shownTo("ward", "chi", q.parent).Children[0], "")

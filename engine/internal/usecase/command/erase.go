@@ -90,7 +90,7 @@ func (x executor) isInTransit(ctx context.Context, c *casefile.Case) (bool, erro
 
 // explainNothingErased improves the error for an erase command that matched no stored value. It appends the list of
 // values that can still be erased. If the command did not say what to erase, it also changes the field error from
-// "invalid" to "missing".
+// "invalid" to "missing". If the command asked only for protected reasons, the error says that instead.
 //
 // It modifies the error in place, and does nothing if the command was refused for another reason.
 func (s *submission) explainNothingErased(refused *errs.RefusedError, erasable namematch.Candidates) {
@@ -100,6 +100,13 @@ func (s *submission) explainNothingErased(refused *errs.RefusedError, erasable n
 	}
 	i := slices.IndexFunc(refusal.Fields, func(bad casefile.FieldError) bool { return bad.Key == casefile.FieldName })
 	if i < 0 {
+		return
+	}
+
+	if !s.whyProtected.IsZero() {
+		*refusal = *s.nothingToErase()
+		refused.Detail = presenter.Refusal(refusal, s.lang)
+		refused.Fields = nil
 		return
 	}
 
@@ -128,8 +135,18 @@ func (s *submission) explainNothingErased(refused *errs.RefusedError, erasable n
 	refused.Detail.Reason = refusal.Reason.In(s.lang)
 }
 
+// nothingToErase returns the refusal of an erase command for which selectErased has selected nothing.
+func (s *submission) nothingToErase() *casefile.Refusal {
+	if !s.whyProtected.IsZero() {
+		return &casefile.Refusal{Code: casefile.CodeNotYours, Event: journal.EventErase, Reason: s.whyProtected}
+	}
+	reason := i18n.T("there is no personal data with that name")
+	return &casefile.Refusal{Code: casefile.CodeNeeds, Event: journal.EventErase, Reason: reason}
+}
+
 // selectErased finds the stored personal values that an erase command asks to remove, and puts them in sub.erase. A
 // command can erase one field, one document, the applicant's identity, all notes and reasons, or those of one entry.
+// The reasons in [decider.ProtectedReasons] are never selected.
 //
 // The result lists everything that could be erased in the case, for use in forms and error messages.
 func (x executor) selectErased(
@@ -140,13 +157,15 @@ func (x executor) selectErased(
 		return nil, errmap.Wrap(err)
 	}
 
+	caseJournal, err := x.Node.Cases.ReadJournal(ctx, sub.key)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	texts := textsOf(described, caseJournal.Entries, private)
+
 	sub.erase = []journal.Document{} // non-nil marks the command as an erasure
 	if seq, ok := sub.entryToErase(); ok {
-		caseJournal, err := x.Node.Cases.ReadJournal(ctx, sub.key)
-		if err != nil {
-			return nil, errmap.Wrap(err)
-		}
-		return sub.selectEntryText(seq, caseJournal.Entries, private), nil
+		return sub.selectEntryText(seq, texts), nil
 	}
 
 	nameField := described.ApplicantField()
@@ -162,6 +181,13 @@ func (x executor) selectErased(
 	// Values whose names start with "@" are internal, and cannot be erased by name. One example is the reason given for
 	// an erasure.
 	if strings.HasPrefix(field, "@") {
+		return erasable, nil
+	}
+
+	// The name "reason" would also reach the reasons in child cases, so list an open case's texts one by one.
+	if field == procedure.NeedReason && !described.File.Ended() {
+		sub.erase = append(sub.erase, texts.erasable...)
+		sub.whyProtected = described.ProtectedReasonsText(texts.protected)
 		return erasable, nil
 	}
 
@@ -188,23 +214,49 @@ func (s *submission) entryToErase() (seq int64, ok bool) {
 	return seq, true
 }
 
-// selectEntryText puts the note or reason of entry seq in s.erase, and returns it as the only choice for a form. If
-// that entry has no erasable text, it returns the texts that can be erased instead.
-func (s *submission) selectEntryText(
-	seq int64, entries []journal.Entry, private []store.PrivateValue,
-) (erasable namematch.Candidates) {
+// entryTexts holds the notes and reasons that are still stored for a case, apart from the reasons for erasures.
+type entryTexts struct {
+	described *presenter.Case
+	entries   []journal.Entry
+	erasable  []journal.Document // each is a [record.EntryText]
+	protected []decider.ProtectedReason
+}
+
+func textsOf(described *presenter.Case, entries []journal.Entry, private []store.PrivateValue) entryTexts {
+	texts := entryTexts{described: described, entries: entries, protected: described.ProtectedReasons(entries, private)}
 	for i := range entries {
 		entry := &entries[i]
 		if entry.Kind == journal.Erased || entry.Reason.IsZero() || len(record.Find(private, entry.Reason)) == 0 {
 			continue
 		}
-
-		text := namematch.Candidate{ID: strconv.FormatInt(entry.Seq, 10), Title: i18n.T("the text of entry %d", entry.Seq)}
-		if entry.Seq == seq {
-			s.erase = append(s.erase, record.EntryText(seq, entry.Reason))
-			return namematch.Candidates{text}
+		if len(texts.protecting(entry)) == 0 {
+			texts.erasable = append(texts.erasable, record.EntryText(entry.Seq, entry.Reason))
 		}
-		erasable = append(erasable, text)
+	}
+	return texts
+}
+
+// protecting returns the element of t.protected for the reason of entry, or an empty slice if there is none.
+func (t entryTexts) protecting(entry *journal.Entry) []decider.ProtectedReason {
+	isOther := func(reason decider.ProtectedReason) bool { return reason.Text != entry.Reason }
+	return slices.DeleteFunc(slices.Clone(t.protected), isOther)
+}
+
+// selectEntryText puts the note or reason of entry seq in s.erase, and returns it as the only choice for a form. If
+// that entry has no erasable text, it returns the texts that can be erased instead.
+func (s *submission) selectEntryText(seq int64, texts entryTexts) (erasable namematch.Candidates) {
+	for _, text := range texts.erasable {
+		of := record.EntryOfText(text.Name)
+		choice := namematch.Candidate{ID: strconv.FormatInt(of, 10), Title: i18n.T("the text of entry %d", of)}
+		if of == seq {
+			s.erase = append(s.erase, text)
+			return namematch.Candidates{choice}
+		}
+		erasable = append(erasable, choice)
+	}
+
+	if 1 <= seq && seq <= int64(len(texts.entries)) {
+		s.whyProtected = texts.described.ProtectedReasonsText(texts.protecting(&texts.entries[seq-1]))
 	}
 	return erasable
 }

@@ -337,8 +337,7 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 	namesValueToErase := event == journal.EventErase && sub.input.Text(casefile.FieldName) != ""
 	erasesNothing := mayLookUp && namesValueToErase && len(sub.erase) == 0
 	if erasesNothing && options[0].Refusal == nil {
-		reason := i18n.T("there is no personal data with that name")
-		options[0].Refusal = &casefile.Refusal{Code: casefile.CodeNeeds, Event: journal.EventErase, Reason: reason}
+		options[0].Refusal = sub.nothingToErase()
 	}
 
 	// The form for answering a finding needs the case's findings, so build it separately. Skip it if the engine's

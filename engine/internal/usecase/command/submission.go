@@ -64,6 +64,8 @@ type submission struct {
 	newCase *casefile.Case     // the empty case to open; nil for an existing case
 	version int                // the version of the procedure for newCase; 0 for the current version
 	erase   []journal.Document // the values to erase; non-nil only for Erase
+	// whyProtected explains why an Erase leaves some of the reasons that it asks for. It is zero if none is left.
+	whyProtected i18n.Text
 	// questions is set if the command explains suspected irregularities in the case. It lists those that the
 	// explanation may cover; see [submission.questionsIn].
 	questions   []journal.Question

@@ -90,6 +90,38 @@ func (c reader) linkTo(ctx context.Context, district string) view.LinkedCase {
 	return view.LinkedCase{District: district, DistrictTitle: c.TitleOf(ctx, district).In(c.Lang)}
 }
 
+// remainsOf lists what erasure, an entry of the described case, has left, so that the user can be told who can erase
+// it. The erasure is committed, so a failure to read the case only makes the list shorter.
+func (c reader) remainsOf(ctx context.Context, described *presenter.Case, erasure *journal.Entry) presenter.Remains {
+	file := described.File
+	remains := presenter.Remains{Copies: c.districtsWithCopies(ctx, file, erasure)}
+
+	isOfTexts := record.ErasesEntryTexts(erasure)
+	isReason := func(erased journal.Document) bool { return erased.Name == procedure.NeedReason }
+	isOfAllReasons := slices.ContainsFunc(erasure.Documents, isReason)
+	for i := range file.Children {
+		switch child := &file.Children[i]; {
+		case child.IsDeclined: // it was never opened
+		case child.District != file.District:
+			remains.Offices = append(remains.Offices, c.linkTo(ctx, child.District).DistrictTitle)
+		case isOfTexts, isOfAllReasons && child.Open():
+			remains.Offices = append(remains.Offices, described.UnitTitle(child.Unit))
+		}
+	}
+	slices.Sort(remains.Offices)
+	remains.Offices = slices.Compact(remains.Offices)
+
+	if isOfTexts {
+		key := record.CaseKey(file.District, file.ID)
+		caseJournal, journalErr := c.Node.Cases.ReadJournal(ctx, key)
+		private, privateErr := store.PrivateOf(ctx, c.Store, key.District, key.Case)
+		if journalErr == nil && privateErr == nil {
+			remains.Reasons = described.ProtectedReasons(caseJournal.Entries, private)
+		}
+	}
+	return remains
+}
+
 // districtsWithCopies returns the names of the districts that may still hold personal data after it was erased from a
 // case. The erasure parameter is the journal entry that erased the data.
 //

@@ -49,7 +49,7 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 	}
 	doc.Warning = described.Notice(&result.RawEntry)
 	if entry := &result.RawEntry; entry.Kind == journal.Erased {
-		doc.Warning = new(described.ErasureNotice(entry, call.districtsWithCopies(ctx, described.File, entry)))
+		doc.Warning = new(described.ErasureNotice(entry, call.remainsOf(ctx, described, entry)))
 	}
 	if result.RawEntry.Kind == journal.Transferred {
 		doc.Warning = new(described.TransferWarning(call.linkToSuccessor(ctx, described.File)))

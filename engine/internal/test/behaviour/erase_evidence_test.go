@@ -1,0 +1,160 @@
+package behaviour
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/errs"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// storedReasons returns the notes and reasons that are stored for a case, oldest first.
+func storedReasons(c *City, district, id string) (reasons []string) {
+	private, err := store.PrivateOf(c.T.Context(), c.Store, district, uuid.MustParse(id))
+	Must(c.T, err)
+	for _, value := range private {
+		if value.Name == engine.KeyReason {
+			reasons = append(reasons, string(value.Value))
+		}
+	}
+	return reasons
+}
+
+func wantReasons(c *City, district, id string, want ...string) {
+	c.T.Helper()
+	if got := storedReasons(c, district, id); !slices.Equal(got, want) {
+		c.T.Errorf("the case in %s has the reasons %q, want %q", district, got, want)
+	}
+}
+
+// say sends an event with a reason, delivers its messages, and returns the number of its entry.
+func say(c *City, district, officer, id, event, reason string) int64 {
+	c.T.Helper()
+	cmd := engine.Command{Event: event, Input: map[string]any{engine.KeyReason: reason}}
+	result, err := c.AsOfficer(district, officer).Do(c.T.Context(), id, cmd)
+	Must(c.T, err)
+	Must(c.T, c.RunOnce(c.T.Context()))
+	return result.Seq
+}
+
+// eraseAs erases what field names, delivers the erasure, and returns its warning.
+func eraseAs(c *City, district, head, id string, field any) (string, error) {
+	c.T.Helper()
+	client := c.AsOfficer(district, head).InLanguage("en")
+	cmd := engine.Command{Event: engine.Erase, Input: map[string]any{engine.KeyField: field, engine.KeyReason: "Tidying"}}
+	result, err := client.Do(c.T.Context(), id, cmd)
+	if err != nil {
+		return "", err
+	}
+	Must(c.T, c.RunOnce(c.T.Context()))
+	return warningOf(c.T, client, result), nil
+}
+
+func wantProtected(c *City, district, head, id string, field any, want string) {
+	c.T.Helper()
+	_, err := eraseAs(c, district, head, id, field)
+	refused, isRefused := errors.AsType[*errs.RefusedError](err)
+	if !isRefused || refused.Detail.Code != errs.CodeNotYours || !strings.Contains(refused.Detail.Reason, want) {
+		c.T.Errorf("erasing %v: got %v, want a refusal with %q", field, err, want)
+	}
+}
+
+func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseIsOpen(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	say(c, "ward", "binh", id, "more", "The file is long")
+	c.Act(id, "pass", "an")
+	say(c, "ward", "chi", id, engine.Note, "Meant for another case")
+	sentBack := say(c, "ward", "chi", id, "back", "Wrong date of birth")
+
+	const kept = "entry 5 (Office); a unit's head can erase its reasons"
+	wantProtected(c, "ward", "an", id, sentBack, kept)
+	warning, err := eraseAs(c, "ward", "an", id, engine.KeyReason)
+	Must(t, err)
+	if !strings.Contains(warning, kept) {
+		t.Errorf("the warning is %q, want it to say %q", warning, kept)
+	}
+	wantProtected(c, "ward", "an", id, engine.KeyReason, kept)
+	wantReasons(c, "ward", id, "Wrong date of birth")
+	wantReasons(c.MustBackUp(backup.Options{}), "ward", id, "Wrong date of birth") // a backup repeats every erasure
+
+	c.Act(id, "withdraw", "an")
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	wantReasons(c, "ward", id)
+	c.CheckAudit()
+}
+
+func TestHeadErasesReasonsOfOwnUnitWhileItHoldsTheCase(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.Act(id, "pass", "an")
+	say(c, "ward", "chi", id, "back", "Wrong date of birth")
+	say(c, "ward", "binh", id, "more", "The file is long")
+	c.Act(id, "pass", "an")
+
+	Must(t, ErrOf(eraseAs(c, "ward", "chi", id, engine.KeyReason)))
+	wantReasons(c, "ward", id, "The file is long")
+	c.CheckAudit()
+}
+
+func TestErasureLeavesObjectionThatAnotherDistrictWrote(t *testing.T) {
+	for _, isByEntry := range []bool{false, true} {
+		c := newInspection(t)
+		request := c.requests["view"]
+		say(c.City, "police", "nam", request, "object", "No fire exit")
+
+		var field any = engine.KeyReason
+		if isByEntry {
+			isAnswer := func(e journal.Entry) bool { return e.Kind == journal.ChildEnded }
+			field = slices.IndexFunc(c.Entries("ward", c.id), isAnswer) + 1
+			wantProtected(c.City, "ward", "an", c.id, field, "(another office)")
+		} else {
+			Must(t, ErrOf(eraseAs(c.City, "ward", "an", c.id, field)))
+		}
+		if !slices.Contains(storedReasons(c.City, "ward", c.id), "No fire exit") {
+			t.Errorf("erasing %v took the objection from the open case", field)
+		}
+
+		c.Act(c.id, "withdraw", "an")
+		warning, err := eraseAs(c.City, "ward", "an", c.id, field)
+		Must(t, err)
+		if slices.Contains(storedReasons(c.City, "ward", c.id), "No fire exit") {
+			t.Errorf("erasing %v left the copy in the ended case", field)
+		}
+		if want := "by police is kept; ask the head"; !strings.Contains(warning, want) {
+			t.Errorf("the warning is %q, want it to say %q", warning, want)
+		}
+		wantReasons(c.City, "police", request, "No fire exit")
+		c.CheckAudit()
+	}
+}
+
+func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyAfterParentHasEnded(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	question := map[string]any{"request": "office", "due": "2026-03-03", engine.KeyReason: "Is it sound?"}
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: engine.AskRequest, Input: question})))
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+	Must(t, c.RunOnce(t.Context()))
+	child := c.Row("ward", id).Children[0].ID
+	say(c, "ward", "chi", child, "object", "It is not")
+
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	wantReasons(c, "ward", id, "It is not")
+	wantReasons(c, "ward", child, "It is not")
+
+	c.Act(id, "withdraw", "an")
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	wantReasons(c, "ward", id)
+	wantReasons(c, "ward", child)
+	c.CheckAudit()
+}
