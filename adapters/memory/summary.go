@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -116,12 +117,21 @@ func (d *district) matchesQuery(query *store.SummaryQuery, row *store.Summary) b
 		return false
 	}
 
+	if query.Reader != "" && !mayHaveReader(row, query.Reader) {
+		return false
+	}
+
 	late := store.TimeRange{Until: query.Late}
 	return late.Contains(row.Late) &&
 		query.Due.Contains(row.Due) &&
 		query.Opened.Contains(row.Opened) &&
 		query.Changed.Contains(row.Changed) &&
 		query.Received.Contains(row.Received)
+}
+
+func mayHaveReader(row *store.Summary, officer string) bool {
+	readers := strings.Fields(row.WorklistRow)
+	return row.Group().IsConfidential() && (len(readers) == 0 || slices.Contains(readers, officer))
 }
 
 // matchesSearch reports whether the case with the given id matches a search. The terms can match the end of the case's

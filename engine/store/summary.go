@@ -55,8 +55,8 @@ type Summary struct {
 	//   - "desk/": a unit
 	//   - "?", only at the start: a supervisor has yet to confirm a correction of the case
 	AwaitsAnswerFrom string
-	// WorklistRow holds further data for lists, which the store does not interpret: how to count and sort an open case
-	// in an officer's pending work or, for a confidential case, only who may read it. It is "" for other ended cases.
+	// WorklistRow holds further data for lists: how to count and sort an open case in an officer's pending work or, for
+	// a confidential case, only who may read it, separated by spaces. It is "" for other ended cases.
 	WorklistRow string
 
 	// Figures are the statistics that the case adds to the [Totals] of one reporting period. CountsIn names that period
@@ -87,6 +87,9 @@ type SummaryQuery struct {
 	Due, Opened, Changed, Received TimeRange
 	// Search selects cases by their number or by personal data, such as the applicant's name.
 	Search SearchTerms
+	// Reader selects the confidential cases whose WorklistRow names this officer, or names nobody. It cannot be
+	// combined with Search.
+	Reader string
 	// Order sorts the rows, and Descending reverses that order.
 	Order      Order
 	Descending bool

@@ -86,7 +86,7 @@ func (r *Reader) Summaries(ctx context.Context, query store.SummaryQuery) ([]sto
 }
 
 // summariesArgs converts a case list query into the positional parameters of [SQLSummaries]. If the query has search
-// terms, it appends the extra parameters that [Dialect.SearchSummaries] needs.
+// terms, it appends the extra parameters that [Dialect.SearchSummaries] needs. Likewise for readerFilter.
 func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	ranges := [...]store.TimeRange{
 		store.ByOpening: withUpperBound(query.Opened),
@@ -120,6 +120,9 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	received := withUpperBound(query.Received)
 	args = append(args, r.db.Instant(received.From), r.db.Instant(received.Until))
 
+	if query.Reader != "" {
+		return append(args, " "+query.Reader+" ")
+	}
 	if query.Search == (store.SearchTerms{}) {
 		return args
 	}
@@ -199,6 +202,11 @@ func OnlyOpen(query *store.SummaryQuery) bool {
 	return query.Status == store.Open || asksForAssignee || asksForDueDate
 }
 
+// readerFilter is the condition for SummaryQuery.Reader. $20 is the officer's id between spaces. The databases share no
+// function that finds a substring, so the condition tests whether removing the id changes the list.
+const readerFilter = `substr(found, 1, 1) = '` + store.ConfidentialMark + `'
+	and (outline = '' or replace(' ' || outline || ' ', $20, '') <> ' ' || outline || ' ')`
+
 // summariesStatement returns the SQL for a case list query. The SQL stores provide only statements that sort by
 // ascending opening time. summariesStatement rewrites the ORDER BY clause and the pagination condition to get the
 // requested order.
@@ -239,6 +247,9 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	}
 	if query.Procedure != "" {
 		replacements = append(replacements, "$8 = '' or ", "") // an "or" would rule out the index on procedure
+	}
+	if query.Reader != "" {
+		replacements = append(replacements, "received_at < $19", "received_at < $19 and "+readerFilter)
 	}
 	return strings.NewReplacer(replacements...).Replace(r.db.Summaries(query))
 }

@@ -63,3 +63,12 @@ revoke all on all functions in schema motcua from public;
 grant execute on all functions in schema motcua to motcua_app;
 
 alter table motcua.district rename column lease_token to lease_number;
+
+-- Removes the values of confidential cases from the search index, where the time of a search revealed them. The records
+-- of attached files stay. The series of a confidential case ends in "M-", and that of its child adds digits, dots and
+-- perhaps an "R". A confidential child of an ordinary case is known only by the mark in its summary.
+delete from motcua.private p
+using motcua.cases c left join motcua.summary s on s.district_id = c.district_id and s.case_id = c.case_id
+where p.district_id = c.district_id and p.case_id = c.case_id
+    and (rtrim(c.series, '0123456789.R') like '%M-' or s.found like '!%')
+    and p.name >= '@find' and p.name < '@finf' and substr(p.name, 6, 1) in ('>', '<', '=', '~', '^', '#');

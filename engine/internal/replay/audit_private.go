@@ -291,6 +291,9 @@ func isForSearch(p store.PrivateValue) bool {
 // holds the case's stored personal values and search keys. A missing key would hide the case from searches, and from
 // the check for repeated applications.
 func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
+	// A confidential case has no keys for its values. Those of older entries remain until the upgrade.
+	isUnindexed := func(key store.PrivateValue) bool { return ca.m.Confidential && record.RevealsValue(key) }
+
 	unmatched := ca.deriveSearchValues(values)
 	for _, stored := range values {
 		// Treat an empty search key as absent. If the case should have the key, it stays in unmatched.
@@ -305,9 +308,13 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 		if i < 0 || len(stored.Salt) > 0 { // a search key has no salt
 			return ca.wrongSearchValue(stored)
 		}
+		if isUnindexed(stored) && ca.entries[stored.Seq-1].Rules >= record.UnindexedEdition {
+			return ca.wrongSearchValue(stored)
+		}
 		unmatched = slices.Delete(unmatched, i, i+1)
 	}
 
+	unmatched = slices.DeleteFunc(unmatched, isUnindexed)
 	if len(unmatched) > 0 {
 		first := unmatched[0]
 		return ca.discrepancy(first.Seq, i18n.T("the search key %q is missing, so the case cannot be found by it", first.Name))

@@ -78,6 +78,7 @@ var summaryChecks = []Check{
 	{Name: "summaries are kept with the position of their reader, or not at all", Run: checkSummarise},
 	{Name: "summaries are chosen, page by page", Run: checkSummaryQueries},
 	{Name: "summaries are selected by search terms, however many cases match", Run: checkSummarySearch},
+	{Name: "summaries of confidential cases are selected by reader", Run: checkSummaryReader},
 	{Name: "counts are those of the rows, whatever was written", Run: checkCounts},
 	{Name: "totals are those of the rows, and their revisions tell each change", Run: checkTotals},
 	{Name: "malformed figures are refused", Run: checkMalformedFigures},
@@ -311,6 +312,31 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	same(t, "erased", erased, 1)
 	query := store.SummaryQuery{District: "d1", Limit: 40, Search: store.SearchTerms{Prefixes: [2]string{"nguyen v"}}}
 	same(t, "after it is erased", len(paged(t, db, query)), 5)
+}
+
+func checkSummaryReader(t testing.TB, db store.Store) {
+	enrol(t, db, "d1")
+	var rows []store.Summary
+	for i, readers := range []string{"an", "a_n binh", "binh an chi", "lan anh", "", "an"} {
+		win(t, db, opening("d1", i, ""))
+		row := summary(i, 1)
+		row.Opened = hour(int64(i))
+		row.Found = store.ConfidentialMark
+		row.WorklistRow = readers
+		rows = append(rows, row)
+	}
+	rows[5].Found = "" // an ordinary case
+	ok(t, db.Summarise(ctx, "d1", "r", 0, 1, rows))
+
+	for reader, want := range map[string][]store.Summary{
+		"an":  {rows[0], rows[2], rows[4]},
+		"a_n": {rows[1], rows[4]},
+		"a":   {rows[4]},
+	} {
+		got, err := db.Summaries(ctx, store.SummaryQuery{District: "d1", Reader: reader, Limit: 10})
+		ok(t, err)
+		same(t, "the cases of "+reader, got, want)
+	}
 }
 
 // summarySearches lists the searches by name and case number that checkSummarySearch tests. Each query is paired with a

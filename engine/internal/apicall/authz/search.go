@@ -2,6 +2,7 @@ package authz
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/google/uuid"
@@ -9,62 +10,117 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// HiddenMatches returns the confidential cases of a district that a search for any of the terms must skip, because the
-// caller is not among their readers. Loading such a case only to discard it would make the search measurably slower,
-// and so reveal, for example, who has filed a denunciation.
+// A Matcher decides whether a search finds a confidential case. values holds the case's search values, from
+// [record.ConfidentialSearchValues].
+type Matcher func(stored txn.StoredCase, values []store.PrivateValue) bool
+
+// SearchConfidential returns the confidential cases of a district that the caller may see and that matches accepts.
+// These cases are not in the search index, so every search has to call SearchConfidential too. Personal values count
+// only if the caller may read them. A damaged case is skipped, so that it does not stop every search.
 //
-// HiddenMatches therefore loads no match, and makes the same queries whether or not there is one. The result may
-// include hidden cases that do not match. The remaining cases must still pass [Checker.IsHidden].
+// What SearchConfidential reads depends on the caller alone, so the time that it takes reveals no hidden value.
+func (c *Checker) SearchConfidential(ctx context.Context, district string, matches Matcher) ([]uuid.UUID, error) {
+	ids, err := c.confidentialCases(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+
+	var found []uuid.UUID
+	for page := range slices.Chunk(ids, txn.PageSize) {
+		cases, err := c.Node.Cases.ReadCases(ctx, store.Keys(district, page))
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+		private, err := c.Store.Private(ctx, district, page)
+		if err != nil {
+			return nil, errmap.Wrap(err)
+		}
+
+		for i := range cases {
+			if cases[i].Err != nil { // damaged, or opened after the time of the query
+				continue
+			}
+			isFound, err := c.matchConfidential(ctx, cases[i].Stored(), private[i], matches)
+			if err != nil {
+				return nil, err
+			}
+			if isFound {
+				found = append(found, page[i])
+			}
+		}
+	}
+	return found, nil
+}
+
+func (c *Checker) matchConfidential(
+	ctx context.Context, stored txn.StoredCase, private []store.PrivateValue, matches Matcher,
+) (bool, error) {
+	mayRead, err := c.MayRead(ctx, stored.Machine, stored.Case)
+	if err != nil {
+		return false, err
+	}
+	if !mayRead { // an auditor may still see the case, but without its personal values
+		private = nil
+	}
+
+	isHidden, err := c.IsHidden(ctx, stored.Machine, stored.Case)
+	if err != nil {
+		return false, err
+	}
+	return !isHidden && matches(stored, record.ConfidentialSearchValues(stored.Machine, stored.Case, private)), nil
+}
+
+// confidentialCases returns the sorted ids of the confidential cases in a district that the caller may be able to see.
+// It loads none of them, so each must still pass [Checker.IsHidden].
 //
 // Only stored entries count. An officer who gains access through a timeout finds the case once that is recorded.
-func (c *Checker) HiddenMatches(
-	ctx context.Context, district string, terms ...store.SearchTerms,
-) (map[uuid.UUID]bool, error) {
+func (c *Checker) confidentialCases(ctx context.Context, district string) ([]uuid.UUID, error) {
+	if c.Who.Service != nil { // a program never sees a confidential case
+		return nil, nil
+	}
+	procedures, err := c.ConfidentialProcedures(ctx, district)
+	if err != nil {
+		return nil, err
+	}
+	if len(procedures) == 0 {
+		return nil, nil
+	}
+
 	seesAll, err := c.seesAll(ctx, district)
 	if err != nil {
 		return nil, err
 	}
-	if seesAll {
-		return nil, nil
+	cases := readerCases{procedures: procedures, reader: c.Who.Officer, ids: map[uuid.UUID]bool{}}
+	switch {
+	case seesAll:
+		cases.reader = ""
+	case c.actor != "":
+		cases.reader = c.actorIn(ctx, district)
 	}
 
-	names, err := c.ConfidentialProcedures(ctx, district)
-	if err != nil {
-		return nil, err
+	if err := cases.collect(ctx, c.Today.Store, district); err != nil {
+		return nil, errmap.Wrap(err)
 	}
-	var queries []store.SummaryQuery
-	for _, name := range names {
-		for _, search := range terms {
-			queries = append(queries, store.SummaryQuery{District: district, Procedure: name, Search: search})
-		}
-	}
-	if len(queries) == 0 {
-		return nil, nil
-	}
-
-	hidden := hiddenCases{store: c.Today.Store, officer: c.Who.Officer, ids: map[uuid.UUID]bool{}}
-	if c.actor != "" {
-		hidden.officer = c.actorIn(ctx, district)
-	}
-	return hidden.ids, errmap.Wrap(hidden.collect(ctx, district, queries))
+	return slices.SortedFunc(maps.Keys(cases.ids), record.CompareIDs), nil
 }
 
-// hiddenCases collects the confidential cases to which one officer has no access.
-type hiddenCases struct {
-	store   store.Store
-	officer string
-	ids     map[uuid.UUID]bool
+// readerCases collects the confidential cases to which one officer was given access.
+type readerCases struct {
+	procedures []string // the result of ConfidentialProcedures
+	reader     string   // the officer, or "" to collect all confidential cases
+	ids        map[uuid.UUID]bool
 }
 
-// collect takes the readers from the summaries that the queries select. Summaries can lag, so it then applies the part
-// of the district's log that has not been summarised yet.
-func (h *hiddenCases) collect(ctx context.Context, district string, queries []store.SummaryQuery) error {
+// collect takes the cases from the district's summaries. Summaries can lag, so it then applies the part of the
+// district's log that has not been summarised yet.
+func (r *readerCases) collect(ctx context.Context, from store.Store, district string) error {
 	// Read the position before the summaries, so that no entry falls between the two.
-	heads, err := h.store.Districts(ctx, district)
+	heads, err := from.Districts(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -72,38 +128,38 @@ func (h *hiddenCases) collect(ctx context.Context, district string, queries []st
 		return nil
 	}
 
-	for _, query := range queries {
-		for summary, err := range store.AllSummaries(ctx, h.store, query) {
+	for _, name := range r.procedures {
+		query := store.SummaryQuery{District: district, Procedure: name, Reader: r.reader}
+		for summary, err := range store.AllSummaries(ctx, from, query) {
 			if err != nil {
 				return err
 			}
-			if summary.Group().IsConfidential() && !record.NamesReader(&summary, h.officer) {
-				h.ids[summary.Case] = true
+			if summary.Group().IsConfidential() {
+				r.ids[summary.Case] = true
 			}
 		}
 	}
 
-	for rec, err := range h.store.Log(ctx, district, heads[0].Summarised) {
+	for rec, err := range from.Log(ctx, district, heads[0].Summarised) {
 		if err != nil {
 			return err
 		}
 		if entry, err := record.DecodeEntry(rec); err == nil { // one damaged case must not stop every search
-			h.apply(rec.Case, &entry)
+			r.apply(rec.Case, &entry)
 		}
 	}
 	return nil
 }
 
-func (h *hiddenCases) apply(id uuid.UUID, entry *journal.Entry) {
-	admits := slices.ContainsFunc(entry.Readers, func(r journal.Reader) bool { return r.Officer == h.officer })
-	opensConfidential := entry.Kind == journal.Opened && len(entry.Readers) > 0
-	excludes := entry.Kind == journal.Excluded && entry.Officer == h.officer
+func (r *readerCases) apply(id uuid.UUID, entry *journal.Entry) {
+	admits := slices.ContainsFunc(entry.Readers, func(named journal.Reader) bool { return named.Officer == r.reader })
+	mayOpenConfidential := entry.Opening != nil && slices.Contains(r.procedures, entry.Opening.Procedure)
 
 	switch {
-	case admits:
-		delete(h.ids, id)
-	case opensConfidential, excludes:
-		h.ids[id] = true
+	case admits, mayOpenConfidential && r.reader == "":
+		r.ids[id] = true
+	case entry.Kind == journal.Excluded && entry.Officer == r.reader:
+		delete(r.ids, id)
 	}
 }
 

@@ -248,11 +248,11 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 //   - Cases whose key is Query.Text. A key is an identifier that a client chose when opening the case.
 //   - Cases that continue an earlier case, as after a transfer, if Query.Text is the earlier case's key or number.
 func (b *builder) collectFromSummaries(ctx context.Context, district string) error {
-	return b.collectExcept(ctx, district, nil)
+	return b.collectBesides(ctx, district, nil)
 }
 
-// collectExcept is like collectFromSummaries, but skips the cases in hidden without loading them.
-func (b *builder) collectExcept(ctx context.Context, district string, hidden map[uuid.UUID]bool) error {
+// collectBesides is like collectFromSummaries, but also loads the cases in found, which a search has found in memory.
+func (b *builder) collectBesides(ctx context.Context, district string, found []uuid.UUID) error {
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (b *builder) collectExcept(ctx context.Context, district string, hidden map
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	keyed, err := b.withKeyed(ctx, district, nil) // summaries do not contain the key
+	keyed, err := b.withKeyed(ctx, district, found) // summaries do not contain the key
 	if err != nil {
 		return err
 	}
@@ -269,9 +269,7 @@ func (b *builder) collectExcept(ctx context.Context, district string, hidden map
 		return err
 	}
 
-	skipped := setOf(slices.Concat(changed, keyed))
-	maps.Copy(skipped, hidden)
-	b.separateEnded(b.addStream(district, skipped))
+	b.separateEnded(b.addStream(district, setOf(slices.Concat(changed, keyed))))
 
 	// Cases with stale summaries bypass the streams, so they have not been filtered by the search text. There can be
 	// many such cases in a query about the past, or if no server is writing summaries. One search of the index is then
@@ -289,7 +287,6 @@ func (b *builder) collectExcept(ctx context.Context, district string, hidden map
 
 	firstNew := len(b.loaded)
 	toLoad := store.Distinct(append(changed, keyed...), len(changed)+len(keyed))
-	toLoad = slices.DeleteFunc(toLoad, func(id uuid.UUID) bool { return hidden[id] })
 	if err := b.collectByID(ctx, district, toLoad); err != nil {
 		return err
 	}

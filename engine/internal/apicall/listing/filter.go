@@ -157,6 +157,10 @@ func deref[T any](p *T) (v T) {
 // matchesSummary reports whether a case may match the query, judging only by its stored summary. It applies the filters
 // that the store cannot evaluate, to avoid loading cases that cannot match.
 func (b *builder) matchesSummary(summary *store.Summary) bool {
+	if b.search != (store.SearchTerms{}) && summary.Group().IsConfidential() { // see searchConfidential
+		return false
+	}
+
 	// The summary of a voided case may have the placeholder outcome store.Uncounted. Its real outcome is checked after
 	// loading.
 	outcome := string(b.query.Outcome)

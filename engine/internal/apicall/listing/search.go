@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -23,18 +24,16 @@ import (
 // minNameLength is the minimum number of letters or digits that a text needs in order to be searched as a name.
 const minNameLength = 2
 
-// collectByText looks up Query.Text or Query.Values in a district's search index, and adds the matching cases to the
-// list being built. If there are few, it loads them at once. Otherwise they are read later, page by page.
+// collectByText looks up Query.Text or Query.Values in a district's search index and among its confidential cases, and
+// adds the matching cases to the list being built. If there are few, it loads them at once. Otherwise they are read
+// later, page by page.
 //
 // A search for personal data that has been erased finds nothing. collectByText does not check whether the caller may
 // read the matching value; matchesText does that later.
-func (b *builder) collectByText(ctx context.Context, district string) (err error) {
-	var hidden map[uuid.UUID]bool
-	if b.search != (store.SearchTerms{}) {
-		hidden, err = b.rights.HiddenMatches(ctx, district, b.search)
-		if err != nil {
-			return err
-		}
+func (b *builder) collectByText(ctx context.Context, district string) error {
+	confidential, err := b.searchConfidential(ctx, district)
+	if err != nil {
+		return err
 	}
 
 	// A common name can match too many cases to load at once. All districts of the query share directBudget, the number
@@ -46,10 +45,14 @@ func (b *builder) collectByText(ctx context.Context, district string) (err error
 	if len(ids) > b.directBudget {
 		// From now on, a single match in another district is enough to read that district page by page too.
 		b.directBudget = 0
-		return b.collectExcept(ctx, district, hidden)
+		return b.collectBesides(ctx, district, confidential)
 	}
 
-	ids, err = b.withKeyed(ctx, district, ids)
+	ids, err = b.withoutConfidentialNumbers(ctx, district, ids)
+	if err != nil {
+		return err
+	}
+	ids, err = b.withKeyed(ctx, district, store.Distinct(append(ids, confidential...), len(ids)+len(confidential)))
 	if err != nil {
 		return err
 	}
@@ -57,7 +60,6 @@ func (b *builder) collectByText(ctx context.Context, district string) (err error
 	if err != nil {
 		return err
 	}
-	ids = slices.DeleteFunc(ids, func(id uuid.UUID) bool { return hidden[id] })
 
 	loadedBefore := len(b.loaded)
 	if err := b.collectProjected(ctx, district, ids); err != nil {
@@ -107,6 +109,39 @@ func (b *builder) withRespelled(ctx context.Context, district string, ids []uuid
 func (b *builder) matchesAny(values []store.PrivateValue) bool {
 	return slices.ContainsFunc(values, b.search.Matches) ||
 		slices.ContainsFunc(record.SpacedSearchValues(values), b.spaced.Matches)
+}
+
+// searchConfidential returns the confidential cases of a district that match b.search and that the caller may see.
+func (b *builder) searchConfidential(ctx context.Context, district string) ([]uuid.UUID, error) {
+	if b.search == (store.SearchTerms{}) {
+		return nil, nil
+	}
+	return b.rights.SearchConfidential(ctx, district, func(stored txn.StoredCase, values []store.PrivateValue) bool {
+		isNumbered := b.fitsNumber(stored.Number) || b.matchesOrigin(stored.Case)
+		return isNumbered || b.matchesAny(values)
+	})
+}
+
+// withoutConfidentialNumbers removes from ids the confidential cases that were found by their number. A number such as
+// "0001" can fit hundreds of them, and searchConfidential already returns the few that are worth loading.
+func (b *builder) withoutConfidentialNumbers(
+	ctx context.Context, district string, ids []uuid.UUID,
+) ([]uuid.UUID, error) {
+	if b.search.NumberEnd.Count == 0 || len(ids) == 0 {
+		return ids, nil
+	}
+	rows, err := b.Node.Cases.Rows(ctx, store.Keys(district, ids))
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	var others []uuid.UUID
+	for i, row := range rows {
+		if !row.Number.IsConfidential() || !row.Number.EndsWith(b.search.NumberEnd) {
+			others = append(others, ids[i])
+		}
+	}
+	return others, nil
 }
 
 // withKeyed appends to ids the cases of a district that an ordinary search for Query.Text misses. It adds no
@@ -320,6 +355,9 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 	private, err := store.PrivateOf(ctx, b.Store, item.log, uuid.MustParse(item.id))
 	if err != nil {
 		return false, errmap.Wrap(err)
+	}
+	if m.Confidential {
+		private = record.ConfidentialSearchValues(m, file, private)
 	}
 	// The current values of the searchable fields were compared above, so only a personal value can still count.
 	personal := slices.DeleteFunc(private, record.IsFieldSearchValue)

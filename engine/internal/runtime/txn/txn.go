@@ -514,6 +514,9 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 		return store.Change{}, err
 	}
 	change.Private = append(change.Private, searchValues...)
+	if loaded.Machine.Confidential {
+		change.Private = slices.DeleteFunc(change.Private, record.RevealsValue)
+	}
 	return change, nil
 }
 

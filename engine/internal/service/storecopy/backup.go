@@ -183,6 +183,8 @@ type copiedCase struct {
 	seqAtStart int64
 	isDamaged  bool            // an entry, a personal value or the case's row is lost or altered
 	absent     []expectedValue // personal values that were not found, whether erased or lost
+
+	isConfidential bool
 }
 
 // readStart reads the data that must not be newer than the copied logs: the cursors of background work, the length of

@@ -271,6 +271,7 @@ func (c *copier) prepareChange(
 	}
 
 	progress := log.cases[copied.id]
+	progress.isConfidential = progress.isConfidential || row.Number.IsConfidential()
 	if row.At.Before(progress.at) && !c.options.ForAudit {
 		progress.isDamaged = true
 	}
@@ -297,6 +298,9 @@ func (c *copier) prepareChange(
 		return store.Change{}, err
 	}
 	progress.noteAbsent(copied.expected, values)
+	if progress.isConfidential { // a backup from before release 0.9.0 has the case in its search index
+		values = slices.DeleteFunc(values, record.RevealsValue)
+	}
 	change.Private = slices.DeleteFunc(values, func(value store.PrivateValue) bool {
 		return value.Seq <= change.Expect || value.Seq > copied.seq()
 	})

@@ -50,8 +50,8 @@ func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
 // pending work can count and sort the case without loading it. Times are in UTC, because an audit recomputes the text
 // and compares it.
 //
-// For a confidential case, the result only lists the officers who were given access; see [NamesReader]. For any other
-// case that has ended, it is "".
+// For a confidential case, the result only lists the officers who were given access, for SummaryQuery.Reader. For
+// any other case that has ended, it is "".
 func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string, error) {
 	if machine.Confidential {
 		return strings.Join(file.GrantedOfficers(), " "), nil
@@ -82,13 +82,6 @@ func encodeWorklistRow(machine *procedure.Machine, file *casefile.Case) (string,
 
 	text, err := json.Marshal(row)
 	return string(text), err
-}
-
-// NamesReader reports whether the summary of a confidential case says that officer was given access, and was not
-// excluded. That is no permission to read the case, because the officer may since have lost their role. A summary that
-// was written before release 0.8.0 names nobody.
-func NamesReader(summary *store.Summary, officer string) bool {
-	return slices.Contains(strings.Fields(summary.WorklistRow), officer)
 }
 
 // ListedStatus returns a case's status, including its due dates, for officers' lists of pending work.

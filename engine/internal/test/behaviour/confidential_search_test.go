@@ -100,6 +100,36 @@ func (d *denounced) wantSearch(officer string, isReader bool) {
 	}
 }
 
+func TestConfidentialValuesAreSearchedInMemoryAndNotIndexed(t *testing.T) {
+	d := newDenounced(t)
+	for _, prefix := range []string{"ha", "tu"} {
+		ids, err := d.Store.Search(t.Context(), "ward", prefix, 10)
+		if err != nil || len(ids) > 0 {
+			t.Errorf("the index has %v for %q: %v", ids, prefix, err)
+		}
+	}
+
+	for _, search := range []struct {
+		officer, text string
+		want          int
+	}{
+		{"an", "ha van t", 1}, {"an", "Văn Tư", 1}, {"an", "0001", 1}, {"an", "Hà Văn Năm", 0},
+		{"em", "0001", 1}, {"em", denouncer, 0}, // an auditor sees the case, but not its personal values
+		{"chi", "0001", 0},
+	} {
+		found, err := d.AsOfficer("ward", search.officer).Cases(t.Context(), view.Query{Text: search.text})
+		if err != nil || len(found.Cases) != search.want {
+			t.Errorf("%s finds %d cases by %q, want %d: %v", search.officer, len(found.Cases), search.text, search.want, err)
+		}
+	}
+
+	_, reads := d.observe("chi", func(c *engine.Client) { Must(t, ErrOf(c.Cases(t.Context(), view.Query{Text: "0001"}))) })
+	if reads > 0 {
+		t.Errorf("a clerk's search by number reads the report %d times", reads)
+	}
+	d.CheckAudit()
+}
+
 func TestOpeningWithInvalidInputRunsNoSearch(t *testing.T) {
 	d := newDenounced(t)
 	for _, procedure := range []string{"permit", "report"} {

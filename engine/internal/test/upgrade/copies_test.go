@@ -71,6 +71,7 @@ func (f fixture) checkBackup(t *testing.T) {
 	must(t, err)
 
 	restored.checkStates(t)
+	restored.checkConfidentialIndex(t)
 	verdict, err := f.replay(t, restored.store)
 	must(t, err)
 	equal(t, "the attachments", verdict.Attachments, f.want.Attachments)

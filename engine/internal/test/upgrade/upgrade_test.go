@@ -48,6 +48,7 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 		t.Run("states", in.checkStates)
 		t.Run("attachments", in.checkAttachments)
 		t.Run("confidential case", in.checkConfidentialCase)
+		t.Run("search index", in.checkConfidentialIndex)
 		t.Run("totals of the release", in.checkTotals)
 		t.Run("corrections", in.checkCorrections)
 		t.Run("versions", in.checkVersions)

@@ -50,7 +50,7 @@ func (x executor) findNumberHolder(
 	}
 
 	for _, log := range logs {
-		sub.numberTakenBy, err = x.numberHolderIn(ctx, log, machine.Name, number, sub.now)
+		sub.numberTakenBy, err = x.numberHolderIn(ctx, log, machine, number, sub.now)
 		if err != nil {
 			return err
 		}
@@ -66,13 +66,20 @@ func (x executor) findNumberHolder(
 //
 // The district's ID is passed as "log". The reference number must be normalised by [record.NormalResultNumber].
 func (x executor) numberHolderIn(
-	ctx context.Context, log, procedureName, number string, now time.Time,
+	ctx context.Context, log string, machine *procedure.Machine, number string, now time.Time,
 ) (string, error) {
 	// The index covers all years. An office uses each number about once a year, so the search still finds few cases.
-	text := record.ResultNumberSearchText(procedureName, number)
+	text := record.ResultNumberSearchText(machine.Name, number)
 	ids, err := x.Store.Search(ctx, log, text, math.MaxInt32)
 	if err != nil {
 		return "", errmap.Wrap(err)
+	}
+	if machine.Confidential {
+		confidential, err := x.searchConfidential(ctx, log, text)
+		if err != nil {
+			return "", err
+		}
+		ids = append(ids, confidential...)
 	}
 
 	for _, id := range ids {
