@@ -99,9 +99,9 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var cutoff i18n.Text
+	var ignored cutoff
 	if r.until != "" {
-		if checkpoints, cutoff, err = r.receivedUntil(ctx, checkpoints, r.until); err != nil {
+		if checkpoints, ignored, err = r.receivedUntil(ctx, checkpoints, r.until); err != nil {
 			return err
 		}
 	}
@@ -145,7 +145,12 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	result.Cutoff = cutoff
+
+	// A hidden contradiction also outranks a loss, which --accept could excuse.
+	result.Cutoff = ignored.text
+	if ignored.contradiction != nil && (result.FirstDiscrepancy == nil || result.IsLost()) {
+		result.FirstDiscrepancy = ignored.contradiction
+	}
 	return r.report(result, checkpoints != nil)
 }
 
@@ -264,65 +269,72 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 
 // receivedUntil implements the flag --until of `motcua audit replay`. It filters the saved checkpoints, and hides those
 // that the auditor received after the given time. This lets the auditor check an older copy of the database, which
-// cannot match newer checkpoints. The text says what was hidden. It is an error if no checkpoint remains.
+// cannot match newer checkpoints. It is an error if no checkpoint remains.
 func (a *app) receivedUntil(
 	ctx context.Context, checkpoints checkpoint.Archive, until string,
-) (checkpoint.Archive, i18n.Text, error) {
+) (checkpoint.Archive, cutoff, error) {
 	if checkpoints == nil {
-		return nil, i18n.Text{}, cli.MissingFlag("--checkpoints")
+		return nil, cutoff{}, cli.MissingFlag("--checkpoints")
 	}
 
 	zone := a.storeZone(ctx)
 	at, err := timetext.ParseAsOf(until, zone)
 	if err != nil {
-		return nil, i18n.Text{}, err
+		return nil, cutoff{}, err
 	}
 
 	received := checkpoint.Until(checkpoints, at)
 	districts, err := received.Districts()
 	if err != nil {
-		return nil, i18n.Text{}, err
+		return nil, cutoff{}, err
 	}
 	// Show the UTC offset, because `motcua audit witness` prints the times of checkpoints in UTC.
 	local := zone.Local(at)
 	if len(districts) == 0 {
-		return nil, i18n.Text{}, cli.BadInput("no checkpoint was received by %s; a copy that is older than every checkpoint cannot be checked against them, so ask for a newer copy",
+		return nil, cutoff{}, cli.BadInput("no checkpoint was received by %s; a copy that is older than every checkpoint cannot be checked against them, so ask for a newer copy",
 			local.Format(time.RFC3339))
 	}
-	cutoff, err := describeCutoff(checkpoints, local)
-	return received, cutoff, err
+	ignored, err := describeCutoff(checkpoints, local)
+	return received, ignored, err
 }
 
-// describeCutoff says how many checkpoints were received after until, and warns if the witness marked any of them as a
-// contradiction. Otherwise a well-chosen cutoff would give a rewritten history a clean verdict.
-func describeCutoff(checkpoints checkpoint.Archive, until time.Time) (i18n.Text, error) {
+// cutoff describes the checkpoints that --until hides from an audit.
+type cutoff struct {
+	text i18n.Text // says how many there are
+	// contradiction is set if the witness marked one of them as a contradiction. The audit must then fail, because a
+	// well-chosen cutoff would otherwise give a rewritten history a clean verdict.
+	contradiction *auditview.Discrepancy
+}
+
+func describeCutoff(checkpoints checkpoint.Archive, until time.Time) (cutoff, error) {
 	districts, err := checkpoints.Districts()
 	if err != nil {
-		return i18n.Text{}, err
+		return cutoff{}, err
 	}
 
-	var ignored, contradicting int
+	var described cutoff
+	var ignored int
 	for _, district := range districts {
 		all, err := checkpoints.Checkpoints(district)
 		if err != nil {
-			return i18n.Text{}, err
+			return cutoff{}, err
 		}
 		for _, kept := range all {
 			if !kept.Received.After(until) {
 				continue
 			}
 			ignored++
-			if kept.Contradicts {
-				contradicting++
+			if kept.Contradicts && described.contradiction == nil {
+				why := i18n.T("the witness marked the checkpoint of %s as contradicting an earlier one, and --until cannot excuse that; audit a new copy without --until",
+					kept.Received.In(until.Location()).Format(time.RFC3339))
+				described.contradiction = &auditview.Discrepancy{
+					Check: auditview.CheckCheckpointLog, District: district, Message: why, English: why.EN,
+				}
 			}
 		}
 	}
 
-	text := i18n.T("Checkpoints received after %s and ignored because of --until: %d.",
+	described.text = i18n.T("Checkpoints received after %s and ignored because of --until: %d.",
 		until.Format(time.RFC3339), ignored)
-	if contradicting > 0 {
-		text = i18n.T("%v WARNING: the witness marked %d of them as contradicting an earlier checkpoint. Audit a new copy without --until.",
-			text, contradicting)
-	}
-	return text, nil
+	return described, nil
 }

@@ -115,7 +115,7 @@ def check_proof(proof):  # returns the lines that say what was proved
     calendars = [dict(check_included(item, seal, "register")[1]) for item in proof["calendars"]]
     require(all(record.get(5) == b"calendar" for record in calendars), "a record is not of the kind calendar")
     require(all(dict(check_included(item, seal, "register")[1]).get(5) == b"unit" for item in proof.get("units", [])), "a record is not of the kind unit")
-    report = [f"Proved: this seal covers the following entries of case {proof['number']!r}.", seal["signed"]]
+    report = [seal["signed"]]
     entries, previous_hash = {}, None
     for seq, item in enumerate(proof["entries"], 1):
         entry_hash, entries[seq] = check_included(item, seal, "log", proof["number"].encode())
@@ -127,6 +127,7 @@ def check_proof(proof):  # returns the lines that say what was proved
         time = datetime(1970, 1, 1) + timedelta(microseconds=read_varint(entry.get(3, b"\0"))[0] // 2)
         report.append(f"Entry {seq} at {time} UTC: kind {kind!r}, event {event!r}, actor {actor!r}")
         previous_hash = entry_hash
+    report.insert(0, f"Proved: this seal covers case {proof['number']!r} up to entry {seq}, made at {time} UTC.")
     opening = dict(read_fields(dict(entries[1]).get(28, b"")))
     rules_hash, *later = (sha256(b"motcua-procedure-1\n" + text.encode()).hex() for text in [proof["definition"], *proof.get("migrations", [])])
     migrations = [dict(read_fields(data)).get(3) for fields in entries.values() for tag, data in fields if tag == 50]

@@ -101,7 +101,8 @@ func TestVerifyProofAcceptsGenuineCaseProofAndRejectsAlteredOnes(t *testing.T) {
 	v, err := audit.VerifyProof(file, w.checkpoints)
 	must(t, err)
 	for lang, texts := range map[i18n.Lang][]string{i18n.EN: {
-		"Proved: a checkpoint of ward covers the following 6 entries of case ward-260302-0002.", "Permit, version 1",
+		"Proved: a checkpoint of ward covers case ward-260302-0002 up to entry 6, made at 05/03/2026 09:00.\n",
+		"Permit, version 1",
 		"Limit: 2 working days from 02/03/2026 09:01; due 04/03/2026 17:00; stopped 05/03/2026 09:00 — overdue", "Legal basis:  Luật",
 		"held by Office", `Name: "Lê Thị late"`, "The witness received this checkpoint at 05/03/2026 10:00.",
 	}, i18n.VI: {"Thời hạn: 2 ngày làm việc từ 02/03/2026 09:01; hạn 04/03/2026 17:00", "đơn vị xử lý: Văn phòng", `Tên: "Lê Thị late"`}} {
