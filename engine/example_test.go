@@ -74,7 +74,7 @@ func Example() {
 	check(err)
 	fmt.Println(seen.Assignee.UnitTitle)
 	fmt.Println(*seen.Duty)
-	fmt.Println("for", seen.Values.Text("requester"), "by", seen.EarliestDue.Format(time.RFC3339))
+	fmt.Println("for", seen.Values.Text("requester"), "by", view.FormatDue(*seen.EarliestDue, seen.Zone))
 
 	// Two weeks pass, in which nobody works on it.
 	check(eng.Advance(ctx, monday.AddDate(0, 0, 14)))
@@ -88,7 +88,7 @@ func Example() {
 	// Output:
 	// Public administration service centre
 	// Compare copies with the original, count the fee, submit for signature
-	// for Nguyễn Văn A by 2026-11-16T02:45:00Z
+	// for Nguyễn Văn A by 16/11/2026 09:45
 	// “Time limit for certification” ran out on 16/11/2026 17:00; an overrun of 71 h 15 min of working time is charged to Public administration service centre
 }
 
@@ -221,11 +221,11 @@ func ExampleClient_OpenCase() {
 	permit, err := alice.Case(ctx, "PP-1")
 	check(err)
 	fmt.Printf("%s: %s\n", permit.Assignee.UnitTitle, *permit.Duty)
-	fmt.Println("due", permit.EarliestDue.Format("Monday 15:04"))
+	fmt.Println("due", permit.Step.LastDay)
 	// Output:
 	// borough-261116-0001
 	// Front desk: Check the application
-	// due Wednesday 17:00
+	// due 2026-11-18
 }
 
 // A command with an ID takes effect once, however often it is sent. A transition that the procedure does not allow is

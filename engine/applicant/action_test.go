@@ -19,6 +19,7 @@ func TestApplicantsSupplementIsRejectedUnlessItHasEveryRequestedDocument(t *test
 
 		ask := v.seen().Asks[0]
 		v.want("the ask", []any{ask.Reason, day(ask.Due), ask.Amount}, "[Two are missing 12 Mar <nil>]")
+		v.want("its last day", ask.LastDay, "2026-03-12")
 		v.want("its documents", ask.Documents,
 			"[{item-1 Gas certificate true} {photo Photograph true} {plan Plan of the stalls true}]")
 		v.want("the title in the form", ask.Actions[0].Form.Field("item-1").Title, "Gas certificate")

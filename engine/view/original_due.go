@@ -3,6 +3,7 @@ package view
 import (
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 )
@@ -10,7 +11,8 @@ import (
 // OriginalDue describes the earliest due date that the applicant was given, and what has postponed that date since. The
 // date may have been given in an earlier case, if the application was transferred or filed again.
 type OriginalDue struct {
-	Due           time.Time                  `json:"due"`           // the original due date
+	Due           time.Time                  `json:"due"`           // can be the midnight after LastDay
+	LastDay       calendar.Date              `json:"last_day"`      // the original due date, in local time
 	Status        casefile.OriginalDueStatus `json:"status"`        // whether the date was met, missed or postponed
 	Postponements []Postponement             `json:"postponements"` // each delay of the legal due date, in order
 	// Message states the date, followed by one sentence on why it was postponed or whether it was met. It is in the

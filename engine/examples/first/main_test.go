@@ -28,7 +28,7 @@ func TestExampleRunsTwiceWithSameOutput(t *testing.T) {
 		main()
 	})
 	lines := strings.Split(string(must(os.ReadFile("out"))), "\n")
-	const want = "Highways 2026-11-17 17:00:00 +0000 UTC 2026-11-19 17:00" // five and seven working days later
+	const want = "Highways 2026-11-17 2026-11-19 " // five and seven working days later
 	if len(lines) != 3 || lines[0] != lines[1] || !strings.HasPrefix(lines[0], want) {
 		t.Errorf("it printed %q", lines)
 	}

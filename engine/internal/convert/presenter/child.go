@@ -46,6 +46,7 @@ func (c *Case) Child(i int) view.Child {
 	if child.Open() && c.File.Suspended() {
 		doc.Due = nil
 	}
+	doc.LastDay = c.LastDay(doc.Due)
 	return doc
 }
 

@@ -42,6 +42,7 @@ func (c *Case) originalDue() *view.OriginalDue {
 	due := view.FormatDue(original.Due, c.Calendar().Zone())
 	doc := &view.OriginalDue{
 		Due:           original.Due,
+		LastDay:       c.Calendar().DueDate(original.Due),
 		Status:        original.Status,
 		Postponements: []view.Postponement{},
 		Message:       c.tr("The original due date was %s. %s", due, c.originalDueOutcome(original)),

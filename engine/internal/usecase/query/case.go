@@ -419,19 +419,22 @@ func (c reader) addVacancy(ctx context.Context, doc *view.Child, key store.Key) 
 		return nil
 	}
 
-	// doc.Due holds the date that the parent expects. The child has its own calendar and pauses, so use its timer's
-	// date instead. Clear doc.Due if that timer has no date, as can happen during a pause.
-	if timer := child.ResultTimer(); timer != nil {
-		doc.Due = nil
-		if !timer.Due.IsZero() {
-			doc.Due = &timer.Due
-		}
-	}
-
 	state, err := c.Districts.ConfigLog(ctx, key.District)
 	if err != nil {
 		return err
 	}
+
+	// doc.Due holds the date that the parent expects. The child has its own calendar and pauses, so use its timer's
+	// date instead. Clear doc.Due if that timer has no date, as can happen during a pause.
+	if timer := child.ResultTimer(); timer != nil {
+		doc.Due = nil
+		doc.LastDay = nil
+		if !timer.Due.IsZero() {
+			doc.Due = &timer.Due
+			doc.LastDay = new(state.LatestCalendar().DueDate(timer.Due))
+		}
+	}
+
 	doc.Vacant = len(child.EligibleOfficers(state.Timeline.Latest())) == 0
 	return nil
 }
