@@ -13,7 +13,11 @@ func TestKindOfDetectsFileKindFromTopLevelKeys(t *testing.T) {
 		"mapping: 1\ncalendar: weekdays\n":                  source.KindMapping,
 		"language: 1\nframework: f\n":                       source.KindIndicatorSet,
 		"procedure: p\ndata:\n  district: {type: string}\n": source.KindProcedure,
-		"": source.KindProcedure,
+		`{"language": 1, "calendar": "a", "district": "b"}`: source.KindDistrict,
+		"{\n\t\"language\": 1,\n\t\"calendar\": \"a\"\n}":   source.KindCalendar,
+		`{"language": 1, "data": {"district": {}}}`:         source.KindProcedure,
+		`{"district": "b"}`:                                 source.KindProcedure,
+		"":                                                  source.KindProcedure,
 	} {
 		if got := source.KindOf([]byte(text)); got != want {
 			t.Errorf("%q is a %s, not a %s", text, want, got)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding"
+	"encoding/json"
 	"math"
 	"regexp"
 	"slices"
@@ -368,13 +369,20 @@ const (
 
 // KindOf returns the kind of the YAML file b. It only searches for a top-level key such as "district:", so it also
 // works for a file that cannot be parsed. The default is [KindProcedure].
+//
+// JSON is YAML too. A JSON object is recognised if it is well formed and has the key "language", which sets it apart
+// from other data.
 func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
+
+	var object map[string]json.RawMessage
+	isJSON := json.Unmarshal(b, &object) == nil && object["language"] != nil
 
 	// Check for a calendar last, because district and mapping files also have a "calendar:" key.
 	for _, kind := range []Kind{KindDistrict, KindMapping, KindIndicatorSet, KindCalendar} {
 		keyAtMargin := []byte("\n" + kind + ":")
-		if bytes.HasPrefix(b, keyAtMargin[1:]) || bytes.Contains(b, keyAtMargin) {
+		isInYAML := bytes.HasPrefix(b, keyAtMargin[1:]) || bytes.Contains(b, keyAtMargin)
+		if isInYAML || (isJSON && object[string(kind)] != nil) {
 			return kind
 		}
 	}

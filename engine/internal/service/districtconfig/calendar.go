@@ -189,6 +189,16 @@ func overridesOf(s *configlog.State) (kept keptOverrides, err error) {
 	return kept, errmap.Unreadable(err)
 }
 
+// IsBasedOn reports whether a district's latest calendar was built from base and the district's own hours and closures.
+func IsBasedOn(state *configlog.State, base *calendar.Calendar) bool {
+	kept, err := overridesOf(state)
+	if err != nil {
+		return false
+	}
+	cal, err := base.WithOverrides(kept.Overrides)
+	return err == nil && cal.Version() == kept.Version
+}
+
 // counterWarnings returns a warning if a district file gives opening hours for a weekly day off, such as Saturday
 // morning. Applicants see these hours, but they do not count towards time limits, which the file's author may not
 // expect.
@@ -214,13 +224,13 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Di
 // nil, and the base is the calendar that the file names; see findBaseCalendar. local reads any calendar file that was
 // supplied with the configuration.
 func (svc *Service) loadCalendar(
-	file *organisation.File, local source.Lookup, adopted *calendar.Data,
+	file *checkedFile, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
 	if adopted != nil { // a file cannot undo an adoption; see overruledCalendar for the warning
 		return withOverrides(adopted, file.Overrides())
 	}
 
-	base, isOwn, err := svc.findBaseCalendar(file, local)
+	base, isOwn, err := svc.findBaseCalendar(file.File, local, file.opts.IsStart)
 	if err != nil {
 		return nil, keptOverrides{}, err
 	}
@@ -254,7 +264,7 @@ func (svc *Service) baseCalendar(
 		return adopted, nil
 	}
 
-	named, _, err := svc.findBaseCalendar(file.File, local)
+	named, _, err := svc.findBaseCalendar(file.File, local, file.opts.IsStart)
 	if err != nil {
 		return nil, err
 	}
@@ -267,9 +277,10 @@ func (svc *Service) baseCalendar(
 //   - a calendar that came with an earlier district file;
 //   - Config.Calendars.
 //
-// The isOwn result is true for the first two sources.
+// The isOwn result is true for the first two sources. isStart means that the file is one of a program's own. Such a
+// program states its calendar at every start, so Config.Calendars then comes before the calendar of an earlier file.
 func (svc *Service) findBaseCalendar(
-	file *organisation.File, local source.Lookup,
+	file *organisation.File, local source.Lookup, isStart bool,
 ) (base *calendar.Calendar, isOwn bool, err error) {
 	var earlier keptOverrides
 	// Find out which base calendar the district has used so far. A new district has none. For any other district,
@@ -282,6 +293,12 @@ func (svc *Service) findBaseCalendar(
 	}
 
 	text, isBeside := calendarBeside(file.Calendar, local)
+	if isStart && !isBeside && svc.config.Calendars != nil {
+		if shared, err := svc.config.Calendars(file.Calendar); err == nil {
+			return shared, false, nil
+		}
+	}
+
 	wasBeside := earlier.Base != nil && earlier.Name == file.Calendar
 	switch {
 	case isBeside:

@@ -168,7 +168,7 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 func (svc *Service) currentBaseWithOverrides(
 	state *configlog.State, name string, overrides calendar.Overrides,
 ) *calendar.Calendar {
-	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil)
+	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil, false)
 	if err != nil {
 		return nil
 	}

@@ -28,6 +28,9 @@ import (
 const (
 	// versionsMark separates the content hash from the procedure versions in the digest of a district file.
 	versionsMark = "+"
+	// calendarMark precedes the version of a calendar from Config.Calendars, at the end of the digest. Digests stored
+	// by release 0.8.0 lack that part.
+	calendarMark = "@"
 	// unfinishedMark is appended to the stored digest while the file is being loaded, so that an interrupted load can
 	// be detected.
 	unfinishedMark = "?"
@@ -57,18 +60,38 @@ func (own ownDistrict) calendarText() []byte {
 	return text
 }
 
+// sharedCalendar returns the calendar that the district file refers to, if it comes from Config.Calendars. Otherwise it
+// returns nil, and leaves it to the load to report a missing calendar.
+func (own ownDistrict) sharedCalendar() *calendar.Calendar {
+	find := own.eng.Config.Calendars
+	if find == nil || own.pinned.Calendar == "" || own.calendarText() != nil {
+		return nil
+	}
+	cal, err := find(own.pinned.Calendar)
+	if err != nil {
+		return nil
+	}
+	return cal
+}
+
 // digest returns a fingerprint of the district's configuration, which is used to detect edits that were made without
 // raising the file's revision number.
 //
 // The fingerprint is the SHA-256 of the district file and its calendar, followed by the versions of the listed
-// procedures, as in "9f86...+1,3". CRLF and LF line endings give the same result.
+// procedures, as in "9f86...+1,3". A calendar from Config.Calendars has no file, so its version is appended instead.
+// CRLF and LF line endings give the same result.
 func (own ownDistrict) digest() string {
 	text := sha256.Sum256(bytes.ReplaceAll(slices.Concat(own.Text, own.calendarText()), []byte("\r\n"), []byte("\n")))
 	var versions []string
 	for _, listed := range slices.Concat(own.pinned.Procedures, own.pinned.WardProcedures) {
 		versions = append(versions, strconv.Itoa(listed.Version))
 	}
-	return hex.EncodeToString(text[:]) + versionsMark + strings.Join(versions, ",")
+
+	digest := hex.EncodeToString(text[:]) + versionsMark + strings.Join(versions, ",")
+	if shared := own.sharedCalendar(); shared != nil {
+		digest += calendarMark + shared.Version()
+	}
+	return digest
 }
 
 func (own ownDistrict) putDigest(ctx context.Context, digest string) error {
@@ -142,6 +165,7 @@ func (own ownDistrict) isDue(ctx context.Context, state *configlog.State) (bool,
 		return false, errmap.Wrap(err)
 	}
 	stored, isUnfinished := strings.CutSuffix(string(item), unfinishedMark)
+	withoutCalendar, _, _ := strings.Cut(own.digest(), calendarMark)
 
 	// Detect an edit by comparing the file's fingerprint (digest) with the one stored when this revision was loaded.
 	//
@@ -150,6 +174,15 @@ func (own ownDistrict) isDue(ctx context.Context, state *configlog.State) (bool,
 	switch {
 	case isFromStart && stored == own.digest():
 		return isUnfinished, nil
+	case isFromStart && stored == withoutCalendar:
+		// Release 0.8.0 loaded this file, and did not record its calendar. If the district has the same calendar,
+		// record it now. Otherwise only warn, so that the upgraded program still starts.
+		if isUnfinished {
+			return true, nil
+		}
+		if districtconfig.IsBasedOn(state, own.sharedCalendar()) {
+			return false, own.putDigest(ctx, own.digest())
+		}
 	case isFromStart && stored != "":
 		return false, errs.New(errs.ErrInvalid,
 			"the district file %s, its calendar or the versions of its procedures have changed since revision %d was loaded; write “revision: %d” in the district file",
