@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
 )
 
 // The "not found" errors below deliberately omit the requested ID, so that the error for somebody else's case is
@@ -72,5 +73,5 @@ func refusalForApplicant(call *apicall.Call, district, number string, err error)
 	default: // the reason may name an officer or a unit, or quote an internal value
 		shown.Reason = i18n.T("this cannot be done online now; please ask at the desk")
 	}
-	return call.Refused(district, number, shown)
+	return errmap.CiteCase(call.Refused(district, number, shown), number)
 }

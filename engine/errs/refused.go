@@ -17,6 +17,9 @@ type RefusedError struct {
 	// District and Case identify the case.
 	District string
 	Case     string
+	// Ref is the case as the caller named it: its key, number or ID. It is "" if the command would have opened a case
+	// without a key.
+	Ref string
 	// Err is the underlying error, for [errors.As]. Its type may change between releases, so prefer Detail and Fields.
 	Err error
 	// Detail describes the refusal for display, in the client's language. If the command was refused because somebody
@@ -39,8 +42,13 @@ type FieldError struct {
 	Detail string `json:"detail"`
 }
 
-// Error returns the case and the reason for the refusal, in English.
-func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Err.Error() }
+// Error returns Ref and the reason for the refusal, in English.
+func (e *RefusedError) Error() string {
+	if e.Ref == "" {
+		return e.Err.Error()
+	}
+	return "case " + e.Ref + ": " + e.Err.Error()
+}
 
 // Text returns the reason for the refusal, in Vietnamese and English.
 func (e *RefusedError) Text() i18n.Text {

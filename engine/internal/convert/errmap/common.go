@@ -1,6 +1,8 @@
 package errmap
 
 import (
+	"errors"
+
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/namematch"
@@ -10,6 +12,14 @@ import (
 // NoCase returns the ErrNotFound for a case that does not exist, or that the caller may not see.
 func NoCase(ref string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no case “%s”", ref).About(errs.NounCase)
+}
+
+// CiteCase makes err, if it is a refusal, cite its case as ref, the name that the caller used. It returns err.
+func CiteCase(err error, ref string) error {
+	if refused, isRefusal := errors.AsType[*errs.RefusedError](err); isRefusal {
+		refused.Ref = ref
+	}
+	return err
 }
 
 // DamagedCase returns the ErrCorrupt for a case whose stored data is damaged. The message includes the case number,
