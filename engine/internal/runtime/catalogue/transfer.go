@@ -77,7 +77,7 @@ func checkSameRules(existing, added []store.Definition) error {
 	together := slices.Concat(existing, added)
 	for i, def := range added {
 		if _, err := compileStored(together, len(existing)+i); err != nil {
-			return &LockedError{Procedure: def.Procedure, Version: versionOf(def)}
+			return newLockedError(together, def)
 		}
 	}
 	return nil
