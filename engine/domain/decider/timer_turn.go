@@ -13,8 +13,8 @@ import (
 )
 
 // This file keeps the step timer on the due date of the current turn while the case stays in a step; see
-// [casefile.Turn]. The timer restarts when the holder changes, pauses while the holder waits for an optional opinion,
-// and follows the total timer if the step gets the rest of the total.
+// [casefile.Turn]. The timer restarts when the holder changes or a case timer restarts, pauses while the holder waits
+// for an optional opinion, and follows the total timer if the step gets the rest of the total.
 
 // turnsEdition is the first edition of the rules that gives each turn its own due date. Before it, all the holders of a
 // step shared one time limit.
@@ -30,6 +30,8 @@ func (d *decider) followTurn(e *journal.Entry) error {
 	switch e.Kind {
 	case journal.Claimed, journal.Assigned, journal.Forwarded, journal.Reorganised:
 		err = d.followHolder(e)
+	case journal.Stayed, journal.Suspended:
+		err = d.followRestart(e)
 	case journal.RequestChanged, journal.ChildEnded:
 		err = d.followOpinions(e)
 	}
@@ -61,6 +63,20 @@ func (d *decider) followHolder(e *journal.Entry) error {
 	}
 	if err := d.restartStep(e); err != nil {
 		return err
+	}
+	return d.followOpinions(e)
+}
+
+// followRestart restarts the step timer if e, a transition that stays in the step, restarts a case timer.
+func (d *decider) followRestart(e *journal.Entry) error {
+	if !d.hasTurns() || !d.c.RenewsSteps(e) {
+		return nil
+	}
+	if err := d.restartStep(e); err != nil {
+		return err
+	}
+	if e.Kind == journal.Suspended { // the step stays paused
+		return nil
 	}
 	return d.followOpinions(e)
 }
