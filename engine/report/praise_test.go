@@ -12,6 +12,7 @@ func TestDistrictPraiseNeedsTwentyOnTimeResultsAndCleanRecord(t *testing.T) {
 		{District: "missed", Counts: Counts{OnTime: 500, OriginalDueKept: 500, Missed: 1}},
 		{District: "shelves", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, AnyOverdue: 1, ResultOverdue: 1},
 		{District: "step-late", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, AnyOverdue: 1, StepLate: 1},
+		{District: "task", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, Tasks: TaskCount{Open: 1, Overdue: 1}},
 		{District: "loops", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, Looping: 1},
 		{District: "passer", Counts: Counts{OnTime: 50, OriginalDueKept: 50, BuckPassing: 1}},
 	}}
