@@ -34,7 +34,7 @@ func awaitsVoid(c *casefile.Case) bool {
 type applicant struct {
 	ids     []string // values of Opening.Applicant
 	numbers []string // values of the form's first identity number field
-	names   []string
+	names   []string // each value twice: as it is, and then [record.Spaced]
 
 	spellings []string // the names again, but keeping their diacritics
 }
