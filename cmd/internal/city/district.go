@@ -144,16 +144,13 @@ func (d *district) isVacant(unit string, at time.Time) bool {
 	})
 }
 
-// dueAfterVacancy postpones a due time that falls in a vacancy, a period in which nobody worked in the unit. Any other
-// due time is returned unchanged.
-//
-// The unit gets back the working time that it lost to the vacancy within the interval [since, due]. For example, if it
-// lost the last 3 working hours, the result is 3 working hours after the vacancy ends.
+// dueAfterVacancy postpones a due time by the working time that the unit has lost to vacancies since the given time. A
+// vacancy is a period in which nobody worked in the unit. One that begins after the due time does not count.
 func (d *district) dueAfterVacancy(unit string, since, due time.Time) time.Time {
 	for _, v := range d.vacancies[unit] {
-		if v.From.Before(due) && !v.To.Before(due) {
-			if later, err := d.addWorkingMinutes(v.To, d.workingMinutes(calendar.Later(v.From, since), due)); err == nil {
-				return later
+		if v.From.Before(due) && v.To.After(since) {
+			if later, err := d.addWorkingMinutes(due, d.workingMinutes(calendar.Later(v.From, since), v.To)); err == nil {
+				due = later
 			}
 		}
 	}

@@ -133,12 +133,13 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, end time.Time) {
 		return // this is the stricter threshold from the earliest time, so the checks below add nothing
 	}
 	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(end) // Due is zero if the step has no limit
+	due := p.dueAfterVacancy(unit, idle.TurnBegan, idle.Due)
 	if hasSupplement || isStepOverdue {
-		p.labelInactivity("after", idle.touchedAt, idle.Due, end, unit)
+		p.labelInactivity("after", idle.touchedAt, due, end, unit)
 	}
 
 	if remindedAt, ok := p.firstReminder(idle, end); ok {
-		p.labelInactivity("urgent", remindedAt, idle.Due, end, unit)
+		p.labelInactivity("urgent", remindedAt, due, end, unit)
 	}
 }
 
@@ -180,7 +181,7 @@ func (p *process) owesApology(s *procedure.State) bool {
 // count. If the interval ends within about a working hour of the limit, the engine may report it but need not.
 func (p *process) labelInactivity(threshold string, since, due, until time.Time, unit string) {
 	limitEnd, ok := p.limitEnd("idle", threshold, since, p.vacancies[unit]...)
-	limitEnd = calendar.Later(limitEnd, p.dueAfterVacancy(unit, since, due))
+	limitEnd = calendar.Later(limitEnd, due)
 	if !ok || p.workingMinutes(until, limitEnd) >= margin {
 		return
 	}

@@ -88,9 +88,8 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 		t.Errorf("picture of the land case (-want +got):\n%s", diff)
 	}
 
-	// The second request has 11 of the 16 hours left, of which the check gets 8 h 15 min. It is 10 h 15 min over, and
-	// leaves nothing for the 19.5 and 15.5 hours of the later ones.
-	if want := "A step took too long: Registration (Provincial land office) +45 h 15 min"; picture.Heading != want {
+	// The four requests take 5, 21, 19.5 and 15.5 hours, and the step allows 16.
+	if want := "A step took too long: Registration (Provincial land office) +45 h"; picture.Heading != want {
 		t.Errorf("its heading is %q", picture.Heading)
 	}
 	if len(picture.Requests) != 0 || len(picture.Loops) != 1 || picture.Loops[0].Returns != 3 {

@@ -22,9 +22,11 @@ import (
 type observation struct {
 	Seq        int64 // 0 until the case is opened
 	At, Opened time.Time
-	Received   time.Time // when the application, or the voided case that this case replaces, was received
-	State      string
-	Outcome    procedure.Outcome
+	// TurnBegan is when the step timer last started.
+	TurnBegan time.Time
+	Received  time.Time // when the application, or the voided case that this case replaces, was received
+	State     string
+	Outcome   procedure.Outcome
 	// Assignee, WaitsFor and Due are zero once the case has ended.
 	Assignee  journal.Assignee
 	WaitsFor  procedure.WaitsFor
@@ -100,6 +102,7 @@ func (p *process) read() (observation, error) {
 		Seq:       file.Seq,
 		At:        file.At,
 		Opened:    file.Opened,
+		TurnBegan: file.StepTimer.Started,
 		Received:  cmp.Or(file.Predecessor.ReceivedAt, file.Arrived),
 		State:     file.State,
 		Outcome:   file.Outcome,

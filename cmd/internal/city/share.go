@@ -2,7 +2,6 @@ package city
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -310,8 +309,8 @@ type turn struct {
 	stays  []stay
 	// used is the holder's own time. clock also includes absences, and the time in the queue after a release.
 	used, clock, allowed time.Duration
-	// lost has the time in which the holder could not work, by the unit that bears it.
-	lost map[string]time.Duration
+	// lost is the time in which the holder did not work on the case, apart from vacancies.
+	lost time.Duration
 	// isUnfinished is true if the task went to somebody else.
 	isUnfinished bool
 }
@@ -336,7 +335,7 @@ func (p *process) turnsOf(t *stepTime) (turns []*turn) {
 		case isInUnit && current.holder.officer == "" && current.clock <= current.allowed/4:
 			current.holder = holder
 		default:
-			current = &turn{holder: holder, lost: map[string]time.Duration{}}
+			current = &turn{holder: holder}
 			turns = append(turns, current)
 		}
 		if isOfTask(previous) && previous.holder != holder {
@@ -355,7 +354,6 @@ func (p *process) addStay(t *turn, s stay, stepLimit time.Duration) {
 	}
 
 	vacancies := p.vacanciesOf(s)
-	all, staffed := p.cal.Between(s.from, s.to), runningTime(p.cal, s.from, s.to, vacancies)
 	away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(s.assignee.Officer)))
 	own := runningTime(p.cal, s.from, s.to, away)
 	if s.awaitsOpinion || s.assignee.Officer != t.holder.officer {
@@ -363,11 +361,10 @@ func (p *process) addStay(t *turn, s stay, stepLimit time.Duration) {
 	}
 
 	if !s.awaitsOpinion {
-		t.clock += all
+		t.clock += p.cal.Between(s.from, s.to)
 	}
 	t.used += own
-	t.lost[s.assignee.Unit] += staffed - own
-	t.lost[p.unitAbove(s)] += all - staffed
+	t.lost += runningTime(p.cal, s.from, s.to, vacancies) - own
 }
 
 // ledger adds up who is to blame for a late case.
@@ -377,7 +374,7 @@ type ledger struct {
 	total time.Duration
 	// doubtful is the excess of the steps that were repeated.
 	doubtful time.Duration
-	// losses lists the time that units have lost and not yet been charged for, oldest first.
+	// losses lists the time that units have lost and not yet been charged for, in the order of charging.
 	losses []loss
 }
 
@@ -387,7 +384,8 @@ type loss struct {
 }
 
 // divideOverrun decides who is to blame for a step's overrun. A holder bears the time by which they outlasted their own
-// turn. The rest goes to the units that have lost more than a quarter of a step's limit so far, or else to nobody.
+// turn. The rest goes to vacancies, then to the units that have lost more than a quarter of a step's limit, and then to
+// nobody.
 func (p *process) divideOverrun(t *stepTime, book *ledger) {
 	if kind := t.stays[0].step.kind; (kind != work && kind != workInRest) || t.allowed == noLimit {
 		book.charge(party{unit: t.stays[0].assignee.Unit}, t.overrun)
@@ -400,14 +398,19 @@ func (p *process) divideOverrun(t *stepTime, book *ledger) {
 	for _, turn := range p.turnsOf(t) {
 		book.charge(turn.holder, turn.late())
 		excess -= turn.late()
-		if turn.isUnfinished {
-			turn.lost[turn.holder.unit] += turn.used - turn.late()
+
+		unit := turn.holder.unit
+		if !slices.Contains(units, unit) {
+			units = append(units, unit)
 		}
-		for _, unit := range slices.Sorted(maps.Keys(turn.lost)) {
-			if !slices.Contains(units, unit) {
-				units = append(units, unit)
-			}
-			lost[unit] += turn.lost[unit]
+		lost[unit] += turn.lost
+		if turn.isUnfinished {
+			lost[unit] += turn.used - turn.late()
+		}
+	}
+	for _, s := range t.stays {
+		for _, vacancy := range p.vacanciesOf(s) {
+			book.losses = slices.Insert(book.losses, 0, loss{p.unitAbove(s), p.cal.Between(vacancy.From, vacancy.To)})
 		}
 	}
 	for _, unit := range units {

@@ -161,7 +161,7 @@ type counter struct {
 	used, limit map[any]int
 	lost        map[lostMinute]int // by row and party
 
-	excused, free, chargeable, unpaid []lostMinute
+	first, free, chargeable, unpaid []lostMinute
 }
 
 // charges divides the overrun of each row among the parties, for the minutes before end.
@@ -203,11 +203,10 @@ func (c *counter) add(m minute) {
 
 	ruled := c.ruled(m)
 	spent := lostMinute{row: row, party: ruled.party, at: m.at}
-	couldWork := ruled.reason != "ruled" && m.reason != "vacant" && m.reason != "leave"
 	switch {
-	case ruled.reason == "ruled":
-		c.excused = append(c.excused, spent)
-	case !couldWork || m.holder != turn.holder:
+	case ruled.reason == "ruled" || m.reason == "vacant":
+		c.first = append(c.first, spent)
+	case m.reason == "leave" || m.holder != turn.holder:
 		c.lose(spent)
 	case turn.used >= limit:
 		turn.used++
@@ -300,7 +299,7 @@ func (c *counter) lose(lost lostMinute) {
 // pay charges a minute of excess in the turn of holder.
 func (c *counter) pay(over lostMinute, holder string) {
 	isAny := func(lostMinute) bool { return true }
-	isPaid := c.chargeFirst(&c.excused, over, isAny) ||
+	isPaid := c.chargeFirst(&c.first, over, isAny) ||
 		c.chargeFirst(&c.free, over, func(l lostMinute) bool { return l.sender == holder }) ||
 		c.chargeFirst(&c.chargeable, over, isAny)
 	if !isPaid {

@@ -42,9 +42,9 @@ type ledger struct {
 	holding map[*StateVisit]*Span
 	ownTime map[*Turn][]*loss
 
-	// Each loss is in one of three lists: the time that a head has ruled on, the losses that are still free, and the
-	// others.
-	ruled, free, chargeable []*loss
+	// Each loss is in one of three lists: the vacancies and the time that a head has ruled on, the losses that are still
+	// free, and the others.
+	first, free, chargeable []*loss
 	// unpaid lists the excesses that no loss has covered so far.
 	unpaid []*excess
 }
@@ -158,8 +158,8 @@ func (l *ledger) spend(span *Span, step *account, spent time.Duration) (over tim
 // charged.
 func (l *ledger) lose(lost *loss) {
 	lost.at = l.now
-	if lost.Span.Reason == Ruled {
-		l.ruled = append(l.ruled, lost)
+	if reason := lost.Span.Reason; reason == Ruled || reason == Vacant {
+		l.first = append(l.first, lost)
 		return
 	}
 
@@ -194,10 +194,10 @@ func (l *ledger) settle() {
 	l.unpaid = slices.DeleteFunc(l.unpaid, func(over *excess) bool { return over.time == 0 })
 }
 
-// payersOf returns the losses that an excess in turn is charged to, in order. A head's ruling comes first. A return for
-// nothing is never free if it gains its sender a new turn.
+// payersOf returns the losses that an excess in turn is charged to, in order. A vacancy or a head's ruling comes
+// first, so that no other unit pays for it. A return for nothing is never free if it gains its sender a new turn.
 func (l *ledger) payersOf(turn *Turn) []*loss {
-	payers := slices.Clone(l.ruled)
+	payers := slices.Clone(l.first)
 	for _, lost := range l.free {
 		sender := lost.Span.Turn.Holder
 		if lost.Ground == SentBack && sender.Unit == turn.Holder.Unit && sender.Officer == turn.Holder.Officer {

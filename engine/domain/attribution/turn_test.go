@@ -125,6 +125,13 @@ func TestExcessOfTurnsIsChargedToEarlierLossBeyondAQuarter(t *testing.T) {
 	}
 }
 
+// Land leaves the case in its queue for 12 hours, but finishes in time. The only clerk is then away for 16.
+func TestExcessIsChargedToVacancyBeforeEarlierLoss(t *testing.T) {
+	w := newWard(t, licence, wardFile+"leave:\n"+leave("kim", 5, 6, ""))
+	w.play("0 em open\n4 em pass unit=land\n16 binh claim\n20 binh submit\n22 chair sign\n41")
+	w.want("check 4/8\nexamine 16/32\nsign 2/16\nstamp 19/8: board 11")
+}
+
 // Binh has used 30 of his 32 hours when he asks for an opinion. The wait is free for 8 hours.
 func TestChargeJumpsWhenLossPassesAQuarter(t *testing.T) {
 	w := newWard(t, licence, wardFile)
