@@ -149,7 +149,8 @@ func (d *district) isVacant(unit string, at time.Time) bool {
 func (d *district) dueAfterVacancy(unit string, since, due time.Time) time.Time {
 	for _, v := range d.vacancies[unit] {
 		if v.From.Before(due) && v.To.After(since) {
-			if later, err := d.addWorkingMinutes(due, d.workingMinutes(calendar.Later(v.From, since), v.To)); err == nil {
+			lost := d.workingMinutes(calendar.Later(v.From, since), v.To)
+			if later, err := d.addWorkingMinutes(due, lost); err == nil {
 				due = later
 			}
 		}

@@ -126,13 +126,14 @@ func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 //   - Otherwise the unit that held the case at the deadline is blamed.
 func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	due := missed[0].Due
+	isAtDue := func(s stay) bool { return s.from.Before(due) && !s.to.Before(due) }
 	for _, t := range steps {
 		if slices.ContainsFunc(t.stays, func(s stay) bool { return len(p.vacanciesOf(s)) > 0 }) {
 			continue
 		}
 
 		for _, turn := range p.turnsOf(t) {
-			hadCase := slices.ContainsFunc(turn.stays, func(s stay) bool { return s.from.Before(due) && !s.to.Before(due) })
+			hadCase := slices.ContainsFunc(turn.stays, isAtDue)
 			if turn.holder.unit != "" && hadCase && turn.used >= turn.allowed {
 				p.labelLate(Label{From: due, Units: []string{turn.holder.unit}}, missed)
 			}
