@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests docs/province.md by running its commands on five containers, each of which boots Debian 12 with systemd.
-# While two motcua servers open cases, the primary database loses power and rejoins, and a switchover follows. Finally,
-# the database is restored to a point in time.
+# While two desks open cases through the load balancer, a motcua server and then the primary database lose power and
+# rejoin, and a switchover follows. Finally, the attachments and the database are restored, and the passwords change.
 #
 # Usage, as root: failover.sh PROGRAM, where PROGRAM is a static build of motcua. "./test.sh failover" does that.
 #
@@ -16,8 +16,11 @@ source=$(realpath "$(dirname "$0")/..")
 guide=$source/docs/province.md
 machines=(db1 db2 db3 app1 app2)
 servers=(app1 app2)
+public_name=motcua.province.example
+floating=10.0.0.10
 max_outage=90 # seconds
 declare -A container
+desk_names=(desk1 desk2)
 desks=()
 
 say() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
@@ -59,7 +62,21 @@ follow() {
       on "$host" "$(block "$line")" >"$work/output" 2>&1 || fail "province.md:$line on $host: $(tail -n 30 "$work/output")"
     done
     echo "$line" >>"$work/followed"
+    copy_new_passwords
   done
+}
+
+# copy_new_passwords does what the guide asks its reader to do once /root/passwords exists.
+copy_new_passwords() {
+  local host new=$work/app1/root/passwords
+  [ -d "$new" ] || return 0
+  for host in db1 db2 db3; do
+    cp "$new"/* "$work/$host/root/province"
+  done
+  for host in "${servers[@]}"; do
+    cp "$new"/motcua* "$work/$host/root/province"
+  done
+  rm -r "$new"
 }
 
 ## The machines
@@ -82,7 +99,8 @@ create_machines() {
   mount -t tmpfs run /run
   ip link add name lan up type bridge
   mkdir "$work"/{backups,attachments}
-  echo '127.0.0.1 localhost' >"$work/hosts"
+  printf '127.0.0.1 localhost\n%s %s\n' "$floating" "$public_name" >"$work/hosts"
+  ip address add 10.0.0.100/24 dev lan # the desks' address
   for host in "${machines[@]}"; do
     n=$((n + 1))
     mkdir "$work/$host"{,.upper,.work}
@@ -101,15 +119,16 @@ create_machines() {
 # init_of MACHINE prints the process ID of the machine's systemd.
 init_of() { pgrep --parent "${container[$1]}" --exact systemd; }
 
-# on MACHINE COMMANDS runs shell commands on a machine as root. It passes $target, which the guide's restore reads.
+# on MACHINE COMMANDS runs shell commands on a machine as root. It passes the variables that the guide's blocks read.
 on() {
   timeout 240 nsenter --all --target "$(init_of "$1")" \
-    env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin MOTCUA_LANG=en target="${target:-}" bash -ec "cd; $2" </dev/null
+    env -i HOME=/root LANG=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin MOTCUA_LANG=en CURL_CA_BUNDLE=/root/province/ca.crt \
+    public_name="$public_name" floating="$floating" target="${target:-}" bash -ec "cd; $2" </dev/null
 }
 
 boot() {
-  local group shared=backups
-  [[ $1 == db* ]] || shared=attachments
+  local group shared=(--bind "$work/backups:/mnt/backups")
+  [[ $1 == db* ]] || shared+=(--bind "$work/attachments:/mnt/attachments")
   ip link set "$1" up
   (
     for group in "${groups[@]}"; do
@@ -117,7 +136,7 @@ boot() {
       echo "$BASHPID" >"$group/$BASHPID/cgroup.procs"
     done
     exec systemd-nspawn --boot --register=no --keep-unit --console=passive --link-journal=no --resolv-conf=off --directory "$work/$1" \
-      --network-namespace-path "/run/netns/$1" --bind-ro "$work/hosts:/etc/hosts" --bind "$work/$shared:/mnt/$shared" --quiet
+      --network-namespace-path "/run/netns/$1" --bind-ro "$work/hosts:/etc/hosts" "${shared[@]}" --quiet
   ) >>"$work/$1.console" 2>&1 &
   container[$1]=$!
 }
@@ -145,7 +164,7 @@ show_logs() {
   local host
   for host in "${!container[@]}"; do
     echo "-- $host"
-    on "$host" 'journalctl --no-pager --lines 30 -u etcd -u patroni -u motcua' || tail "$work/$host.console"
+    on "$host" 'journalctl --no-pager --lines 30 --namespace "*" -u etcd -u patroni -u motcua -u haproxy -u keepalived' || tail "$work/$host.console"
   done
 }
 
@@ -170,17 +189,23 @@ has_two_standbys() {
 
 motcua() { on app1 ". /root/province/owner.sh; runuser -u motcua -- motcua $*"; }
 
-# open_case SERVER KEY opens a case with an idempotency key. It prints the HTTP status, and saves the body in SERVER.json.
+# request PATH ARGUMENT... calls the API through the load balancer, and passes the arguments to curl.
+request() {
+  curl -s --noproxy '*' --connect-timeout 2 --max-time 60 --cacert "$work/db1/root/province/ca.crt" \
+    --resolve "$public_name:443:$floating" -H "Authorization: Bearer $token" "${@:2}" "https://$public_name/api/v1$1"
+}
+
+# open_case DESK KEY opens a case with an idempotency key. It prints the HTTP status, and saves the body in DESK.json.
 open_case() {
-  nsenter --net="/run/netns/$1" curl -s --noproxy '*' --max-time 60 -o "$work/$1.json" -w '%{http_code}' http://localhost:8080/api/v1/cases \
-    -H "Authorization: Bearer $token" -H "Idempotency-Key: $2" --json '{
+  request /cases -o "$work/$1.json" -w '%{http_code}' -H "Idempotency-Key: $2" --json '{
       "procedure": "birth-registration",
       "input": {"requester": "Nguyễn Văn A", "child_name": "Nguyễn Na",
       "declaration": "on_paper"}
     }' || true
 }
 
-# desk SERVER opens cases until the file "closed" exists. It retries after a 503, and fails on any other error.
+# desk DESK opens cases until the file "closed" exists. It retries after a 503, and fails on any other error. While the
+# file "server-lost" exists, it also retries after a broken connection (000) or a bad gateway.
 desk() {
   local key status deadline
   until [ -e "$work/closed" ]; do
@@ -189,7 +214,7 @@ desk() {
     while true; do
       sleep 0.2
       status=$(open_case "$1" "$key")
-      [ "$status" = 503 ] || break
+      [[ $status == 503 || ($status =~ 000|502|504 && -e $work/server-lost) ]] || break
       [ "$SECONDS" -lt "$deadline" ] || fail "timed out waiting until $1 accepts a case"
     done
     [[ $status == 20[01] ]] || fail "$1 responded with $status: $(cat "$work/$1.json")"
@@ -200,27 +225,27 @@ desk() {
 
 has_lines() { [ "$(wc -l <"$1")" -ge "$2" ]; }
 
-# await_service waits until each server has acknowledged ten more commands.
+# await_service waits until each desk has opened ten more cases.
 await_service() {
-  local host
-  for host in "${servers[@]}"; do
-    await "$host takes commands" has_lines "$work/$host.times" $(($(wc -l <"$work/$host.times") + 10))
+  local name
+  for name in "${desk_names[@]}"; do
+    await "$name is served" has_lines "$work/$name.times" $(($(wc -l <"$work/$name.times") + 10))
   done
 }
 
 open_desks() {
-  local host
+  local name
   rm -f "$work/closed"
   desks=()
-  for host in "${servers[@]}"; do
-    : >"$work/$host.times"
-    desk "$host" &
+  for name in "${desk_names[@]}"; do
+    : >"$work/$name.times"
+    desk "$name" &
     desks+=($!)
   done
   await_service
 }
 
-# close_desks EVENT stops opening cases, checks the stored cases, and reports the longest outage of either server.
+# close_desks EVENT stops opening cases, checks the stored cases, and reports the longest outage at either desk.
 close_desks() {
   local pid outage
   await_service
@@ -253,6 +278,9 @@ set_up() {
   for host in "${servers[@]}"; do
     systemctl --quiet --root "$work/$host" mask etcd postgresql pgbackrest # all machines have the same image
   done
+  for host in db1 db2 db3; do
+    systemctl --quiet --root "$work/$host" mask haproxy keepalived
+  done
   for host in "${machines[@]}"; do
     boot "$host"
   done
@@ -263,6 +291,9 @@ set_up() {
     install_motcua "$host"
   done
   follow 'Create certificates and passwords'
+  on app1 "cd machines; openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=$public_name -CA ca.crt -CAkey ca.key -keyout public.key \
+    -out public.crt -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:$public_name 2>/dev/null
+    cat public.crt public.key | tee app1/public.pem >app2/public.pem"
   for host in "${machines[@]}"; do
     cp -rp "$work/app1/root/machines/$host" "$work/$host/root/province"
   done
@@ -272,11 +303,69 @@ set_up() {
   sed -i 's/mode: required/mode: "off"/' "$work"/db?/etc/patroni/config.yml # as the guide says for containers
   follow 'Start PostgreSQL'
   follow 'Create the database'
+  follow 'Keep the access log'
   follow 'Start motcua'
+  follow 'Start the load balancer'
   follow 'Schedule backups'
   follow 'Make a backup'
   token=$(motcua token new --as diep 2>/dev/null)
   touch "$work/discarded"
+}
+
+# lose_server cuts the power of the machine that has the floating address, and with it a server and a load balancer.
+lose_server() {
+  local lost=app1
+  on app1 "ip address | grep -qwF $floating" || lost=app2
+  open_desks
+  say "The server $lost loses its power"
+  touch "$work/server-lost"
+  cut_power "$lost"
+  await_service
+  boot "$lost"
+  await "$lost is ready" on "$lost" 'curl -sf http://127.0.0.1:8081/readyz && systemctl is-active haproxy keepalived'
+  close_desks 'Loss and return of a server'
+  rm "$work/server-lost"
+}
+
+# check_log checks that a read is logged, and that the log has no rate limit. By default, the journal takes 10,000 lines
+# in 30 seconds, or up to six times as many on a large disk.
+check_log() {
+  local host
+  request "/cases/$(head -n 1 "$work/acknowledged")" -f >/dev/null
+  for host in "${servers[@]}"; do
+    on "$host" 'journalctl --namespace motcua --sync; journalctl --namespace motcua --output cat'
+  done >"$work/log"
+  grep -qF 'personal values were read' "$work/log" || fail 'the log lacks the read'
+
+  on app1 'systemd-run --quiet --wait --unit flood --property LogNamespace=motcua seq 70000; journalctl --namespace motcua --sync'
+  await 'the log has every line' on app1 'journalctl --namespace motcua --identifier seq --output cat | cmp - <(seq 70000)'
+  say '== The log has the read, and all 70,000 lines of a burst'
+}
+
+# restore_attachments loses and restores a case's file, and checks that the backups do not hold plain text.
+restore_attachments() {
+  local marker='a confidential declaration'
+  on app1 "echo '%PDF-1.4 $marker' >/var/lib/motcua/scan.pdf; chmod 644 /var/lib/motcua/scan.pdf"
+  motcua case open birth-registration --as diep --set requester=An --set child_name=Binh --doc declaration=scan.pdf --json |
+    jq -er .number >>"$work/acknowledged"
+  grep -rqF "$marker" "$work/attachments" || fail 'the attachment was not stored'
+  on app1 back-up-files
+  ! grep -rqE "$marker|backrest-format" "$work/backups" || fail 'a backup is not encrypted'
+
+  mv "$work/attachments/motcua" "$work/lost"
+  follow 'Restore the attachments'
+  diff -r "$work/lost" "$work/attachments/motcua" || fail 'the restored attachments differ'
+  say '== The attachments are restored from an encrypted backup'
+}
+
+change_passwords() {
+  local old
+  old=$(on app1 '. /root/province/owner.sh; printenv MOTCUA_DB')
+  follow "Change the database's passwords"
+  await 'both standbys replicate' has_two_standbys
+  ! on app1 "motcua case list --db '$old'" >/dev/null 2>&1 || fail 'the old password still works'
+  open_desks
+  close_desks 'After the change of passwords'
 }
 
 lose_primary() {
@@ -313,7 +402,7 @@ rebuild_standby() {
 # restore restores the database to the time in $target. The file "kept" lists the cases that existed then. The only
 # backup is older than the failover and the switchover, so the recovery has to replay both.
 restore() {
-  local host
+  local name
   follow 'Restore to a point in time'
   follow 'Start PostgreSQL'
   follow 'Make a backup'
@@ -321,9 +410,10 @@ restore() {
   grep -vxFf "$work/kept" "$work/acknowledged" >"$work/discarded"
   cp "$work/kept" "$work/acknowledged"
   check_cases
-  for host in "${servers[@]}"; do
-    [ "$(open_case "$host" early)" = 503 ] || fail "$host takes commands before the approval"
-    grep -q awaiting_approval "$work/$host.json" || fail "$host does not await approval: $(cat "$work/$host.json")"
+  sleep 3 # the load balancer checks each server twice before it uses it again
+  for name in "${desk_names[@]}"; do
+    [ "$(open_case "$name" early)" = 503 ] || fail "$name is served before the approval"
+    grep -q awaiting_approval "$work/$name.json" || fail "$name is not told to await approval: $(cat "$work/$name.json")"
   done
   say "== Restore: the $(wc -l <"$work/kept") earlier cases are present, the $(wc -l <"$work/discarded") later ones are gone, and approval is awaited"
   follow 'Approve the restore'
@@ -345,14 +435,18 @@ rehearse() {
   local missed
   trap '[ $? = 0 ] || show_logs' EXIT
   set_up
+  lose_server
+  check_log
   lose_primary
   switch_over
   target=$(TZ=ICT-7 date '+%F %T.%6N+07')
   cp "$work/acknowledged" "$work/kept"
   rebuild_standby
   restore
+  restore_attachments
+  change_passwords
   configure_watchdog
-  blocks 'Install the packages' >>"$work/followed" # build_image runs this block
+  blocks 'Install the packages' >>"$work/followed" # build_image runs these blocks
   missed=$(comm -23 <(blocks | sort) <(sort -u "$work/followed"))
   [ -z "$missed" ] || fail "the test does not run the blocks at these lines of province.md: $missed"
 }
@@ -362,7 +456,7 @@ clean_up() {
   find "${groups[@]}" -type d -delete
 }
 
-installation=$(block "$(blocks 'Install the packages')")
+installation=$(for line in $(blocks 'Install the packages'); do block "$line"; done)
 image=/var/cache/motcua-failover/$(sha256sum <<<"$installation" | cut -c 1-12)
 [ -d "$image" ] || build_image
 work=${2:-$(mktemp -d /var/tmp/motcua-failover.XXXXXX)}
