@@ -1,7 +1,7 @@
 # The long test runs, which are meant for every night and before a release. test.sh sources this file, so the runs can
 # use its functions. A run fails if it could not test anything.
 #
-#   ./test.sh race        the most concurrent tests under -race; with MOTCUA_RACE=all, every package that uses concurrency
+#   ./test.sh race        the race detector on every package that uses concurrency, or on the packages that you name after it
 #   ./test.sh crash       200 rounds of kill -9 on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh sim         the simulation of all features together for an hour, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
 #   ./test.sh cities      ten simulated cities of each kind instead of one, and audits of ten cities without misconduct (MOTCUA_SIMULATE_SEEDS)
@@ -23,25 +23,31 @@
 
 export GOTESTSUM_FORMAT=${GOTESTSUM_FORMAT:-standard-verbose} # long runs log their progress and their figures
 
-# concurrent prints the packages under engine and adapters that start goroutines or use package sync or atomic.
+# concurrent prints the packages whose code or tests start goroutines, or use package sync or atomic.
 concurrent() {
-  git grep --untracked -lE '\bgo func|\bsync\.|\batomic\.' -- 'engine/*.go' 'adapters/*.go' ':!*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|'
+  local users
+  mapfile -t users < <(git grep --untracked -lE '^\s*go \w|\b(sync|atomic|errgroup|concurrent)\.[A-Z]' -- '*.go' ':!*/testdata/*' ':!engine/examples/otel' |
+    sed -E 's|(.*)/.*|./\1|' | sort -u)
+  go list "${users[@]}" ./adapters/webui/internal/pagetest # pagetest has the tests of adapters/webui
 }
 
+# race [PACKAGE...] runs the tests of "go test ./..." under the race detector, and the store suite on PostgreSQL.
 race() {
-  local packages=(./engine/internal/test/behaviour ./engine/{admin,report,audit,backup,notification,notification/webhook} ./engine/domain/procedure ./adapters/memory) tests='AtOnce|OneWins|ManyCallers|Run|Sweep|Suite|Store|Subscription|Event|Parked|Handler'
+  local packages=("$@")
+  [ $# != 0 ] || mapfile -t packages < <(concurrent)
   debian gcc:build-essential
   if ! has gcc; then
     untested "the race detector: there is no C compiler, and none may be installed by this user"
   fi
-  install_postgres
-  if [ "${MOTCUA_RACE:-}" = all ]; then
-    mapfile -t -O "${#packages[@]}" packages < <(concurrent)
-    tests=.
-  fi
+  debian initdb:postgresql
+
+  # SQLite keeps its data outside Go's heap, where the detector sees nothing, so instrumenting it only costs time.
+  local flags=(-race '-gcflags=modernc.org/...=-race=false' -timeout 90m)
+  export GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1
   say "go test -race"
-  RAPID_SEED=0 RAPID_CHECKS=${RAPID_CHECKS:-100} GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1 \
-    run_tests -race -timeout 60m -run "$tests" -skip "$alone|Alloc|CallFails" "${packages[@]}"
+  GOFLAGS=$user_flags run_tests "${flags[@]}" "${packages[@]}"
+  say "go test -race: PostgreSQL"
+  may_skip=$postgres_test run_tests "${flags[@]}" -run "^$postgres_test\$" ./adapters/postgres
 }
 
 crash() {
@@ -248,5 +254,5 @@ bench() {
 
 case "$1" in
   install) go_install ;;
-  *) "$1" ;;
+  *) "$@" ;;
 esac
