@@ -136,7 +136,7 @@ boot() {
       echo "$BASHPID" >"$group/$BASHPID/cgroup.procs"
     done
     exec systemd-nspawn --boot --register=no --keep-unit --console=passive --link-journal=no --resolv-conf=off --directory "$work/$1" \
-      --network-namespace-path "/run/netns/$1" --bind-ro "$work/hosts:/etc/hosts" "${shared[@]}" --quiet
+      --network-namespace-path "/run/netns/$1" --capability CAP_NET_ADMIN --bind-ro "$work/hosts:/etc/hosts" "${shared[@]}" --quiet
   ) >>"$work/$1.console" 2>&1 &
   container[$1]=$!
 }
