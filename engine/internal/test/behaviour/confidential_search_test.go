@@ -130,6 +130,20 @@ func TestConfidentialValuesAreSearchedInMemoryAndNotIndexed(t *testing.T) {
 	d.CheckAudit()
 }
 
+func TestSpaceMatchesApostropheInNameOfConfidentialCase(t *testing.T) {
+	for recorded, typed := range map[string]string{"H'Lan Niê": "H Lan Niê", "Y Bih Ayun": "Y-Bih Ayun"} {
+		an := newDenounced(t).AsOfficer("ward", "an")
+		opened, err := an.OpenCase(t.Context(), openingNamed("report", recorded))
+		Must(t, err)
+
+		found, err := an.Cases(t.Context(), view.Query{Text: typed})
+		if err != nil || len(found.Cases) != 1 {
+			t.Errorf("%q finds %d cases, want that of %q: %v", typed, len(found.Cases), recorded, err)
+		}
+		wantSimilar(t, an, openingNamed("report", typed), opened.Number)
+	}
+}
+
 func TestOpeningWithInvalidInputRunsNoSearch(t *testing.T) {
 	d := newDenounced(t)
 	for _, procedure := range []string{"permit", "report"} {
