@@ -152,6 +152,11 @@ var (
 	// The match includes a leading "ngày", so that "số 77 ngày 5/1/2027" (number 77 of that date) is not 77 days.
 	dateForm = pattern(`(?:ngày )?\d{1,2}[/.-]\d{1,2}[/.-]\d{4}|ngày \d{1,2} tháng \d{1,2}\b|` +
 		`(?:\d{1,2} tháng )?\d+ năm \d{4}`)
+	// dayAndMonth matches a date that has neither "ngày" nor a year, such as "31 tháng 12". Its first group captures a
+	// unit after it, as in "1 tháng 10 ngày" (1 month 10 days). Otherwise the second captures the next character.
+	dayAndMonth = pattern(`\b(?:[0-2]?\d|3[01]) tháng ` +
+		`(?:0?[1-9]|1[0-2]|giêng|chạp|một|hai|ba|tư|năm|sáu|bảy|tám|chín|mười)` +
+		`(?:((?:[.,/]\d+)? ?(?:\([\pL ]+\) ?)?(?:ngày|giờ|tuần|tháng|lần))|([^\pL\d]|$))`)
 	bareNumber = pattern(`^(?:` + numberForm + `)$`)
 	looseMark  = pattern(`(\d) ?([,/]) ?(\d)`)
 	brackets   = pattern(`\([^()]*\)`)
@@ -222,7 +227,7 @@ func oneAmount(text, unit string) amount {
 // The ok result is false if a duration had to be dropped. That happens if it is invalid, is absurdly large, or is the
 // end of a range such as "3-5 ngày".
 func amountsIn(text, unit string) (list []amount, ok bool) {
-	text = dateForm().ReplaceAllString(inDigits(text), ";")
+	text = withoutDates(inDigits(text))
 	if bareNumber().MatchString(text) {
 		text += " " + unit
 	}
@@ -261,6 +266,19 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 		list = append(list, found)
 	}
 	return list, ok
+}
+
+// withoutDates replaces each date in text with a semicolon. The text must be in the form that [inDigits] returns.
+func withoutDates(text string) string {
+	isNumbered := hasPrefix(text, "1. ", "1) ")
+	return dayAndMonth().ReplaceAllStringFunc(dateForm().ReplaceAllString(text, ";"), func(found string) string {
+		match := dayAndMonth().FindStringSubmatch(found)
+		// In "1. cấp mới: 3 tháng 2. cấp lại: 5 ngày", the 2 numbers the next item.
+		if match[1] != "" || (isNumbered && hasPrefix(match[2], ".", ")")) {
+			return found
+		}
+		return ";" + match[2]
+	})
 }
 
 // mainAmounts returns the durations in text, but omits those in parentheses or before an equals sign. Such durations

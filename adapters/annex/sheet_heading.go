@@ -64,8 +64,8 @@ func columnsOf(headings []string) (positions []int) {
 }
 
 // isListHeading reports whether a row holds the column headings of a list of procedures. The row must have headings for
-// a title and a time limit. An annex can have those two as well, so unless the row also has a heading for fees, it must
-// not mention steps or state a time limit.
+// a title and a time limit. The caption of an annex can begin with the same words, so unless the row also has a heading
+// for fees, it must not state a time limit.
 func isListHeading(cells []string) bool {
 	if len(cells) < 2 { // a quick exit for paragraphs of text, which are common
 		return false
@@ -75,8 +75,38 @@ func isListHeading(cells []string) bool {
 		return false
 	}
 
-	isOfAnnex := func(cell string) bool { return stepsHeading().MatchString(words(cell)) || len(allAmounts(cell)) > 0 }
-	return columns[feeColumn] >= 0 || !slices.ContainsFunc(cells, isOfAnnex)
+	statesLimit := func(cell string) bool { return len(allAmounts(cell)) > 0 }
+	return columns[feeColumn] >= 0 || !slices.ContainsFunc(cells, statesLimit)
+}
+
+// listsSteps reports whether a table that has the headings of a list is really a table of steps. Both can have a column
+// such as "Trình tự" (sequence) or "Người ký" (signer). But a list gives each procedure one row, whereas a step's row
+// mostly has no title, or repeats the one above. rows may go on beyond the end of the table.
+func listsSteps(headings []string, rows []officefile.Row) bool {
+	columns := columnsOf(headings)
+	isOfSteps := func(heading string) bool { return stepsHeading().MatchString(words(heading)) }
+	if columns[feeColumn] >= 0 || !slices.ContainsFunc(headings, isOfSteps) {
+		return false
+	}
+
+	var titled, untitled int
+	var above string
+	for _, r := range rows {
+		if isListHeading(r.Cells) {
+			break
+		}
+		cells := row{cells: r.Cells}
+		title, within := cells.cell(columns[titleColumn]), cells.cell(columns[limitColumn])
+		switch {
+		case within == "" || within == title: // a caption, which may be merged across the columns
+		case title == "" || title == above:
+			untitled++
+		case isNoItemNumber(title):
+			titled++
+		}
+		above = cmp.Or(title, above)
+	}
+	return untitled >= titled
 }
 
 // stepsHeading matches the heading of a column that says what a step is, or who does it. The text must be in the form

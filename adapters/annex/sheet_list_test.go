@@ -294,13 +294,43 @@ STT;Mã TTHC;Tên thủ tục hành chính;Thời hạn giải quyết;Địa đ
 	wantParts(t, allTexts(readAgain(t, first, opts)), "decision: 9/QĐ-UBND")
 }
 
-func TestHeadingsOfAnnexAreNotThoseOfList(t *testing.T) {
-	for _, cells := range []string{
-		"STT;Tên TTHC;Trình tự thực hiện;Cơ quan thực hiện;Thời gian thực hiện",
-		"Tên thủ tục: Đào giếng;thời hạn giải quyết: 5 ngày",
+func TestDecisionIsNotTakenFromCitationOfAnother(t *testing.T) {
+	const caption = "(Kèm theo Quyết định số 77/QĐ-UBND ngày 05/11/2025)\n"
+	for _, citation := range []string{
+		"Căn cứ Quy chế ban hành kèm theo Quyết định số 3/QĐ-UBND ngày 01/07/2025\n",
+		"- CĂN CỨ Quy chế ban hành kèm theo Quyết định số 3/QĐ-UBND\n",
+		"Điều 2. Quyết định này thay thế danh mục kèm theo Quyết định số 3/QĐ-UBND\n",
 	} {
-		if isListHeading(strings.Split(cells, ";")) {
-			t.Errorf("%q is taken for the headings of a list", cells)
+		for _, table := range []string{printedHeading + digRow, goats} {
+			for above, want := range map[string]string{citation: "", citation + caption: "77/QĐ-UBND ngày 05/11/2025"} {
+				report, err := Read(t.Context(), []byte(above+table), Options{Level: commune})
+				must(t, err)
+				if report.Decision != want {
+					t.Errorf("the decision is %q, want %q, in:\n%s", report.Decision, want, above+table)
+				}
+			}
+		}
+	}
+}
+
+func TestListWithoutFeeColumnMayHaveColumnAboutStepsOrPeople(t *testing.T) {
+	for _, heading := range []string{"Trình tự thực hiện", "Người có thẩm quyền", "Trách nhiệm"} {
+		list := strings.Replace(printedHeading, "Phí, lệ phí (nếu có)", heading, 1) + "I;Lĩnh vực thủy lợi\n" + digRow
+		wantRows(t, readList(t, list, Options{}), "Đào giếng")
+		wantRows(t, readList(t, list+fillRow, Options{}), "Đào giếng, Lấp giếng")
+	}
+}
+
+func TestAnnexWithHeadingsOfListIsNotList(t *testing.T) {
+	const headings = "STT;Tên TTHC;Trình tự thực hiện;Cơ quan thực hiện;Thời gian thực hiện\n(1);(2);(3);(4);(5)\n"
+	const first = "1;Đào giếng (1.900004);Tiếp nhận;Một cửa;1 ngày\n"
+	for _, annex := range []string{
+		headings + first + ";;Ký duyệt;Chủ tịch;2 ngày\n",
+		headings + first + "1;Đào giếng (1.900004);Ký duyệt;Chủ tịch;2 ngày\n",
+		"Tên thủ tục: Đào giếng;thời hạn giải quyết: 5 ngày\n",
+	} {
+		if isList(looseRows(annex, ';')) {
+			t.Errorf("this is taken for a list:\n%s", annex)
 		}
 	}
 }
@@ -309,9 +339,26 @@ func TestDateIsNeverDuration(t *testing.T) {
 	for _, text := range []string{
 		"ngày 05 tháng 11 năm 2025", "05 tháng 11 năm 2025", "tháng 3 năm 2027", "quý 4 năm 2026",
 		"Quyết định số 77 ngày 05/11/2025", "Nghị định 61 ngày 23 tháng 4 năm 2018",
+		"trước 31 tháng 12", "Từ 01 tháng 7 đến 30 tháng 09 hằng năm", "31 tháng 12 năm sau",
+		"hạn cuối 30 tháng 6. Nộp tại xã", "(trước 15 tháng Giêng)", "30 tháng mười một",
 	} {
 		if got := allAmounts(text); got != nil {
 			t.Errorf("allAmounts(%q) = %v, want none", text, got)
+		}
+	}
+}
+
+func TestMonthsBeforeAnotherNumberAreNotAlwaysDate(t *testing.T) {
+	for text, want := range map[string]string{
+		"1 tháng 10 ngày":   "[1 tháng 10 ngày]",
+		"1 tháng 10,5 ngày": "[1 tháng 10,5 ngày]",
+		"3 tháng 1 lần":     "[3 tháng]",
+		"2 tháng ban hành":  "[2 tháng]",
+		"1. Cấp mới: 3 tháng\n2. Cấp lại: 5 ngày": "[3 tháng 5 ngày]",
+		"5 ngày, trước 31 tháng 12":               "[5 ngày]",
+	} {
+		if got := fmt.Sprint(allAmounts(text)); got != want {
+			t.Errorf("allAmounts(%q) = %s, want %s", text, got, want)
 		}
 	}
 }

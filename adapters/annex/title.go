@@ -180,6 +180,9 @@ var (
 	// decisionNumber matches the line "attached to Decision ..." in an annex. It captures the decision's number, day,
 	// month and year.
 	decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\pL.-]*\pL)(?:,? ngày (\d\d?)(?:/| tháng )(\d\d?)(?:/| năm )(\d{4}))?`)
+	// otherCitation matches the rest of a paragraph that cites only other decisions: a legal ground ("Căn cứ …"), a
+	// proposal ("Theo đề nghị …"), or an article, which calls its own decision "Quyết định này" (this Decision).
+	otherCitation = pattern(`(?is)(?:căn cứ|theo đề nghị|^điều \d).*`)
 )
 
 // findDecision returns the number and date of the official decision to which the document is attached, such as
@@ -190,7 +193,7 @@ func findDecision(entries []*entry) string {
 		if e.heading != nil {
 			break
 		}
-		if decision := decisionIn(e.duty); decision != "" {
+		if decision := decisionIn(otherCitation().ReplaceAllString(e.duty, "")); decision != "" {
 			return decision
 		}
 	}
