@@ -104,6 +104,32 @@ func TestOnlyStepThatMadeCaseWaitResumesItsClock(t *testing.T) {
 	w.wantDue(45)
 }
 
+// The step has 32 hours, and reaches Land at hour 4. Binh asks for the plan without claiming the case.
+func TestActingStraightFromQueueCountsAsClaim(t *testing.T) {
+	const prompt = "12 binh ask lacks=plan reason\n20 em supplied plan\n"
+
+	for _, c := range []struct {
+		name, story string
+		due         int
+		turns       string
+	}{
+		{"within the first quarter", prompt + "21", 44, "binh 9/32"},
+		{"later", "13 binh ask lacks=plan reason\n20 em supplied plan\n21", 52, "land 9/32\nbinh 1/32"},
+		{"a colleague", prompt + "21 an assign officer=cuc\n22", 53, "binh 9/32\ncuc 1/32"},
+		{
+			"a colleague and back", prompt + "21 an assign officer=cuc\n26 an assign officer=binh\n27",
+			49, "binh 10/32\ncuc 5/32",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, edited(licence, "stops: [lacking, ", "paused_in: [lacking]\n    stops: ["), wardFile)
+			w.play("0 em open\n4 em pass unit=land\n" + c.story)
+			w.wantDue(c.due)
+			wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), c.turns)
+		})
+	}
+}
+
 // Binh gets the case at hour 4, and the step has 32 hours.
 func TestExcessOfTurnsIsChargedToEarlierLossBeyondAQuarter(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{

@@ -98,7 +98,7 @@ func (d *decider) changesHolder(e *journal.Entry) bool {
 
 	hasOwnTurn := slices.ContainsFunc(d.c.Fold.Visits, func(v sla.StateVisit) bool {
 		return v.Step == d.c.State && v.Holder == next
-	})
+	}) || d.counter().UsedBy(next, d.c.State, d.c.Fold.Visits) > 0
 	queue := []sla.StateVisit{d.c.VisitUntil(e.At)}
 	stay := d.counter().Balance(queue, d.c.StepTimer.Limit)
 	waited := stay.Used + d.counter().UsedBy(current, d.c.State, d.c.Fold.Visits)

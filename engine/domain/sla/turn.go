@@ -31,12 +31,24 @@ func (b Budget) Allowance(used time.Duration) time.Duration {
 // of the turn of whoever takes the case, and a loss of up to that length is charged to nobody.
 func Quarter(limit time.Duration) time.Duration { return limit / 4 }
 
-// UsedBy returns how many working minutes holder has spent on their turn in step, according to visits.
-func (c Counter) UsedBy(holder Holder, step string, visits []StateVisit) (used int64) {
+// UsedBy returns how many working minutes holder has spent on their turn in step, according to visits. An officer who
+// acts straight from the queue within a quarter of the limit takes over the queue's time, as if by a claim.
+func (c Counter) UsedBy(holder Holder, step string, visits []StateVisit) int64 {
+	used := map[Holder]int64{}
 	for _, visit := range visits {
-		if visit.Step == step && visit.Holder == holder {
-			used += c.minutesUntil(&visit, visit.Stopped)
+		if visit.Step != step {
+			continue
+		}
+		used[visit.Holder] += c.minutesUntil(&visit, visit.Stopped)
+
+		taker := Holder{Unit: visit.Holder.Unit, Officer: visit.TakenBy}
+		if _, hasOwnTurn := used[taker]; visit.TakenBy == "" || hasOwnTurn {
+			continue
+		}
+		allowed := visit.Spent + c.minutesOf(visit.Limit, visit.Started, visit.Pauses)
+		if time.Duration(used[visit.Holder])*time.Minute <= Quarter(time.Duration(allowed)*time.Minute) {
+			used[taker], used[visit.Holder] = used[visit.Holder], 0
 		}
 	}
-	return used
+	return used[holder]
 }

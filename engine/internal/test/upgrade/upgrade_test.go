@@ -285,10 +285,6 @@ func (in *installation) moveOpenCases(t *testing.T) {
 		_, err := in.in(m.Case, m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
 		must(t, err)
 		must(t, in.eng.RunOnce(t.Context()))
-		// Releases up to 0.8.0 deducted the 12 minutes in the desk's queue from the hour of the officer's own turn.
-		if m.Case == "objection" {
-			m.State = strings.Replace(m.State, "due 2026-11-10T02:39:00Z", "due 2026-11-10T02:51:00Z", 1)
-		}
 		equal(t, m.Case+" after "+m.Event, in.state(t, m.Case), m.State)
 		delete(unmoved, m.Case)
 	}
