@@ -80,6 +80,31 @@ func TestEachHolderOfStepHasDueDateOfTheirOwn(t *testing.T) {
 	}
 }
 
+// The step reaches Land at hour 4, and is due at hour 36. Land then becomes part of Economy.
+func TestMergerBeginsNoNewTurn(t *testing.T) {
+	for _, c := range []struct {
+		name, before, after string
+		due                 int
+		turns               string
+	}{
+		{"a late officer", "4 binh claim\n38", "41", 36, "binh 37/32"},
+		{"the queue", "6", "9", 36, "economy 5/32"},
+		{
+			"a colleague and back", "4 binh claim\n14 an assign officer=cuc\n17", "19 an assign officer=binh\n20",
+			41, "binh 11/32\ncuc 5/32",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play("0 em open\n4 em pass unit=land\n" + c.before)
+			w.load(edited(wardFile, "land: {", "economy: {succeeds: [land], ", "land, works", "economy, works"))
+			w.play(c.after)
+			w.wantDue(c.due)
+			wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), c.turns)
+		})
+	}
+}
+
 func TestLateClaimByOnlyOfficerOfUnitGainsNoTime(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n5 binh submit\n6 chair sign\n13 kim claim")

@@ -87,6 +87,9 @@ func (d *decider) changesHolder(e *journal.Entry) bool {
 	current, next := d.c.Fold.Turn.Holder, casefile.HolderOf(e.Assignee)
 	sole := d.soleOfficer(e.Assignee)
 	next.Officer = cmp.Or(next.Officer, sole)
+	if e.Kind == journal.Reorganised { // a unit's successor carries on with its turns
+		current.Unit = next.Unit
+	}
 	switch {
 	case next == current || next == sla.Holder{Unit: current.Unit}:
 		return false
