@@ -233,6 +233,29 @@ func TestTurnInRestOfTotalLastsAtLeastAQuarterOfIt(t *testing.T) {
 	}
 }
 
+// The total is 88 hours. An opinion takes 60, during 10 of which the case is suspended, so the total ends at hour 98.
+func TestOpinionDoesNotPauseTotalThatAuditSimulates(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		10 binh request.ask request=works reason
+		20 binh suspend reason
+		30 binh resume
+		70 hai agree in=works`)
+
+	h := w.history()
+	var entries []journal.Entry
+	for _, e := range h.Entries {
+		entries = append(entries, *e.Entry)
+	}
+	simulated := decider.Assumptions{Machine: h.Machine, Timers: h.Machine.Timers}
+	for hour, want := range map[int]bool{97: false, 99: true} {
+		runs := must(decider.WhatIf(simulated, h.ConfigLog, h.Case, entries, instant(hour*60)))
+		if got := runs[len(runs)-1].WouldBeLate; got != want {
+			t.Errorf("at hour %d, WouldBeLate = %v, want %v", hour, got, want)
+		}
+	}
+}
+
 func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("0 em open")

@@ -110,8 +110,9 @@ func WhatIf(
 type whatIfCounter struct {
 	decider
 	Assumptions
-	runs       []*recordedRun   // in order of starting
-	migrations []*journal.Entry // the journal's migration entries, in order
+	runs        []*recordedRun   // in order of starting
+	migrations  []*journal.Entry // the journal's migration entries, in order
+	suspensions []calendar.Pause // the periods for which the case was suspended
 
 	actualCalendar *calendar.Calendar // the calendar that the run being judged really used
 }
@@ -278,8 +279,15 @@ func (w *whatIfCounter) step(e *journal.Entry) error {
 		w.drop(func(seq int64) bool { return seq >= e.TakesBack })
 	}
 
+	wasSuspended := w.c.Suspended()
 	if err := casefile.Apply(w.c, e); err != nil {
 		return err
+	}
+	switch isSuspended := w.c.Suspended(); {
+	case isSuspended && !wasSuspended:
+		w.suspensions = append(w.suspensions, calendar.Pause{From: w.c.Suspension.Since})
+	case wasSuspended && !isSuspended:
+		w.suspensions[len(w.suspensions)-1].To = e.EffectiveAt()
 	}
 	w.updateCurrentRuns()
 	return nil
@@ -634,7 +642,8 @@ func timerExtensionsSince(runs []*recordedRun, seq int64) []extension {
 // would have had during one visit of the case to a state.
 //
 // The whole visit is a pause if the state pauses the timer, or if it is a waiting state that the other version does not
-// have. Otherwise the timer has the same pauses as the visit.
+// have. Otherwise the timer has the same pauses as the visit, except that a wait for an optional opinion pauses only
+// the step.
 func (w *whatIfCounter) pausesDuring(visit *recordedRun, timer *procedure.Timer) []calendar.Pause {
 	wholeVisit := []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
 	if slices.Contains(timer.PausedIn, visit.State) {
@@ -643,5 +652,18 @@ func (w *whatIfCounter) pausesDuring(visit *recordedRun, timer *procedure.Timer)
 	if visit.isWait && w.m.State(visit.State) == nil {
 		return wholeVisit
 	}
-	return visit.timer.Pauses
+	if visit.isWait {
+		return visit.timer.Pauses
+	}
+
+	var pauses []calendar.Pause
+	for _, pause := range visit.timer.Pauses {
+		for _, suspension := range w.suspensions {
+			from, to := calendar.Later(pause.From, suspension.From), calendar.Earliest(pause.To, suspension.To)
+			if to.IsZero() || to.After(from) {
+				pauses = append(pauses, calendar.Pause{From: from, To: to})
+			}
+		}
+	}
+	return pauses
 }
