@@ -100,6 +100,17 @@ func TestStagnantCasesGetFindingsButLegitimatelySlowCasesDoNot(t *testing.T) {
 	}
 }
 
+// The step has 88 hours, so the claim begins a turn that ends on 22 May at 09:00. The expert takes a day longer.
+func TestOfficerWhoTakesCaseLateIsNamedForMissingTheirOwnDate(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		07/05/2026 09:00 expert claim
+		25/05/2026 09:00 expert submit draft`)
+	w.wantFindings("idle", "2,6 25/05/2026 09:00 96h0m0s")
+	w.wantParties("idle", "held expert/expert")
+}
+
 // The first step is 31 hours over, of which the first expert has 24. The second is 30 hours over, and the desk had it
 // for 32 of its 39 hours. Neither the second expert nor the leader is named.
 func TestOverdueFindingNamesOnlyPartiesThatCausedLargeShareOfDelay(t *testing.T) {
