@@ -46,7 +46,7 @@ func sortDiagnostics(diags []Diagnostic) []Diagnostic {
 // optionally followed by a space and its Cause. {0}, {1}, … stand for its Args.
 var messages = map[string]i18n.Text{
 	"C00":              i18n.T("invalid YAML: “{0}”; correct it"),
-	"C00 icalendar":    i18n.T("this is an iCalendar file, not YAML; make a calendar from it with motcua calendar new NAME --holidays FILE.ics"),
+	"C00 icalendar":    i18n.T("this is an iCalendar file, not YAML; make a calendar from its holidays"),
 	"C01":              i18n.T("unknown key “{0}”; correct or remove it"),
 	"C01 language":     i18n.T("this program reads version 1 of the procedure language, not “{0}”; write language: 1"),
 	"C02":              i18n.T("key “{0}” appears twice; keep one"),
