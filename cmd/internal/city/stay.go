@@ -88,7 +88,7 @@ func (p *process) noteStay(e *journal.Entry) {
 	if p.tasks == nil {
 		p.tasks = map[string]int{}
 	}
-	if e.To != "" && !p.file.Fold.Turn.IsSameTask {
+	if e.To != "" && !p.file.IsOnSameTask() {
 		p.tasks[e.To]++
 	}
 	if next, isOwed := p.stayFrom(at); isOwed {

@@ -1,7 +1,6 @@
 package attribution
 
 import (
-	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/history"
@@ -100,7 +99,7 @@ type judge struct {
 
 func newJudge(a *Breakdown) judge {
 	h := a.history
-	passes := sync.OnceValue(func() Passes { // most cases never need them
+	passes := lazily(func() Passes { // most cases never need them
 		if h.Machine == nil { // the case comes from another system's log
 			return nil
 		}
@@ -108,7 +107,7 @@ func newJudge(a *Breakdown) judge {
 	})
 
 	j := judge{emptyReturns: map[*history.Entry]bool{}, corrections: map[*StateVisit]bool{}}
-	j.passers = sync.OnceValue(func() map[loop.Party]bool {
+	j.passers = lazily(func() map[loop.Party]bool {
 		named := map[loop.Party]bool{}
 		for _, judgement := range passes().Judge(h.Case.Seq) {
 			named[judgement.Party] = true
@@ -129,4 +128,15 @@ func newJudge(a *Breakdown) judge {
 		}
 	}
 	return j
+}
+
+// lazily returns a function that calls compute on its first call, and always returns that result.
+func lazily[T any](compute func() T) func() T {
+	var result T
+	return func() T {
+		if compute != nil {
+			result, compute = compute(), nil
+		}
+		return result
+	}
 }
