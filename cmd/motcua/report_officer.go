@@ -17,7 +17,7 @@ func reportOfficerCmd(app *app) *cobra.Command {
 			"received, and the steps that the officer held or ended, including steps that the officer did not " +
 			"complete.\nA step counts in the period in which the officer ended it. If the officer did not end the " +
 			"step, it counts\nin the period in which the officer last held the case.\n\nThe overrun is the time that " +
-			"the officer held a case past their own due date, or lost by passing the buck.\nLeave does not count, nor " +
+			"the officer held a case past their own due date, or that a finding charges to them.\nLeave does not count, nor " +
 			"does time that a head has excused or charged to a unit. To show the workload,\nthe officer's number " +
 			"of steps is printed beside the median of everybody who had a role in their unit.\n\nThe report also " +
 			"shows how many cases the officer holds now, and the officer's overrun as the overview\nreport counts " +
