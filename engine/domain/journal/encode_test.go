@@ -80,6 +80,13 @@ func fill(v reflect.Value, n *int) {
 		fill(v.FieldByName("Limit"), n)
 		fill(v.FieldByName("Until"), n)
 		return
+	case sla.StateVisit: // a new case does not inherit whose turns the visits were
+		for i := range v.NumField() {
+			if name := v.Type().Field(i).Name; name != "Holder" && name != "TakenBy" {
+				fill(v.Field(i), n)
+			}
+		}
+		return
 	case journal.Kind:
 		v.SetString(string(journal.Moved))
 		return

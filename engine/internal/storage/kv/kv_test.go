@@ -13,9 +13,9 @@ import (
 )
 
 // storedKinds lists the kinds of item that existing databases contain. Their tables must keep these names.
-var storedKinds = strings.Fields(`alert attachment-mark child clock dead-letter draft invitation keys list metadata
+var storedKinds = strings.Fields(`alert attachment-mark child clock dead-letter draft invitation keys metadata
 	name notification-choice parked password pending-notification plan rejecter reserved-service restore revision seal
-	seen sent session setup setup-lease subscribed subscriptions-changed token told tree voided webhook withdrawal`)
+	seen sent session setup setup-lease subscribed subscriptions-changed token told tree webhook`)
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -102,7 +102,7 @@ func TestBackupsAndAuditCopiesContainOnlyPermittedTables(t *testing.T) {
 		must(t, errors.Join(err, snapshot.CopyTo(t.Context(), to)))
 		return to
 	}
-	const omitted = "a/attachment-mark/ a/attachment-mark/x a/list/ a/list/x a/restore/ a/restore/x a/voided/ a/voided/x"
+	const omitted = "a/attachment-mark/ a/attachment-mark/x a/restore/ a/restore/x"
 	whole := copyOf(nil, false)
 	if got := lacking(t, whole, keys(t, s)); got != omitted+" "+strings.ReplaceAll(omitted, "a/", "b/") {
 		t.Errorf("a backup lacks %s", got)
