@@ -200,9 +200,6 @@ func figuresFromLog(cases [][]arrival, week int) map[string]int {
 		for i, a := range arrivals {
 			figures[from+">"+a.state]++
 			from = a.state
-			if used[a.state] == allowed[a.state] { // a step that has nothing left is shown one more minute
-				allowed[a.state]++
-			}
 			if i+1 < len(arrivals) {
 				used[a.state] += officeMinutes(a.at, arrivals[i+1].at)
 			} else if isOpen {

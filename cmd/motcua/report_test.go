@@ -31,7 +31,7 @@ func testReport(t *testing.T, db string) {
 	must(t, json.Unmarshal([]byte(out), &listed))
 	cases, findings := 0, 0
 	for _, d := range doc.Districts {
-		cases += d.Cases.Received + d.Children.Received
+		cases += d.Cases.Received + d.Children.Received + d.Tasks.Received
 		findings += len(d.Findings) + len(d.Offices)
 		if len(d.Manifestations) != 25 || len(d.Readings) == 0 || d.Indicators == nil {
 			t.Errorf("%s: %d manifestations, %d readings", d.District, len(d.Manifestations), len(d.Readings))
