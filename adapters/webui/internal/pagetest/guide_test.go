@@ -14,7 +14,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/procedures"
 )
 
 // boldWords matches what a guide has in bold. Words that end in a punctuation mark head a paragraph.
@@ -23,10 +25,10 @@ var boldWords = regexp.MustCompile(`\*\*([^*]+?)([.:,]?)\*\*`)
 // stringLiteral matches a string in Go or in a template that begins with a letter and has no markup.
 var stringLiteral = regexp.MustCompile(`"\pL[^"<>{}\n]*"`)
 
-// unknownButtons returns the buttons and pages that a guide names and the source does not.
-func unknownButtons(guide, source string) (unknown []string) {
+// unknownButtons returns the buttons and pages that a guide names and that are not among the quoted labels.
+func unknownButtons(guide, labels string) (unknown []string) {
 	for _, bold := range boldWords.FindAllStringSubmatch(guide, -1) {
-		if words := strings.Join(strings.Fields(bold[1]), " "); bold[2] == "" && !strings.Contains(source, `"`+words+`"`) {
+		if words := strings.Join(strings.Fields(bold[1]), " "); bold[2] == "" && !strings.Contains(labels, `"`+words+`"`) {
 			unknown = append(unknown, words)
 		}
 	}
@@ -45,20 +47,28 @@ func TestGuideQuotesOnlyLabelsThatPagesHave(t *testing.T) {
 		}
 		return all
 	}
-	var source string
+	var labels string
 	for _, event := range []string{engine.Claim, engine.Forward, engine.TakeBack} { // the engine names these buttons
 		title := journal.BuiltinTitle(event)
-		source += `"` + title.VI + `" "` + title.EN + `" `
+		labels += `"` + title.VI + `" "` + title.EN + `" `
 	}
+	file, err := procedures.Load("certified-copy")
+	act.check(err)
+	machine, _, diags := source.Procedure("certified-copy.yaml", file, procedures.Load)
+	if machine == nil {
+		t.Fatal(diags)
+	}
+	stamp := machine.Event("stamp_and_give").Title // the same-day procedures name this button
+	labels += `"` + stamp.VI + `" "` + stamp.EN + `" `
 	pages := read("*.go") + read("internal/*/*.go") + read("templates/*.html") + read("templates/*/*.html")
 	for _, literal := range stringLiteral.FindAllString(pages, -1) {
 		message, _ := strconv.Unquote(literal) // "" for what only looks like a literal
 		text := i18n.T(i18n.Msg(message))
-		source += `"` + text.VI + `" "` + text.EN + `" `
+		labels += `"` + text.VI + `" "` + text.EN + `" `
 	}
 	vi := read("guide/README.vi.md")
 	en := read("guide/README.md")
-	if unknown := unknownButtons(vi+en+"**Press here**", source); len(unknown) != 1 {
+	if unknown := unknownButtons(vi+en+"**Press here**", labels); len(unknown) != 1 {
 		t.Errorf("no page has %q, of which only the last is planted", unknown)
 	}
 	for _, part := range []string{"\n#", "\n- ", "\n\n", "**"} {

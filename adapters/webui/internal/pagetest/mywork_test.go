@@ -68,8 +68,8 @@ func TestCaseListsStillShowCaseDueDateWhenCurrentStepIsLate(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	number := act.fileCase("Mai Thị Hoa")
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
-	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 11)))
 	act.transition(number, "an", "claim")
+	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 11)))
 	for _, address := range []string{"/", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
 		row := act.row(act.get("an", address), number)
 		act.expect(row, http.StatusOK, `class="warning">Chậm bước 6 ngày làm việc`, "Hạn trả 01/12")
