@@ -109,9 +109,9 @@ func TestApplicantResponsesContainExactlyExpectedJSONFields(t *testing.T) {
 		return strings.Join(slices.Sorted(maps.Keys(members)), " ")
 	}
 	seen := v.seen()
-	w.want("a case", keys(seen), "actions asks code desk district fee incomplete key late message number original_due "+
-		"outcome papers procedure promised reason received result_by status title")
-	w.want("an ask", keys(seen.Asks[0]), "actions amount documents due reason title")
+	w.want("a case", keys(seen), "actions asks code desk district fee incomplete key last_day late message number "+
+		"original_due original_last_day outcome papers procedure promised reason received result_by status title")
+	w.want("an ask", keys(seen.Asks[0]), "actions amount documents due last_day reason title")
 	w.want("an action", keys(seen.Actions[0]), "event form id title")
 	w.want("a paper", keys(seen.Papers[0]), "document id issued kind reason title")
 
