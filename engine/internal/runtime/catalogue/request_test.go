@@ -1,11 +1,11 @@
 package catalogue
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/source"
@@ -41,8 +41,23 @@ states:
   done: {title: Done, outcome: done}
 `
 
+// oldDefinitions is a store that accepts new texts for an existing version, as releases before 0.9.0 did.
+type oldDefinitions struct {
+	store.Definitions
+	all []store.Definition
+}
+
+func (s *oldDefinitions) PutDefinitions(_ context.Context, defs []store.Definition) error {
+	s.all = append(s.all, defs...)
+	return nil
+}
+
+func (s *oldDefinitions) ListDefinitions(_ context.Context, after int) ([]store.Definition, error) {
+	return s.all[after:], nil
+}
+
 func TestProcedureOfChildRequestIsFoundByVersionAndHashesStoredInCase(t *testing.T) {
-	stored := memory.New(memory.Config{})
+	stored := new(oldDefinitions)
 	first := putVersion(t, stored, extract)
 	corrected := putVersion(t, stored, strings.Replace(extract, "title: Extract", "title: Certified extract", 1))
 
