@@ -122,10 +122,11 @@ func TestApplicantIsToldOnceThatPauseCancelsAppointmentAndThenOfNewDate(t *testi
 
 	note := engine.Command{Event: engine.Note, Actor: "an", Input: map[string]any{engine.KeyReason: "Đã gọi điện"}}
 	Must(t, ErrOf(c.Do(t.Context(), id, note)))
-	c.expect(24*time.Hour, "")
+	c.expect(48*time.Hour, "") // until Wednesday, so the pause covers one whole day
 
-	c.Act(c.Row("ward", id).Children[0].ID, "agree", "dung")
-	wantWords(t, c.expect(20*time.Minute, "applicant:new_date")[0], "thứ ba 10/03")
+	c.AtPolice().Act(c.Row("ward", id).Children[0].ID, "agree", "dung")
+	Must(t, c.RunOnce(t.Context()))
+	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "thứ ba 10/03")
 	c.expect(time.Hour, "")
 }
 
