@@ -187,8 +187,15 @@ func TestIndependentPythonCheckerAgreesOnProofs(t *testing.T) {
 	testenv.NeedFull(t)
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)
-	if v, err := audit.VerifyProof(example, nil); err != nil || !strings.Contains(render.Text(v, i18n.EN), "This proof file does not include the procedure's texts") {
+	if v, err := audit.VerifyProof(example, nil); err != nil || !v.OK {
 		t.Errorf("the example: %+v, %v", v, err)
+	}
+	var bare auditview.CaseProof
+	must(t, json.Unmarshal(example, &bare))
+	bare.Texts, bare.Units = nil, nil
+	v, err := audit.VerifyProof(marshal(t, bare), nil)
+	if err != nil || !strings.Contains(render.Text(v, i18n.EN), "This proof file does not include the procedure's texts") {
+		t.Errorf("the example without its optional members: %+v, %v", v, err)
 	}
 	python := testenv.Program(t, "python3")
 	path := filepath.Join(t.TempDir(), "proof.json")
@@ -202,6 +209,7 @@ func TestIndependentPythonCheckerAgreesOnProofs(t *testing.T) {
 	_, doc := proved(t)
 	file := marshal(t, doc)
 	check("the example", example, 0, "Proved")
+	check("the example without its optional members", marshal(t, bare), 0, "Proved")
 	check("a new proof", file, 0, "Proved")
 	check("an older proof", inOlderFormat(t, doc), 2, "NOT CHECKED")
 	for name, altered := range alteredFiles(t, file) {
