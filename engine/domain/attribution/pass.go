@@ -291,6 +291,10 @@ func (r *passReader) readObjection(e *history.Entry) {
 	if request == nil || e.Before.Awaited() != procedure.WaitsForChild {
 		return
 	}
+	// A procedure may prescribe an opinion of the very unit that has the case. Its objection sends the case nowhere.
+	if r.askedParty(request).Unit == e.Before.Assignee.Unit {
+		return
+	}
 
 	p := Pass{
 		Kind: loop.SendBack, By: r.askedParty(request), To: []Participant{{Unit: e.Before.Assignee.Unit}},
