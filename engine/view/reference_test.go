@@ -182,6 +182,7 @@ var notInJSON = map[string]string{
 	"AsOf.Zone":                "zone",
 	"UntrustedClock.Zone":      "zone",
 	"AsOf.Unsettled":           "only the command line shows it",
+	"Timer.IsInner":            "step, in the entry of the timer's expiry",
 	"Progress.Now":             "as_of",
 	"Entry.Brief":              "it is a wording of the entry's other fields",
 	"RefusalDetail.Machine":    "the response of Client.Procedure",
