@@ -41,9 +41,8 @@ race() {
   fi
   debian initdb:postgresql
 
-  # SQLite keeps its data outside Go's heap, where the detector sees nothing, so instrumenting it only costs time.
   # The detector allocates memory itself, so the tests that count allocations are skipped.
-  local flags=(-race '-gcflags=modernc.org/...=-race=false' -timeout 90m -skip Allocat)
+  local flags=(-race -timeout 90m -skip Allocat)
   export GOTESTSUM_FORMAT=pkgname CGO_ENABLED=1
   say "go test -race"
   GOFLAGS=$user_flags run_tests "${flags[@]}" "${packages[@]}"
