@@ -1,6 +1,7 @@
 package city
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -138,8 +139,10 @@ func returnUntilRefused(p *process) {
 		returnsBefore := p.returns
 
 		p.mustWait(afterReading)
-		isRefused := !p.tryMake(returnsCase)
-		if p.returns > returnsBefore { // another branch of the transition may have led to a ruling instead
+		var sender string
+		isRefused := !p.tryMake(returnsCase, func(cmd *engine.Command) { sender = cmp.Or(cmd.For, cmd.Actor) })
+		// The transition may have led to a ruling instead. And an officer who has both roles keeps the case.
+		if p.returns > returnsBefore && p.latest.Assignee.Officer != sender {
 			visits[returner] = append(visits[returner], since)
 		}
 
