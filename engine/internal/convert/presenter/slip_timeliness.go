@@ -1,11 +1,10 @@
 package presenter
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -44,7 +43,7 @@ func (c *Case) timeliness(sender, receiver *history.HoldingPeriod) string {
 	isPastDue := hasMissed(due)
 
 	switch {
-	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondBudget(sender, receiver):
+	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.missedOwnTurn(sender, receiver):
 		return c.tr("prescribed::Late")
 	// There was no due date, or it passed while the case was waiting for somebody else.
 	case due.IsZero(), isPastDue:
@@ -58,37 +57,21 @@ func (c *Case) timeliness(sender, receiver *history.HoldingPeriod) string {
 // wasReceivedOverdue reports whether the case's step was already late when a unit got the case from another unit.
 // period is the time for which the receiving unit had the case. The result is false for the first unit's period, which
 // began with the opening of the case.
+//
+// That can happen only if the handover did not move the step's date, as in a step that is due on a fixed date, or under
+// rules edition 7.
 func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 	isOpening := period.Seq == 1
 	return !isOpening && isAtWork(c.caseAtSeq(period.Seq)) && isPast(c.correctedStepDue(period.Seq), period.At)
 }
 
-// keptBeyondBudget reports whether a unit kept the case too long, given that the step was already late when the case
-// reached it. The unit is allowed the step's full time limit again, counted from the case's arrival. If that limit is a
-// date, the unit is allowed the working time from the step's start to that date.
-//
-// held is the period for which this unit had the case, and next is the next unit's period.
-func (c *Case) keptBeyondBudget(held, next *history.HoldingPeriod) bool {
-	last := c.lastOfVisit(held.Seq, next.Seq-1)
-	step := &c.caseAtSeq(last).StepTimer
-	left := cmp.Or(step.Stopped, c.History.Entries[last].EffectiveAt())
-	if !isPast(c.correctedStepDue(last), left) { // the step was extended, and the unit met the new due date
-		return false
-	}
-
-	counter := sla.Counter{Calendar: c.History.Calendar}
-	budget := cmp.Or(step.Balance.Whole, step.Limit)
-	if budget.Until != "" {
-		minutes := max(counter.WorkingMinutes(step.Started, step.Due), 1)
-		budget = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}}
-	}
-
-	pauses := slices.Clone(sla.PausesAfter(step.Pauses, held.At))
-	if len(pauses) > 0 {
-		pauses[0].From = calendar.Later(pauses[0].From, held.At)
-	}
-	due, _ := counter.LimitDue(budget, held.At, pauses) // due is zero after an error, so the unit is not blamed
-	return isPast(due, left)
+// missedOwnTurn reports whether the time breakdown charges somebody for outlasting their turn during the period held.
+// next is the next unit's period.
+func (c *Case) missedOwnTurn(held, next *history.HoldingPeriod) bool {
+	return slices.ContainsFunc(c.Breakdown().Spans, func(span attribution.Span) bool {
+		isInPeriod := span.To.After(held.At) && !span.To.After(next.At)
+		return isInPeriod && span.Overrun > 0 && span.Turn != nil && span.Turn.Late() > 0
+	})
 }
 
 // correctedStepDue returns the due date by which to judge a step in hindsight. The step is the one in progress just
@@ -97,24 +80,15 @@ func (c *Case) keptBeyondBudget(held, next *history.HoldingPeriod) bool {
 // Later corrections and extensions are applied, but an extension does not undo a due date that had already been missed.
 // The result is zero if the step had no due date.
 func (c *Case) correctedStepDue(seq int64) time.Time {
-	last := c.lastOfVisit(seq, int64(len(c.History.Entries)))
-	step := c.caseAtSeq(last).StepTimer
+	// Take the step timer as it was at the end of this run.
+	step := c.caseAtSeq(seq).StepTimer
+	for next := seq + 1; next <= int64(len(c.History.Entries)) && c.caseAtSeq(next).StepTimer.Run == step.Run; next++ {
+		step = c.caseAtSeq(next).StepTimer
+	}
 	if past := step.PastLimitOf(step.Run, seq); past != nil {
 		step.Due = past.Due
 	}
 	return c.History.DueOf(&step)
-}
-
-// lastOfVisit finds where a visit ends. Starting at journal entry seq, it returns the sequence number of the last entry
-// before the case left that state. latest caps the result.
-//
-// The step timer starts afresh in each visit, so its Run number identifies the visit.
-func (c *Case) lastOfVisit(seq, latest int64) int64 {
-	run := c.caseAtSeq(seq).StepTimer.Run
-	for seq < latest && c.caseAtSeq(seq+1).StepTimer.Run == run {
-		seq++
-	}
-	return min(seq, latest)
 }
 
 // caseAtSeq returns the state of the case just after journal entry seq. Entries are numbered from 1.
