@@ -20,9 +20,6 @@ type Row struct {
 	// An application that is transferred between districts has several cases, and IsApplication is true only for the
 	// case that is counted.
 	IsApplication bool
-	// IsOverdue reports whether the case is open and past a time limit at the end of its history, regardless of the
-	// period.
-	IsOverdue bool
 	// Result is zero unless the case is an application that had a time limit and was resolved in the period.
 	Result Settlement
 
@@ -131,7 +128,6 @@ func RowOf(hist *History, replacement Replacement, from, to time.Time) Row {
 		IsChild:       hist.Case.Parent.Case != "",
 		IsTask:        isTask,
 		IsApplication: hist.Case.CountsAsApplication() && !isTask,
-		IsOverdue:     hist.Case.IsOverdue(hist.Machine),
 	}
 	if row.IsResolved && row.IsApplication {
 		row.Result = result

@@ -81,12 +81,11 @@ type Survey struct {
 // CaseFinding is a [Finding], together with the case that it is about and the responses that it has received.
 type CaseFinding struct {
 	Finding
-	ID           string // unique within the case
-	District     string // the district that stores the case
-	UnitDistrict string // the district of Parties[0].Unit when the finding became true
-	Case         string
-	Procedure    string
-	Machine      *procedure.Machine
+	ID        string // unique within the case
+	District  string // the district that stores the case
+	Case      string
+	Procedure string
+	Machine   *procedure.Machine
 	// Answers holds the entries that responded to the finding, up to the end of the period that the [Survey] covers.
 	Answers []*journal.Entry
 	// IsAnswered reports whether the finding has been answered and needs no further response; see [IsAnswered].
@@ -486,13 +485,12 @@ func (s *Survey) addFindings(h *history.History) {
 		}
 
 		s.Cases = append(s.Cases, CaseFinding{
-			Finding:      f,
-			ID:           ID(found, i),
-			District:     h.Case.District,
-			UnitDistrict: h.DistrictAt(f.At),
-			Case:         h.Case.ID,
-			Procedure:    h.Case.Procedure,
-			Machine:      h.Machine,
+			Finding:   f,
+			ID:        ID(found, i),
+			District:  h.Case.District,
+			Case:      h.Case.ID,
+			Procedure: h.Case.Procedure,
+			Machine:   h.Machine,
 		})
 		s.pending = append(s.pending, pendingFinding{found, i})
 	}

@@ -13,14 +13,14 @@ import (
 //
 // A Summary is shared between callers, and must not be modified.
 type Summary struct {
-	Name                 string
-	Version              int
-	RulesHash, TextsHash string
-	Code                 string
-	Title, Sector        i18n.Text
-	Legal                procedure.Legal
-	Confidential         bool
-	Roles                []procedure.Named
+	Name          string
+	Version       int
+	RulesHash     string
+	Code          string
+	Title, Sector i18n.Text
+	Legal         procedure.Legal
+	Confidential  bool
+	Roles         []procedure.Named
 
 	RoleNeeds          []RoleNeed
 	OpenedBy           []string // who may open a case
@@ -36,7 +36,6 @@ func Summarise(m *procedure.Machine) *Summary {
 		Name:               m.Name,
 		Version:            m.Version,
 		RulesHash:          m.RulesHash,
-		TextsHash:          m.TextsHash,
 		Code:               m.Code,
 		Title:              m.Title,
 		Sector:             m.Sector,
