@@ -39,17 +39,16 @@ func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, erro
 	return e.impl.Districts.Titles(ctx)
 }
 
-// Procedures lists every published version of every procedure, sorted by procedure and version. Each item has the
-// version's latest wording, and lists the districts that use the version for new cases. With [Client.InDistrict], no
-// other district is listed.
+// Procedures lists every published version of every procedure, sorted by procedure and version. Each item lists the
+// districts that use the version for new cases. With [Client.InDistrict], no other district is listed.
 //
 // Any officer may call Procedures. A [view.Service] gets ErrDenied unless it acts for an officer.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	return query.Procedures(ctx, c.scope())
 }
 
-// Procedure returns one published version of the named procedure, with its source file and its latest wording. If
-// version is 0, it returns the highest version. It returns ErrNotFound if there is no such version.
+// Procedure returns one published version of the named procedure, with its source file. If version is 0, it returns the
+// highest version. It returns ErrNotFound if there is no such version.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	return query.Procedure(ctx, c.scope(), name, version)
 }

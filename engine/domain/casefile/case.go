@@ -30,7 +30,7 @@ type Case struct {
 	// exact rules, so that a replay decides every entry as it was decided at the time.
 	RulesHash string
 	// TextsHash is the hash of the version's titles and other texts, as they read when the case was opened or
-	// migrated. Texts can be corrected without a new version, and no decision depends on them.
+	// migrated. Releases up to 0.8.0 could change them without a new version. No decision depends on them.
 	TextsHash string
 
 	// Applicant is a salted hash of the text that identifies the applicant, or zero if none was given. The text
