@@ -3,6 +3,7 @@ package admin
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/i18n"
@@ -10,6 +11,12 @@ import (
 
 // One call of [Client.Adopt] can start several versions of a procedure, each on its own date. The response describes
 // the first of them for each district, and has a note for each date.
+
+// A start is what comes into force on one date, and where.
+type start struct {
+	subjects  []*subject
+	districts map[string]string // titles by id
+}
 
 // versionChange returns the version that district runs now, and the version that it runs once c has taken effect.
 func (std *standard) versionChange(c change, district *configlog.State) VersionChange {
@@ -58,7 +65,11 @@ func (x *adopter) recordUse(std *standard, district *configlog.State) {
 		if !c.at.After(std.Now) {
 			date = 0
 		}
-		x.starts[date] = appendNew(x.starts[date], c.subject)
+		if x.starts[date] == nil {
+			x.starts[date] = &start{districts: map[string]string{}}
+		}
+		x.starts[date].subjects = appendNew(x.starts[date].subjects, c.subject)
+		x.starts[date].districts[district.District] = district.Title.In(x.Lang)
 
 		if pilot := std.pilotEndedBy(c, district); pilot != 0 {
 			x.note("this ends the pilot of version %d of “%s”; to continue it, adopt a copy with a higher number for the pilot wards",
@@ -79,7 +90,8 @@ func (std *standard) pilotEndedBy(c change, district *configlog.State) int {
 	return own
 }
 
-// maxNamedStarts is the largest number of versions that a note names for one date. More are only counted.
+// maxNamedStarts is the largest number of versions, and of districts, that a note names for one date. More are only
+// counted.
 const maxNamedStarts = 5
 
 // noteStarts adds a note for each date on which versions come into force, if there are several such dates.
@@ -91,7 +103,7 @@ func (x *adopter) noteStarts() {
 	zone := x.standards[0].StandardOwner.Zone()
 	for _, date := range slices.Sorted(maps.Keys(x.starts)) {
 		var versions []i18n.Text
-		for _, subj := range x.starts[date] {
+		for _, subj := range x.starts[date].subjects {
 			versions = append(versions, i18n.T("version %d of “%v”", subj.Version, subj.published.Title))
 		}
 		starting := i18n.Join(versions, "; ")
@@ -99,10 +111,16 @@ func (x *adopter) noteStarts() {
 			starting = i18n.T("%d {procedure|procedures}", len(versions))
 		}
 
+		districts := slices.Sorted(maps.Values(x.starts[date].districts))
+		where := i18n.Verbatim(strings.Join(districts, ", "))
+		if len(districts) > maxNamedStarts {
+			where = i18n.T("%d {district|districts}", len(districts))
+		}
+
 		if date == 0 {
-			x.note("in force from now: %v", starting)
+			x.note("in force from now: %v, in %v", starting, where)
 		} else {
-			x.note("in force from %s: %v", zone.FormatDate(date), starting)
+			x.note("in force from %s: %v, in %v", zone.FormatDate(date), starting, where)
 		}
 	}
 }

@@ -222,7 +222,10 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 	case configlog.AdoptionsKind:
 		return describeAs(change, r.adoptions)
 	case configlog.CopyKind:
-		return describeAs(change, func(_ string, _, copied *configlog.Copy) string {
+		return describeAs(change, func(owner string, _, copied *configlog.Copy) string {
+			if owner == change.District {
+				return r.Tr("brought the district's own procedures and calendar into force, up to change no. %d", copied.Position)
+			}
 			return r.Tr("updated to match the province's standard, up to its change no. %d", copied.Position)
 		})
 	case configlog.ScheduleKind:

@@ -47,7 +47,7 @@ func (o Override) Refusal() i18n.Text {
 		return i18n.T("the withdrawal of “%[1]v” on %[2]s applies to only some of the selected districts; put version %[3]d in force in two steps: in the districts with the withdrawal, and then in the rest",
 			o.Title, o.Day, o.Version)
 	}
-	return i18n.T("version %[1]d of “%[2]v” is scheduled for %[3]s, but was written before version %[4]d, and would never start. Make the changes of version %[4]d in a copy of version %[1]d too. Give the copy a number above %[4]d and the legal date %[3]s, and adopt it together with version %[4]d, or first. If version %[1]d is no longer wanted, withdraw it",
+	return i18n.T("version %[1]d of “%[2]v” is scheduled for %[3]s, but was written before version %[4]d, and would never start. Make the changes of version %[4]d in a copy of version %[1]d too. Give the copy a number above %[4]d and the legal date %[3]s. Adopt the copy only for the districts that are to get both changes: before version %[4]d, or together with it if the districts are the same. If version %[1]d is no longer wanted, withdraw it",
 		o.Starting.Version, o.Title, o.Day, o.Version)
 }
 
