@@ -45,3 +45,20 @@ func TestJoinConcatenatesEachLanguageSeparately(t *testing.T) {
 		t.Errorf("Join = %v, want %v", got, want)
 	}
 }
+
+func TestEnglishIsShownWithItsOwnQuotationMarks(t *testing.T) {
+	help := i18n.Text{VI: "Chọn «Có»", EN: "Choose «Yes»"}
+	for _, c := range []struct{ got, want string }{
+		{help.In(i18n.EN), "Choose “Yes”"},
+		{help.In(i18n.VI), "Chọn «Có»"},
+		{i18n.Join([]i18n.Text{help, help}, "; ").In(i18n.EN), "Choose “Yes”; Choose “Yes”"},
+		{i18n.Verbatim("Quán «Sen»").In(i18n.EN), "Quán «Sen»"},
+		// What is stored or hashed stays as it was written.
+		{help.String(), "Chọn «Có» | Choose «Yes»"},
+		{i18n.Pairf("%v", "%v", help).EN, "Choose «Yes»"},
+	} {
+		if c.got != c.want {
+			t.Errorf("got %q, want %q", c.got, c.want)
+		}
+	}
+}

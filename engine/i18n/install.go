@@ -100,6 +100,8 @@ func (l Lang) Known() Lang {
 //
 // A translation from a catalogue that was passed to [Install] takes precedence over the built-in wording in t.VI and
 // t.EN.
+//
+// English is shown with “ ” in place of « », unless the text is the same in both languages, as a name is.
 func (t Text) In(l Lang) string {
 	l = l.Known()
 	for _, c := range installedCatalogues() {
@@ -117,7 +119,11 @@ func (t Text) In(l Lang) string {
 			return wording
 		}
 	}
-	return t.builtIn(l)
+	if l == VI || t.EN == t.VI {
+		return t.builtIn(l)
+	}
+	// The marks cannot be corrected at their source, because journals hold the hash of a procedure's texts.
+	return strings.ReplaceAll(strings.ReplaceAll(t.EN, "«", "“"), "»", "”")
 }
 
 // builtIn returns t.VI if l is Vietnamese, and t.EN otherwise. It ignores the installed catalogues.

@@ -365,7 +365,7 @@ func TestChildRequestExtendedAfterItsDueDateIsStillShownAsLate(t *testing.T) {
 	if got := answered.Timeline.ResultText; got != "2 h early, but it had missed an earlier due date by 2 h" {
 		t.Errorf("the request was answered %q", got)
 	}
-	if answered.Title != "Measure the parcel, for «Boundary of a parcel»" {
+	if answered.Title != "Measure the parcel, for “Boundary of a parcel”" {
 		t.Errorf("the request has the title %q", answered.Title)
 	}
 
