@@ -232,7 +232,7 @@ func (w auditWriter) section(district *auditview.AuditFigures) AuditSection {
 
 	// Testing Cases is not enough, because it leaves out requests from other districts, which can be late or in a loop.
 	if district.Cases+district.Overdue+district.InLoop > 0 {
-		section.Figures = w.Tr("Totals since the first case, whatever the period: %s, %d pending or awaiting collection; %d of %d on time; %d overdue or step late and %d in a loop.",
+		section.Figures = w.Tr("Totals since the first case, whatever the period: %s, %d pending or awaiting collection; %d of %d on time. Including requests and internal tasks: %d overdue or step late and %d in a loop.",
 			w.Cases(int(district.Cases)), district.Open, district.OnTime, district.Due,
 			district.Overdue, district.InLoop)
 	}

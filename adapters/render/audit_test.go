@@ -12,7 +12,8 @@ import (
 
 func TestAuditTextShowsOverdueWorkOfDistrictWithNoCasesOfItsOwn(t *testing.T) {
 	text := auditText(auditview.Audit{Figures: []auditview.AuditFigures{{District: "department", Overdue: 1}}}, i18n.EN)
-	const want = "0 cases, 0 pending or awaiting collection; 0 of 0 on time; 1 overdue or step late and 0 in a loop"
+	const want = "0 cases, 0 pending or awaiting collection; 0 of 0 on time. " +
+		"Including requests and internal tasks: 1 overdue or step late and 0 in a loop"
 	if !strings.Contains(text, want) {
 		t.Errorf("%q is not in\n%s", want, text)
 	}

@@ -11,10 +11,14 @@ import (
 func TestCityReportHeadlineCountsOverdueCasesButNotLateChildCases(t *testing.T) {
 	ward := report.DistrictCount{Cases: 1, ResultOverdue: 1}
 	landOffice := report.DistrictCount{Children: 1, StepLate: 1}
+	tasks := report.DistrictCount{Tasks: report.TaskCount{Open: 2, Overdue: 2}}
 	for want, districts := range map[string][]report.DistrictCount{
 		"2 cases are overdue.": {ward, ward},
 		"1 case is overdue.":   {ward, landOffice},
 		"No case is overdue.":  {{Cases: 1}, {Children: 1}},
+
+		"No application is overdue. 2 internal tasks are overdue.": {tasks},
+		"1 application is overdue. 2 internal tasks are overdue.":  {ward, tasks},
 	} {
 		p := NewPrinter(i18n.EN)
 		p.writeCityHeadline(&report.City{Period: "2026-W47", Districts: districts})

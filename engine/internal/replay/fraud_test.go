@@ -37,7 +37,8 @@ func acceptingAll(v auditview.Audit) auditview.Audit {
 }
 
 // weekFigures is the line of figures that an audit recomputes for the history of week.
-const weekFigures = "the period: 3 cases, 1 pending or awaiting collection; 1 of 3 on time; 1 overdue or step late and 0 in a loop"
+const weekFigures = "the period: 3 cases, 1 pending or awaiting collection; 1 of 3 on time. " +
+	"Including requests and internal tasks: 1 overdue or step late and 0 in a loop"
 
 // publish publishes a procedure file.
 func publish(at time.Time, file string) step {
