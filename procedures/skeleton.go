@@ -128,12 +128,12 @@ func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]
 // HolidayCalendarSkeleton is like [ZonedCalendarSkeleton], but the calendar has the given holidays, which must be
 // sorted by date. If zone is "", the calendar has the time and the office hours of Viet Nam.
 //
-// known lists the years whose holidays are given, and must not be empty. The calendar starts with the year first, and
-// ends eight years after the last known year. All its other years are provisional.
+// holidays must not be empty, and known lists the years for which it is complete. The calendar starts with the year
+// first, and ends eight years after the last holiday. Its years that are not known are provisional.
 func HolidayCalendarSkeleton(
 	name string, l i18n.Lang, first int, zone string, known []int, holidays []calendar.Closure,
 ) ([]byte, error) {
-	last := slices.Max(known) + 8
+	last := holidays[len(holidays)-1].Date.Year() + 8
 	var undecided []string
 	for year := first; year <= last; year++ {
 		if !slices.Contains(known, year) {

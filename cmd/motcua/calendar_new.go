@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -82,8 +83,14 @@ func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next
 		return nil, "", cli.BadInput("%q has no all-day event that can be imported; use a file that lists each holiday with its date", path)
 	}
 
+	known := slices.Clone(file.Years)
+	for _, partial := range file.Partial() {
+		c.warn(i18n.T("the file seems to have only some of the holidays of %d, so that year is provisional; add the others under closures, and then remove the year from provisional", partial))
+		known = slices.DeleteFunc(known, func(year int) bool { return year == partial })
+	}
+
 	first := cmp.Or(from, file.Years[0])
-	text, err = procedures.HolidayCalendarSkeleton(name, c.Lang, first, zone, file.Years, file.Closures)
+	text, err = procedures.HolidayCalendarSkeleton(name, c.Lang, first, zone, known, file.Closures)
 	if err != nil {
 		return nil, "", cli.BadInput("cannot import the holidays of %q: %s", path, i18n.ErrorText(err))
 	}

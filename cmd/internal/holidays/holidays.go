@@ -38,6 +38,30 @@ type File struct {
 	LeftOut  []LeftOut          // in the order of the file
 }
 
+// Partial returns the years of which f seems to list only a part, because it begins or ends within them. f must have
+// closures.
+//
+// The last year is partial if its holidays end in January, or at least two months earlier than those of the year
+// before. For example, a file that has 25 December 2026, and ends on 1 May 2027, has only a part of 2027. The first
+// year is judged likewise. One month proves nothing, because lunar holidays move.
+func (f *File) Partial() (years []int) {
+	earliest, latest := map[int]time.Month{}, map[int]time.Month{}
+	for _, closure := range f.Closures {
+		year, month, _ := closure.Date.Civil()
+		earliest[year] = cmp.Or(earliest[year], month)
+		latest[year] = month
+	}
+
+	first, last := f.Years[0], f.Years[len(f.Years)-1]
+	if earliest[first] == time.December || earliest[first]-2 >= cmp.Or(earliest[first+1], time.December) {
+		years = append(years, first)
+	}
+	if latest[last] == time.January || latest[last]+2 <= latest[last-1] {
+		years = append(years, last)
+	}
+	return slices.Compact(years)
+}
+
 // LeftOut is an event that closes no day.
 type LeftOut struct {
 	Date   calendar.Date // the day on which the event begins

@@ -40,6 +40,32 @@ var readable = []struct{ name, text, want string }{
 	{"too early", published("DTSTART:20251225\nSUMMARY:B", day), "2026-03-04 A; without 2025-12-25 B; [2026]"},
 }
 
+func TestYearIsPartialIfFileBeginsOrEndsWithinIt(t *testing.T) {
+	for dates, want := range map[string]string{
+		"20260101 20261225 20270101":          "[2027]",
+		"20260101 20261225 20270103":          "[2027]",
+		"20260101 20261225 20270101 20270501": "[2027]",
+		"20261225 20270101 20271225":          "[2026]",
+		"20260902 20270101 20270501":          "[2026 2027]",
+		"20260101":                            "[2026]",
+		"20260101 20261225 20270101 20271227": "[]",
+		"20260217 20261006 20270126 20270915": "[]",
+		"20260304":                            "[]",
+	} {
+		var events []string
+		for date := range strings.FieldsSeq(dates) {
+			events = append(events, "DTSTART:"+date)
+		}
+		file, err := Read([]byte(published(events...)), 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(file.Partial()); got != want {
+			t.Errorf("%s: the partial years are %s, want %s", dates, got, want)
+		}
+	}
+}
+
 func TestReadClosesDaysOfAllDayEventsAndListsOtherEvents(t *testing.T) {
 	for _, test := range readable {
 		file, err := Read([]byte(test.text), 2026)
