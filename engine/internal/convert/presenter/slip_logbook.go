@@ -44,7 +44,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
 		// A case that was withdrawn or has lapsed has no decision date, so say in the note when it ended.
 		if row.Decided == "" {
-			ending += ", " + day(c.File.StepTimer.Stopped)
+			ending += ", " + day(c.endedAt())
 		}
 		row.Notes = []string{ending}
 	} else if c.Ending().IsRefusal {
