@@ -18,7 +18,11 @@ import (
 func (d *env) authoriseCorrection(now time.Time) (string, error) {
 	rule := ruleOf(d.cmd.Event)
 	mayAsk := func(person string) bool { return journal.IsOfficer(person) && rule.mayAsk(d, person) }
-	return d.unlessAsker(d.requirePrincipal(now, mayAsk, textMayNotCorrect))
+	why := textMayNotCorrect
+	if d.cmd.Event == journal.EventReceivedEarlier && len(d.c.Fold.Supplies) == 0 { // see mayCorrectReceipt
+		why = textNotReceiver
+	}
+	return d.unlessAsker(d.requirePrincipal(now, mayAsk, why))
 }
 
 // authoriseConfirmer returns a refusal unless the actor may confirm or decline the correction that is awaiting

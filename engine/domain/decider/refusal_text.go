@@ -44,6 +44,7 @@ var (
 // Messages that explain why a command is refused, mostly for corrections.
 var (
 	textMayNotCorrect  = i18n.T("only the unit that received the case, or the case's assignee, may ask for this correction")
+	textNotReceiver    = i18n.T("only the unit that received the case may ask to correct its time of receipt")
 	textNothingPending = i18n.T("no correction is waiting to be confirmed")
 	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
 	textNoHead         = i18n.T("a head must confirm this correction, but neither the assigned unit nor any unit above it has a head; name a head in the district file")
