@@ -157,6 +157,11 @@ var (
 	dayAndMonth = pattern(`\b(?:[0-2]?\d|3[01]) tháng ` +
 		`(?:0?[1-9]|1[0-2]|giêng|chạp|một|hai|ba|tư|năm|sáu|bảy|tám|chín|mười)` +
 		`(?:((?:[.,/]\d+)? ?(?:\([\pL ]+\) ?)?(?:ngày|giờ|tuần|tháng|lần))|([^\pL\d]|$))`)
+	// dayOfNamedMonth matches a date such as "25 tháng sau" (the 25th of next month). Its groups capture the words that
+	// make it a duration instead, as in "trong 3 tháng tới" (within the next 3 months) or "3 tháng sau khi" (3 months
+	// after).
+	dayOfNamedMonth = pattern(`(trong (?:vòng |thời hạn |thời gian )?)?\b(?:[0-2]?\d|3[01]) tháng ` +
+		`(?:sau|tới|này|đó|kế tiếp|tiếp theo|liền kề|đầu|cuối)(,? (?:khi|ngày|thời điểm|kể từ|tính từ))?`)
 	bareNumber = pattern(`^(?:` + numberForm + `)$`)
 	looseMark  = pattern(`(\d) ?([,/]) ?(\d)`)
 	brackets   = pattern(`\([^()]*\)`)
@@ -270,6 +275,13 @@ func amountsIn(text, unit string) (list []amount, ok bool) {
 
 // withoutDates replaces each date in text with a semicolon. The text must be in the form that [inDigits] returns.
 func withoutDates(text string) string {
+	text = dayOfNamedMonth().ReplaceAllStringFunc(text, func(found string) string {
+		if match := dayOfNamedMonth().FindStringSubmatch(found); match[1] != "" || match[2] != "" {
+			return found
+		}
+		return ";"
+	})
+
 	isNumbered := hasPrefix(text, "1. ", "1) ")
 	return dayAndMonth().ReplaceAllStringFunc(dateForm().ReplaceAllString(text, ";"), func(found string) string {
 		match := dayAndMonth().FindStringSubmatch(found)

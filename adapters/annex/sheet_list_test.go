@@ -341,9 +341,18 @@ func TestDateIsNeverDuration(t *testing.T) {
 		"Quyết định số 77 ngày 05/11/2025", "Nghị định 61 ngày 23 tháng 4 năm 2018",
 		"trước 31 tháng 12", "Từ 01 tháng 7 đến 30 tháng 09 hằng năm", "31 tháng 12 năm sau",
 		"hạn cuối 30 tháng 6. Nộp tại xã", "(trước 15 tháng Giêng)", "30 tháng mười một",
+		"trước 25 tháng sau", "Chậm nhất 10 tháng kế tiếp", "trước ngày 25 tháng sau", "đến 15 tháng đầu quý",
 	} {
 		if got := allAmounts(text); got != nil {
 			t.Errorf("allAmounts(%q) = %v, want none", text, got)
+		}
+	}
+}
+
+func TestMonthsAfterEventAreNotDate(t *testing.T) {
+	for _, text := range []string{"3 tháng sau khi nhận đủ hồ sơ", "03 tháng sau ngày nộp", "trong 3 tháng tiếp theo"} {
+		if got := allAmounts(text); len(got) != 1 || got[0].unit != "tháng" {
+			t.Errorf("allAmounts(%q) = %v, want 3 months", text, got)
 		}
 	}
 }
