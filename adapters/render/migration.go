@@ -25,7 +25,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 		p.writeMigratedCases(&migration, staying.Reason)
 	}
 
-	if migration.Advice != "" { // advice on the cases that stay; empty if no case stays
+	if migration.Advice != "" {
 		p.Line("%s", migration.Advice)
 	}
 	if migration.DryRun {

@@ -3,8 +3,10 @@ package admin
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/source"
@@ -172,8 +174,10 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	format := current.Zone().FormatDate
 
 	if day := current.DateOf(start); std.hasClockStarted() && !x.req.Calendar.Covers(day) {
-		return errs.New(errs.ErrInvalid, "%v does not cover the date %s", x.subjectText(), format(day))
+		return errs.New(errs.ErrInvalid, "%v does not cover the date %s", x.subjectText(), format(day)).
+			WithHint("%v", adviceOnHolidays)
 	}
+	x.noteLostHolidays(before, after)
 	if day := max(before.From, after.From); !current.Midnight(day).Equal(x.req.Calendar.Midnight(day)) {
 		x.refuse("the new calendar has a different time zone from the calendar in force; give the new calendar the same time zone")
 	}
@@ -193,6 +197,23 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 		}
 	}
 	return nil
+}
+
+var adviceOnHolidays = i18n.T("a new calendar replaces the holidays of every year; to add one year's holidays instead, list them under “closures” in the file of the province or district, and the year under “announced”")
+
+// noteLostHolidays warns if the calendar after lacks all the holidays of a year, as it does if it was made from the
+// list of a single year.
+func (x *adopter) noteLostHolidays(before, after calendar.Data) {
+	var years []string
+	for _, lost := range before.Closures {
+		inYear := func(c calendar.Closure) bool { return c.Date.Year() == lost.Date.Year() }
+		if !slices.ContainsFunc(after.Closures, inYear) {
+			years = appendNew(years, strconv.Itoa(lost.Date.Year()))
+		}
+	}
+	if years != nil {
+		x.note("the new calendar has no holidays in %s, unlike the current one: %v", strings.Join(years, ", "), adviceOnHolidays)
+	}
 }
 
 // checkRange refuses to adopt a calendar if that would shrink the range of dates that a district's calendar covers.

@@ -509,6 +509,22 @@ func TestAdoptRejectsCalendarThatAltersExistingEditionOrCoversFewerDates(t *test
 	wantText(t, fmt.Sprint(ErrOf(adopt("2"))), "must still cover 01/01/2026 to 31/12/2026")
 }
 
+func TestAdoptingCalendarOfOneYearSaysHowToKeepHolidaysOfOtherYears(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(admin.Adoption{Calendar: stormCalendar(t)})
+	data := stormCalendar(t).Data()
+	data.Edition, data.Closures[0].Date = "3", calendar.DateOf(2027, 1, 1)
+	adoption := func() admin.Adoption {
+		cal, err := calendar.New(data)
+		Must(t, err)
+		return admin.Adoption{Calendar: cal, DryRun: true}
+	}
+	p.wantAdopted(adoption(), "has no holidays in 2026,", "under “announced”")
+
+	data.From = calendar.DateOf(2027, 1, 1)
+	p.wantRefused(adoption(), "does not cover the date 02/03/2026", "under “announced”")
+}
+
 // In any order of adoptions, files with no higher version, planned files and passing days, a ward runs the
 // highest version that was adopted.
 func TestLoadingDistrictFileNeverDowngradesAdoptedProcedureVersion(t *testing.T) {

@@ -20,7 +20,8 @@ type Migration struct {
 	Waived []WaivedStep `json:"waived"`
 	// Reasons lists why cases stay on the old version, the most frequent reason first.
 	Reasons []MigrationReason `json:"reasons"`
-	// Advice suggests what to do with the cases that stay on the old version. It is omitted if no case stays.
+	// Advice warns if the fee of a migrated case changes, and suggests what to do with the cases that stay on the old
+	// version. It is omitted if neither applies.
 	Advice string `json:"advice,omitempty"`
 	// Cases gives the result for each case, sorted by district and case number.
 	Cases []MigrationCase `json:"cases"`

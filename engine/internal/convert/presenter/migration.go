@@ -30,11 +30,13 @@ type MigrationResult struct {
 }
 
 // AddMigration adds a case to the report on migrating cases to a new version of their procedure. The receiver must be
-// the case as it was before the migration. The machine that is passed in is the new version.
+// the case as it was before the migration, with c.Definition set. The new version is to, and its fee is newFee.
 //
 // The case is always counted, but it is listed in doc.Cases only if isShown is true. Pass false for a user who may
 // migrate cases but may not see their numbers.
-func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result MigrationResult, isShown bool) {
+func (c *Case) AddMigration(
+	doc *view.Migration, to *procedure.Machine, newFee i18n.Text, result MigrationResult, isShown bool,
+) {
 	summary := c.Summary()
 	row := view.MigrationCase{
 		ID:            summary.ID,
@@ -54,6 +56,7 @@ func (c *Case) AddMigration(doc *view.Migration, to *procedure.Machine, result M
 		row.DueAfter = timeOrNull(casefile.StatusOf(to, result.After).Due)
 		row.Dues = c.movedDues(result.Entry)
 		c.countMigrated(doc, result.Entry)
+		c.adviseOnFee(doc, newFee)
 	} else {
 		// All refusals that are specific to migration share one code, so report the "obstacle" argument that tells them
 		// apart. Other refusals have no such argument.
@@ -88,11 +91,29 @@ func (c *Case) countMigrated(doc *view.Migration, e *journal.Entry) {
 	}
 }
 
+// adviseOnFee warns in doc if the migration changes what the applicant is told to pay; see [Case.Fee].
+func (c *Case) adviseOnFee(doc *view.Migration, newFee i18n.Text) {
+	before := procedure.ShownFee(c.Machine, c.Definition).In(c.Lang)
+	after := newFee.In(c.Lang)
+	if before == after || c.File.Value(procedure.FeeDue).Type == procedure.Money {
+		return
+	}
+	none := c.tr("value::none")
+	addAdvice(doc, c.tr("The fee of a migrated case changes from %s to %s, also on its receipt.",
+		cmp.Or(before, none), cmp.Or(after, none)))
+}
+
+func addAdvice(doc *view.Migration, advice string) {
+	if !strings.Contains(doc.Advice, advice) {
+		doc.Advice = strings.TrimSpace(doc.Advice + "\n" + advice)
+	}
+}
+
 // countNotMigrated adds a case that could not be migrated to the totals in doc, the migration's report. Cases with the
 // same reason text are counted together in doc.Reasons.
 func (c *Case) countNotMigrated(doc *view.Migration, code, reason string) {
 	doc.Stayed++
-	doc.Advice = adviceOnStaying.In(c.Lang)
+	addAdvice(doc, adviceOnStaying.In(c.Lang))
 
 	i := indexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
 	if i == len(doc.Reasons) {

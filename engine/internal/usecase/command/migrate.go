@@ -86,6 +86,7 @@ type migrator struct {
 	executor
 	Migration
 	to  *procedure.Machine
+	fee i18n.Text // the fee of the target version
 	doc view.Migration
 }
 
@@ -115,6 +116,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 	}
 
 	x.to = to.Machine
+	x.fee = procedure.ShownFee(to.Machine, to.Definition)
 	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
 	// Warn that the totals omit cases hidden from the caller. Do so for every confidential procedure, so that the
 	// warning does not reveal whether such cases exist.
@@ -271,7 +273,10 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 	if err != nil {
 		return err
 	}
-	described.AddMigration(&x.doc, x.to, result, mayList)
+	if described.Definition, err = x.Node.Machines.DefinitionOf(ctx, stored.Machine); err != nil {
+		return errmap.Wrap(err)
+	}
+	described.AddMigration(&x.doc, x.to, x.fee, result, mayList)
 	if x.Progress != nil {
 		x.Progress(x.doc.Migrated + x.doc.Stayed)
 	}
