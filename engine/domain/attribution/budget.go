@@ -42,22 +42,27 @@ func (a *Breakdown) budgetDuring(span *Span) sla.Budget {
 	}
 }
 
-// limitDuring returns the fixed limit of r's step during one of its spans.
+// limitDuring returns the fixed limit of r's step during one of its spans: that of its longest turn so far.
 func (r *Row) limitDuring(span *Span) (limit time.Duration) {
-	// A visit's timer leaves out the time that was used before. Add that back, unless it belongs to an earlier row.
-	opening := r.Spans[0].Visit.balance
-	spentElsewhere := min(opening.Used, opening.Allowed)
-
 	for _, other := range r.Spans {
-		if !other.Visit.Due.IsZero() { // a visit has no due date if its timer never ran
-			spent := time.Duration(other.Visit.balance.Spent()-spentElsewhere) * time.Minute
-			limit = max(limit, spent+other.givenByTimer())
-		}
+		limit = max(limit, other.limitOfTurn())
 		if !other.From.Before(span.From) && limit > 0 {
 			break
 		}
 	}
 	return limit
+}
+
+// limitOfTurn returns the working time that the step timer allowed for the whole turn of s, or 0 if it never ran.
+func (s *Span) limitOfTurn() time.Duration {
+	if s.Visit.Due.IsZero() {
+		return 0
+	}
+
+	// A visit's timer leaves out the time that was used before. Add that back, unless it belongs to an earlier row.
+	opening := s.row.Spans[0].Visit.balance
+	spent := s.Visit.balance.Spent() - min(opening.Used, opening.Allowed)
+	return time.Duration(spent)*time.Minute + s.givenByTimer()
 }
 
 // givenByTimer returns the working time that the step timer allowed for the whole visit, as of s.

@@ -27,7 +27,6 @@ func TestReenteredStepIsDueWhenItsHoldersTurnIsUsedUp(t *testing.T) {
 	)
 	pausing := edited(licence, "stops: [lacking, ", "paused_in: [lacking]\n    stops: [")
 	silent := edited(licence, consult, "      silence: {title: Silence, after: expiry, to: sign}\n"+consult)
-	inDays := edited(licence, "32 working hours", "4 working days")
 
 	for _, c := range []struct {
 		name, procedure, story string
@@ -38,7 +37,6 @@ func TestReenteredStepIsDueWhenItsHoldersTurnIsUsedUp(t *testing.T) {
 		{"after a return", licence, sentBack, 62, 32},
 		{"after two", licence, sentBack + "\n33 binh submit\n34 chair back reason", 66, 32},
 		{"after one that was taken back", licence, sentBack + "\n30 chair take_back\n31 chair back reason", 63, 32},
-		{"with a limit in days, first due at hour 40", inDays, sentBack, 66, 36},
 		{"with an earlier extension", licence, "5 binh prolong reason\n" + sentBack, 78, 48},
 		{"with a later extension", licence, sentBack + "\n31 binh prolong reason", 78, 48},
 		{"with a suspension", licence, "5 binh suspend reason\n10 binh resume\n" + sentBack, 62, 32},

@@ -15,10 +15,10 @@ import (
 )
 
 // turnGenerator makes cases that often change hands, and may ask for an optional opinion. In some, the examiner gets
-// the rest of the total. In others, a supplement only pauses the total.
+// the rest of the total, or a limit in days. In others, a supplement only pauses the total.
 type turnGenerator struct {
 	*generator
-	isRest bool
+	isRest, isInDays bool
 }
 
 func newTurnGenerator(t *rapid.T) turnGenerator {
@@ -26,9 +26,10 @@ func newTurnGenerator(t *rapid.T) turnGenerator {
 		licenceWithSurvey,
 		edited(licenceWithSurvey, "stops: [lacking, ", "paused_in: [lacking]\n    stops: ["),
 		edited(licenceWithSurvey, "32 working hours", "rest of the total"),
+		edited(licenceWithSurvey, "32 working hours", "4 working days"),
 	}
 	i := rapid.IntRange(0, len(variants)-1).Draw(t, "variant")
-	return turnGenerator{newGenerator(t, variants[i]), i == 2}
+	return turnGenerator{newGenerator(t, variants[i]), i == 2, i == 3}
 }
 
 func (g turnGenerator) act() {
@@ -90,8 +91,16 @@ func (g turnGenerator) compareDates() {
 
 	// The breakdown never allows less than the timer, so also check that the timer did not allow too much.
 	limit := time.Duration(g.visit.allowed) * time.Minute
-	if !g.isRest && !mayBeLater && !g.did["prolong"] && !isUsedUp && last.Turn.Allowed != limit {
-		g.fail(a, "the turn is allowed %v, want the step's limit of %v", last.Turn.Allowed, limit)
+	switch {
+	case g.isRest || mayBeLater || g.did["prolong"] || isUsedUp:
+	case !g.isInDays || g.visit.step != "examine":
+		if last.Turn.Allowed != limit {
+			g.fail(a, "the turn is allowed %v, want the step's limit of %v", last.Turn.Allowed, limit)
+		}
+	case timer.Balance.Used == 0 && len(timer.Pauses) == 0:
+		if left := h.Calendar.Between(timer.Started, timer.Due); left < limit || timer.Due.UTC().Hour() != 17-7 {
+			g.fail(a, "a turn of 4 days from %v is due at %v, want closing time", timer.Started, timer.Due)
+		}
 	}
 }
 

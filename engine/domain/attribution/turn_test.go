@@ -80,6 +80,34 @@ func TestEachHolderOfStepHasDueDateOfTheirOwn(t *testing.T) {
 	}
 }
 
+// The step has 4 working days. Binh gets it on Monday at 13:00, so he has 36 hours, until closing time on Friday.
+func TestLimitInDaysIsCountedFromStartOfEachTurn(t *testing.T) {
+	const taken = "0 em open\n4 em pass unit=land\n4 binh claim\n"
+
+	for _, c := range []struct {
+		name, story string
+		due         int
+		turns       string
+	}{
+		{"a colleague on Tuesday morning", "9 an assign officer=cuc\n10", 48, "binh 5/36\ncuc 1/39"},
+		{"a colleague on Tuesday evening", "15 an assign officer=cuc\n50", 48, "binh 11/36\ncuc 35/33"},
+		{"a return", "5 binh submit\n9 chair back reason\n47", 48, "binh 1/36\nbinh 38/39"},
+		{"a colleague and back", "9 an assign officer=cuc\n15 an assign officer=binh\n16", 46, "binh 6/36\ncuc 6/39"},
+		{
+			"back to the colleague", "9 an assign officer=cuc\n15 an assign officer=binh\n16 an assign officer=cuc\n17",
+			49, "binh 6/36\ncuc 7/39",
+		},
+		{"a colleague after an extension", "6 binh prolong reason\n9 an assign officer=cuc\n10", 61, "binh 5/52\ncuc 1/52"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, edited(licence, "32 working hours", "4 working days"), wardFile)
+			w.play(taken + c.story)
+			w.wantDue(c.due)
+			wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), c.turns)
+		})
+	}
+}
+
 // The step reaches Land at hour 4, and is due at hour 36. Land then becomes part of Economy.
 func TestMergerBeginsNoNewTurn(t *testing.T) {
 	for _, c := range []struct {

@@ -84,9 +84,7 @@ func (d *decider) followRestart(e *journal.Entry) error {
 // changesHolder reports whether e ends the current turn. A release does not. An officer who takes the case from the
 // queue takes over its due date, unless the case lay there for long and somebody else could have taken it.
 func (d *decider) changesHolder(e *journal.Entry) bool {
-	current, next := d.c.Fold.Turn.Holder, casefile.HolderOf(e.Assignee)
-	sole := d.soleOfficer(e.Assignee)
-	next.Officer = cmp.Or(next.Officer, sole)
+	current, next := d.c.Fold.Turn.Holder, d.holderOf(e.Assignee)
 	if e.Kind == journal.Reorganised { // a unit's successor carries on with its turns
 		current.Unit = next.Unit
 	}
@@ -95,7 +93,7 @@ func (d *decider) changesHolder(e *journal.Entry) bool {
 		return false
 	case current != sla.Holder{Unit: next.Unit}:
 		return true
-	case sole != "":
+	case d.soleOfficer(e.Assignee) != "":
 		return false
 	}
 
@@ -106,6 +104,11 @@ func (d *decider) changesHolder(e *journal.Entry) bool {
 	stay := d.counter().Balance(queue, d.c.StepTimer.Limit)
 	waited := stay.Used + d.counter().UsedBy(current, d.c.State, d.c.Fold.Visits)
 	return hasOwnTurn || minutes(waited) > sla.Quarter(minutes(stay.Allowed))
+}
+
+// holderOf is like [casefile.HolderOf], but an officer who alone can do the step holds the case even in the queue.
+func (d *env) holderOf(assignee journal.Assignee) sla.Holder {
+	return sla.Holder{Unit: assignee.Unit, Officer: cmp.Or(assignee.Officer, d.soleOfficer(assignee))}
 }
 
 // soleOfficer returns the only officer who can do the work of assignee, or "" if there is none or there are several.

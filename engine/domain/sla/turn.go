@@ -1,6 +1,11 @@
 package sla
 
-import "time"
+import (
+	"cmp"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
 
 // Holder is the officer whose turn it is to do a step. Officer is "" while the case is in the queue of Unit.
 type Holder struct{ Unit, Officer string }
@@ -30,6 +35,49 @@ func (b Budget) Allowance(used time.Duration) time.Duration {
 // Quarter returns the part of a limit that counts as brief. A stay of up to that length in a unit's queue becomes part
 // of the turn of whoever takes the case, and a loss of up to that length is charged to nobody.
 func Quarter(limit time.Duration) time.Duration { return limit / 4 }
+
+// IsInDays reports whether limit is a number of days or months. Such a limit ends with a day, so it has more working
+// hours if it starts in the morning than if it starts in the evening.
+func IsInDays(limit calendar.Limit) bool {
+	return limit.Unit == calendar.WorkingDay || limit.Unit == calendar.Day || limit.Unit == calendar.Month
+}
+
+// OfTurn returns the limit and the balance with which the step timer starts for holder. The balance b comes from
+// [Counter.Balance] for visits, but its Used must be only the holder's own time.
+//
+// A limit in days is counted from the start of each turn. For example, a turn of 1 working day that begins on Tuesday
+// at 8:30 is due at closing time on Wednesday, whenever the first turn began. If the step was extended, a turn instead
+// gets the most hours that any turn has had, so that the extension is not lost.
+func (c Counter) OfTurn(b Balance, holder Holder, start time.Time, visits []StateVisit) (Limit, Balance) {
+	if !IsInDays(b.Whole.Limit) {
+		return b.Left(), b
+	}
+
+	var longest, own, queued int64
+	for _, visit := range visits {
+		if visit.Step != visits[0].Step {
+			continue
+		}
+		if visit.Spent == 0 {
+			longest = max(longest, c.minutesOf(b.Whole.Limit, visit.Started, visit.Pauses))
+		}
+		switch allowed := visit.Spent + c.minutesOf(visit.Limit, visit.Started, visit.Pauses); visit.Holder {
+		case holder:
+			own = allowed
+		case Holder{Unit: holder.Unit}:
+			queued = allowed
+		}
+	}
+
+	switch {
+	case b.Allowed > longest: // extended
+	case b.Used == 0:
+		return b.Whole, Balance{Since: start, Whole: b.Whole}
+	default:
+		b.Allowed = cmp.Or(own, queued, b.Allowed)
+	}
+	return b.Left(), b
+}
 
 // UsedBy returns how many working minutes holder has spent on their turn in step, according to visits. An officer who
 // acts straight from the queue within a quarter of the limit takes over the queue's time, as if by a claim.
