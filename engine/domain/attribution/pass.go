@@ -185,7 +185,7 @@ func (r *passReader) isForwardBySuperior(e *history.Entry) bool {
 // The release can be judged without waiting for later entries, because the officer's work is over.
 func (r *passReader) readRelease(e *history.Entry) {
 	givesUpOwnCase := e.Actor == e.Before.Assignee.Officer && e.Actor != e.Assignee.Officer
-	if !givesUpOwnCase {
+	if !givesUpOwnCase || r.isUndone(e) {
 		return
 	}
 
@@ -195,6 +195,21 @@ func (r *passReader) readRelease(e *history.Entry) {
 		return c.State == p.Step && c.Assignee.Officer == e.Actor
 	})
 	r.list = append(r.list, p)
+}
+
+// slipTime is the working time within which an officer can undo a release by claiming the case again.
+const slipTime = 15 * time.Minute
+
+// isUndone reports whether the officer who gave up the case in e claimed it again within slipTime, before anybody else
+// had it.
+func (r *passReader) isUndone(e *history.Entry) bool {
+	seq := r.firstAfter(e, func(_ *history.Entry, c *casefile.Case) bool { return c.Assignee != e.Assignee })
+	if e.Kind != journal.Released || seq == 0 {
+		return false
+	}
+	next := &r.Entries[seq-1]
+	isOwnClaim := next.Kind == journal.Claimed && next.Assignee.Officer == e.Actor
+	return isOwnClaim && next.DayCalendar.Between(e.At, next.At) <= slipTime
 }
 
 // readAdvice handles an entry in which an officer consults another office although the procedure does not require it.

@@ -45,6 +45,9 @@ func TestLateOrRepeatedHandoversAreReportedAsBuckPassingButLegitimateOnesAreNot(
 		{"declined too late", "2 lea forward unit=roads reason; 2 ray claim; 27 ray forward unit=land reason", "ping-pong roads/ray"},
 
 		{"left to each other", "25 lea release; 25 lou claim; 50 lou release", "passed-on land/lea passed-on land/lou"},
+		{"a release that is undone at once", "25 lea release; 25 lea claim", ""},
+		{"a release that is undone later", "25 lea release; 26 lea claim", "passed-on land/lea"},
+		{"a release that a head undoes", "25 lea release; 25 hal assign officer=lea", "passed-on land/lea"},
 		{"released twice", releases, ""},
 		{"released three times", releases + "; 4 lea claim; 5 lea release", "ping-pong land/lea"},
 		{"each stands aside once", "3 lea release; 30 lou claim; 31 lou release", ""},
