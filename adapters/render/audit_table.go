@@ -63,6 +63,7 @@ func (w auditWriter) districtLists(district *auditview.AuditFigures) (lists []Au
 func (w auditWriter) addFindings(section *AuditSection, district *auditview.AuditFigures, counted int64) {
 	var postponed, refiled []auditview.AuditRow
 	var confidential int64
+	var hasExamples bool
 	for i := range w.audit.Findings {
 		found := &w.audit.Findings[i]
 		switch {
@@ -75,6 +76,7 @@ func (w auditWriter) addFindings(section *AuditSection, district *auditview.Audi
 		case found.Check == auditview.CheckRefiling && w.isOutsidePeriod(found):
 		default:
 			section.Explain = append(section.Explain, w.findingTable(found))
+			hasExamples = hasExamples || listsExamples(found)
 		}
 	}
 
@@ -89,7 +91,7 @@ func (w auditWriter) addFindings(section *AuditSection, district *auditview.Audi
 		caption := w.Tr("Confidential cases on the office's word, which are not listed: %d in the whole audit.", confidential)
 		section.Explain = append(section.Explain, AuditTable{Caption: caption})
 	}
-	section.Heading = w.explainHeading(section.Explain)
+	section.Heading = w.explainHeading(section.Explain, hasExamples)
 }
 
 // isOutsidePeriod reports whether found names cases, none of which was received in the document's period.
@@ -97,7 +99,8 @@ func (w auditWriter) isOutsidePeriod(found *auditview.AuditFinding) bool {
 	return w.period != "" && len(found.Cases) > 0 && len(w.selectRows(found.Rows, "")) == 0
 }
 
-func (w auditWriter) explainHeading(tables []AuditTable) string {
+// explainHeading counts the cases in tables, unless some are only examples, which leaves the total unknown.
+func (w auditWriter) explainHeading(tables []AuditTable, hasExamples bool) string {
 	cases := map[string]bool{}
 	for i := range tables {
 		for _, line := range tables[i].Lines {
@@ -108,7 +111,7 @@ func (w auditWriter) explainHeading(tables []AuditTable) string {
 	switch {
 	case len(tables) == 0:
 		return w.Tr("No action needs an explanation")
-	case len(cases) == 0:
+	case len(cases) == 0 || hasExamples:
 		return w.Tr("Needs an explanation")
 	}
 	return w.Tr("Needs an explanation") + ": " + w.Cases(len(cases))
@@ -119,7 +122,7 @@ func (w auditWriter) findingTable(found *auditview.AuditFinding) AuditTable {
 	switch outside := len(found.Cases) - len(table.Lines); {
 	case w.period != "" && outside > 0:
 		table.Note = w.Tr("Cases received in other periods are not listed.")
-	case found.At == nil && len(found.Rows) >= exampleCases && found.Count > int64(len(found.Rows)):
+	case listsExamples(found):
 		table.Note = w.Tr("These cases are examples.")
 	}
 	return table
@@ -127,6 +130,10 @@ func (w auditWriter) findingTable(found *auditview.AuditFinding) AuditTable {
 
 // exampleCases is the length from which [auditview.AuditFinding.Cases] may be incomplete.
 const exampleCases = 5
+
+func listsExamples(found *auditview.AuditFinding) bool {
+	return found.At == nil && len(found.Cases) >= exampleCases && found.Count > int64(len(found.Cases))
+}
 
 func (w auditWriter) rankedTable(postponed, refiled []auditview.AuditRow) AuditTable {
 	var kinds []string

@@ -56,6 +56,19 @@ func TestAuditDocumentHasOneLinePerCaseAndKeepsFindingsWithoutRows(t *testing.T)
 	}
 }
 
+func TestAuditHeadingDoesNotCountCasesThatAreOnlyExamples(t *testing.T) {
+	for count, want := range map[int64]string{5: "Needs an explanation: 5 cases", 88: "Needs an explanation"} {
+		found := auditview.AuditFinding{Count: count, Cases: []string{"a", "b", "c", "d", "e"}}
+		for _, number := range found.Cases {
+			found.Rows = append(found.Rows, auditview.AuditRow{Case: number})
+		}
+		audit := auditview.Audit{Findings: []auditview.AuditFinding{found}}
+		if got := NewAuditDocument(&audit, "", i18n.EN).Districts[0].Heading; got != want {
+			t.Errorf("with a count of %d, the heading is %q, want %q", count, got, want)
+		}
+	}
+}
+
 func TestAuditSummaryShortensMessageOnlyBetweenClauses(t *testing.T) {
 	message := i18n.Verbatim(strings.Repeat("word ", 30) + "; time added: 9 h 43 min; more")
 	audit := auditview.Audit{Findings: []auditview.AuditFinding{{Message: message}}}
