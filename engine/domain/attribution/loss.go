@@ -123,11 +123,18 @@ func newJudge(a *Breakdown) judge {
 		for _, pass := range passes() {
 			if pass.Kind == loop.SendBack && pass.Shown > 0 && &h.Entries[pass.Seq-1] == end {
 				j.emptyReturns[end] = pass.IsEmpty
-				j.corrections[a.Visits[i].task] = !pass.IsEmpty
+				j.corrections[a.Visits[i].task] = pass.isMended || (pass.isOnPaper && !j.names(pass.By))
 			}
 		}
 	}
 	return j
+}
+
+// names reports whether a finding names sender, or the sender's unit, for passing the buck. Their returns are then no
+// evidence that anything had to be corrected.
+func (j *judge) names(sender Participant) bool {
+	named := j.passers()
+	return named[loop.Party{Unit: sender.Unit, Officer: sender.Officer}] || named[loop.Party{Unit: sender.Unit}]
 }
 
 // lazily returns a function that calls compute on its first call, and always returns that result.

@@ -284,6 +284,49 @@ func TestOpinionDoesNotPauseTotalThatAuditSimulates(t *testing.T) {
 	}
 }
 
+// The chair holds the case for 15 hours and returns it. Binh's second turn takes his step 28 hours over its limit.
+func TestReturnIsChargedAsCorrectionOnlyIfPersonalValueChanged(t *testing.T) {
+	procedure := edited(licence,
+		"documents:", "data: {number: {type: decimal, personal: true, title: Number}}\ndocuments:",
+		"title: Submit,", "title: Submit, needs: [number],")
+
+	for _, c := range []struct {
+		name, number string
+		edition      int
+		want         string
+	}{
+		{"changed", "8", 8, "examine 60/32: land 28"},
+		{"the same", "7", 8, "examine 60/32: board 15, procedure 13"},
+		{"the same, spelt differently", "7.0", 8, "examine 60/32: board 15, procedure 13"},
+		{"unknown in an old journal", "7", 7, "examine 60/32: procedure 28"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, procedure, wardFile)
+			w.play(reachesBinh + "\n34 binh submit number=7\n49 chair back reason\n79 binh submit number=" + c.number)
+
+			h := w.history()
+			if first, again := &h.Entries[3], &h.Entries[len(h.Entries)-1]; first.Data[0] == again.Data[0] {
+				t.Error("the value has the same hash twice")
+			}
+			if c.edition == 7 {
+				for i := range h.Entries {
+					h.Entries[i].Rules, h.Entries[i].Unchanged = 7, nil
+				}
+			}
+			wantLines(t, describe(attribution.Of(h))[1:2], c.want)
+		})
+	}
+}
+
+func TestWorkOnPaperIsNotChargedOnceFindingNamesWhoeverReturnedIt(t *testing.T) {
+	w := newWard(t, edited(licence, "title: Submit,", `title: Submit, needs: ["plan?"],`), wardFile)
+	w.play(reachesBinh + "\n34 binh submit\n35 chair back reason\n45 binh submit\n46 chair back reason\n56 binh submit")
+	wantLines(t, describe(attribution.Of(w.history()))[1:2], "examine 50/32: land 18")
+
+	w.play("57 chair back reason\n67 binh submit")
+	wantLines(t, describe(attribution.Of(w.history()))[1:2], "examine 60/32: procedure 28")
+}
+
 func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("0 em open")

@@ -76,7 +76,7 @@ type StepsAnswer struct {
 	Reason    journal.Commitment
 	Data      []journal.FieldValue
 	Documents []journal.Document
-	Unchanged []string // names of the Documents whose files are not new
+	Unchanged []string // see [journal.Entry.Unchanged]
 }
 
 // corrected returns a copy of the answer with corrected values. It is used when an office corrects an answer that it

@@ -23,7 +23,7 @@ type PendingCorrection struct {
 	// Unit is set together with Child, and is the unit that had the case when the correction was requested. That unit's
 	// head confirms or declines it, even if the case moves on in the meantime.
 	Unit      string   `json:"-"`
-	Unchanged []string `json:"-"` // names of the Documents that are handed in again with the same files
+	Unchanged []string `json:"-"` // see [journal.Entry.Unchanged]
 }
 
 // Answer returns a copy of the requested correction, for the journal entry in which a unit head confirms or declines

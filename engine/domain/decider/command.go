@@ -78,8 +78,8 @@ type Command struct {
 	// Documents holds the documents that come with the command. For [journal.EventErase], it names what to erase.
 	Documents []journal.Document
 	// Unchanged names the documents in Documents, End or Passed whose files were already submitted to this case or its
-	// predecessor. Package engine compares the files, because the journal holds only salted hashes. A replay trusts
-	// [journal.Entry.Unchanged].
+	// predecessor, and the personal fields that are given the value they already have. Package engine compares the
+	// contents, because the journal holds only salted hashes. A replay trusts [journal.Entry.Unchanged].
 	Unchanged []string
 	// Lacks names the documents to request from the applicant, including those in ExtraDocuments. When an officer opens
 	// a case, it may name the documents that the applicant has not brought; see [MayOpenIncomplete].

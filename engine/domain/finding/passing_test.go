@@ -67,6 +67,8 @@ func TestLateOrRepeatedHandoversAreReportedAsBuckPassingButLegitimateOnesAreNot(
 		{"new drafts", "2 lea submit draft=2; 3 sam back reason; 4 lea submit draft=3; 5 sam back reason; 6 lea submit draft=4", ""},
 		{"drafts on paper", "2 lea submit; 3 sam back reason; 4 lea submit; 5 sam back reason; 6 lea submit", ""},
 		{"the same value", "2 lea submit draft=2 width=3; 19 sam back reason; 20 lea submit width=3", "passed-on board/sam"},
+		{"the same name", "2 lea submit draft=2 owner=An; 19 sam back reason; 20 lea submit owner=An", "passed-on board/sam"},
+		{"a changed name", "2 lea submit draft=2 owner=An; 19 sam back reason; 20 lea submit owner=Anh", ""},
 		{"a changed value", "2 lea submit draft=2 width=3; 19 sam back reason; 20 lea submit width=4", ""},
 
 		{"an office sits and returns", "2 lea refer; 32 county/sue @back reason; 34 lea refer", "passed-on county:survey"},

@@ -7,25 +7,30 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// MarkUnchanged finds the documents in a command that are merely being submitted again, and lists their names in
-// cmd.Unchanged. A document is unchanged if all its files are already in the case, or in the earlier case that it
-// continues. given holds the personal values sent with the command, which describe the files.
+// MarkUnchanged finds the documents and personal values in a command that are merely being submitted again, and lists
+// their names in cmd.Unchanged. A document is unchanged if all its files are already in the case, or in the earlier
+// case that it continues. A value is unchanged if its field already has it, and it has not been erased. given holds the
+// personal values sent with the command, including the lists of its files.
 //
-// Call MarkUnchanged before [Txn.Decide]. Decide cannot compare files itself, because the journal has only salted
-// hashes. If cmd is nil or has no documents, MarkUnchanged does nothing.
+// Call MarkUnchanged before [Txn.Decide]. Decide cannot compare the contents itself, because the journal has only
+// salted hashes. If cmd is nil, MarkUnchanged does nothing.
 func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []store.PrivateValue) error {
-	documents := documentsOf(cmd)
-	if len(documents) == 0 {
+	file := tx.Loaded.Case
+	documents, values := documentsOf(cmd), replacingValuesOf(cmd, file)
+	if len(documents)+len(values) == 0 {
 		return nil
 	}
 
-	file := tx.Loaded.Case
-	known := tx.cases.privateOfPredecessor(ctx, file)
-	if len(file.Documents) > 0 {
+	var known []store.PrivateValue
+	if len(documents) > 0 {
+		known = tx.cases.privateOfPredecessor(ctx, file)
+	}
+	if len(file.Documents)+len(values) > 0 {
 		own, err := store.PrivateOf(ctx, tx.cases.store, tx.target.District, tx.target.Case)
 		if err != nil {
 			return err
@@ -53,7 +58,41 @@ func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []
 			cmd.Unchanged = append(cmd.Unchanged, document.Name)
 		}
 	}
+	for _, value := range values {
+		old := record.Find(known, journal.FindFieldValue(file.Data, value.Name).Commitment)
+		if isSameValue(tx.Loaded.Machine.Field(value.Name), old, record.Find(given, value.Commitment)) {
+			cmd.Unchanged = append(cmd.Unchanged, value.Name)
+		}
+	}
 	return nil
+}
+
+// replacingValuesOf returns the personal values that cmd gives to fields of c that already have one. They come from a
+// person, or from another office that has done a step of c. It returns nil for a nil command.
+func replacingValuesOf(cmd *decider.Command, c *casefile.Case) (values []journal.FieldValue) {
+	if cmd == nil {
+		return nil
+	}
+	if cmd.End != nil {
+		values = slices.Clone(cmd.End.Data)
+	}
+	for _, in := range cmd.Inputs {
+		values = append(values, journal.FieldValue{Name: in.Name, Commitment: in.Commitment})
+	}
+	return slices.DeleteFunc(values, func(v journal.FieldValue) bool {
+		return v.Commitment.IsZero() || journal.FindFieldValue(c.Data, v.Name) == nil
+	})
+}
+
+// isSameValue reports whether a and b are texts of the same value of field, such as the decimals "7" and "7.0". An empty
+// text stands for an erased value, which equals nothing.
+func isSameValue(field *procedure.Field, a, b []byte) bool {
+	if field == nil || len(a) == 0 {
+		return false
+	}
+	x, isValid := field.Parse(string(a))
+	y, _ := field.Parse(string(b))
+	return isValid && x == y
 }
 
 // documentsOf returns the documents that a command adds to a case, whether they come from a person or from a parent or

@@ -213,6 +213,31 @@ func TestUploadIdenticalToEarlierFileOfCaseOrItsPredecessorIsMarkedUnchangedInJo
 	k.CheckAudit()
 }
 
+func TestRepeatedPersonalValueIsMarkedUnchangedUnlessItWasErased(t *testing.T) {
+	k := newBooths(t, Replaced(boothProcedure, `"photo?"]`, `"photo?", "name?"]`))
+	opened := k.open("east", vendor.booth(), "")
+	do := func(cmd engine.Command) []string {
+		t.Helper()
+		cmd.Actor = "mai"
+		done, err := k.InDistrict("east").Do(t.Context(), opened.Case, cmd)
+		Must(t, err)
+		return entryOf(done).Unchanged
+	}
+	wantMark := func(name string, want bool) {
+		t.Helper()
+		if marks := do(WithInput(engine.Command{Event: "add"}, "name", name)); slices.Contains(marks, "name") != want {
+			t.Errorf("%s: the entry marks %q", name, marks)
+		}
+	}
+
+	wantMark(vendor.name, true)
+	wantMark("Hà Văn Năm", false)
+	wantMark(vendor.name, false)
+	do(engine.Command{Event: engine.Erase, Input: map[string]any{engine.KeyField: "name", "reason": "Asked"}})
+	wantMark(vendor.name, false)
+	k.CheckAudit()
+}
+
 func TestIdenticalFileSentBackByAnotherOfficeIsMarkedUnchangedInJournal(t *testing.T) {
 	c := emptyCity(t)
 	c.Load(officeFile("survey", "province"))

@@ -6,7 +6,7 @@ title: Kiosk permit
 legal: {basis: [Bylaw 9]}
 roles: {clerk: Clerk, examiner: Examiner, signer: Signer, survey: Survey office, police: Police}
 documents: {plan: Plan, draft: Draft}
-data: {width: {type: string, title: Width}}
+data: {width: {type: string, title: Width}, owner: {type: string, personal: true, title: Owner}}
 timers: {decision: {title: Time to decide, within: 30 working days, basis: [Bylaw 9], paused_in: [papers]}}
 open: {title: Receive, by: clerk, needs: [plan, "width?"], to: examine}
 everywhere:
@@ -17,7 +17,7 @@ states:
     duty: Examine
     within: 48 working hours
     transitions:
-      submit: {title: Submit, needs: ["draft?", "width?"], to: sign}
+      submit: {title: Submit, needs: ["draft?", "width?", "owner?"], to: sign}
       mark: {title: Mark the plan, needs: [plan]}
       refer: {title: Have it measured, to: measure}
       consult: {title: Consult, to: opinion}
