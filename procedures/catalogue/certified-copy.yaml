@@ -47,7 +47,7 @@ states:
     duty: "Đối chiếu bản sao với bản chính, tính phí, trình ký | Compare copies with the original, count the fee, submit for signature"
     within: 45 working minutes
     transitions:
-      submit: {title: Trình ký | Submit for signature, to: sign}
+      submit: {title: Trình ký | Submit for signature, needs: ["copy?"], to: sign}
       # The signature on paper is the legal act. The desk only records whose it is.
       signed_on_paper:
         title: "Ghi nhận đã ký trên giấy, trả kết quả | Record the signature on paper, hand over"

@@ -53,7 +53,7 @@ states:
     duty: "Kiểm tra giấy tờ tùy thân, chứng kiến người yêu cầu ký | Check the identity, see the person sign"
     within: 45 working minutes
     transitions:
-      submit: {title: Chứng kiến và trình ký | Witness and submit, to: sign}
+      submit: {title: Chứng kiến và trình ký | Witness and submit, needs: ["paper?"], to: sign}
       # The signature on paper is the legal act. The desk only records whose it is.
       signed_on_paper:
         title: "Ghi nhận đã ký trên giấy, trả kết quả | Record the signature on paper, hand over"

@@ -186,6 +186,11 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 		if field := at.Field(need.Name); field != nil && !field.MayFill(filler) {
 			continue
 		}
+		// An officer hands in the application's papers again only to mend them, which scripts do with addOptional.
+		isOnFile := at.Document(need.Name) != nil && slices.Contains(at.Open.Needs, procedure.Need{Name: need.Name})
+		if need.Optional && isOnFile && !slices.Contains(trans.By, procedure.ByApplicant) {
+			continue
+		}
 		// Always give a reason if the transition accepts one. Give each other optional input half of the time.
 		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason
 		if isAlwaysGiven || c.chance(50) {
