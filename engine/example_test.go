@@ -89,7 +89,7 @@ func Example() {
 	// Public administration service centre
 	// Compare copies with the original, count the fee, submit for signature
 	// for Nguyễn Văn A by 16/11/2026 09:45
-	// “Time limit for certification” ran out on 16/11/2026 17:00; an overrun of 71 h 15 min of working time is charged to Public administration service centre
+	// “Time limit for certification” ran out on 16/11/2026 17:00, and the case is late by 65 h of working time. Measured against each step's own limit, an overrun of 71 h 15 min is charged to Public administration service centre
 }
 
 // DoEach sends one command to several cases. If one case refuses it, the others are not affected. The ID makes the

@@ -50,6 +50,11 @@ func (w auditWriter) districtLists(district *auditview.AuditFigures) (lists []Au
 		table.Who = w.Tr("Charged to")
 		lists = append(lists, table)
 	}
+	if rows := w.selectRows(district.Rows, auditview.ListLateTask); len(rows) > 0 {
+		table := w.table(w.Tr("Late internal tasks, counted apart from applications: %d", len(rows)), rows, w.Tr("Due"))
+		table.Who = w.Tr("Charged to")
+		lists = append(lists, table)
+	}
 	if rows := w.selectRows(district.Rows, auditview.ListBuckPassing); len(rows) > 0 {
 		table := w.table(w.Tr("Possible buck-passing: %s", w.Cases(len(rows))), rows, "")
 		table.Who = w.Tr("Named in the findings")

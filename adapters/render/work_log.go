@@ -110,14 +110,17 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 
 // workRemark returns the remarks for one row of an officer's work log, or "" if there are none. If the officer acted on
 // somebody's behalf, a remark names that person. If the step exceeded its time budget but none of the excess is this
-// officer's, a remark says so.
+// officer's, a remark says so. It does not clear the officer, who may have left the case in the unit's queue.
 func (p *Printer) workRemark(work *report.CompletedWork) string {
 	var remarks []string
 	if work.For != nil {
 		remarks = append(remarks, p.Tr("on behalf of ")+cmp.Or(work.ForName, *work.For))
 	}
 	if work.Overrun == 0 && work.StepOverrun > 0 {
-		remarks = append(remarks, p.Tr("no overrun by this officer, but the whole step overran by %s", p.hoursOrDash(&work.StepOverrun)))
+		if work.Finished && work.Due != nil && work.Done.After(*work.Due) {
+			remarks = append(remarks, p.Tr("done after the step's due date"))
+		}
+		remarks = append(remarks, p.Tr("the step overran by %s, which is not charged to this officer by name", p.hoursOrDash(&work.StepOverrun)))
 	}
 	return strings.Join(remarks, "; ")
 }

@@ -199,7 +199,7 @@ func TestOverrunStepIsLoggedInMonthOfItsTransitionAndNotAsOnTime(t *testing.T) {
 
 	m.wantLog("gam", "2026-03")
 	text := render.Text(m.wantLog("gam", "2026-04", "held 1 of 24, over 0, finished true"), "en")
-	if !strings.Contains(text, "no overrun by this officer, but the whole step overran by 16 h") || strings.Contains(text, "ON TIME") {
+	if !strings.Contains(text, "the step overran by 16 h, which is not charged to this officer by name") || strings.Contains(text, "ON TIME") {
 		t.Errorf("work log of April:\n%s\nwant the step 16 h over with no excess of their own, and no “ON TIME”", text)
 	}
 }

@@ -44,7 +44,7 @@ func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 			}
 			for i := range found {
 				if isOverdue(found[i]) {
-					found[i].Lost, found[i].Shares = 0, nil // they grow with the time breakdown
+					found[i].Lost, found[i].Shares, found[i].Lateness = 0, nil, 0 // they grow with the time breakdown
 				}
 				isStillIdle := strings.Contains(found[i].Condition.EN, "There is still no action")
 				if isStillIdle && found[i].To.Equal(h.Until) {

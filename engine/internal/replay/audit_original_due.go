@@ -20,6 +20,7 @@ import (
 // noteOriginalDue adds the case to these parts of the audit's report, where they apply:
 //
 //   - The statistics on meeting the original due date, which is the first date given to the applicant.
+//   - The list of late internal tasks, which those statistics leave out.
 //   - The statistics on buck-passing.
 //   - The list of cases that are on time only because of postponements that nobody outside the office confirmed.
 //
@@ -36,7 +37,13 @@ func (ca *caseAudit) noteOriginalDue() {
 	if original == nil {
 		return
 	}
-	if status := ca.history.CountedOriginalDue(); status != "" && !ca.m.Confidential && !ca.isExcludedByVoid() {
+	status := ca.history.CountedOriginalDue()
+	isLateTask := original.Status == casefile.OriginalDueLate && ca.c.IsInternalTask(ca.m)
+	switch {
+	case (status == "" && !isLateTask) || ca.m.Confidential || ca.isExcludedByVoid():
+	case isLateTask:
+		ca.figures.Rows = append(ca.figures.Rows, ca.lateRow(auditview.ListLateTask))
+	default:
 		ca.countOriginalDue(status)
 	}
 	// List the case even if it was not counted above, for example because it is confidential or was transferred. The
@@ -58,7 +65,7 @@ func (ca *caseAudit) countOriginalDue(status casefile.OriginalDueStatus) {
 	figures := &ca.figures
 	figures.OriginalDues[status]++
 	if status == casefile.OriginalDueLate {
-		figures.Rows = append(figures.Rows, ca.lateRow())
+		figures.Rows = append(figures.Rows, ca.lateRow(auditview.ListLate))
 	}
 
 	received := ca.history.Calendar.DateOf(ca.c.CountsFrom())

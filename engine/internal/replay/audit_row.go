@@ -29,9 +29,9 @@ func (ca *caseAudit) plainRow() auditview.AuditRow {
 	return row
 }
 
-func (ca *caseAudit) lateRow() auditview.AuditRow {
+func (ca *caseAudit) lateRow(list auditview.AuditList) auditview.AuditRow {
 	row := ca.plainRow()
-	row.List = auditview.ListLate
+	row.List = list
 	if ca.breakdown.IsLate() {
 		row.Due = ca.history.Calendar.DueDate(ca.breakdown.Missed[0].Due)
 	}

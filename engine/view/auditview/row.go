@@ -48,6 +48,7 @@ type AuditList string
 // The lists of cases that belong to a district's figures.
 const (
 	ListLate        AuditList = "late"         // the case missed its legal due date
+	ListLateTask    AuditList = "late-task"    // the internal task missed its due date
 	ListBuckPassing AuditList = "buck-passing" // the district sent the case away without an accepted explanation
 )
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/attribution"
@@ -37,8 +38,8 @@ type Days struct {
 // on the day of its result. h, a and found are the case's history, time breakdown and findings.
 //
 // Without units, the result is for the whole district. Otherwise it is for those units together, which count only the
-// cases that one of them took part in. A late case counts as late for them only if one of them caused part of the
-// delay.
+// cases that one of them took part in. A late case counts as late for them only if they caused a considerable part of
+// the delay; see [finding.IsConsiderable].
 func DaysOf(h *history.History, a *attribution.Breakdown, found []finding.Finding, units ...string) (days Days) {
 	isOfDistrict := len(units) == 0
 	countsOn := a.CountsOn()
@@ -54,7 +55,15 @@ func DaysOf(h *history.History, a *attribution.Breakdown, found []finding.Findin
 		isHere := party.District == h.Case.District || party.District == h.DistrictAt(h.Until)
 		return isHere && slices.Contains(units, party.Unit)
 	}
-	hasShare := isOfDistrict || slices.ContainsFunc(a.Shares, func(s attribution.Share) bool { return isUnit(s.Party) })
+	var caused time.Duration
+	hasShare := isOfDistrict
+	for _, share := range a.Shares {
+		if isUnit(share.Party) {
+			caused += share.Time
+			hasShare = true
+		}
+	}
+	madeLate := isOfDistrict || (hasShare && finding.IsConsiderable(a, caused))
 	hadPart := hasShare || slices.ContainsFunc(a.Spans, func(s attribution.Span) bool { return isUnit(s.Party) })
 	if !hadPart || h.Case.Parent.Case != "" || h.Case.IsInternalTask(h.Machine) {
 		return days
@@ -73,7 +82,7 @@ func DaysOf(h *history.History, a *attribution.Breakdown, found []finding.Findin
 	case h.Case.Origin.WasLate && a.IsLate():
 		days.MissedAgain = countsOn
 	case !a.IsInRate():
-	case a.IsLate() && hasShare:
+	case a.IsLate() && madeLate:
 		days.Missed = countsOn
 	default:
 		days.OnTime = countsOn
