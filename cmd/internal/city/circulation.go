@@ -132,8 +132,10 @@ func (p *process) returnTarget() string {
 //   - any unit that has sent the case back returnsInLoop times before that
 func returnUntilRefused(p *process) {
 	visits := map[string][]time.Time{} // by unit: the start of each state visit that ended in a return
+	// The policy never refuses a return within a unit, so such returns would go on for ever.
+	canReturn := func() bool { return p.isWorkDue() && p.canMake(returnsCase) && !p.returnsWithinUnit(p.current()) }
 	for {
-		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
+		p.advanceUntil(afterReading, p.addOptional, canReturn)
 		returner := p.latest.Assignee.Unit
 		since := p.activeSince
 		returnsBefore := p.returns
