@@ -3,6 +3,9 @@ package report
 import (
 	"fmt"
 	"testing"
+
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/loop"
 )
 
 func TestDistrictPraiseNeedsTwentyOnTimeResultsAndCleanRecord(t *testing.T) {
@@ -34,5 +37,22 @@ func TestUnitPraiseNeedsTwentyStepsAndNoOverrunOrBlame(t *testing.T) {
 	doc.Praised = praisedIn(&doc, map[string]bool{"blamed": true})
 	if got := fmt.Sprint(doc.Praised); got != "[twenty]" {
 		t.Errorf("praised = %s, want [twenty]", got)
+	}
+}
+
+func TestLoopOfTransfersWithholdsPraiseFromEveryUnit(t *testing.T) {
+	for kind, want := range map[loop.Kind]string{loop.SendBack: "[registry]", loop.Transfer: "[]"} {
+		o := overview{blamed: map[string]bool{}}
+		o.doc.Districts = []DistrictCount{{District: "ward"}}
+		for _, unit := range []string{"desk", "registry"} {
+			o.doc.Units = append(o.doc.Units, UnitCount{District: "ward", Unit: unit, Steps: Steps{Count: 20}})
+		}
+
+		var pass finding.Pass
+		pass.Kind, pass.By.Unit = kind, "desk"
+		o.blameSenders([]finding.Finding{{Passes: []finding.Pass{pass}}})
+		if got := fmt.Sprint(praisedIn(&o.doc, o.blamed)); got != want {
+			t.Errorf("after a pass of kind %v, praised = %s, want %s", kind, got, want)
+		}
 	}
 }
