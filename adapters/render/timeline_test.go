@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -160,7 +162,7 @@ func TestTimelineFactsListHoursPerUnitReturnsDueDateAndEachStepAsText(t *testing
 	want := []string{
 		"Một cửa accounts for 4 h",
 		"Tổ Hạ tầng accounts for 28 h",
-		"Tổ Kinh tế accounts for 44 h: 28 h of overrun",
+		"Tổ Kinh tế accounts for 44 h: 28 h charged",
 		"Passed back and forth: 2 returns, from 12:00 Thursday 3 Dec to 17:00 Friday 11 Dec",
 		"Result due 17:00 10 Dec",
 		"Một cửa: Tiếp nhận, 4 h, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",
@@ -172,6 +174,23 @@ func TestTimelineFactsListHoursPerUnitReturnsDueDateAndEachStepAsText(t *testing
 	}
 	if diff := cmp.Diff(want, facts); diff != "" {
 		t.Errorf("facts of the timeline (-want +got):\n%s", diff)
+	}
+}
+
+func TestTimelineCutsNoChargeAndNamesEveryWeekdayOrNone(t *testing.T) {
+	weekday := regexp.MustCompile(`>(Mon|Tue|Wed|Thu|Fri) \d`)
+	for days := 3; days <= 14; days++ {
+		j := newJourney(national(t), "Desk")
+		j.hold(0, time.Duration(days)*workday, "Check")
+		j.Lanes[0].Overrun = 1113*time.Hour + 46*time.Minute
+
+		svg := render.Timeline(&j.Timeline, j.cal, render.WideTimeline, i18n.EN)
+		if n := len(weekday.FindAllString(svg, -1)); n != 0 && n < days-2 { // the first and the last may be cut short
+			t.Errorf("%d of %d days have a weekday", n, days)
+		}
+		if svg += render.Timeline(&j.Timeline, j.cal, render.WideTimeline, i18n.VI); strings.Contains(svg, "…") {
+			t.Errorf("a label is cut:\n%s", svg)
+		}
 	}
 }
 

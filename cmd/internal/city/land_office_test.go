@@ -58,6 +58,7 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 	local := func(at time.Time) string { return bounced.Calendar.Local(at).Format("Mon 15:04") }
 
 	var got []string
+	var marked time.Duration
 	for _, segment := range picture.Segments {
 		line := local(segment.From) + " " + segment.Title
 		if lane := picture.Lanes[segment.Lane]; lane.IsAsked {
@@ -68,6 +69,7 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 		}
 		if !segment.OverAt.IsZero() {
 			line += ", over"
+			marked += bounced.Calendar.Between(segment.OverAt, segment.To)
 		}
 		got = append(got, line)
 	}
@@ -75,10 +77,10 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 	const check = " Check the drawing at Registration (Provincial land office)"
 	want := []string{
 		"Mon 08:30 Prepare the file",
-		"Mon 14:00" + check, // 5 hours
+		"Mon 14:00" + check + ", over", // 5 hours
 		"Tue 10:00 Prepare the file, returned",
-		"Tue 15:00" + check + ", over",                                    // 18.5 hours
-		"Fri 08:30 Approve the map at Directors (Provincial land office)", // 2.5 hours
+		"Tue 15:00" + check + ", over",                                          // 18.5 hours
+		"Fri 08:30 Approve the map at Directors (Provincial land office), over", // 2.5 hours
 		"Fri 11:00 Prepare the file, returned",
 		"Fri 15:00" + check + ", over", // 19.5 hours
 		"Wed 09:30 Prepare the file, returned",
@@ -91,6 +93,9 @@ func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 	// The four requests take 5, 21, 19.5 and 15.5 hours, and the step allows 16.
 	if want := "A step took too long: Registration (Provincial land office) +45 h"; picture.Heading != want {
 		t.Errorf("its heading is %q", picture.Heading)
+	}
+	if marked != 45*time.Hour {
+		t.Errorf("its bars mark %v as charged, want 45h", marked)
 	}
 	if len(picture.Requests) != 0 || len(picture.Loops) != 1 || picture.Loops[0].Returns != 3 {
 		t.Errorf("it has the bars %+v beside its path, and the loops %+v", picture.Requests, picture.Loops)

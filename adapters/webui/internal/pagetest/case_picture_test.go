@@ -84,12 +84,13 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 		"Lãnh đạo 5-6 over at 5", "Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 55", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		"<h2>Thời gian vượt của từng bước đến nay tính cho: Phạm Chi (Lãnh đạo) 28 giờ</h2>", `class="timeline is-overdue"`,
-		"<li>Lãnh đạo chiếm 42 giờ: vượt 28 giờ</li>",
+		"<li>Lãnh đạo chiếm 42 giờ: bị tính 28 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
 		"Sent the case back for nothing (2 h); missed their own due date (26 h).",
-		"<span>Time saved elsewhere</span> <b>−26 h</b>")
+		"<span>Time saved elsewhere</span> <b>−26 h</b>", ">Charged</text>",
+		"Late by 2 h of working time so far. Time saved elsewhere: −26 h.</p></figcaption>")
 
 	act.check(act.Advance(t.Context(), hoursOn(241)))
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,

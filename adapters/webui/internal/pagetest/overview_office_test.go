@@ -127,7 +127,8 @@ func TestWardOverviewExcludesCaseReturnsMadeByOfficeInAnotherDistrict(t *testing
 
 	p.expect(p.getInEnglish("chi", "/cases/"+number), http.StatusOK, "Survey office returned the case to")
 	// The total has the case, although no unit is named.
-	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "/cases?passed_in=", "1 case of possible buck-passing in all")
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "/cases?passed_in=", "1 case of possible buck-passing in all",
+		"the rows leave out what was passed back between offices")
 	page := p.getInEnglish("chi", "/city?district=xa-a")
 	p.expect(page, http.StatusOK, "received_in=")
 	p.expectNone(page, "passed_in=")

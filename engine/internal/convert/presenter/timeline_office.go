@@ -1,6 +1,10 @@
 package presenter
 
 import (
+	"cmp"
+	"slices"
+	"time"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/view"
@@ -25,6 +29,9 @@ func (b *timelineBuilder) addStayAtOffice(previous, stay *attribution.Span) {
 		segment := view.TimelineSegment{Lane: lane, From: stay.From, To: stay.To, Title: b.c.stepTitle(stay)}
 		segments = append(segments, segment)
 	}
+	if !b.hidesStaff {
+		b.markLoss(segments, stay.Overrun)
+	}
 
 	// If the case was sent back to this office, mark the first segment, where the case arrives.
 	segments[0].Returned = previous != nil && b.isReturn(previous, stay, segments[0].Lane)
@@ -36,6 +43,19 @@ func (b *timelineBuilder) addStayAtOffice(previous, stay *attribution.Span) {
 		// visit). That can happen only before the first segment.
 		isSameVisit := i > 0 || (previous != nil && previous.Visit == stay.Visit)
 		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
+	}
+}
+
+// markLoss marks lost more working time in segments as charged, from the last segment backwards. The bars of a request
+// already show how late the office was, but only the asking case knows that the office returned it for nothing.
+func (b *timelineBuilder) markLoss(segments []view.TimelineSegment, lost time.Duration) {
+	for i, segment := range slices.Backward(segments) {
+		end := calendar.Later(segment.From, cmp.Or(segment.OverAt, segment.To))
+		unmarked := b.c.History.Calendar.Between(segment.From, end)
+		if part := min(lost, unmarked); part > 0 {
+			segments[i].OverAt = b.shown.OverAt(&attribution.Span{From: segment.From, Time: unmarked, Overrun: part})
+			lost -= part
+		}
 	}
 }
 

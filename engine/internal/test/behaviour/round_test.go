@@ -176,7 +176,7 @@ func TestCaseViewMarksOpinionRequestsAsReplacedUnansweredOrStillObjecting(t *tes
 	doc, err := f.InLanguage(i18n.EN).InDistrict("ward").Case(t.Context(), f.id)
 	Must(t, err)
 	text := render.Text(doc, i18n.EN)
-	for _, want := range []string{"objected on 03/03/2026, and the objection stands", "done; this request was replaced or undone", "done, because no answer came in time"} {
+	for _, want := range []string{"objected on 03/03/2026, and the objection stands", "done; no longer the current request", "done, because no answer came in time"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the case does not say %q:\n%s", want, text)
 		}
