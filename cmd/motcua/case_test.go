@@ -217,12 +217,12 @@ func TestCaseCommandsWorkWithUsersOwnProcedureAndDistrictFiles(t *testing.T) {
 		t.Fatalf("opened: %v", v)
 	}
 	v = d.get("case", "do", id, "forward", "--as", "an", "--unit", "back", "--set", "reason=x", "--at", "2026-03-02T10:00")
-	// The first turn had 15 working hours. The other unit gets as many, until Wednesday at 09:00.
-	if h := v["assignee"].(map[string]any); h["unit"] != "back" || v["earliest_due"] != "2026-03-04T02:00:00Z" {
+	// The other unit's working day is counted from the forward, and so ends on Tuesday too.
+	if h := v["assignee"].(map[string]any); h["unit"] != "back" || v["earliest_due"] != "2026-03-03T10:00:00Z" {
 		t.Fatalf("forwarded: %v", v)
 	}
 	v = d.get("case", "extend", id, "visit", "--as", "binh", "--add", "1 working day", "--set", "reason=x", "--at", "2026-03-02T11:00")
-	if v["earliest_due"] != "2026-03-05T10:00:00Z" {
+	if v["earliest_due"] != "2026-03-04T10:00:00Z" {
 		t.Fatalf("extended: %v", v)
 	}
 	v = d.get("case", "do", id, "assign", "--as", "binh", "--officer", "chi", "--at", "2026-03-02T11:30")
