@@ -70,9 +70,8 @@ func TestTimelineStartsNewBarOnHandoverWaitOrSuspensionButNotOnClaim(t *testing.
 	}
 }
 
-// Each of Chi's turns has 14 hours, like the first, from Monday at 10:00 to Tuesday's close. She takes 1, 1 and 40,
-// because 24 November is a holiday. So she is 26 hours late, from Wednesday at 16:00, and also bears the two hours
-// before her empty returns.
+// Chi's third turn has 15 hours, from Tuesday at 09:00 to Wednesday's close. Her turns take 1, 1 and 40, because
+// 24 November is a holiday. So she is 25 hours late, and also bears the two hours before her empty returns.
 func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
@@ -81,16 +80,16 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 		act.moveAt(round[1], number, "chi", "send_back")
 	}
 	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2 over at 1", "Một cửa 2-5 returned",
-		"Lãnh đạo 5-6 over at 5", "Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 55", "Một cửa 216-217 returned")
+		"Lãnh đạo 5-6 over at 5", "Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 56", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		"<h2>Thời gian vượt của từng bước đến nay tính cho: Phạm Chi (Lãnh đạo) 28 giờ</h2>", `class="timeline is-overdue"`,
-		"<li>Lãnh đạo chiếm 42 giờ: bị tính 28 giờ</li>",
+		"<h2>Thời gian chậm đến nay tính cho: Phạm Chi (Lãnh đạo) 27 giờ</h2>", `class="timeline is-overdue"`,
+		"<li>Lãnh đạo chiếm 42 giờ: bị tính 27 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
-		"Sent the case back for nothing (2 h); missed their own due date (26 h).",
-		"<span>Time saved elsewhere</span> <b>−26 h</b>", ">Charged</text>",
-		"Late by 2 h of working time so far. Time saved elsewhere: −26 h.</p></figcaption>")
+		"Sent the case back for nothing (2 h); missed their own due date (25 h).",
+		"<span>Time saved elsewhere</span> <b>−25 h</b>", ">Charged</text>",
+		"Late by 2 h of working time so far. Time saved elsewhere: −25 h.</p></figcaption>")
 
 	act.check(act.Advance(t.Context(), hoursOn(241)))
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,

@@ -102,7 +102,7 @@ func TestTimelineShowsSameRequestHoursAsBreakdown(t *testing.T) {
 	if diff := cmp.Diff(want, picture.Lanes); diff != "" {
 		t.Errorf("lanes of the timeline (-want +got):\n%s", diff)
 	}
-	if picture.Heading != "Time over the steps' own limits is charged so far to: Prevention (brigade) 18 h" {
+	if picture.Heading != "Delay charged so far to: Prevention (brigade) 18 h" {
 		t.Errorf("the heading is %q", picture.Heading)
 	}
 }
