@@ -16,13 +16,9 @@ import (
 // [casefile.Turn]. The timer restarts when the holder changes or a case timer restarts, pauses while the holder waits
 // for an optional opinion, and follows the total timer if the step gets the rest of the total.
 
-// turnsEdition is the first edition of the rules that gives each turn its own due date. Before it, all the holders of a
-// step shared one time limit.
-const turnsEdition = 8
-
 // followTurn adds to e, the entry being built, the changes to the step timer that the rest of e calls for.
 func (d *decider) followTurn(e *journal.Entry) error {
-	if e.Rules < turnsEdition || d.c.Ended() {
+	if e.Rules < journal.TurnsEdition || d.c.Ended() {
 		return nil
 	}
 
@@ -188,7 +184,7 @@ func (d *env) awaitsOpinionAfter(e *journal.Entry) bool {
 }
 
 // followTotal keeps a step that gets the rest of the total due with the total timer, whenever e changes either timer.
-// A turn that began before turnsEdition keeps its own date.
+// A turn that began before journal.TurnsEdition keeps its own date.
 func (d *decider) followTotal(e *journal.Entry) error {
 	state := d.restStepAfter(e)
 	if state == nil {
@@ -201,7 +197,7 @@ func (d *decider) followTotal(e *journal.Entry) error {
 		}
 	}
 	isStart := e.Starts(sla.StepTimer)
-	if !isStart && d.c.Fold.Turn.Rules < turnsEdition {
+	if !isStart && d.c.HasSharedLimit() {
 		return nil
 	}
 
