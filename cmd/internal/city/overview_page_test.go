@@ -107,8 +107,8 @@ func (l leader) checkWorkbook(district, page string) {
 	}
 
 	for heading, pattern := range map[string]string{
-		"Overdue now":                  `(\d+) cases? \w+ overdue\.`,
-		"Pending: overdue":             `(\d+) cases? \w+ overdue\.`,
+		"Overdue now":                  `(\d+) (?:case|application)s? \w+ overdue\.`,
+		"Pending: overdue":             `(\d+) (?:case|application)s? \w+ overdue\.`,
 		"Pending: total":               `(\d+) applications? \w+ pending`,
 		"On time":                      `on_time_in=[^>]*>(\d+) of`,
 		"On time after a postponement": `(\d+) of them after`,
