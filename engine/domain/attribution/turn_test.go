@@ -80,6 +80,18 @@ func TestEachHolderOfStepHasDueDateOfTheirOwn(t *testing.T) {
 	}
 }
 
+// Binh asks the applicant for a plan, and his head gives the waiting case to Cuc.
+func TestAssignmentDuringWaitForApplicantOutlastsWait(t *testing.T) {
+	procedure := edited(licence,
+		"stops: [lacking, ", "paused_in: [lacking]\n    stops: [",
+		"  lacking:\n    owner: desk", "  lacking:\n    owner: expert",
+		"by: [applicant, desk], needs", "by: [applicant, expert], needs")
+	w := newWard(t, procedure, wardFile)
+	w.play(reachesBinh + "\n28 binh ask lacks=plan reason\n30 an assign officer=cuc\n41 cuc supplied plan\n42")
+	w.wantDue(73)
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 24/32\ncuc 1/32")
+}
+
 // The step has 4 working days. Binh gets it on Monday at 13:00, so he has 36 hours, until closing time on Friday.
 func TestLimitInDaysIsCountedFromStartOfEachTurn(t *testing.T) {
 	const taken = "0 em open\n4 em pass unit=land\n4 binh claim\n"

@@ -152,11 +152,15 @@ func (c *Case) rememberOfficer(e *journal.Entry) {
 	mayDrop := e.Kind == journal.Released || e.Kind == journal.Reorganised ||
 		e.Kind == journal.Recomputed || e.Kind == journal.Excluded
 	isDropped := mayDrop && !isWaiting && c.Assignee.Officer != "" && e.Assignee.Officer == ""
-	if e.HeldBy == "" && !isDropped {
+	officer := e.HeldBy
+	if isWaiting && e.Kind == journal.Assigned && e.Rules >= journal.TurnsEdition { // a head's order outlasts the wait
+		officer = e.Assignee.Officer
+	}
+	if officer == "" && !isDropped {
 		return
 	}
 
 	post := RoleUnit{c.Assignee.Role, c.Assignee.Unit}
 	others := slices.DeleteFunc(c.Fold.LastOfficers, func(last LastOfficer) bool { return last.RoleUnit == post })
-	c.Fold.LastOfficers = append(others, LastOfficer{post, e.HeldBy})
+	c.Fold.LastOfficers = append(others, LastOfficer{post, officer})
 }
