@@ -67,9 +67,10 @@ func checkReaction(w *world, label string, r *rounds, e *journal.Entry, changesV
 			w.fail("entry %d of case %s asks the head about %s, which is not current", e.Seq, label, q.label)
 		}
 	}
-	// A wait does not rely on an opinion that an officer chose in an earlier step. It waits for that opinion to be given
-	// again, but not for the head's decision about its reopening.
-	awaited := filter(r.awaited(), func(q *inquiry) bool { return q.ended == 0 || !q.IsAdvisory() || r.isOfThisVisit(q) })
+	// A wait does not rely on an opinion that an officer chose in an earlier step. It waits for that opinion to be
+	// given again, but not for the head's decision about its reopening.
+	blocks := func(q *inquiry) bool { return q.ended == 0 || !q.IsAdvisory() || r.isOfThisVisit(q) }
+	awaited := filter(r.awaited(), blocks)
 	if e.Event == "answered" && len(awaited) > 0 {
 		w.fail("entry %d of case %s ends the wait for all children, although %s has not answered", e.Seq, label, awaited[0].label)
 	}
