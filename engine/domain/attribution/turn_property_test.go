@@ -83,7 +83,10 @@ func (g turnGenerator) compareDates() {
 	apart := h.Calendar.Between(calendar.Earliest(due, timer.Due), calendar.Later(due, timer.Due))
 	// The breakdown allows more if the timer also counted the time for which the case was closed by mistake, if the
 	// staff changed during the turn, or if the date cannot move because the step was recalled from another office.
-	mayBeLater := g.did["reopening"] || g.did["dismissal"] || g.visit.isRecalled
+	// An expired timer does not pause for an opinion either, which shows if the step is extended afterwards.
+	isOpinion := func(child casefile.Child) bool { return child.Name == "registry" }
+	ranDuringOpinion := g.did["prolong"] && len(g.overdue) > 0 && slices.ContainsFunc(h.Case.Children, isOpinion)
+	mayBeLater := g.did["reopening"] || g.did["dismissal"] || g.visit.isRecalled || ranDuringOpinion
 	isUsedUp := timer.Limit.N == 1 // the holder has missed an earlier date, and is shown one more minute
 	if apart >= time.Second && !isUsedUp && !(mayBeLater && due.After(timer.Due)) {
 		g.fail(a, "the step timer is due at %v, and the turn at %v", timer.Due, due)
