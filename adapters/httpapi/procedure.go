@@ -89,10 +89,10 @@ func (c *call) adopt(
 	// the caller's district.
 	//
 	// If the adoption is refused, Adopt returns the obstacles together with ErrInvalid, and a dry run responds with
-	// those obstacles. An ErrInvalid without districts means that the request itself is invalid, for example because
-	// its fields contradict each other.
+	// those obstacles. An ErrInvalid with an empty effect means that the request itself is invalid, for example because
+	// no district uses the procedure.
 	doc, err = admin.For(c.client.InDistrict("")).Adopt(c.ctx(), adoption)
-	isRefused := errors.Is(err, errs.ErrInvalid) && doc.Districts != nil
+	isRefused := errors.Is(err, errs.ErrInvalid) && len(doc.Districts)+len(doc.Problems)+len(doc.Unbound) > 0
 	if adoption.DryRun && isRefused {
 		return doc, nil
 	}
