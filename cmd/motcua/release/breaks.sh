@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.8.0 commit=2c39fb040d8126a4aceb6992fa40cd99f5e76048
+previous=0.9.0 commit=950ea4dc2b1bb0084dd0c67c0508848f3de8943c
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
