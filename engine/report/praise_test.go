@@ -40,8 +40,16 @@ func TestUnitPraiseNeedsTwentyStepsAndNoOverrunOrBlame(t *testing.T) {
 	}
 }
 
-func TestLoopOfTransfersWithholdsPraiseFromEveryUnit(t *testing.T) {
-	for kind, want := range map[loop.Kind]string{loop.SendBack: "[registry]", loop.Transfer: "[]"} {
+func TestLoopOfTransfersWithholdsPraiseFromEveryUnitOfSender(t *testing.T) {
+	for _, tt := range []struct {
+		kind     loop.Kind
+		district string
+		want     string
+	}{
+		{loop.SendBack, "", "[registry]"},
+		{loop.Transfer, "", "[]"},
+		{loop.Transfer, "another-ward", "[desk registry]"},
+	} {
 		o := overview{blamed: map[string]bool{}}
 		o.doc.Districts = []DistrictCount{{District: "ward"}}
 		for _, unit := range []string{"desk", "registry"} {
@@ -49,10 +57,10 @@ func TestLoopOfTransfersWithholdsPraiseFromEveryUnit(t *testing.T) {
 		}
 
 		var pass finding.Pass
-		pass.Kind, pass.By.Unit = kind, "desk"
+		pass.Kind, pass.By.District, pass.By.Unit = tt.kind, tt.district, "desk"
 		o.blameSenders([]finding.Finding{{Passes: []finding.Pass{pass}}})
-		if got := fmt.Sprint(praisedIn(&o.doc, o.blamed)); got != want {
-			t.Errorf("after a pass of kind %v, praised = %s, want %s", kind, got, want)
+		if got := fmt.Sprint(praisedIn(&o.doc, o.blamed)); got != tt.want {
+			t.Errorf("after a pass of kind %v by %+v, praised = %s, want %s", tt.kind, pass.By, got, tt.want)
 		}
 	}
 }
