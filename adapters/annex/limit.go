@@ -160,7 +160,7 @@ var (
 	// dayOfNamedMonth matches a date such as "25 tháng sau" (the 25th of next month). Its groups capture the words that
 	// make it a duration instead, as in "trong 3 tháng tới" (within the next 3 months) or "3 tháng sau khi" (3 months
 	// after).
-	dayOfNamedMonth = pattern(`(trong (?:vòng |thời hạn |thời gian )?)?\b(?:[0-2]?\d|3[01]) tháng ` +
+	dayOfNamedMonth = pattern(`(trong (?:vòng |thời hạn |thời gian )?|không quá |tối đa )?\b(?:[0-2]?\d|3[01]) tháng ` +
 		`(?:sau|tới|này|đó|kế tiếp|tiếp theo|liền kề|đầu|cuối)(,? (?:khi|ngày|thời điểm|kể từ|tính từ))?`)
 	bareNumber = pattern(`^(?:` + numberForm + `)$`)
 	looseMark  = pattern(`(\d) ?([,/]) ?(\d)`)

@@ -350,7 +350,9 @@ func TestDateIsNeverDuration(t *testing.T) {
 }
 
 func TestMonthsAfterEventAreNotDate(t *testing.T) {
-	for _, text := range []string{"3 tháng sau khi nhận đủ hồ sơ", "03 tháng sau ngày nộp", "trong 3 tháng tiếp theo"} {
+	for _, text := range []string{
+		"3 tháng sau khi nhận đủ hồ sơ", "03 tháng sau ngày nộp", "trong 3 tháng tiếp theo", "không quá 03 tháng sau đó",
+	} {
 		if got := allAmounts(text); len(got) != 1 || got[0].unit != "tháng" {
 			t.Errorf("allAmounts(%q) = %v, want 3 months", text, got)
 		}
