@@ -177,7 +177,11 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 		return errs.New(errs.ErrInvalid, "%v does not cover the date %s", x.subjectText(), format(day)).
 			WithHint("%v", adviceOnHolidays)
 	}
-	x.noteLostHolidays(before, after)
+	replaced, err := districtconfig.SharedClosures(std.StandardOwner)
+	if err != nil {
+		return err
+	}
+	x.noteLostHolidays(replaced, after.Closures)
 	if day := max(before.From, after.From); !current.Midnight(day).Equal(x.req.Calendar.Midnight(day)) {
 		x.refuse("the new calendar has a different time zone from the calendar in force; give the new calendar the same time zone")
 	}
@@ -201,13 +205,13 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 
 var adviceOnHolidays = i18n.T("a new calendar replaces the holidays of every year; to add one year's holidays instead, list them under “closures” in the file of the province or district, and the year under “announced”")
 
-// noteLostHolidays warns if the calendar after lacks all the holidays of a year, as it does if it was made from the
-// list of a single year.
-func (x *adopter) noteLostHolidays(before, after calendar.Data) {
+// noteLostHolidays warns if before has holidays in a year and after has none. That happens if the new calendar was made
+// from the list of a single year.
+func (x *adopter) noteLostHolidays(before, after []calendar.Closure) {
 	var years []string
-	for _, lost := range before.Closures {
+	for _, lost := range before {
 		inYear := func(c calendar.Closure) bool { return c.Date.Year() == lost.Date.Year() }
-		if !slices.ContainsFunc(after.Closures, inYear) {
+		if !slices.ContainsFunc(after, inYear) {
 			years = appendNew(years, strconv.Itoa(lost.Date.Year()))
 		}
 	}

@@ -511,6 +511,7 @@ func TestAdoptRejectsCalendarThatAltersExistingEditionOrCoversFewerDates(t *test
 
 func TestAdoptingCalendarOfOneYearSaysHowToKeepHolidaysOfOtherYears(t *testing.T) {
 	p := virtualProvince(t)
+	p.Load(commune("a") + `closures: [{date: "2028-03-06", title: Lễ hội | Festival}]` + "\n") // a ward keeps its own
 	p.adopt(admin.Adoption{Calendar: stormCalendar(t)})
 	data := stormCalendar(t).Data()
 	data.Edition, data.Closures[0].Date = "3", calendar.DateOf(2027, 1, 1)
@@ -519,7 +520,7 @@ func TestAdoptingCalendarOfOneYearSaysHowToKeepHolidaysOfOtherYears(t *testing.T
 		Must(t, err)
 		return admin.Adoption{Calendar: cal, DryRun: true}
 	}
-	p.wantAdopted(adoption(), "has no holidays in 2026,", "under “announced”")
+	p.wantAdopted(adoption(), "has no holidays in 2026, unlike", "under “announced”")
 
 	data.From = calendar.DateOf(2027, 1, 1)
 	p.wantRefused(adoption(), "does not cover the date 02/03/2026", "under “announced”")
