@@ -424,6 +424,17 @@ func TestWithdrawingProcedureVersionRestoresPreviousVersionForNewCases(t *testin
 	p.CheckAudit()
 }
 
+func TestScheduledVersionRunsUntilDateOfItsWithdrawal(t *testing.T) {
+	p := virtualProvince(t)
+	p.adopt(admin.Adoption{Version: 2, On: dayAfter(2)})
+	p.wantAdopted(admin.Adoption{Procedure: "letter", Version: 2, Withdraw: true, On: dayAfter(4)},
+		"a: 2 changes, in force from 06/03/2026\n  Letter, version 2 (a): withdrawn\n")
+	p.skipTo(3)
+	p.expect("a2 b2 c2")
+	p.skipTo(5)
+	p.expect("a1 b1 c1")
+}
+
 func TestAdoptRequiresAdministratorOfTargetDistricts(t *testing.T) {
 	p := virtualProvince(t)
 	quan, van := p.As(view.Identity{District: "a", Officer: "quan"}), p.As(view.Identity{District: "province", Officer: "van"}).InDistrict("")

@@ -30,8 +30,10 @@ func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) 
 		}
 
 		switch {
-		case !a.Until.IsZero():
+		case a.Until.After(r.at):
 			return r.Tr("%s: withdrawn as of %s", what, view.FormatTime(a.Until, r.zone))
+		case !a.Until.IsZero():
+			return r.Tr("%s: withdrawn", what)
 		case a.From.After(r.at):
 			return r.Tr("%s: adopted as of %s", what, view.FormatTime(a.From, r.zone))
 		default:
