@@ -82,14 +82,21 @@ func TestEachHolderOfStepHasDueDateOfTheirOwn(t *testing.T) {
 
 // Binh asks the applicant for a plan, and his head gives the waiting case to Cuc.
 func TestAssignmentDuringWaitForApplicantOutlastsWait(t *testing.T) {
+	const assigned = reachesBinh + "\n28 binh ask lacks=plan reason\n30 an assign officer=cuc\n"
 	procedure := edited(licence,
 		"stops: [lacking, ", "paused_in: [lacking]\n    stops: [",
 		"  lacking:\n    owner: desk", "  lacking:\n    owner: expert",
 		"by: [applicant, desk], needs", "by: [applicant, expert], needs")
 	w := newWard(t, procedure, wardFile)
-	w.play(reachesBinh + "\n28 binh ask lacks=plan reason\n30 an assign officer=cuc\n41 cuc supplied plan\n42")
+	w.play(assigned + "41 cuc supplied plan\n42")
 	w.wantDue(73)
 	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 24/32\ncuc 1/32")
+
+	w = newWard(t, procedure, wardFile)
+	w.play(assigned + "31 cuc release\n41 binh supplied plan")
+	if got := w.history().Case.Assignee.Officer; got != "" {
+		t.Errorf("after Cuc has released the case, it goes to %s, want the queue", got)
+	}
 }
 
 // The step has 4 working days. Binh gets it on Monday at 13:00, so he has 36 hours, until closing time on Friday.

@@ -144,6 +144,8 @@ type LastOfficer struct {
 
 // rememberOfficer records which officer the case is leaving (e.HeldBy), so that it can go back to them when it returns
 // to the same role and unit. It forgets the officer instead if they released the case, lost the role or were barred.
+// While the case waits for the applicant, an assignment records the new officer, who is forgotten only if the case is
+// released while they have it.
 //
 // Call it before c.Assignee is updated from e.
 func (c *Case) rememberOfficer(e *journal.Entry) {
@@ -152,15 +154,18 @@ func (c *Case) rememberOfficer(e *journal.Entry) {
 	mayDrop := e.Kind == journal.Released || e.Kind == journal.Reorganised ||
 		e.Kind == journal.Recomputed || e.Kind == journal.Excluded
 	isDropped := mayDrop && !isWaiting && c.Assignee.Officer != "" && e.Assignee.Officer == ""
-	officer := e.HeldBy
-	if isWaiting && e.Kind == journal.Assigned && e.Rules >= journal.TurnsEdition { // a head's order outlasts the wait
-		officer = e.Assignee.Officer
+	post, officer := RoleUnit{c.Assignee.Role, c.Assignee.Unit}, e.HeldBy
+	if isWaiting && e.Rules >= journal.TurnsEdition {
+		if e.Kind == journal.Assigned {
+			officer = e.Assignee.Officer
+		}
+		isRemembered := slices.Contains(c.Fold.LastOfficers, LastOfficer{post, c.Assignee.Officer})
+		isDropped = isRemembered && e.Kind == journal.Released
 	}
 	if officer == "" && !isDropped {
 		return
 	}
 
-	post := RoleUnit{c.Assignee.Role, c.Assignee.Unit}
 	others := slices.DeleteFunc(c.Fold.LastOfficers, func(last LastOfficer) bool { return last.RoleUnit == post })
 	c.Fold.LastOfficers = append(others, LastOfficer{post, officer})
 }

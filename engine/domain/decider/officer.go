@@ -24,7 +24,8 @@ import (
 //   - A transition that sends the case back within one role and unit returns it to the officer who held it before the
 //     current step.
 //   - In a state that waits for the applicant, the case goes to the unit's queue, because whoever is at the counter
-//     serves the applicant. The remembered officer changes only if a head assigns the case.
+//     serves the applicant. The remembered officer changes only if a head assigns the case, or if the case is released
+//     while that officer has it.
 //   - Returning a case to an officer does not lock it; see [journal.Assignee.Returned]. A colleague can take the case
 //     over by a claim, a forward or a transition to the next state, and that entry sets [journal.Entry.TakenFrom]. A
 //     transition that stays in the state does not take the case over.
