@@ -99,6 +99,35 @@ func TestAssignmentDuringWaitForApplicantOutlastsWait(t *testing.T) {
 	}
 }
 
+// Binh gets the step on Monday at 13:00. Four working days give him 36 hours, and eight give him 68.
+func TestTurnInDaysResumesAfterWaitForApplicant(t *testing.T) {
+	const taken = "0 em open large=false\n4 em pass unit=land\n4 binh claim\n"
+	procedure := edited(licence,
+		"stops: [lacking, ", "paused_in: [lacking]\n    stops: [",
+		"timers:", "data: {large: {type: boolean, title: Large, by: applicant}}\ntimers:",
+		"by: desk, issues: receipt", "by: desk, needs: [large], issues: receipt",
+		`needs: ["plan?"]`, `needs: ["plan?", "large?"]`,
+		"32 working hours", "[{when: data.large, within: 8 working days}, 4 working days]")
+
+	for _, c := range []struct {
+		name, story string
+		due         int
+	}{
+		{"with the same limit", "14 binh ask lacks=plan reason\n20 em supplied plan", 46},
+		{"with a limit that has grown", "14 binh ask lacks=plan reason\n20 em supplied plan large=true", 78},
+		{
+			"used up to the minute, and then returned on Tuesday morning",
+			"40 binh ask lacks=plan reason\n44 em supplied plan\n44 binh submit\n49 chair back reason", 88,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, procedure, wardFile)
+			w.play(taken + c.story)
+			w.wantDue(c.due)
+		})
+	}
+}
+
 // The step has 4 working days. Binh gets it on Monday at 13:00, so he has 36 hours, until closing time on Friday.
 func TestLimitInDaysIsCountedFromStartOfEachTurn(t *testing.T) {
 	const taken = "0 em open\n4 em pass unit=land\n4 binh claim\n"

@@ -46,31 +46,35 @@ func IsInDays(limit calendar.Limit) bool {
 // [Counter.Balance] for visits, but its Used must be only the holder's own time.
 //
 // A limit in days is counted from the start of each turn. For example, a turn of 1 working day that begins on Tuesday
-// at 8:30 is due at closing time on Wednesday, whenever the first turn began. If the step was extended, a turn instead
-// gets the most hours that any turn has had, so that the extension is not lost.
+// at 8:30 is due at closing time on Wednesday, whenever the first turn began. A resumed turn keeps its hours, or gets
+// more if the step's limit has grown since it began. If the step timer was extended, a turn instead gets the most hours
+// that any turn has had, so that the extension is not lost.
 func (c Counter) OfTurn(b Balance, holder Holder, start time.Time, visits []StateVisit) (Limit, Balance) {
 	if !IsInDays(b.Whole.Limit) {
 		return b.Left(), b
 	}
 
-	var longest, own, queued int64
+	var longest int64     // the most minutes that the limit gives any turn
+	var own, queued int64 // the minutes of the holder's turn, and of the queue's turn, which the holder may take over
 	for _, visit := range visits {
 		if visit.Step != visits[0].Step {
 			continue
 		}
+		allowed := visit.Spent + c.minutesOf(visit.Limit, visit.Started, visit.Pauses)
 		if visit.Spent == 0 {
-			longest = max(longest, c.minutesOf(b.Whole.Limit, visit.Started, visit.Pauses))
+			whole := c.minutesOf(b.Whole.Limit, visit.Started, visit.Pauses)
+			longest, allowed = max(longest, whole), max(allowed, whole)
 		}
-		switch allowed := visit.Spent + c.minutesOf(visit.Limit, visit.Started, visit.Pauses); visit.Holder {
+		switch visit.Holder {
 		case holder:
-			own = allowed
+			own = max(own, allowed)
 		case Holder{Unit: holder.Unit}:
-			queued = allowed
+			queued = max(queued, allowed)
 		}
 	}
 
 	switch {
-	case b.Allowed > longest: // extended
+	case b.Allowed > longest+1: // extended by more than the minute that Left gives a turn which is used up
 	case b.Used == 0:
 		return b.Whole, Balance{Since: start, Whole: b.Whole}
 	default:

@@ -148,8 +148,8 @@ func (c *Case) stepCause(change *sla.Change, t *sla.Timer) string {
 	}
 
 	declared := limits[change.LimitIndex].Limit
-	// Skip a step that the case has visited before. Its limit is then the number of minutes left over, which cannot be
-	// compared with a declared limit in days.
+	// Skip a step that the case has visited before. Its limit may then be the number of minutes left over, which cannot
+	// be compared with a declared limit in days.
 	isReturn := !t.Balance.IsZero()
 	if declared.IsShare() || isReturn || change.Limit.N <= declared.N {
 		return ""
