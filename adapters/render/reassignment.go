@@ -11,7 +11,8 @@ func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", r.Headline(lang))
 	p.Table("  ", 3, mapSlice(r.Moved, func(c view.ListedCase) []string {
-		return []string{c.Number, truncate(c.Heading(), 40), p.dueCell(&c.Case)}
+		// c is the case before the change, so its step's due date is out of date once the case has been reassigned.
+		return []string{c.Number, truncate(c.Heading(), 40), textIf(r.DryRun, p.dueCell(&c.Case))}
 	})...)
 
 	if len(r.Refused) > 0 {

@@ -15,7 +15,7 @@ func caseReassignCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reassign --from OFFICER --to OFFICER",
 		Short: app.Tr("Assign all of an officer's open cases to another officer"),
-		Long: app.Tr(`Assign all open cases that one officer holds to another officer, for example when somebody leaves.
+		Long: app.Tr(`Assign all open cases that one officer holds to another officer, for example before somebody leaves.
 You must act as the head of the officer's unit or of a unit above it.
 
 If a case cannot be reassigned, the command lists it with the reason and exits with status 1. It is

@@ -40,5 +40,5 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 // note always mentions confidential cases, because mentioning them only when there are some would reveal that they
 // exist.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
-	return i18n.T("Results stay due on the same dates. The new assignee begins a new turn in each step, and is not charged with earlier delays. Cases that are waiting for the applicant are not included; check them when they come back. A confidential case is reassigned only if the head who reassigns it may see it.").In(lang)
+	return i18n.T("Results stay due on the same dates. The new assignee gets their own time limit in each step, and is not charged with another officer's delay. A case that is waiting for the applicant is included only if the officer claimed it or was assigned it during the wait; check the others when they come back. A confidential case is reassigned only if the head who reassigns it may see it.").In(lang)
 }
