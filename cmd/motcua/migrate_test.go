@@ -35,7 +35,7 @@ func frozenDatabase(t *testing.T, name string) string {
 func TestMigrateSaysWhetherItUpgradedTheDatabase(t *testing.T) {
 	const released = "0.8.0/sqlite/motcua.db.gz"
 	db := frozenDatabase(t, released)
-	wantOutput(t, 0, "The database was upgraded. Restart every server", "migrate", "--db", db)
+	wantOutput(t, 0, "The database was upgraded. Start every server", "migrate", "--db", db)
 	wantOutput(t, 0, "already up to date", "migrate", "--db", db)
 	wantOutput(t, 0, `"upgraded": true`, "migrate", "--json", "--db", frozenDatabase(t, released))
 }
