@@ -18,8 +18,8 @@ func caseReassignCmd(app *app) *cobra.Command {
 		Long: app.Tr(`Assign all open cases that one officer holds to another officer, for example before somebody leaves.
 You must act as the head of the officer's unit or of a unit above it.
 
-If a case cannot be reassigned, the command lists it with the reason and exits with status 1. It is
-safe to run the command again.`),
+If a case cannot be reassigned, the command lists it with the reason and exits with status 1,
+except in a dry run. It is safe to run the command again.`),
 		Example: "  motcua case reassign --as minh --from nga --to dung --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: app.update(func(ctx context.Context, s *session, _ []string) error {
