@@ -164,20 +164,23 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 	return p.loadFile(by.InDistrict(district), source.File{Name: district, Text: text}, admin.LoadOptions{On: on})
 }
 
+// edit is like load, but follows the advice to export the file again if the first export is refused as outdated.
+func (p *province) edit(by *engine.Client, district string, edit func(mapping)) error {
+	err := p.load(by, district, 0, edit)
+	if !errors.Is(err, errs.ErrConflict) {
+		return err
+	}
+
+	// The export lacked a change by the province. Let the background work copy that change.
+	if err := p.engine.RunOnce(p.ctx); err != nil {
+		return err
+	}
+	return p.load(by, district, 0, edit)
+}
+
 // editing returns a function in which the province's administrator edits a district's file.
 func (p *province) editing(district string, edit func(mapping)) func() error {
-	return func() error {
-		err := p.load(p.administrator(), district, 0, edit)
-		if !errors.Is(err, errs.ErrConflict) {
-			return err
-		}
-
-		// The export lacked a change by the province. Let the background work copy that change, and export again.
-		if err := p.engine.RunOnce(p.ctx); err != nil {
-			return err
-		}
-		return p.load(p.administrator(), district, 0, edit)
-	}
+	return func() error { return p.edit(p.administrator(), district, edit) }
 }
 
 // members returns the wards in the step's argument "wards" that are members of the province, sorted.
@@ -377,7 +380,7 @@ func (p *province) hire(s step) {
 	}
 
 	p.check(p.actOnWards(s, func() error {
-		return p.load(p.officer(name, "quan"), name, 0, func(file mapping) {
+		return p.edit(p.officer(name, "quan"), name, func(file mapping) {
 			file.at("units", p.centreID(), "officers")[p.now.Format("clerk-1504")] = []any{"desk"}
 		})
 	}))
