@@ -252,3 +252,18 @@ func TestStepThatExpiresWhileWholeUnitIsOnLeaveGetsNoIdleFinding(t *testing.T) {
 		w.wantParties("idle", want...)
 	}
 }
+
+// The step is due on 18 March at closing time, and the appraiser's leave begins on the next day.
+func TestLeaveFromDayAfterDueDateDoesNotChangeIdleFinding(t *testing.T) {
+	w := newWorld(t, "permit", standard(t))
+	w.addBoard()
+	w.play("02/03/2026 09:00 desk open\n02/03/2026 10:00 appraiser claim")
+	from, _ := calendar.ParseDate("2026-03-19")
+	w.reorganise("18/03/2026 18:00", func(f *organisation.File) {
+		f.Leave = []organisation.Leave{{Officer: "appraiser", From: from, To: from + 1}}
+	})
+	for _, now := range []string{"18/03/2026 19:00", "20/03/2026 09:00"} {
+		w.do(now)
+		w.wantParties("idle", "held appraiser/appraiser")
+	}
+}
