@@ -37,6 +37,7 @@ func FuzzFormatDistrict(f *testing.F) {
 		`\`,
 		"a | b",
 		"\xbb0",
+		"\x0e\u0328<",
 	}
 	for _, typed := range names {
 		f.Add(typed)

@@ -144,7 +144,12 @@ func inQuotes(s string) string {
 	if !utf8.ValidString(s) {
 		return "\"\xff\""
 	}
-	return strconv.Quote(s)
+	// A combining accent after an escape would join the escape's last letter when the file is read.
+	quoted := strconv.Quote(s)
+	if i18n.Normalise(s) == s && i18n.Normalise(quoted) != quoted {
+		return strconv.QuoteToASCII(s)
+	}
+	return quoted
 }
 
 // phrase formats a bilingual text as a YAML string, in the form "Vietnamese | English".
