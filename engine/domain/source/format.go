@@ -144,7 +144,9 @@ func inQuotes(s string) string {
 	if !utf8.ValidString(s) {
 		return "\"\xff\""
 	}
-	// A combining accent after an escape would join the escape's last letter when the file is read.
+
+	// Escape all non-ASCII characters if a combining accent follows an escape, because normalising the file would join
+	// the accent to the escape's last letter.
 	quoted := strconv.Quote(s)
 	if i18n.Normalise(s) == s && i18n.Normalise(quoted) != quoted {
 		return strconv.QuoteToASCII(s)
