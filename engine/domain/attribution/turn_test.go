@@ -356,7 +356,7 @@ func TestReturnIsChargedAsCorrectionOnlyIfPersonalValueChanged(t *testing.T) {
 			if first, again := &h.Entries[3], &h.Entries[len(h.Entries)-1]; first.Data[0] == again.Data[0] {
 				t.Error("the value has the same hash twice")
 			}
-			if c.edition == 7 {
+			if c.edition == journal.Edition7 {
 				for i := range h.Entries {
 					h.Entries[i].Rules, h.Entries[i].Unchanged = 7, nil
 				}

@@ -26,14 +26,10 @@ func (f *FoldState) LastUnit(role string) string {
 	return ""
 }
 
-// disowningEdition is the first [journal.RulesEdition] in which a case does not go back by default to a unit that has
-// disowned it.
-const disowningEdition = 8
-
 // forgetDisowningUnit clears the last unit of the assignee's role if transition e says that the case is somebody
 // else's; see [procedure.Competent]. Call it before c.Assignee is updated from e.
 func (c *Case) forgetDisowningUnit(e *journal.Entry) {
-	if e.Rules < disowningEdition || journal.FindFieldValue(e.Data, procedure.Competent) == nil {
+	if e.Rules < journal.Edition8 || journal.FindFieldValue(e.Data, procedure.Competent) == nil {
 		return
 	}
 	isOfAssignee := func(last RoleUnit) bool { return last.Role == c.Assignee.Role }
@@ -155,7 +151,7 @@ func (c *Case) rememberOfficer(e *journal.Entry) {
 		e.Kind == journal.Recomputed || e.Kind == journal.Excluded
 	isDropped := mayDrop && !isWaiting && c.Assignee.Officer != "" && e.Assignee.Officer == ""
 	post, officer := RoleUnit{c.Assignee.Role, c.Assignee.Unit}, e.HeldBy
-	if isWaiting && e.Rules >= journal.TurnsEdition {
+	if isWaiting && e.Rules >= journal.Edition8 {
 		if e.Kind == journal.Assigned {
 			officer = e.Assignee.Officer
 		}

@@ -23,7 +23,8 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 	c.TransferredTo = e.TransferredTo
 	c.Fold.endingBreaksOriginalDue = e.BreaksOriginalDue
 	// The new case in the other district has recorded this answer, so it must be that of the entry's own rules.
-	c.Fold.leftLate = c.IsTransferred() && (c.HasMissedLimit() || (e.Rules < 8 && c.WasLateUnderEdition7()))
+	isLate := c.HasMissedLimit() || (e.Rules < journal.Edition8 && c.WasLateUnderEdition7())
+	c.Fold.leftLate = c.IsTransferred() && isLate
 	c.Suspension = journal.Suspension{}
 	c.Fold.ParentTransition = ""
 

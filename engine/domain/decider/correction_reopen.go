@@ -21,7 +21,7 @@ func (d *env) lastTimeToReopen(now time.Time) time.Time {
 		latest = cmp.Or(d.calendars.CalendarAt(now), d.cal)
 	}
 
-	if d.isBeforeEdition8() {
+	if d.isBefore(journal.Edition8) {
 		return d.c.TenDaysAfterEnding(d.cal, latest)
 	}
 	return d.c.ReopenUntil(d.cal, latest)

@@ -45,7 +45,7 @@ func (d *decider) void(e *journal.Entry) error {
 	}
 	// Duplicates are left out of all statistics. To stop an office from hiding a late case that way, the original must
 	// have the same applicant.
-	isLate := d.c.HasMissedLimit() || (d.isBeforeEdition8() && d.c.WasLateUnderEdition7())
+	isLate := d.c.HasMissedLimit() || (d.isBefore(journal.Edition8) && d.c.WasLateUnderEdition7())
 	if d.cmd.HasOtherApplicant && isLate {
 		reason := i18n.T("a case that has missed a due date can be voided as a duplicate only if the other case has the same applicant; finish the case, or void it without marking it as a duplicate")
 		return d.refuse(casefile.CodeFinal, reason)

@@ -18,7 +18,7 @@ import (
 
 // followTurn adds to e, the entry being built, the changes to the step timer that the rest of e calls for.
 func (d *decider) followTurn(e *journal.Entry) error {
-	if e.Rules < journal.TurnsEdition || d.c.Ended() {
+	if e.Rules < journal.Edition8 || d.c.Ended() {
 		return nil
 	}
 
@@ -184,7 +184,7 @@ func (d *env) awaitsOpinionAfter(e *journal.Entry) bool {
 }
 
 // followTotal keeps a step that gets the rest of the total due with the total timer, whenever e changes either timer.
-// A turn that began before journal.TurnsEdition keeps its own date.
+// A turn that began before journal.Edition8 keeps its own date.
 func (d *decider) followTotal(e *journal.Entry) error {
 	state := d.restStepAfter(e)
 	if state == nil {

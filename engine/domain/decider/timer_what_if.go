@@ -362,7 +362,7 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 	}
 
 	// A step that follows the total may get a new limit with any change, and that limit includes all extensions.
-	followsTotal := change.Timer == sla.StepTimer && e.Rules >= journal.TurnsEdition && isRefit(change)
+	followsTotal := change.Timer == sla.StepTimer && e.Rules >= journal.Edition8 && isRefit(change)
 	if run != nil && followsTotal && w.m == nil {
 		run.recorded, run.extensions = change.Limit, nil
 	}

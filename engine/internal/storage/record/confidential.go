@@ -12,9 +12,6 @@ import (
 // so an officer who timed many searches could learn, for example, who is accused in a denunciation. Such cases are
 // searched in memory instead, and only for those who may see them.
 
-// UnindexedEdition is the first edition of the engine's rules under which confidential values are not indexed.
-const UnindexedEdition = 8
-
 // RevealsValue reports whether p is a search index record that a confidential case must not have. That is any record
 // except those for [FileSearchText], which hold only a salted hash, and keep a file that is in use from being deleted.
 func RevealsValue(p store.PrivateValue) bool {

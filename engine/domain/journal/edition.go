@@ -1,0 +1,44 @@
+package journal
+
+// An edition is a version of the engine's own decision logic, which is in package decider. Every entry records in
+// [Entry.Rules] the edition under which it was decided, so that an audit can repeat the decision.
+//
+// Once an edition is released, a change that would decide any command differently needs a new edition, and
+// [decider.DecideUnder] must keep the old behaviour for audits. The stores then need a schema migration, which keeps
+// the older release from running.
+const (
+	// Edition7 is the edition of releases 0.7.0 and 0.8.0. All the holders of a step share one time limit.
+	Edition7 = 7
+
+	// Edition8 is the edition of release 0.9.0. It gave each turn in a step its own due date, and changed these rules:
+	//
+	//   - A restarted inner timer no longer gives the date of the result, or makes the case late.
+	//   - A timer has not expired if the same transition moves its date ahead.
+	//   - A case does not go back by default to a unit that has disowned it.
+	//   - A case can be reopened until it would have been due.
+	//   - [Entry.Unchanged] covers personal values.
+	//   - The values of a confidential case are not in the search index.
+	Edition8 = 8
+
+	// Edition9 is the edition of release 0.10.0.
+	Edition9 = 9
+)
+
+// RulesEdition is the edition under which new entries are decided.
+const RulesEdition = Edition9
+
+// FirstRulesEdition is the oldest edition that is supported. Databases and proofs with older entries are refused; see
+// [IsUnsupported].
+const FirstRulesEdition = Edition7
+
+// LastReleaseForUnsupported is the last release of motcua that can read the data of releases 0.4.0 to 0.6.0.
+const LastReleaseForUnsupported = "0.8.0"
+
+// IsUnsupported reports whether b is an encoded entry of releases 0.4.0 to 0.6.0, which this release can neither apply
+// nor replay. It returns false if b names an edition that none of those releases had, as when b is damaged, so that an
+// audit reports the damage.
+func IsUnsupported(b []byte) bool {
+	const editionOf040 = 4
+	edition := DecodeHead(b).Rules
+	return editionOf040 <= edition && edition < FirstRulesEdition
+}
