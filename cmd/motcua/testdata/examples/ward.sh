@@ -33,6 +33,8 @@ motcua catalogue publish older
 sed 's/^version: .*/version: 99/; s/within: 8 working hours/within: 4 working hours/' "$shipped/birth-registration.yaml" >new.yaml
 motcua catalogue diff birth-registration@1 new.yaml
 motcua catalogue adopt birth-registration@9 --on 2027-01-01
+motcua catalogue withdraw birth-registration@9
+motcua catalogue repeal certified-copy --on 2030-07-01
 
 sed 's/^edition: .*/edition: "2027"/' "$shipped/../calendars/vietnam.yaml" >vietnam-2027.yaml
 motcua catalogue adopt vietnam-2027.yaml
@@ -46,7 +48,9 @@ cp "$annex" phu-luc.docx
 motcua procedure import phu-luc.docx --out imported --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01
 motcua procedure import imported/worksheet.xlsx --out answered --decision "15/QĐ-UBND ngày 05/01/2027" --from 2027-02-01
 motcua catalogue adopt imported/
-motcua catalogue adopt --decision 15/QĐ-UBND --withdraw
+motcua catalogue adopt --decision 15/QĐ-UBND
+motcua catalogue repeal --decision 15/QĐ-UBND --dry-run
+motcua catalogue withdraw --decision 15/QĐ-UBND
 
 # Backups.
 restore loaded
