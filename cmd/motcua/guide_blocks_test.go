@@ -27,7 +27,7 @@ var testedElsewhere = []section{
 	tryItSection, permitSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
 	{"docs/http.md", "Use it from TypeScript"}, // TestTypeScriptGuideWorksAsWritten
 	{"docs/operations.md", "Install"},          // testdata/install.sh
-	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
+	{"docs/failover.md", ""},                   // testdata/failover.sh, which fails if it misses a block
 	{"docs/reference/commands.md", ""},         // TestHelpExamplesRunSuccessfully, except the example for Let's Encrypt
 
 	// TestEveryLineOfReadmeYAMLAndConsoleBlocksAppearsInTutorial

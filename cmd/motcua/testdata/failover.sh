@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests docs/province.md by running its commands on five containers, each of which boots Debian 12 with systemd.
+# Tests docs/failover.md by running its commands on five containers, each of which boots Debian 12 with systemd.
 # While two desks open cases through the load balancer, a motcua server and then the primary database lose power and
 # rejoin, and a switchover follows. Finally, the attachments and the database are restored, and the passwords change.
 #
@@ -13,7 +13,7 @@ export LC_ALL=C.UTF-8
 
 program=$(realpath "$1")
 source=$(realpath "$(dirname "$0")/..")
-guide=$source/docs/province.md
+guide=$source/docs/failover.md
 machines=(db1 db2 db3 app1 app2)
 servers=(app1 app2)
 public_name=motcua.province.example
@@ -59,7 +59,7 @@ follow() {
   for line in $lines; do
     hosts=$(sed -n "${line}p" "$guide" | grep -oE '(db|app)[0-9]') || hosts=$2
     for host in $hosts; do
-      on "$host" "$(block "$line")" >"$work/output" 2>&1 || fail "province.md:$line on $host: $(tail -n 30 "$work/output")"
+      on "$host" "$(block "$line")" >"$work/output" 2>&1 || fail "failover.md:$line on $host: $(tail -n 30 "$work/output")"
     done
     echo "$line" >>"$work/followed"
     copy_new_passwords
@@ -448,7 +448,7 @@ rehearse() {
   configure_watchdog
   blocks 'Install the packages' >>"$work/followed" # build_image runs these blocks
   missed=$(comm -23 <(blocks | sort) <(sort -u "$work/followed"))
-  [ -z "$missed" ] || fail "the test does not run the blocks at these lines of province.md: $missed"
+  [ -z "$missed" ] || fail "the test does not run the blocks at these lines of failover.md: $missed"
 }
 
 clean_up() {
