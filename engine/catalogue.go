@@ -35,6 +35,8 @@ func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calend
 //
 // Districts that are unreachable, or have been merged into another, are omitted. A district that was added through
 // another engine on the same store appears within ten seconds.
+//
+// DistrictTitles serves motcua's own pages, and may change in any release.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.impl.Districts.Titles(ctx)
 }

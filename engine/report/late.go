@@ -61,7 +61,7 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*openCase,
 // due date of any kind comes first, such as the case whose step became late first. Remaining ties are broken by id, so
 // that the order is deterministic.
 func (o *overview) compareLate(a, b *openCase) int {
-	byUrgency := view.CompareUrgency(&a.Case, &b.Case, o.At)
+	byUrgency := view.CompareUrgency(&a.Case, &b.Case)
 	byDue := presenter.CompareTimes(deref(a.EarliestDue), deref(b.EarliestDue))
 	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
 }

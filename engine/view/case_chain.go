@@ -32,6 +32,8 @@ type EarlierCase struct {
 }
 
 // ChainLine is one labelled line of text returned by [CaseDetail.Chain].
+//
+// ChainLine serves motcua's own pages, and may change in any release.
 type ChainLine struct {
 	Label, Text string
 }
@@ -39,6 +41,8 @@ type ChainLine struct {
 // Chain describes the other cases of the same application, as lines for display in lang. The lines show when the
 // application was first received, each earlier case, and where this case was transferred to. The result is empty if
 // there is no earlier case and no transfer.
+//
+// Chain serves motcua's own pages, and may change in any release.
 func (v *CaseDetail) Chain(lang i18n.Lang) (lines []ChainLine) {
 	add := func(label i18n.Text, parts ...string) {
 		lines = append(lines, ChainLine{Label: label.In(lang), Text: strings.Join(parts, ", ")})

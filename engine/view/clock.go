@@ -19,6 +19,8 @@ type UntrustedClock struct {
 
 // Caveat returns a warning that the server's clock may be wrong and that nothing is being recorded. The text is a
 // clause to embed in a sentence, without a capital letter or a full stop.
+//
+// Caveat serves motcua's own pages, and may change in any release.
 func (h UntrustedClock) Caveat() i18n.Text {
 	return i18n.T("the server's clock shows %s and may be wrong, because the last time known to be correct is %s; nothing is being recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }

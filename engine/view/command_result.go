@@ -21,6 +21,8 @@ type CommandResult struct {
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
 	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
 
+	// # For motcua's own pages; these fields may change in any release
+	//
 	// Effects is set if the command made or revoked a ruling, in which a unit's head decides who, if anyone, is to
 	// blame for a delay. It lists the parties whose share of the delay has changed. It is empty for a retry.
 	Effects []Effect `json:"-"`
@@ -46,6 +48,9 @@ type RefusalDetail struct {
 	Allowed []string          `json:"allowed,omitempty"` // the events that the caller may try now
 	// Since lists the entries that were recorded after the caller read the case, if any.
 	Since []Entry `json:"since,omitempty"`
+
+	// # For motcua's own pages; these fields may change in any release
+	//
 	// Machine is the procedure against which the command was checked, or nil if the command was refused before that
 	// check. It is shared, and must not be modified.
 	Machine *procedure.Machine `json:"-"`

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // CaseDues lists the due dates of a case, earliest first, and explains how each was counted.
@@ -39,11 +38,11 @@ type CaseDue struct {
 // DueChange describes a journal entry that affected a due date, for example by extending the limit or backdating its
 // start. It can also describe an unconfirmed request to backdate the start.
 type DueChange struct {
-	Entry int64      `json:"entry"` // the sequence number of the entry
-	At    time.Time  `json:"at"`    // when the entry was made
-	Kind  sla.Kind   `json:"kind"`  // what the entry did to the limit
-	Why   string     `json:"why"`   // the cause, in the reader's language
-	Added *string    `json:"added"` // the amount of an extension, in words; otherwise null
-	From  *time.Time `json:"from"`  // the due date before the entry; null if there was none
-	To    *time.Time `json:"to"`    // the due date after the entry; null if there was none
+	Entry int64           `json:"entry"` // the sequence number of the entry
+	At    time.Time       `json:"at"`    // when the entry was made
+	Kind  TimerChangeKind `json:"kind"`  // what the entry did to the limit
+	Why   string          `json:"why"`   // the cause, in the reader's language
+	Added *string         `json:"added"` // the amount of an extension, in words; otherwise null
+	From  *time.Time      `json:"from"`  // the due date before the entry; null if there was none
+	To    *time.Time      `json:"to"`    // the due date after the entry; null if there was none
 }

@@ -56,20 +56,28 @@ type NewEpoch struct {
 
 // IsLoss reports whether work that was done between e.Since and e.At may have been lost. It is false only for the
 // epochs that record a district's relocation from one database to another.
+//
+// IsLoss serves motcua's own pages, and may change in any release.
 func (e Epoch) IsLoss() bool { return configlog.Cause(e.Cause).IsLoss() }
 
 // IsDeclared reports whether the server's operator recorded this break in the district's history by hand. The operator
 // does so by declaring a possible loss of data, or by cancelling the district's relocation to another database.
+//
+// IsDeclared serves motcua's own pages, and may change in any release.
 func (e Epoch) IsDeclared() bool {
 	return configlog.Cause(e.Cause) == configlog.Declared || e.IsReopened()
 }
 
 // IsReopened reports whether the epoch began because the district's relocation to another database was cancelled, so
 // that the district is open again in its original database.
+//
+// IsReopened serves motcua's own pages, and may change in any release.
 func (e Epoch) IsReopened() bool { return configlog.Cause(e.Cause) == configlog.Reopened }
 
 // HasLeft reports whether the epoch began because the district was relocated to another database. The district is then
 // read-only in this database.
+//
+// HasLeft serves motcua's own pages, and may change in any release.
 func (e Epoch) HasLeft() bool { return configlog.Cause(e.Cause) == configlog.Left }
 
 // epochCauses holds the clause with which [Epoch.Message] begins for each kind of data loss.
@@ -84,6 +92,8 @@ var epochCauses = map[configlog.Cause]i18n.Text{
 // Message tells an administrator why the epoch began (a restore, a failover or a relocation of the district's data),
 // and which period of work may be lost, if any. The text has no initial capital or full stop, so that it can be part of
 // a sentence.
+//
+// Message serves motcua's own pages, and may change in any release.
 func (e Epoch) Message() i18n.Text {
 	since := FormatTime(e.Since, e.Zone)
 	at := FormatTime(e.At, e.Zone)

@@ -65,7 +65,7 @@ type FormField struct {
 	// characters."
 	Limits string
 	// ValueType is the type that the procedure declares for a data field. It is "" for other inputs, such as documents.
-	ValueType procedure.Type
+	ValueType FieldType
 	// Unit is the currency of an amount of money. It is "" if the currency is unknown, or if Title already names it.
 	Unit string
 	// IsLong reports whether the text may have several lines, as the reason for an action may.

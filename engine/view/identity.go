@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -38,7 +37,7 @@ type Identity struct {
 	Officer string
 	// Channel says how the caller reached the engine, such as auth.SignedIn, and is recorded with each command. A
 	// program that embeds the engine leaves Channel empty.
-	Channel journal.Channel
+	Channel Channel
 	// Service is the calling program, or nil if the officer is calling directly. Do not modify the Service once the
 	// Identity is in use.
 	Service *Service `json:",omitempty"`
@@ -91,6 +90,8 @@ func (s *Service) Offers(name string, isConfidential bool) bool {
 
 // Describe summarises the service's permissions in lang, for display. An example is "procedures birth-registration;
 // acts for officers, applicants".
+//
+// Describe serves motcua's own pages, and may change in any release.
 func (s *Service) Describe(lang i18n.Lang) string {
 	p := i18n.Printer{Lang: lang}
 

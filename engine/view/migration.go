@@ -69,6 +69,9 @@ type MigrationCase struct {
 	// Dues describes in words each time limit that changes. If no limit changes, it has one element with the due date
 	// that the case keeps.
 	Dues []string `json:"dues"`
+
+	// # For motcua's own pages; these fields may change in any release
+	//
 	// ResultOverdue reports whether the case is past the applicant's due date.
 	ResultOverdue bool `json:"-"`
 }

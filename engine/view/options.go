@@ -1,10 +1,6 @@
 package view
 
-import (
-	"time"
-
-	"github.com/motcua/motcua/engine/calendar"
-)
+import "time"
 
 // Option describes one command that a user interface can offer for a case: its title, its form, and whether the caller
 // may send it now.
@@ -86,17 +82,16 @@ type Options struct {
 	Caveat string `json:"caveat,omitempty"`
 	AsOf   AsOf   `json:"as_of"` // the time and the log positions that the response reflects
 
-	// Case is the id of the case, or "" for a case that is not opened yet.
-	Case string `json:"-"`
 	// Version is the version of the procedure that the case has, or would get if it were opened now.
 	Version int `json:"-"`
 	// ResultDue lets the front desk quote a due date before opening a case. It is the date that the receipt would show
 	// if the case were opened and accepted now. It is nil for an existing case, for a backdated application, and if the
 	// date does not exist or depends on a value that is not filled in yet.
 	ResultDue *time.Time `json:"-"`
+
+	// # For motcua's own pages; these fields may change in any release
+	//
 	// IsEnded reports whether the case has ended, so that only built-in commands such as corrections and explanations
 	// are still possible.
 	IsEnded bool `json:"-"`
-	// Zone is the district's time zone, for displaying times.
-	Zone calendar.Zone `json:"-"`
 }

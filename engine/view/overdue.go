@@ -19,6 +19,8 @@ type OverdueCase struct {
 	// only the time limit of a step.
 	Shares []Share `json:"shares"`
 
+	// # For motcua's own pages; these fields may change in any release
+	//
 	// Awaited names the offices that have yet to answer, if the case is waiting for requests that it sent to other
 	// offices.
 	Awaited []string `json:"-"`

@@ -26,10 +26,14 @@ func WeekOf(d calendar.Date) Period {
 
 // DefaultPeriod returns the period that a report covers if the user does not choose one: the week that contains today,
 // and the three weeks before it.
+//
+// DefaultPeriod serves motcua's own pages, and may change in any release.
 func DefaultPeriod(today calendar.Date) Period { return WeeksUntil(today, 4) }
 
 // WeeksUntil returns the range of n weeks that ends with the week containing d. For example, 4 weeks until 9 December
 // 2026 are "2026-W47..2026-W50". If n is 1 or less, the result is a single week, such as "2026-W50".
+//
+// WeeksUntil serves motcua's own pages, and may change in any release.
 func WeeksUntil(d calendar.Date, n int) Period {
 	if n <= 1 {
 		return WeekOf(d)
@@ -38,6 +42,8 @@ func WeeksUntil(d calendar.Date, n int) Period {
 }
 
 // IsWeekly reports whether the period is a well-formed week or range of weeks.
+//
+// IsWeekly serves motcua's own pages, and may change in any release.
 func (p Period) IsWeekly() bool {
 	_, _, ok := p.weekDates()
 	return ok
@@ -45,6 +51,8 @@ func (p Period) IsWeekly() bool {
 
 // Weeks returns the ISO weeks that overlap p, the earliest first. For example, "2026-11" gives the weeks from
 // "2026-W44" to "2026-W49". Weeks returns nil if p is malformed.
+//
+// Weeks serves motcua's own pages, and may change in any release.
 func (p Period) Weeks() []Period {
 	first, last, ok := p.Dates()
 	if !ok {

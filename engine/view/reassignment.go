@@ -20,6 +20,8 @@ type RefusedCase struct {
 
 // Headline summarises the reassignment in one sentence in lang, such as "Reassigned 3 cases from Alice to Bob." For a
 // dry run, the sentence is in the future tense.
+//
+// Headline serves motcua's own pages, and may change in any release.
 func (r *Reassignment) Headline(lang i18n.Lang) string {
 	p := i18n.Printer{Lang: lang}
 	from := r.From.Name
@@ -39,6 +41,8 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 // Caveat returns a translated note that explains what a reassignment leaves unchanged, to be shown with the result. The
 // note always mentions confidential cases, because mentioning them only when there are some would reveal that they
 // exist.
+//
+// Caveat serves motcua's own pages, and may change in any release.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
 	return i18n.T("Results stay due on the same dates. The new assignee gets their own time limit in each step, and is not charged with another officer's delay. A case that is waiting for the applicant is included only if the officer claimed it or was assigned it during the wait; check the others when they come back. A confidential case is reassigned only if the head who reassigns it may see it.").In(lang)
 }

@@ -18,6 +18,8 @@ type Sample struct {
 
 // Message describes how the sample was drawn: from how many cases, with which seed, and how far each district's log was
 // read. An example is `Random sample from 215 cases, drawn with the seed "abc", up to log entry north:120,south:95`.
+//
+// Message serves motcua's own pages, and may change in any release.
 func (s *Sample) Message() i18n.Text {
 	cases := i18n.T("%d {case|cases}", s.Among)
 	return i18n.T("Random sample from %s, drawn with the seed %q, up to log entry %s", cases, s.Seed, formatPositions(s.UpTo))
@@ -32,6 +34,8 @@ func formatPositions(positions map[string]int64) string {
 
 // ParsePositions parses a list of districts with a position in each district's log, such as "north:120,south:95", into
 // a map for [Sampling.UpTo]. The elements are separated by commas or spaces. An empty text gives an empty map.
+//
+// ParsePositions serves motcua's own pages, and may change in any release.
 func ParsePositions(text string) (map[string]int64, error) {
 	positions := map[string]int64{}
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' }) {

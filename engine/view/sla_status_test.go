@@ -50,7 +50,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 			t.Errorf("got %+v, want %d, %q, %q and %q", s, c.urgency, c.en, c.vi, c.due)
 		}
 		for j, other := range mostUrgentFirst {
-			if got := view.CompareUrgency(&c.Case, &other.Case, friday); got != cmp.Compare(i, j) {
+			if got := view.CompareUrgency(&c.Case, &other.Case); got != cmp.Compare(i, j) {
 				t.Errorf("%q compared with %q gives %d", c.en, other.en, got)
 			}
 		}

@@ -386,7 +386,9 @@ func TestCachedWorklistMatchesFullCaseListAfterOtherNodesWriteOrTimePasses(t *te
 	ward := strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1) +
 		`leave: [{officer: an, from: "2026-11-30", to: "2026-11-30", hours: ["13:00-17:00"]}]`
 	writer.load(ward)
-	reader, err := engine.Open(t.Context(), engine.Config{Store: writer.store, Calendars: procedures.Calendar})
+	reader, err := engine.Open(t.Context(), engine.Config{
+		Store: writer.store, Calendars: procedures.Calendar, Language: "vi",
+	})
 	writer.check(err)
 
 	read := func(officer string, query view.Query) view.Cases {
@@ -406,7 +408,7 @@ func TestCachedWorklistMatchesFullCaseListAfterOtherNodesWriteOrTimePasses(t *te
 		}
 		want := map[string]string{"follow-ups": fmt.Sprint(len(followUps))}
 		for _, c := range read(officer, view.Query{Mine: officer}).Cases {
-			want[c.Number] = fmt.Sprint(*c.Why, c.Queue, c.Urgency(c.Calendar, now), c.Deadline(now))
+			want[c.Number] = fmt.Sprint(*c.Why, c.Queue, c.Urgency(c.Calendar, now), c.MostUrgentDue())
 		}
 		if !maps.Equal(got, want) {
 			t.Errorf("%s, for %s:\n got %v\nwant %v", stage, officer, got, want)

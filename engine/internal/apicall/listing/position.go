@@ -86,7 +86,7 @@ func (b *builder) positionOf(c *view.ListedCase) position {
 	p := position{log: c.District, id: c.ID}
 	switch {
 	case b.query.Order == view.ByUrgency:
-		p.at = c.Deadline(b.At)
+		p.at = c.MostUrgentDue()
 		p.isOverdue = c.Result.Overdue
 	case b.order == store.ByOpening:
 		p.at = c.Opened

@@ -59,7 +59,6 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 		addRulingPreview(sub, subject, doc.Options)
 	}
 
-	doc.Case = subject.File.ID
 	doc.ETag = subject.ETag.String()
 	doc.IsEnded = subject.File.Ended()
 	// The caveat warns that the case's state may be unreliable, and can name unit heads and child cases. Withhold it
@@ -128,7 +127,6 @@ func (x executor) optionsResponse(
 		return doc, err
 	}
 
-	doc.Zone = subject.Calendar().Zone()
 	doc.Version = subject.Machine.Version
 	return doc, nil
 }
