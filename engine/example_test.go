@@ -380,6 +380,7 @@ func ExampleClient_Upload() {
 		Attachments: folder.NewAttachments("attachments"),
 		Procedures:  procedures.Load,
 		Calendars:   procedures.Calendar,
+		Language:    i18n.VI,
 	})
 	check(err)
 	go eng.Run(ctx) // until ctx ends

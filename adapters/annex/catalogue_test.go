@@ -21,6 +21,7 @@ func TestLoadCatalogueGivesImportTheProceduresPublishedInEngineStore(t *testing.
 	eng, err := engine.Open(ctx, engine.Config{
 		Store:    memory.New(memory.Config{Virtual: true}),
 		Builtins: engine.AllBuiltins(),
+		Language: i18n.VI,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -99,6 +99,7 @@ func newFixtureWith(t testing.TB, configure func(*engine.Config), stopping ...ch
 		Random:      rand.NewChaCha8([32]byte{}),
 		Procedures:  func(string) ([]byte, error) { return []byte(extract), nil },
 		Builtins:    engine.AllBuiltins(),
+		Language:    i18n.VI,
 	}
 	configure(&config)
 	eng, err := engine.Open(ctx, config)

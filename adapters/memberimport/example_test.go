@@ -17,7 +17,9 @@ import (
 // its province.
 func ExampleLoader_Load() {
 	ctx := context.Background()
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{}), Calendars: procedures.Calendar, Language: "vi",
+	})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -77,7 +77,9 @@ func (s *failingStore) PutItems(ctx context.Context, district string, items []st
 
 func newFixture(t *testing.T) *fixture {
 	f := &fixture{t: t, store: &failingStore{Store: memory.New(memory.Config{Virtual: true}), district: "none"}}
-	eng, err := engine.Open(t.Context(), engine.Config{Store: f.store, Calendars: procedures.Calendar})
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store: f.store, Calendars: procedures.Calendar, Language: i18n.VI,
+	})
 	f.must(err)
 	f.must(eng.Advance(t.Context(), time.Date(2026, 2, 2, 1, 0, 0, 0, time.UTC)))
 

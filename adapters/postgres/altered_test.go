@@ -71,6 +71,7 @@ func newArchive(t *testing.T) *archive {
 		Procedures:     procedures.Load,
 		Calendars:      procedures.Calendar,
 		Builtins:       engine.AllBuiltins(),
+		Language:       "vi",
 	})
 	a.must(err)
 	client := e.Operator().InDistrict(ward)

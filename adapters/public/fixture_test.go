@@ -136,6 +136,7 @@ func newEmptyFixture(t *testing.T, plugins ...engine.Plugin) *fixture {
 		Store: stored, Attachments: &memory.Attachments{},
 		Calendars: procedures.Calendar, Procedures: procedures.Load,
 		Builtins: engine.AllBuiltins(), Plugins: plugins,
+		Language: "vi",
 	})
 	f := &fixture{Engine: eng, t: t, store: stored}
 	f.check(err)

@@ -211,7 +211,7 @@ func openThroughAService(t *testing.T, db string) {
 	st, err := sqlite.Open(t.Context(), sqlite.Config{Path: db})
 	must(t, err)
 	defer st.Close()
-	eng, err := openEngine(t.Context(), engine.Config{Store: st, SystemClock: shiftedNow})
+	eng, err := openEngine(t.Context(), engine.Config{Store: st, SystemClock: shiftedNow, Language: "vi"})
 	must(t, err)
 	portal := &view.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true, ForHeads: true}
 	_, err = eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{

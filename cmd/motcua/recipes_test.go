@@ -86,6 +86,7 @@ func playRecipe(t *testing.T, file, story string) {
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(file), nil },
 		Builtins:   engine.AllBuiltins(),
+		Language:   "vi",
 	})
 	must(t, err)
 	files := []source.File{{Name: "ward.yaml", Text: []byte(recipeWard)}}

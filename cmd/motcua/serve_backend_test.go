@@ -21,7 +21,7 @@ import (
 
 func TestAuditorDownloadsAreCompleteAndNameNoCitizen(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
-	eng, err := openEngine(t.Context(), engine.Config{Store: st, SystemClock: shiftedNow})
+	eng, err := openEngine(t.Context(), engine.Config{Store: st, SystemClock: shiftedNow, Language: i18n.VI})
 	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(t, err)

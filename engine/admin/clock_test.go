@@ -60,7 +60,8 @@ func (m *machine) jump(by time.Duration) { m.wrong.Add(int64(by)) }
 func (m *machine) start() *City {
 	return OpenCity(m.t, engine.Config{
 		Store: m.store, SystemClock: m.now, Procedures: ProcedureFile, Calendars: procedures.Calendar, Poll: time.Minute,
-		Log: slog.New(slog.NewTextHandler(&m.log, nil)),
+		Log:      slog.New(slog.NewTextHandler(&m.log, nil)),
+		Language: "vi",
 	})
 }
 

@@ -109,7 +109,7 @@ func TestNoteOnParentNeitherAnnouncesEarlierWaitOfChildNorHidesNewOne(t *testing
 func withNotifications(before *City) *notifyingCity {
 	c := &notifyingCity{Outbox: new(Outbox)}
 	plugin := notification.New(notification.Config{Mail: c.Outbox})
-	c.City = OpenCity(before.T, engine.Config{Store: before.Store, Plugins: []engine.Plugin{plugin}})
+	c.City = OpenCity(before.T, engine.Config{Store: before.Store, Plugins: []engine.Plugin{plugin}, Language: "vi"})
 	return c
 }
 

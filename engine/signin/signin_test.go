@@ -77,7 +77,7 @@ type office struct {
 }
 
 func newOffice(t *testing.T) *office {
-	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Language: i18n.VI})
 	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)
 	o.load(ward)

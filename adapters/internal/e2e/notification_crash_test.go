@@ -117,6 +117,7 @@ func notificationNode(db string) error {
 		Plugins:     []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
 		SystemClock: func() time.Time { return crashMorning.Add(start + time.Since(began)) }, Skew: -1,
 		Builtins: engine.AllBuiltins(),
+		Language: "vi",
 	})
 	if err != nil {
 		return err
@@ -149,6 +150,7 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 		Plugins:     []engine.Plugin{notification.New(notification.Config{Mail: sender})},
 		SystemClock: func() time.Time { return now }, Skew: -1,
 		Builtins: engine.AllBuiltins(),
+		Language: "vi",
 	})
 	must(t, err)
 

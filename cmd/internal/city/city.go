@@ -207,6 +207,7 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 		Builtins:    engine.AllBuiltins(),
 
 		DiscardUploads: c.Attachments == nil,
+		Language:       i18n.VI,
 	})
 	if err != nil {
 		return err

@@ -127,6 +127,7 @@ func newTown(t *rapid.T, counts map[string]int) *town {
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Builtins:   engine.AllBuiltins(),
+		Language:   i18n.VI,
 	})
 	w := &town{t: t, engine: eng, sessions: map[string]string{}, counts: counts}
 	w.check(err)

@@ -65,7 +65,9 @@ func run(t *testing.T, s *server.Server) string {
 func TestExpiringAPITokenRaisesAlertInLogInMetricsAndOnAdministratorsPage(t *testing.T) {
 	const day = 24 * time.Hour
 	ctx, start := context.Background(), time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
-	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Builtins: engine.AllBuiltins()})
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Builtins: engine.AllBuiltins(), Language: i18n.VI,
+	})
 	must(t, err)
 	must(t, eng.Advance(ctx, start))
 	for _, d := range [][2]string{{"city", ""}, {"north", `administrator: [office, "city:office"]`}, {"south", ""}} {

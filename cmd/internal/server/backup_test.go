@@ -40,6 +40,7 @@ func newNightly(t *testing.T, folder string, s store.Store) nightly {
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: s, Calendars: procedures.Calendar, Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Builtins: engine.AllBuiltins(),
+		Language: "vi",
 	})
 	must(t, err)
 	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) ([]view.DamagedCase, error) {

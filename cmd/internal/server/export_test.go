@@ -31,6 +31,7 @@ func TestAuditorCanDownloadDatabaseCopyWithoutPersonalDataOnlyForOwnDistrict(t *
 		Store:     memory.New(memory.Config{}),
 		Calendars: procedures.Calendar,
 		Builtins:  engine.AllBuiltins(),
+		Language:  "vi",
 	})
 	check(err)
 	for _, district := range []string{"north", "south"} {

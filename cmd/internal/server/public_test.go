@@ -20,7 +20,9 @@ import (
 // onlineWard returns an engine with a sample ward whose file switches applying on.
 func onlineWard(t *testing.T) *engine.Engine {
 	t.Helper()
-	config := engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar, Procedures: procedures.Load}
+	config := engine.Config{
+		Store: memory.New(memory.Config{}), Calendars: procedures.Calendar, Procedures: procedures.Load, Language: "vi",
+	}
 	eng, err := engine.Open(t.Context(), config)
 	must(t, err)
 	file := `language: 1

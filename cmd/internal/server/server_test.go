@@ -20,7 +20,7 @@ import (
 func serving(t *testing.T, h http.Handler) (url string, stop func(), ended <-chan error, st *memory.Store) {
 	t.Helper()
 	st = memory.New(memory.Config{})
-	eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins()})
+	eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins(), Language: "vi"})
 	if err != nil {
 		t.Fatal(err)
 	}

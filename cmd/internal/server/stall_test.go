@@ -52,7 +52,7 @@ func startStalled(t *testing.T) *stalled {
 	must(t, err)
 	t.Cleanup(func() { _ = errors.Join(st.Close(), s.db.Close()) })
 	s.db.SetMaxIdleConns(0) // the server may be restarted
-	eng := openWard(t, engine.Config{Store: st})
+	eng := openWard(t, engine.Config{Store: st, Language: i18n.VI})
 	auth, err := signin.New(eng, signin.Config{})
 	must(t, err)
 	token, err := auth.Operator(i18n.EN).NewToken(t.Context(), "xa-a", "an", time.Hour)

@@ -154,6 +154,7 @@ func (w *world) everythingShown(address string) map[string]string {
 		Store:     st,
 		Calendars: procedures.Calendar,
 		Builtins:  engine.AllBuiltins(),
+		Language:  "vi",
 	})
 	if err != nil {
 		return map[string]string{"the overview": err.Error()}

@@ -65,6 +65,7 @@ func (w *world) openEngine(database string, mode cli.OpenMode, plugins ...engine
 		Store: faultyStore{st.(*sqlite.Store), w}, Attachments: attachments, Calendars: procedures.Calendar,
 		Log: w.logger(), Random: globalRandom{}, Plugins: plugins,
 		Builtins: engine.AllBuiltins(),
+		Language: i18n.VI,
 	})
 	w.check(err)
 	return eng, st

@@ -118,6 +118,7 @@ func (p *province) restart(step) {
 	eng, err := engine.Open(p.ctx, engine.Config{
 		Store: p.faulty, Builtins: engine.AllBuiltins(), Log: slog.New(slog.DiscardHandler),
 		Calendars: func(name string) (*calendar.Calendar, error) { return source.Calendar(name, p.file(name).Text) },
+		Language:  "vi",
 	})
 	p.check(err)
 	p.engine = eng

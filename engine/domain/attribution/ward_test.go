@@ -115,6 +115,7 @@ func newWard(t tester, procedure string, files ...string) *ward {
 		Calendars:  procedures.Calendar,
 		Procedures: findProcedure,
 		Builtins:   engine.AllBuiltins(),
+		Language:   "vi",
 	})
 	w.must(err)
 

@@ -271,6 +271,7 @@ func playMatter(t *testing.T, story string) *matter {
 		Calendars:   procedures.Calendar,
 		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/passing/" + name + ".yaml") },
 		Builtins:    engine.AllBuiltins(),
+		Language:    i18n.VI,
 	})
 	m := &matter{T: t, store: s, engine: eng, opened: map[string]string{}}
 	m.must(err)

@@ -248,6 +248,7 @@ func newCostWard(t *testing.T, permitText string, districts ...string) *costWard
 		Plugins:    []engine.Plugin{audit.New()},
 		Procedures: func(string) ([]byte, error) { return []byte(permitText), nil },
 		Builtins:   engine.AllBuiltins(),
+		Language:   i18n.VI,
 	})
 	w.fixture = &fixture{Engine: eng, t: t}
 	w.check(err)

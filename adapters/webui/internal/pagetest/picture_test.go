@@ -61,6 +61,7 @@ func newEmptyWard(t testing.TB) *fixture {
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
 		Attachments: &memory.Attachments{},
 		Builtins:    engine.AllBuiltins(),
+		Language:    "vi",
 	})
 	p := &fixture{Engine: eng, t: t}
 	p.check(err)

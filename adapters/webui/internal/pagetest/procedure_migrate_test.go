@@ -28,6 +28,7 @@ func TestCaseMigrationPageNamesUnavailableDistrictsThatItSkips(t *testing.T) {
 		Store:     faulty,
 		Calendars: procedures.Calendar,
 		Builtins:  engine.AllBuiltins(),
+		Language:  "vi",
 	})
 	act.check(err)
 	people, err := signin.New(eng, signin.Config{})

@@ -120,6 +120,7 @@ func loadCountry(ctx context.Context, db database, wards int, steps *progress) (
 		Procedures: procedures.Load,
 		Calendars:  procedures.Calendar,
 		Builtins:   engine.AllBuiltins(),
+		Language:   "vi",
 	})
 	if err != nil {
 		return "", err

@@ -114,6 +114,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 		Store: s, Calendars: procedures.Calendar, SystemClock: now,
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
 		Builtins:   engine.AllBuiltins(),
+		Language:   "vi",
 	}
 	if now != nil {
 		c.Skew = -1 // turn off the check that the clock agrees with the database's clock

@@ -44,7 +44,9 @@ func serveFile(path string) error {
 		return err
 	}
 	defer s.Close()
-	e, err := engine.Open(ctx, engine.Config{Store: s, Calendars: procedures.Calendar, Builtins: engine.AllBuiltins()})
+	e, err := engine.Open(ctx, engine.Config{
+		Store: s, Calendars: procedures.Calendar, Builtins: engine.AllBuiltins(), Language: "vi",
+	})
 	if err != nil {
 		return err
 	}

@@ -200,6 +200,7 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		Calendars:  procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(yearsProcedure), nil },
 		Builtins:   engine.AllBuiltins(),
+		Language:   "vi",
 	})
 	if err != nil {
 		return err

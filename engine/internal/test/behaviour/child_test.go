@@ -265,6 +265,7 @@ func TestBackgroundPassTerminatesIfErasureIsQueuedBehindUndeliverableMessage(t *
 	e, err := engine.Open(t.Context(), engine.Config{
 		Store:    &corruptCaseStore{Store: c.Store, id: child},
 		Builtins: engine.AllBuiltins(),
+		Language: "vi",
 	})
 	Must(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

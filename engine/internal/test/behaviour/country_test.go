@@ -69,6 +69,7 @@ func (c *nation) newNode(mail notification.Sender) *City {
 		Procedures: ProcedureFile,
 		Calendars:  procedures.Calendar,
 		Plugins:    []engine.Plugin{notification.New(notification.Config{Mail: mail})},
+		Language:   "vi",
 	})
 }
 

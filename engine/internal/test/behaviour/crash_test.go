@@ -122,6 +122,7 @@ func openFastEngine(ctx context.Context, kind, db string, create bool, start tim
 		Procedures:  func(name string) ([]byte, error) { return []byte(quick[name]), nil },
 		SystemClock: func() time.Time { return Monday.Add(fastClock * time.Since(start)) },
 		Builtins:    engine.AllBuiltins(),
+		Language:    "vi",
 	})
 	return e, s, err
 }

@@ -59,7 +59,7 @@ func newDamageCity(t *testing.T, line string) *damageCity {
 	Must(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 
-	config := engine.Config{Store: s, Calendars: procedures.Calendar}
+	config := engine.Config{Store: s, Calendars: procedures.Calendar, Language: "vi"}
 	config.Procedures = func(name string) ([]byte, error) {
 		text, err := ProcedureFile(name)
 		return append(text, line...), err
@@ -468,7 +468,7 @@ func wantRestoredDamage(t *testing.T, from store.Store, want []view.DamagedCase)
 	to, err := sqlite.Open(t.Context(), config)
 	Must(t, err)
 	defer to.Close()
-	empty, err := engine.Open(t.Context(), engine.Config{Store: to, Builtins: engine.AllBuiltins()})
+	empty, err := engine.Open(t.Context(), engine.Config{Store: to, Builtins: engine.AllBuiltins(), Language: "vi"})
 	Must(t, err)
 
 	restored, _, err := backup.Restore(t.Context(), empty, from, backup.Options{})

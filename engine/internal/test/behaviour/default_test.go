@@ -65,3 +65,19 @@ func TestPanicOfSubscriberGoesToDefaultLogger(t *testing.T) {
 		t.Errorf("the log does not mention the panic: %q", &logged)
 	}
 }
+
+func TestEngineWithoutLanguageRespondsInEnglish(t *testing.T) {
+	_, alice := openFirstExample(t, engine.Config{})
+	_, err := alice.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Key: "PP-1", Command: engine.Command{
+		Input: map[string]any{"site": "1 High St"},
+	}})
+	testcity.Must(t, err)
+
+	opened, err := alice.Case(t.Context(), "PP-1")
+	testcity.Must(t, err)
+	english, err := alice.InLanguage("en").Case(t.Context(), "PP-1")
+	testcity.Must(t, err)
+	if got, want := opened.History[0].Message, english.History[0].Message; got != want {
+		t.Errorf("the first entry reads %q, want %q", got, want)
+	}
+}

@@ -178,7 +178,7 @@ func newBouncingWard(b testing.TB) *bouncingWard {
 	b.Cleanup(func() { _ = s.Close() })
 
 	ward := &bouncingWard{now: Monday}
-	config := engine.Config{Store: s, SystemClock: func() time.Time { return ward.now }}
+	config := engine.Config{Store: s, SystemClock: func() time.Time { return ward.now }, Language: "vi"}
 	ward.City = CityWith(b, config, Replaced(ProcedureTexts["permit"], "at_most: 2, ", ""))
 	return ward
 }

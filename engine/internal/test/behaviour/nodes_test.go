@@ -50,6 +50,7 @@ func node(t *testing.T, s store.Store) *engine.Engine {
 		Calendars: procedures.Calendar,
 		Poll:      time.Second,
 		Builtins:  engine.AllBuiltins(),
+		Language:  "vi",
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -386,6 +387,7 @@ func TestCommandsFailAsUnavailableWhileNodeAndDatabaseClocksDifferTooMuch(t *tes
 			Calendars: procedures.Calendar,
 			Skew:      -1,
 			Builtins:  engine.AllBuiltins(),
+			Language:  "vi",
 		})
 		if err != nil {
 			t.Fatal(err)

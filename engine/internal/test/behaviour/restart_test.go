@@ -40,6 +40,7 @@ func newTwin(t *testing.T) (start func() *City) {
 		Procedures: ProcedureFile,
 		Calendars:  procedures.Calendar,
 		Random:     sevens{},
+		Language:   "vi",
 	}
 	return func() *City { return OpenCity(t, config) }
 }

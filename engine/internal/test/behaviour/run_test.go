@@ -79,6 +79,7 @@ func TestCorruptCaseDoesNotStopTimersOfOtherCasesFromFiring(t *testing.T) {
 			Log:      slog.New(slog.NewTextHandler(&logged, nil)),
 			Poll:     time.Millisecond,
 			Builtins: engine.AllBuiltins(),
+			Language: "vi",
 		})
 		if err != nil {
 			t.Fatal(err)

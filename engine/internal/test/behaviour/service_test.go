@@ -288,6 +288,7 @@ func TestApplicantCanReadDecisionButNothingInternal(t *testing.T) {
 	config := engine.Config{
 		Store:       memory.New(memory.Config{Virtual: true}),
 		Attachments: &memory.Attachments{},
+		Language:    i18n.VI,
 	}
 	c := CityWith(t, config, withDecision.Replace(ProcedureTexts["permit"]))
 	Must(t, c.Advance(ctx, Monday))

@@ -202,6 +202,7 @@ func withOpinionsFromMarch4(s store.Store) engine.Config {
 			}
 			return text, err
 		},
+		Language: "vi",
 	}
 }
 

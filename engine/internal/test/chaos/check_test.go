@@ -31,7 +31,7 @@ func (s *storm) check(ctx context.Context) error {
 	}
 	defer st.Close()
 	s.audit(ctx, st, "as it was left")
-	e, err := engine.Open(ctx, engineOn(engine.Config{Store: st}))
+	e, err := engine.Open(ctx, engineOn(engine.Config{Store: st, Language: "vi"}))
 	if err != nil {
 		return err
 	}

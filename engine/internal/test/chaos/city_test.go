@@ -212,7 +212,9 @@ func createCity(ctx context.Context, address string, cases int) error {
 		return err
 	}
 	now := time.Now().Add(-oldestCaseAge - time.Second)
-	e, err := engine.Open(ctx, engineOn(engine.Config{Store: s, Skew: -1, SystemClock: func() time.Time { return now }}))
+	e, err := engine.Open(ctx, engineOn(engine.Config{
+		Store: s, Skew: -1, SystemClock: func() time.Time { return now }, Language: "vi",
+	}))
 	if err != nil {
 		return err
 	}

@@ -66,6 +66,7 @@ func serve() error {
 		Store: fenceReporter{Store: s, node: n}, Lease: lease, Skew: skew, Poll: 100 * time.Millisecond,
 		SystemClock: func() time.Time { return n.machineNow().Add(time.Duration(n.clock.Load()) * time.Microsecond) },
 		Log:         slog.New(errorReporter{slog.DiscardHandler}),
+		Language:    "vi",
 	}))
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package testcity
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"strings"
@@ -114,12 +115,14 @@ func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 }
 
 // OpenCity opens an engine with the given configuration, and returns it as a test fixture without loading any district.
-// If config.Builtins is nil, all built-in events are enabled. If config.Attachments is nil, uploads are discarded.
+// If config.Builtins is nil, all built-in events are enabled. If config.Attachments is nil, uploads are discarded. The
+// default language is Vietnamese.
 func OpenCity(t testing.TB, config engine.Config) *City {
 	t.Helper()
 	if config.Builtins == nil {
 		config.Builtins = engine.AllBuiltins()
 	}
+	config.Language = cmp.Or(config.Language, i18n.VI)
 	config.DiscardUploads = config.Attachments == nil
 	e, err := engine.Open(t.Context(), config)
 	Must(t, err)

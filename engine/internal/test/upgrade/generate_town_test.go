@@ -238,6 +238,7 @@ func (g generator) foundTown() {
 		Files:     files,
 		Calendars: procedures.Calendar,
 		Builtins:  engine.AllBuiltins(),
+		Language:  i18n.VI,
 	}))
 	g.load(survey, admin.LoadOptions{})
 	g.load(town, admin.LoadOptions{})

@@ -104,7 +104,9 @@ func (in *installation) checkAttachments(t *testing.T) {
 	}
 
 	// The database still remembers which folder holds its attachments.
-	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: folder.NewAttachments(t.TempDir()), Builtins: engine.AllBuiltins()})
+	other, err := engine.Open(t.Context(), engine.Config{
+		Store: in.store, Attachments: folder.NewAttachments(t.TempDir()), Builtins: engine.AllBuiltins(), Language: i18n.VI,
+	})
 	must(t, err)
 	if err := admin.CheckAttachments(t.Context(), other); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)
