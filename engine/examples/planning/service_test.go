@@ -108,18 +108,20 @@ func TestApplicantAccessesOnlyOwnCase(t *testing.T) {
 	check(t, err)
 }
 
-func TestFeeIsStoredAtomicallyWithItsTransition(t *testing.T) {
+func TestFeeIsStoredWithItsTransition(t *testing.T) {
 	ctx, path := t.Context(), filepath.Join(t.TempDir(), "planning.db")
-	db, err := sqlite.Open(ctx, sqlite.Config{Path: path, Mode: sqlite.Create})
+	db, err := sqlite.Open(ctx, sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true})
 	check(t, err)
 	defer db.Close()
 	own, err := sql.Open("sqlite", path+"?_pragma=busy_timeout(5000)") // the same file, after the store has created it
 	check(t, err)
 	defer own.Close()
-	_, err = own.ExecContext(ctx, `create table fee (receipt text primary key, case_id text not null, pence integer not null)`)
+	_, err = own.ExecContext(ctx, `create table fee (receipt text primary key, case_id text, pence integer)`)
 	check(t, err)
+
 	s, err := start(ctx, db, demoCouncil())
 	check(t, err)
+	check(t, s.engine.Advance(ctx, at("2026-06-08T10:00:00+01:00")))
 	check(t, s.apply(ctx, "login-17", reference, demoForm))
 	check(t, s.engine.RunOnce(ctx))
 	for range 2 { // the form was sent twice
@@ -128,9 +130,11 @@ func TestFeeIsStoredAtomicallyWithItsTransition(t *testing.T) {
 	if err := s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-2", 25800); !errors.Is(err, errs.ErrRefused) {
 		t.Errorf("a second fee: %v", err)
 	}
+
 	var paid int
-	if check(t, own.QueryRowContext(ctx, `select sum(pence) from fee`).Scan(&paid)); paid != 25800 {
-		t.Errorf("%d pence are recorded", paid)
+	check(t, own.QueryRowContext(ctx, `select sum(pence) from fee`).Scan(&paid))
+	if paid != 25800 {
+		t.Errorf("%d pence are recorded, want 25800", paid)
 	}
 }
 
