@@ -41,6 +41,36 @@ func TestAChildsEventsNameItsParent(t *testing.T) {
 	}
 }
 
+func TestRequestShowsApplicationsKeyOnlyToThoseWhoMaySeeTheApplication(t *testing.T) {
+	ctx, c := t.Context(), VirtualCity(t)
+	opening := PermitOpening("")
+	opening.Key = "PP-4410"
+	parent, err := c.OpenCase(ctx, opening)
+	Must(t, err)
+	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
+	Must(t, c.RunOnce(ctx))
+
+	for reader, test := range map[string]struct {
+		client *engine.Client
+		want   string
+	}{
+		"the operator":                {c.Operator().InDistrict("police"), "PP-4410"},
+		"an officer of another district": {c.AsOfficer("police", "dung"), ""},
+	} {
+		list, err := test.client.Cases(ctx, view.Query{Unit: "hq"})
+		Must(t, err)
+		if len(list.Cases) != 1 {
+			t.Fatalf("%s lists %d requests, want 1", reader, len(list.Cases))
+		}
+		request, err := test.client.Case(ctx, list.Cases[0].ID)
+		Must(t, err)
+		if row := list.Cases[0]; row.ParentKey != test.want || request.ParentKey != test.want {
+			t.Errorf("%s sees the key %q in the list and %q on the request, want %q",
+				reader, row.ParentKey, request.ParentKey, test.want)
+		}
+	}
+}
+
 func TestReadsGoToAccessLogNotErrorLog(t *testing.T) {
 	var failures, reads strings.Builder
 	c := CityWith(t, engine.Config{

@@ -312,6 +312,10 @@ func (c reader) addParentAndChildren(ctx context.Context, doc *view.CaseDetail, 
 			return err
 		}
 	}
+	doc.ParentKey, err = c.visibleParentKey(ctx, described)
+	if err != nil {
+		return err
+	}
 
 	for i := range described.File.Children {
 		child := described.Child(i)
@@ -325,6 +329,40 @@ func (c reader) addParentAndChildren(ctx context.Context, doc *view.CaseDetail, 
 		doc.Children = append(doc.Children, child)
 	}
 	return nil
+}
+
+// visibleParentKey returns the key of the application for which a child case was opened. It returns "" if there is no
+// such key, if the caller may not see the parent case, or if the parent's district is unreachable.
+func (c reader) visibleParentKey(ctx context.Context, child *presenter.Case) (string, error) {
+	parent := child.File.Parent
+	if parent.Case == "" || !c.Answers(ctx, parent.District) {
+		return "", nil
+	}
+	reach, err := c.Rights.Reach(ctx, auth.OpCaseShow, parent.District)
+	if err != nil {
+		return "", err
+	}
+	if reach == auth.ReachNothing {
+		return "", nil
+	}
+
+	key, err := c.ParentKey(ctx, child.File)
+	if err != nil {
+		return "", err
+	}
+	if key == "" {
+		return "", nil
+	}
+
+	// A service, or another district's desk, sees only some of the district's cases.
+	isHidden, err := c.Rights.HidesMention(ctx, record.CaseKey(parent.District, parent.Case))
+	if err != nil {
+		return "", err
+	}
+	if isHidden {
+		return "", nil
+	}
+	return key, nil
 }
 
 // completeChild fills in the details of a child case that cannot be derived from its parent's journal. Examples are the
