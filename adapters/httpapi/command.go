@@ -117,11 +117,12 @@ func (c *call) reassign(in *struct{ Body wire.Takeover }) (doc view.Reassignment
 func (c *call) migrate(in *struct{ Body wire.VersionMove }) (doc view.Migration, err error) {
 	body := &in.Body
 	return c.client.InDistrict(body.District).Migrate(c.ctx(), engine.Migration{
-		Procedure: body.Procedure,
-		From:      body.From,
-		To:        body.To,
-		States:    body.States,
-		Reason:    body.Reason,
-		DryRun:    !body.Apply,
+		Procedure:        body.Procedure,
+		From:             body.From,
+		To:               body.To,
+		States:           body.States,
+		WaivedConditions: body.WaivedConditions,
+		Reason:           body.Reason,
+		DryRun:           !body.Apply,
 	})
 }

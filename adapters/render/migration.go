@@ -19,6 +19,9 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	for _, waived := range migration.Waived {
 		p.Line("%s", p.Tr("The step “%s” is waived for %s. Each such case gets a finding that names the person who migrated it.", waived.Title, p.Cases(waived.Cases)))
 	}
+	for _, waived := range migration.WaivedConditions {
+		p.Line("%s", p.Tr("The changed condition in the step “%s” applies to %s. The audit lists each such case with the person who migrated it.", waived.Title, p.Cases(waived.Cases)))
+	}
 
 	for _, staying := range migration.Reasons {
 		p.Line("%s", p.Tr("Cases not migrated: %s. Reason: %s", strconv.Itoa(staying.Cases), staying.Reason))
@@ -39,6 +42,9 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 // (m.IsUncounted), the counts include only the cases that the reader may see.
 func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	p.Line("%s", p.Tr("%s, version %d → version %d", m.Title, m.From, m.To))
+	if m.ReceivedFrom != 0 {
+		p.Line("%s", p.Tr("Cases that were received before %s keep their version, and are not counted here.", formatDate(m.ReceivedFrom)))
+	}
 	if m.IsUncounted {
 		p.Line("%s", p.Tr("The procedure is confidential: all eligible cases are migrated, but only those that you may see are counted here."))
 	}
@@ -47,6 +53,8 @@ func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	switch {
 	case countsNone && m.IsUncounted:
 		// There may be cases that the reader cannot see, so do not say that there are none.
+	case countsNone && m.ReceivedFrom != 0:
+		p.Line("%s", p.Tr("No open case that was received since then is on version %d.", m.From))
 	case countsNone:
 		p.Line("%s", p.Tr("No open case is on version %d.", m.From))
 	case m.DryRun:

@@ -2,17 +2,19 @@ package main
 
 import (
 	"context"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func caseMigrateCmd(app *app) *cobra.Command {
 	var migration engine.Migration
-	var from, to, district, at string
+	var from, to, district, receivedFrom, at string
 	var apply bool
 	// Without --apply, open the database read-only, so that the command cannot change anything.
 	open := func(ctx context.Context) (*session, error) {
@@ -23,7 +25,7 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	}
 
 	cmd := &cobra.Command{
-		Use:   "migrate PROCEDURE --from VERSION --to VERSION --reason TEXT",
+		Use:   "migrate PROCEDURE --from VERSION --to VERSION",
 		Short: app.Tr("Migrate open cases from a faulty version of a procedure"),
 		Long: app.Tr("Migrate open cases from a faulty version of a procedure to the version in force in their district.\n" +
 			"Without --apply, the command only lists the cases.\n\nEach case keeps its step and its assignee. " +
@@ -33,6 +35,9 @@ func caseMigrateCmd(app *app) *cobra.Command {
 		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + app.Tr("\"the limit was mistyped\""),
 		Args:    cobra.ExactArgs(1),
 		RunE: withSession(open, func(ctx context.Context, s *session, args []string) (err error) {
+			if apply && migration.Reason == "" {
+				return cli.MissingFlag("--reason")
+			}
 			if migration.From, err = parseVersion(from); err != nil {
 				return err
 			}
@@ -42,15 +47,23 @@ func caseMigrateCmd(app *app) *cobra.Command {
 			if migration.Procedure, err = s.Resolve(ctx, errs.NounProcedure, engine.Scope{}, args[0]); err != nil {
 				return err
 			}
+			if err := s.within(ctx, &district); err != nil {
+				return err
+			}
+			if migration.ReceivedFrom, err = parseOptionalDate(receivedFrom, s.zoneOf(ctx, nil)); err != nil {
+				return err
+			}
 			migration.DryRun = !apply
-			return s.migrateCases(ctx, migration, district, at)
+			return s.migrateCases(ctx, migration, at)
 		}),
 	}
 
 	flags := app.Flags(cmd)
 	flags.Require(&from, "--from VERSION", "Migrate the open cases of this version")
 	flags.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
-	flags.Require(&migration.Reason, "--reason TEXT", "Record this reason in each case")
+	flags.Add(&migration.Reason, "--reason TEXT", "Record this reason in each case; required with --apply")
+	flags.Add(&receivedFrom, "--received-from DATE", "Migrate only the cases that were received on this date or later")
+	flags.Add(&migration.WaivedConditions, "--waive-condition STEP,...", "Migrate cases although the new version changes a condition in this step of the old version; the audit lists each such case")
 	flags.Add(&migration.States, "--state OLD=NEW", "Move cases in the old version's state OLD to the new version's state NEW. If NEW is empty, cases that have not yet reached the step OLD no longer need that step")
 	flags.Add(&apply, "--apply", "Record the migration; without this flag, nothing changes")
 	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
@@ -59,21 +72,18 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// migrateCases moves open cases to another version of their procedure, and prints the result. district and timeText are
-// the values of --district and --at.
+// migrateCases moves open cases to another version of their procedure, and prints the result. timeText is the value
+// of --at.
 //
 // A case that does not fit the new version is listed with the reason, but does not fail the command. An unreadable
 // district does fail the command, because its cases were not examined and the user must try again.
-func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, timeText string) error {
+func (s *session) migrateCases(ctx context.Context, migration engine.Migration, timeText string) error {
 	// --at advances the virtual clock, which is a write, but without --apply the database is read-only.
 	if timeText != "" && migration.DryRun {
 		return cli.BadInput("--at needs --apply")
 	}
 
 	if err := s.advanceTo(ctx, timeText); err != nil {
-		return err
-	}
-	if err := s.within(ctx, &district); err != nil {
 		return err
 	}
 
@@ -85,12 +95,28 @@ func (s *session) migrateCases(ctx context.Context, migration engine.Migration, 
 		return err
 	}
 
-	// In a dry run, Migrated counts the cases that would be migrated.
-	if doc.DryRun && doc.Migrated > 0 {
-		s.advise("To migrate these cases, run the command again with --apply.")
-	}
+	s.adviseOnMigration(&doc, migration.Reason != "")
 	if len(doc.Missing) > 0 {
 		return cli.ErrRejected
 	}
 	return nil
+}
+
+// adviseOnMigration names the flags that the user must add to `motcua case migrate` to migrate the cases in doc.
+func (s *session) adviseOnMigration(doc *view.Migration, hasReason bool) {
+	var steps []string
+	for _, step := range doc.ChangedConditions {
+		steps = append(steps, step.State)
+	}
+	if len(steps) > 0 {
+		s.advise("If the old condition was a mistake, run the command again with --waive-condition %s.", strings.Join(steps, ","))
+	}
+
+	switch {
+	case !doc.DryRun || doc.Migrated == 0: // in a dry run, Migrated counts the cases that would be migrated
+	case hasReason:
+		s.advise("To migrate these cases, run the command again with --apply.")
+	default:
+		s.advise("To migrate these cases, run the command again with --apply --reason TEXT.")
+	}
 }

@@ -1,6 +1,10 @@
 package view
 
-import "time"
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
 
 // Migration reports the result of moving the open cases of a procedure from one version to another. The totals count
 // every case, unless IsUncounted is true. Cases lists only the cases that the caller may see.
@@ -13,11 +17,18 @@ type Migration struct {
 	Migrated  int    `json:"migrated"`  // how many cases go to the new version
 	Later     int    `json:"later"`     // how many migrated cases get more time
 	Stayed    int    `json:"stayed"`    // how many cases stay on the old version
+	// ReceivedFrom is omitted unless the migration covers only the applications that were received from this date on.
+	ReceivedFrom calendar.Date `json:"received_from,omitzero"`
 	// IsUncounted reports whether the totals leave out the cases that the caller may not see. It is true for a
 	// confidential procedure, so that the totals do not reveal hidden cases. Those cases are migrated all the same.
 	IsUncounted bool `json:"uncounted"`
 	// Waived lists the steps that the old version required, but that migrated cases will skip.
 	Waived []WaivedStep `json:"waived"`
+	// WaivedConditions lists the steps in which migrated cases get a changed condition.
+	WaivedConditions []WaivedStep `json:"waived_conditions,omitempty"`
+	// ChangedConditions lists the steps whose changed condition keeps cases on the old version, because it was not
+	// waived.
+	ChangedConditions []WaivedStep `json:"changed_conditions,omitempty"`
 	// Reasons lists why cases stay on the old version, the most frequent reason first.
 	Reasons []MigrationReason `json:"reasons"`
 	// Advice warns if the fee of a migrated case changes, and suggests what to do with the cases that stay on the old
@@ -29,11 +40,11 @@ type Migration struct {
 	Missing Missing `json:"missing,omitempty"`
 }
 
-// WaivedStep counts the cases that skip one step of a procedure because they were migrated to another version.
+// WaivedStep counts the cases that need a waiver for one step of a procedure in order to migrate to another version.
 type WaivedStep struct {
 	State string `json:"state"` // the name of the step in the old version
 	Title string `json:"title"` // the title of the step
-	Cases int    `json:"cases"` // how many cases skip the step
+	Cases int    `json:"cases"` // how many cases need the waiver
 }
 
 // MigrationReason is one reason why cases could not be migrated to another version of their procedure, with the number
@@ -88,4 +99,6 @@ type VersionChange struct {
 	// that cases may skip the old step.
 	States map[string]string `json:"states,omitempty"`
 	Waived []string          `json:"waived,omitempty"` // the steps of the old version that this case skips
+	// WaivedConditions lists the steps of the old version in which this case gets a changed condition.
+	WaivedConditions []string `json:"waived_conditions,omitempty"`
 }

@@ -23,6 +23,9 @@ import (
 //   - No step is skipped. The case's state must exist in the new version with the same owner, and be reachable there
 //     through steps that the case has been in. A [journal.StateMap] can rename states, and can waive steps that are
 //     still ahead, which lets the case do without them. The entry records the map and the waived steps.
+//   - A transition that is still ahead keeps its condition, unless the administrator waives that check for its step.
+//     The entry records such steps too.
+//   - An application does not become an internal task, which statistics would no longer count.
 //   - Lateness is neither hidden nor created. Every timer must start, pause and stop as before. A running timer is
 //     recalculated from its start, and keeps its original due date. An expired timer does not change. A step whose
 //     limit is a share of the case's total time is fitted into the new total.
@@ -49,6 +52,8 @@ type MigrationInput struct {
 	By string
 	// States maps the old version's state names to the new version's, and may be empty. It must pass [CheckStateMap].
 	States journal.StateMap
+	// WaivedConditions names the steps of the old version in which the new version may change conditions.
+	WaivedConditions []string
 }
 
 // Target returns the procedure version to which cmd migrated the case. e is the resulting Migrated entry.
@@ -81,7 +86,12 @@ func (d *decider) migrate(now time.Time) error {
 	renamed := d.fork()
 	renamed.m = d.m.WithStatesRenamed(req.States.Rename)
 	renamed.c.RenameStates(req.States)
-	if obstacle, why := renamed.obstacle(req.To); obstacle != "" {
+	changedConditions := renamed.changedConditions(req.To)
+	switch obstacle, why := renamed.obstacle(req.To); obstacle {
+	case "":
+	case "condition": // name the steps, so that the administrator knows what to waive
+		return d.refuseMigration(obstacle, why, slices.DeleteFunc(changedConditions, d.waivesConditionsOf)...)
+	default:
 		return d.refuseMigration(obstacle, why)
 	}
 	waived := renamed.waivedSteps(req.To)
@@ -100,6 +110,7 @@ func (d *decider) migrate(now time.Time) error {
 	}
 	e.Migration.States = req.States
 	e.Migration.Waived = waived
+	e.Migration.WaivedConditions = changedConditions
 
 	if err := d.checkNothingFollows(e, req.To); err != nil {
 		d.drop()

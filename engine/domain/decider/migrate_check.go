@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -20,6 +21,8 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	switch {
 	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
+	case d.becomesInternal(to):
+		return "internal", textBecomesInternal
 
 	// A suspension or a pending correction began under the old version's rules, so it must finish before the case
 	// migrates.
@@ -47,6 +50,7 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 		{"timer", d.timerObstacle},
 		{"data", d.dataObstacle},
 		{"transition", d.transitionObstacle},
+		{"condition", d.conditionObstacle}, // last, so that a waiver is suggested only if it is enough
 	}
 	for _, check := range checks {
 		if why := check.find(to); !why.IsZero() {
@@ -56,10 +60,20 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	return "", i18n.Text{}
 }
 
+// becomesInternal reports whether a migration would turn an application into an internal task. Statistics count such
+// tasks apart, so a late application would drop out of the on-time rate.
+func (d *env) becomesInternal(to *procedure.Machine) bool {
+	if d.isBefore(journal.Edition9) || d.m.IsInternal() {
+		return false
+	}
+	// The receipt may have been issued under a version from which the case has migrated.
+	return to.IsInternal() && (d.m.HasApplicant() || d.c.Fold.HasReceipt)
+}
+
 // refuseMigration returns an error saying that the case cannot move to another version of its procedure. obstacle is a
-// machine-readable code for the cause, and message explains it.
-func (d *env) refuseMigration(obstacle string, message i18n.Text) error {
-	return withArg(d.refuse(casefile.CodeNotMigrated, message), "obstacle", obstacle)
+// machine-readable code for the cause, and message explains it. steps become the refusal's Names.
+func (d *env) refuseMigration(obstacle string, message i18n.Text, steps ...string) error {
+	return withArg(d.refuse(casefile.CodeNotMigrated, message, steps...), "obstacle", obstacle)
 }
 
 // stepObstacle returns why the case's current step prevents migration to a new procedure version, or the zero Text. The
@@ -172,27 +186,58 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 }
 
 // transitionObstacle returns why the case's remaining transitions prevent migration to a new procedure version, or the
-// zero Text.
-//
-// Each transition that the new version keeps must keep its guards and its separation of duties (not_by). Stricter rules
-// are allowed in two ways: a transition without a guard may gain one, and a transition may bar more people.
+// zero Text. Each transition that the new version keeps must keep its separation of duties (not_by), although it may
+// bar more people. This check cannot be waived.
 func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
+	keeps := func(old, trans *procedure.Transition) bool { return d.keepsSeparationOfDuties(to, old, trans) }
 	for _, was := range d.statesAhead() {
-		for _, trans := range slices.Concat(transitionsOf(to, was.Name), d.relocatedTransitions(to, was)) {
-			former := d.formerTransitions(to, was, trans)
-			if len(former) == 0 {
-				continue // a new transition has no old rules to keep
-			}
-
-			isKept := func(old *procedure.Transition) bool {
-				return d.keepsConditions(old, trans) && d.keepsSeparationOfDuties(to, old, trans)
-			}
-			if !slices.ContainsFunc(former, isKept) {
-				return i18n.T("the case can still reach the action “%s”, and the new version changes its condition or no longer requires a different person to take it", former[0].Title)
-			}
+		if old := d.changedTransition(to, was, keeps); old != nil {
+			return i18n.T("the case can still reach the action “%s”, and the new version no longer requires a different person to take it", old.Title)
 		}
 	}
 	return i18n.Text{}
+}
+
+// conditionObstacle returns why a changed condition prevents migration to a new procedure version, or the zero Text.
+func (d *env) conditionObstacle(to *procedure.Machine) i18n.Text {
+	for _, step := range d.changedConditions(to) {
+		if !d.waivesConditionsOf(step) {
+			title := d.m.State(d.stateMap().Rename(step)).Title
+			return i18n.T("the new version changes a condition in the step “%s”, which the case has yet to complete", title)
+		}
+	}
+	return i18n.Text{}
+}
+
+// changedConditions returns the steps, from the current one on, in which the new procedure version changes the
+// condition of a transition; see keepsConditions. The steps are named as in the old version.
+func (d *env) changedConditions(to *procedure.Machine) (steps []string) {
+	// A renamed transition may have several counterparts. The same counterpart must pass both checks.
+	keeps := func(old, trans *procedure.Transition) bool {
+		return d.keepsConditions(old, trans) && d.keepsSeparationOfDuties(to, old, trans)
+	}
+	states := d.stateMap()
+	for _, was := range d.statesAhead() {
+		if d.changedTransition(to, was, keeps) != nil {
+			steps = append(steps, cmp.Or(states.Waived(was.Name), states.Former(was.Name)))
+		}
+	}
+	return steps
+}
+
+// changedTransition returns a transition of the old version's state was whose rules the new version changes, or nil.
+// keeps reports whether trans, a transition of the new version, keeps the rules of its counterpart old.
+func (d *env) changedTransition(
+	to *procedure.Machine, was *procedure.State, keeps func(old, trans *procedure.Transition) bool,
+) *procedure.Transition {
+	for _, trans := range slices.Concat(transitionsOf(to, was.Name), d.relocatedTransitions(to, was)) {
+		former := d.formerTransitions(to, was, trans) // none for a new transition, which has no old rules to keep
+		isKept := func(old *procedure.Transition) bool { return keeps(old, trans) }
+		if len(former) > 0 && !slices.ContainsFunc(former, isKept) {
+			return former[0]
+		}
+	}
+	return nil
 }
 
 // keepsSeparationOfDuties reports whether a transition keeps its separation of duties in a new procedure version. For
@@ -490,6 +535,7 @@ var (
 	textOtherVersion    = i18n.T("the case does not use the procedure version that this migration starts from")
 	textNoAdministrator = i18n.T("only an administrator of the district may migrate a case")
 	textOtherReaders    = i18n.T("the new version would change who may read the case")
+	textBecomesInternal = i18n.T("the case is an application, and the new version would turn it into an internal task")
 	textIsSuspended     = i18n.T("the case is suspended")
 	textAwaitsHead      = i18n.T("a correction to the case is waiting for confirmation")
 	textWaitIsOver      = i18n.T("the requested documents have arrived, so the case must first go on to its next step")

@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -57,6 +58,15 @@ func (d *env) stateMap() journal.StateMap {
 		return nil
 	}
 	return d.cmd.Migration.States
+}
+
+// waivesConditionsOf reports whether the command is a migration that accepts changed conditions in step, which is named
+// as in the old version.
+func (d *env) waivesConditionsOf(step string) bool {
+	if d.cmd == nil || d.cmd.Migration == nil || d.isBefore(journal.Edition9) {
+		return false
+	}
+	return slices.Contains(d.cmd.Migration.WaivedConditions, step)
 }
 
 // waivedSteps returns the steps that the case will skip, with the administrator's consent, when it migrates to a new

@@ -20,7 +20,9 @@ const (
 	//   - The values of a confidential case are not in the search index.
 	Edition8 = 8
 
-	// Edition9 is the edition of release 0.10.0.
+	// Edition9 is the edition of release 0.10.0. It changed these rules:
+	//
+	//   - A migration can waive the check of a changed condition, and cannot make an application an internal task.
 	Edition9 = 9
 )
 

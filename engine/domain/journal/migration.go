@@ -32,6 +32,9 @@ type Migration struct {
 	// Waived lists, by their old names, the steps that were still ahead of the case and that the new version removes,
 	// bypasses or gives to somebody else.
 	Waived []string
+	// WaivedConditions lists, by their old names, the steps that the case had yet to complete, and in which the new
+	// version changes the condition of a transition.
+	WaivedConditions []string
 }
 
 // StateMap says which states are renamed or dropped when a case migrates to another version of its procedure. It is

@@ -13,7 +13,7 @@ import "slices"
 //     such as a fee notice (warning C71).
 //   - An internal procedure must have no applicant, or applications could be kept out of the statistics (error C77).
 func (c *compiler) checkApplicant() {
-	if c.m.internal && c.m.hasApplicant() {
+	if c.m.internal && c.m.HasApplicant() {
 		c.addError("C77", "internal")
 	}
 

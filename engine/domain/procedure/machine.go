@@ -508,8 +508,8 @@ func (m *Machine) IsInternal() bool {
 	return m.internal || (m.Name == "assigned-task" && m.Version <= 3)
 }
 
-// hasApplicant reports whether an applicant may open a case, gets a receipt, or is waited for.
-func (m *Machine) hasApplicant() bool {
+// HasApplicant reports whether an applicant may open a case, gets a receipt, or is waited for.
+func (m *Machine) HasApplicant() bool {
 	waitsForApplicant := func(s *State) bool { return s.WaitsFor == WaitsForApplicant }
 	return slices.Contains(m.Open.By, ByApplicant) ||
 		m.Open.IssuesReceipt() ||

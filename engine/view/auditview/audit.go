@@ -285,7 +285,8 @@ const (
 	// CheckRefiling lists cases that seem to repeat an unsuccessful application, but are not linked to it. Leaving out
 	// the link can hide a missed due date or another office's objection.
 	CheckRefiling Check = "refiling"
-	// CheckMigration lists migrations to another procedure version that skipped a step or hid lateness.
+	// CheckMigration lists migrations to another procedure version that skipped a step, changed a condition or hid
+	// lateness.
 	CheckMigration Check = "migration"
 	// CheckCorrection lists corrections that hid lateness. It skips cases that CheckOriginalDue already lists.
 	CheckCorrection Check = "correction"

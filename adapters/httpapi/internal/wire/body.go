@@ -61,8 +61,10 @@ type VersionMove struct {
 	Procedure string            `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure"`
 	From      int               `json:"from" minimum:"1" doc:"The version to migrate from"`
 	To        int               `json:"to" minimum:"1" doc:"The version to migrate to, which must be in force"`
-	Reason    string            `json:"reason" minLength:"1" maxLength:"2000" doc:"The reason, which is recorded in each case"`
+	Reason    string            `json:"reason,omitempty" maxLength:"2000" doc:"The reason, which is recorded in each case; a preview needs none"`
 	States    map[string]string `json:"states,omitempty" maxProperties:"64" doc:"Maps states of the old version to their new names. An empty name waives a step that a case has not reached yet, which gives the case a finding"`
 	District  string            `json:"district,omitempty" maxLength:"64" doc:"Only this district; defaults to all that the caller administers"`
 	Apply     bool              `json:"apply,omitempty" doc:"Record the migration; without it nothing changes"`
+
+	WaivedConditions []string `json:"waived_conditions,omitempty" maxItems:"64" doc:"Steps of the old version in which the new version may change a condition. The audit lists each case that needs this"`
 }

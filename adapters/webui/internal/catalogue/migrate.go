@@ -3,6 +3,7 @@ package catalogue
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -20,6 +21,8 @@ type migratePage struct {
 	Notice *ui.Banner
 	Why    *forms.Input
 	Waive  *forms.Input // check boxes for skipping the steps that the target version lacks
+	// Conditions has a check box for each step in which the target version changes a condition.
+	Conditions *forms.Input
 }
 
 // Migrate serves the page that moves a procedure's open cases to another version, in all districts that the user
@@ -32,8 +35,7 @@ func Migrate(req *ui.Request) error {
 	}
 	page := migratePage{Layout: req.NewLayout(req.Tr("Migrate cases"), "/procedures")}
 
-	// The engine requires a reason even for a dry run. This placeholder is never recorded.
-	migration := engine.Migration{Procedure: req.R.PathValue("name"), Reason: "preview", DryRun: true}
+	migration := engine.Migration{Procedure: req.R.PathValue("name"), DryRun: true}
 	query := req.R.URL.Query()
 	migration.From, _ = strconv.Atoi(query.Get("from")) // an invalid number gives 0, which Client.Migrate rejects
 	migration.To, _ = strconv.Atoi(query.Get("to"))
@@ -48,6 +50,7 @@ func Migrate(req *ui.Request) error {
 	for _, step := range page.Waive.Values {
 		migration.States[step] = "" // mapping a step to "" waives the step
 	}
+	migration.WaivedConditions = form.Posted["conditions"]
 
 	page.Why = form.Ask("reason", "text", req.Tr("Reason"), "").WithHint(req.Tr("the reason is recorded in each migrated case"))
 	status := http.StatusOK
@@ -67,6 +70,15 @@ func Migrate(req *ui.Request) error {
 	if page.Result, err = req.Client.InDistrict("").Migrate(req.Ctx(), migration); err != nil {
 		return err
 	}
+
+	// Only the preview knows which of the changed conditions the open cases can still reach.
+	var changed []view.Choice
+	for _, step := range slices.Concat(page.Result.WaivedConditions, page.Result.ChangedConditions) {
+		changed = append(changed, view.Choice{Value: step.State, Title: step.Title})
+	}
+	page.Conditions = form.Tick("conditions", req.Tr("Accept the changed condition in these steps"), nil, changed)
+	page.Conditions.WithHint(req.Tr("for the audit, your name is recorded in each case whose condition changes"))
+
 	page.Missing = render.Text(page.Result.Missing, req.Lang)
 	return req.Render(status, "catalogue/migrate.html", page)
 }

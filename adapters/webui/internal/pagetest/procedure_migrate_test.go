@@ -3,6 +3,7 @@ package pagetest
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -41,4 +42,23 @@ func TestCaseMigrationPageNamesUnavailableDistrictsThatItSkips(t *testing.T) {
 	faulty.Inject(storetest.Fault{District: "xa-c"})
 	page := act.get("khoa", "/procedures/permit/migrate?from=1&to=2")
 	act.expect(page, http.StatusOK, "không đọc được dữ liệu của")
+}
+
+func TestCaseMigrationPageLetsAdministratorAcceptChangedCondition(t *testing.T) {
+	act, _ := newAdministered(t)
+	adopt := func(version, condition string) {
+		text := strings.NewReplacer("version: 1", "version: "+version,
+			"needs: [floors]}", "needs: [floors], when: "+condition+"}").Replace(permit)
+		files := []source.File{{Name: "permit.yaml", Text: []byte(text)}}
+		_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: files})
+		act.check(err)
+	}
+	adopt("2", "data.floors > 10")
+	act.workIn("xa-a")
+	adopt("3", "data.floors > 1")
+
+	const address = "/procedures/permit/migrate?from=2&to=3"
+	act.expect(act.get("khoa", address), http.StatusOK, "Không chuyển (1)", `name="conditions" value="examine"`)
+	form := url.Values{"conditions": {"examine"}, "reason": {"Ghi nhầm"}, "sure": {"1"}}
+	act.expect(act.post("khoa", address, form), http.StatusOK, "Đã chuyển", "Đổi điều kiện ở bước")
 }

@@ -63,6 +63,9 @@ func (c *Case) AddMigration(
 		row.Code = cmp.Or(result.Refusal.Args["obstacle"], string(result.Refusal.Code))
 		row.Reason = new(result.Refusal.Reason.In(c.Lang))
 		c.countNotMigrated(doc, row.Code, *row.Reason)
+		if row.Code == "condition" {
+			doc.ChangedConditions = c.countInSteps(doc.ChangedConditions, result.Refusal.Names)
+		}
 	}
 
 	// If no time limit changes, show the due date that the case keeps.
@@ -82,13 +85,21 @@ func (c *Case) countMigrated(doc *view.Migration, e *journal.Entry) {
 		doc.Later++
 	}
 
-	for _, name := range e.Migration.Waived {
-		i := indexOrLen(doc.Waived, func(w view.WaivedStep) bool { return w.State == name })
-		if i == len(doc.Waived) {
-			doc.Waived = append(doc.Waived, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
+	doc.Waived = c.countInSteps(doc.Waived, e.Migration.Waived)
+	doc.WaivedConditions = c.countInSteps(doc.WaivedConditions, e.Migration.WaivedConditions)
+}
+
+// countInSteps adds the case to the count of each of the named steps, and returns the counts sorted by step.
+func (c *Case) countInSteps(counts []view.WaivedStep, steps []string) []view.WaivedStep {
+	byState := func(w view.WaivedStep, name string) int { return cmp.Compare(w.State, name) }
+	for _, name := range steps {
+		i, isCounted := slices.BinarySearchFunc(counts, name, byState)
+		if !isCounted {
+			counts = slices.Insert(counts, i, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
 		}
-		doc.Waived[i].Cases++
+		counts[i].Cases++
 	}
+	return counts
 }
 
 // adviseOnFee warns in doc if the migration changes what the applicant is told to pay; see [Case.Fee].
@@ -113,7 +124,10 @@ func addAdvice(doc *view.Migration, advice string) {
 // same reason text are counted together in doc.Reasons.
 func (c *Case) countNotMigrated(doc *view.Migration, code, reason string) {
 	doc.Stayed++
-	addAdvice(doc, adviceOnStaying.In(c.Lang))
+	addAdvice(doc, c.tr("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its assignee now."))
+	if code == "current_step" || code == "earlier_step" || code == "later_step" {
+		addAdvice(doc, c.tr("If a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map that step to an empty name."))
+	}
 
 	i := indexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
 	if i == len(doc.Reasons) {
@@ -121,8 +135,6 @@ func (c *Case) countNotMigrated(doc *view.Migration, code, reason string) {
 	}
 	doc.Reasons[i].Cases++
 }
-
-var adviceOnStaying = i18n.T("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its assignee now.\nIf a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map that step to an empty name.")
 
 // movedDues returns a line for each due date that migration entry e changes, in the form "title: old → new". If a
 // timer's limit changes but its due date does not, as for a paused timer, the line shows the two limits instead. The
@@ -146,14 +158,12 @@ func (c *Case) movedDues(e *journal.Entry) []string {
 	return dues
 }
 
-// SortMigration sorts the lists in a migration's report: cases by district and number, waived steps by state name, and
-// reasons for not migrating by frequency.
+// SortMigration sorts the lists in a migration's report: cases by district and number, and reasons for not migrating by
+// frequency.
 func SortMigration(doc *view.Migration) {
 	slices.SortFunc(doc.Cases, func(a, b view.MigrationCase) int {
 		return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Number, b.Number))
 	})
-
-	slices.SortFunc(doc.Waived, func(a, b view.WaivedStep) int { return cmp.Compare(a.State, b.State) })
 
 	// The most frequent reason comes first.
 	slices.SortFunc(doc.Reasons, func(a, b view.MigrationReason) int {
@@ -165,11 +175,12 @@ func SortMigration(doc *view.Migration) {
 // responses use.
 func versionChange(migration *journal.Migration) *view.VersionChange {
 	doc := &view.VersionChange{
-		From:      migration.From,
-		To:        migration.Version,
-		RulesHash: migration.RulesHash,
-		By:        migration.By,
-		Waived:    migration.Waived,
+		From:             migration.From,
+		To:               migration.Version,
+		RulesHash:        migration.RulesHash,
+		By:               migration.By,
+		Waived:           migration.Waived,
+		WaivedConditions: migration.WaivedConditions,
 	}
 
 	if len(migration.States) > 0 {
@@ -210,13 +221,16 @@ func (c *Case) formerTitle(migration *journal.Migration, state string) string {
 }
 
 // waivedSteps returns a suffix that lists the steps that a migration allowed the case to skip, such as "; waives: Site
-// visit". It returns "" if there are none.
-func (c *Case) waivedSteps(migration *journal.Migration) string {
-	if len(migration.Waived) == 0 {
-		return ""
-	}
+// visit", and those whose conditions it changed. It returns "" if there are none.
+func (c *Case) waivedSteps(migration *journal.Migration) (suffix string) {
 	title := func(state string) string { return c.formerTitle(migration, state) }
-	return c.tr("; waives: ") + joinMapped(migration.Waived, ", ", title)
+	if len(migration.Waived) > 0 {
+		suffix += c.tr("; waives: ") + joinMapped(migration.Waived, ", ", title)
+	}
+	if len(migration.WaivedConditions) > 0 {
+		suffix += c.tr("; changes a condition in: %s", joinMapped(migration.WaivedConditions, ", ", title))
+	}
+	return suffix
 }
 
 // migrator returns the display name of whoever ordered the migration that entry e records. That is an administrator or,

@@ -27,13 +27,15 @@ import (
 
 // Migration is the argument of [Migrate]. It is the internal copy of engine.Migration, which documents the fields.
 type Migration struct {
-	Procedure string
-	From, To  int
-	States    map[string]string
-	Reason    string
-	By        string
-	DryRun    bool
-	Progress  func(cases int)
+	Procedure        string
+	From, To         int
+	States           map[string]string
+	WaivedConditions []string
+	ReceivedFrom     calendar.Date
+	Reason           string
+	By               string
+	DryRun           bool
+	Progress         func(cases int)
 }
 
 // Migrate switches the open cases of a procedure from one version to another, and reports which cases migrated and
@@ -93,6 +95,10 @@ type migrator struct {
 // prepare validates the migration's arguments and loads both versions of the procedure. It stores the target version in
 // x.to, and an empty response in x.doc.
 func (x *migrator) prepare(ctx context.Context) error {
+	if x.DryRun && strings.TrimSpace(x.Reason) == "" {
+		x.Reason = "preview" // the decider requires a reason, but a dry run never records it
+	}
+
 	switch {
 	case x.From < 1 || x.To < 1 || x.From == x.To:
 		return errs.New(errs.ErrInvalid, "a migration needs two different version numbers, each at least 1")
@@ -114,10 +120,16 @@ func (x *migrator) prepare(ctx context.Context) error {
 	if why := decider.CheckStateMap(from.Machine, to.Machine, journal.NewStateMap(x.States)); !why.IsZero() {
 		return &errs.Error{Kind: errs.ErrInvalid, Message: why}
 	}
+	for _, step := range x.WaivedConditions {
+		if from.Machine.State(step) == nil {
+			return errs.New(errs.ErrInvalid, "version %d has no step “%s”", x.From, step)
+		}
+	}
 
 	x.to = to.Machine
 	x.fee = procedure.ShownFee(to.Machine, to.Definition)
 	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
+	x.doc.ReceivedFrom = x.ReceivedFrom
 	// Warn that the totals omit cases hidden from the caller. Do so for every confidential procedure, so that the
 	// warning does not reveal whether such cases exist.
 	x.doc.IsUncounted = from.Machine.Confidential
@@ -211,7 +223,11 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, author string)
 			}
 
 			stored := read.Stored()
-			if stored.Procedure != x.Procedure || stored.Version != x.From {
+			isSelected, err := x.selects(ctx, stored)
+			if err != nil {
+				return err
+			}
+			if !isSelected {
 				continue
 			}
 
@@ -221,6 +237,24 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, author string)
 		}
 	}
 	return nil
+}
+
+// selects reports whether the migration covers an open case, given its version and the date on which it was received.
+func (x *migrator) selects(ctx context.Context, stored txn.StoredCase) (bool, error) {
+	if stored.Procedure != x.Procedure || stored.Version != x.From {
+		return false, nil
+	}
+	if x.ReceivedFrom == 0 {
+		return true, nil
+	}
+
+	state, err := x.Districts.ConfigLog(ctx, stored.District)
+	if err != nil {
+		return false, errmap.Wrap(err)
+	}
+	// A transferred case counts from its receipt in the first district, as on the applicant's receipt.
+	received := calendar.Earliest(stored.Origin.Received, stored.CountsFrom())
+	return state.Zone().DateOf(received) >= x.ReceivedFrom, nil
 }
 
 // migrateCase migrates one case in the name of the given administrator, and adds the outcome to the response, x.doc. In
@@ -303,7 +337,13 @@ func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) 
 	sub.cmd.Actor = journal.Engine
 	sub.key = key
 	sub.now = x.At
-	sub.migration = &decider.MigrationInput{From: x.From, To: x.to, By: by, States: journal.NewStateMap(x.States)}
+	sub.migration = &decider.MigrationInput{
+		From:             x.From,
+		To:               x.to,
+		By:               by,
+		States:           journal.NewStateMap(x.States),
+		WaivedConditions: x.WaivedConditions,
+	}
 	sub.id, err = record.NewID(sub.now, sub.random)
 	return sub, err
 }
