@@ -26,9 +26,10 @@ import (
 //     "overdue" only for such a case. Query.ResultOverdue lists these cases.
 //   - Result.Missed means that the result is late or was late. It stays true after the case has ended. A missed
 //     timer counts only if it gave the applicant's due date when it expired.
-//   - Step.Overdue means that the current step is late.
+//   - Step.Overdue means that the assignee's turn in the current step is late.
 //   - AnyOverdue means that the case is open, and an office has missed the due date of at least one timer. If
-//     Result.Overdue is false, messages describe such a case as "step late".
+//     Result.Overdue is false, messages describe such a case as "step late". A late step stays late until it is done,
+//     even if somebody takes the case over and gets a new due date.
 //
 // These fields are correct whether or not [Engine.Run] has fired the timer yet.
 func (c *Client) Deadlines(ctx context.Context, ref, timer string) (doc view.CaseDues, err error) {

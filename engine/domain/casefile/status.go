@@ -116,9 +116,9 @@ func (c *Case) Task(m *procedure.Machine) string {
 	return m.State(c.State).Task
 }
 
-// IsOverdue reports whether the case is open and has exceeded the time limit of its current step, or of an active case
+// IsOverdue reports whether the case is open and has exceeded the time limit of its current turn, or of an active case
 // timer (one that spans several steps). m is the case's procedure. To check only the date on which the applicant is due
-// to get the result, use [Case.IsResultOverdue].
+// to get the result, use [Case.IsResultOverdue]. For the earlier turns in the step, use [Case.MissedTurn].
 func (c *Case) IsOverdue(m *procedure.Machine) bool {
 	if c.Ended() {
 		return false

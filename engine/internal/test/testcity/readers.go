@@ -172,7 +172,10 @@ func (r readers) compareOverdueList() {
 
 	listed := r.Overdue()
 	timer := r.File.Timer(listed.Limit)
-	isListed := func(past sla.PastLimit) bool { return past.Run == timer.Run && past.Due.Equal(listed.PassedAt) }
+	isListed := func(past sla.PastLimit) bool {
+		isOfStep := past.Run == timer.Run || past.Seq == Deref(r.File.MissedTurn()).Seq
+		return isOfStep && past.Due.Equal(listed.PassedAt)
+	}
 	isOfTimer := timer != nil && (timer.Due.Equal(listed.PassedAt) || slices.ContainsFunc(timer.Past, isListed))
 	if !isOfTimer || listed.PassedAt.After(r.Now) {
 		r.t.Errorf("the overdue list: %v is no passed due date of the timer %q", listed.PassedAt, listed.Limit)
