@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestTableOfChargesAddsUpAsShownWithOneLastBalancingLine(t *testing.T) {
+func TestTableOfChargesHasOneNumberForEachPartyAndAddsUpAsShown(t *testing.T) {
 	share := func(kind view.PartyKind, title string, seconds int64) view.Share {
 		return view.Share{Charge: view.Charge{Party: view.Party{Kind: kind, Title: title}, Seconds: seconds}}
 	}
@@ -22,14 +22,21 @@ func TestTableOfChargesAddsUpAsShownWithOneLastBalancingLine(t *testing.T) {
 		want   string
 	}{
 		{640, []view.Share{land}, "Land 11 min;"},
-		{300, []view.Share{land}, "Land 11 min;Time saved elsewhere −6 min;"},
+		{300, []view.Share{land}, "Land 11 min;" +
+			"These overruns come to 11 min. The case had 6 min to spare, so it is 5 min late."},
+		{0, []view.Share{land}, "Land 11 min;" +
+			"These overruns come to 11 min, which is all the time that the case had to spare."},
 		{4240, []view.Share{nobody, land}, "Land 11 min;Nobody in particular 1 h;"},
-		{1280, []view.Share{land, urban}, "Land 11 min;Urban 11 min;Time saved elsewhere −1 min;"}, // 21 min
+		{1280, []view.Share{land, urban}, "Land 11 min;Urban 11 min;" +
+			"These overruns come to 22 min. The case had 1 min to spare, so it is 21 min late."},
+		{1920, []view.Share{urban, land, land}, "Land 21 min;Urban 11 min;"}, // Land also delayed a request
 	} {
 		var got string
-		for _, line := range render.ShareLines(&view.TimeBreakdown{LateSeconds: test.late, Shares: test.shares}, i18n.EN) {
+		breakdown := &view.TimeBreakdown{LateSeconds: test.late, Shares: test.shares}
+		for _, line := range render.ShareLines(breakdown, i18n.EN) {
 			got += fmt.Sprintf("%s %s;", line.Party, line.Hours)
 		}
+		got += render.SpareTime(breakdown, i18n.EN)
 		if got != test.want {
 			t.Errorf("late by %d s: the table is %q, want %q", test.late, got, test.want)
 		}

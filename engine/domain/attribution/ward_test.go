@@ -370,11 +370,11 @@ func checkSums(t tester, a *attribution.Breakdown) {
 		shared += share.Time
 	}
 	if shared-a.Saved != a.Lateness {
-		t.Errorf("the shares are %v and the time saved is %v, but the lateness is %v", shared, a.Saved, a.Lateness)
+		t.Errorf("the shares are %v and the time to spare is %v, but the lateness is %v", shared, a.Saved, a.Lateness)
 	}
 	isNobodys := func(s attribution.Share) bool { return s.Party.Kind == attribution.ProcedureParty }
 	if a.Saved > 0 && slices.ContainsFunc(a.Shares, isNobodys) {
-		t.Errorf("two lines balance the table: %v saved, and the shares %v", a.Saved, a.Shares)
+		t.Errorf("the case had %v to spare, yet some of the shares %v are nobody's", a.Saved, a.Shares)
 	}
 
 	for _, request := range a.Requests {

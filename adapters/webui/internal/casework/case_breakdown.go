@@ -23,6 +23,7 @@ type breakdownTable struct {
 	// Late says how late the case is. It is "" if the case is on time.
 	Late    string
 	Shares  []render.ShareLine
+	Spare   string // why Shares come to more than the case's lateness, or ""
 	Notes   []string
 	Rulings []forms.RulingLine
 }
@@ -79,6 +80,7 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 	if isLate {
 		table.Late = render.Lateness(breakdown, req.Lang)
 		table.Shares = render.ShareLines(breakdown, req.Lang)
+		table.Spare = render.SpareTime(breakdown, req.Lang)
 	}
 	if breakdown.LateSeconds >= 8*60*60 { // the page's headline then counts days
 		table.Notes = append(slices.Clip(table.Notes),

@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"cmp"
 	"html/template"
 	"slices"
 
@@ -46,19 +47,13 @@ func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture 
 	}
 }
 
-// describeLateness returns a text such as "Late by 9 h of working time. Time saved elsewhere: −23 h." It returns "" if
-// the case is on time, or if breakdown is nil.
+// describeLateness returns a text such as "Late by 9 h of working time." If the charges come to more than that, the
+// text explains the difference. It returns "" if the case is on time, or if breakdown is nil.
 func describeLateness(req *ui.Request, breakdown *view.TimeBreakdown) string {
 	if len(ui.Deref(breakdown).Shares) == 0 {
 		return ""
 	}
-
-	text := render.Lateness(breakdown, req.Lang) + "."
-	if lines := render.ShareLines(breakdown, req.Lang); breakdown.SavedSeconds >= 60 {
-		balance := lines[len(lines)-1]
-		text += " " + balance.Party + ": " + balance.Hours + "."
-	}
-	return text
+	return cmp.Or(render.SpareTime(breakdown, req.Lang), render.Lateness(breakdown, req.Lang)+".")
 }
 
 // isLateOrPassedRound reports whether c is late, has gone round in a loop, or shows signs of buck-passing between
