@@ -52,6 +52,9 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	p.Line("%s", p.Tr("Currently assigned: %d pending, %d overdue", log.Pending, log.ResultOverdue))
 	p.Line("%s", p.Tr("Cases sent back: %d; overrun in the cases counted in this period: %s",
 		log.Returns, FormatOverrun(log.OverrunSeconds, p.Lang)))
+	for _, note := range log.Notes {
+		p.Line("%s", note)
+	}
 	p.Line("%s", p.Tr("A step that the officer did not finish is listed in the period in which the officer last held the case."))
 }
 

@@ -29,6 +29,7 @@ type officerWork struct {
 	held     Workload
 	stepLate int
 	charged  []ChargedCase
+	notes    map[string]string // the lines for WorkLog.Notes, by case id
 }
 
 // datedWork is an item of an officer's work log, together with the time and the unit in which the work was done. The
@@ -76,6 +77,9 @@ func (w *officerWork) add(c *presenter.Case) {
 	w.addWork(c)
 	w.addToWorkload(c)
 	w.addCharges(c)
+	if note := c.LeaveNote(w.officer); note != "" {
+		w.notes[c.File.ID] = c.Number + ": " + note
+	}
 }
 
 // addWork records the work that was done on a case, for the work log of w.officer. Opening the case counts as work if

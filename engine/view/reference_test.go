@@ -173,7 +173,6 @@ var notInJSON = map[string]string{
 	"TimeBreakdown.Revocable":  "the option rule in next",
 	"Child.ObjectionReason":    "the reason of the answer, in the history of the case or of the child",
 	"Span.Text":                "reason and party",
-	"Charge.Why":               "it is a wording of the spans of its row",
 	"Party.Title":              "the response of Client.District has the names",
 	"Office.Label":             "it is a wording of title and district",
 	"CaseDetail.Calendar":      "the response of Client.Calendar",

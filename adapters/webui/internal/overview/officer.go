@@ -27,6 +27,7 @@ type officerPage struct {
 
 	Pending, Overdue, StepLate ui.Figure
 	Absences                   []string // sentences about the officer's leave, and about covering for others
+	Notes                      []string // warnings about charges that include leave
 
 	Periods     ui.PeriodMenu
 	ReassignURL string // "" unless the user can reassign the officer's cases
@@ -119,6 +120,7 @@ func (b *officerBuilder) page() officerPage {
 			Report:  view.ReportFilter{Pending: true, StepLate: true},
 		}),
 		Absences: b.absences(),
+		Notes:    log.Notes,
 
 		Periods: b.NewPeriodMenu(log.Period),
 		Steps:   b.stepRows(),

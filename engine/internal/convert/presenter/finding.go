@@ -3,6 +3,7 @@ package presenter
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -105,7 +106,20 @@ func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
 // explanations that officers gave. [Case.Findings] includes both.
 func (c *Case) OwnFinding(f *finding.Finding) view.Finding {
 	foundBy := c.ConfigLog.IndicatorSetVersion(f.IndicatorSet).Indicator(f.Indicator)
-	return c.describeFinding(f, foundBy, c.Machine, c.History)
+	doc := c.describeFinding(f, foundBy, c.Machine, c.History)
+	if f.Family != finding.Delay && f.Family != finding.BuckPassing { // only these findings are about charged time
+		return doc
+	}
+
+	for _, party := range f.Parties {
+		if party.Officer == "" {
+			continue
+		}
+		if note := c.LeaveNote(party.Officer); note != "" {
+			doc.Message += ". " + strings.TrimSuffix(note, ".") // a message has no final full stop
+		}
+	}
+	return doc
 }
 
 // questionEvidence returns the sequence numbers of the journal entries that an officer's explanation is about, sorted

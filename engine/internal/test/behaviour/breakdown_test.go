@@ -48,6 +48,7 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 		return `{"kind":"unit","district":"brigade","unit":"prevention","officer":null,"agency":null,"request":` + request + `}`
 	}
 	throughRequest := brigade(fmt.Sprintf("%q", shown.Number+".1"))
+	ground := `"grounds":[{"code":"request","seconds":64800}],"why":"Delayed request ` + shown.Number + `.1."`
 	want := `{"spans":[` +
 		`{"from":"2026-03-02T02:00:00Z","to":"2026-03-02T03:00:00Z","seconds":3600,"step":"decide","reason":"held",` +
 		`"party":{"kind":"officer","district":"ward","unit":"office","officer":"chi","agency":null,"request":null},"entry":2},` +
@@ -57,8 +58,9 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 		`"turns":[{"party":{"kind":"officer","district":"ward","unit":"office","officer":"chi","agency":null,"request":null},` +
 		`"used_seconds":3600,"allowed_seconds":82800}],"charges":[]},` +
 		`{"step":"wait","used_seconds":115200,"allowed_seconds":null,"overrun_seconds":64800,"turns":[],` +
-		`"charges":[{"party":` + throughRequest + `,"seconds":64800}]}],` +
-		`"late_seconds":7200,"saved_seconds":57600,"shares":[{"party":` + throughRequest + `,"seconds":64800,"percent":100}]}`
+		`"charges":[{"party":` + throughRequest + `,"seconds":64800,` + ground + `}]}],` +
+		`"late_seconds":7200,"saved_seconds":57600,` +
+		`"shares":[{"party":` + throughRequest + `,"seconds":64800,` + ground + `,"percent":100}]}`
 	if diff := cmp.Diff(want, asJSON(t, shown.Breakdown)); diff != "" {
 		t.Errorf("account of the case (-want +got):\n%s", diff)
 	}
@@ -66,7 +68,8 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 	request := shown.Children[0].Breakdown
 	want = `[{"step":"asked","used_seconds":115200,"allowed_seconds":50400,"overrun_seconds":64800,` +
 		`"turns":[{"party":` + brigade("null") + `,"used_seconds":115200,"allowed_seconds":50400}],` +
-		`"charges":[{"party":` + brigade("null") + `,"seconds":64800}]}]`
+		`"charges":[{"party":` + brigade("null") + `,"seconds":64800,` +
+		`"grounds":[{"code":"late","seconds":64800}],"why":"Missed their own due date."}]}]`
 	if diff := cmp.Diff(want, asJSON(t, request.Steps)); diff != "" {
 		t.Errorf("steps of the request's account (-want +got):\n%s", diff)
 	}
