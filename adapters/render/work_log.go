@@ -120,9 +120,6 @@ func (p *Printer) workRemark(work *report.CompletedWork) string {
 		remarks = append(remarks, p.Tr("on behalf of ")+cmp.Or(work.ForName, *work.For))
 	}
 	if work.Overrun == 0 && work.StepOverrun > 0 {
-		if work.Finished && work.Due != nil && work.Done.After(*work.Due) {
-			remarks = append(remarks, p.Tr("done after the step's due date"))
-		}
 		remarks = append(remarks, p.Tr("the step overran by %s, which is not charged to this officer by name", p.hoursOrDash(&work.StepOverrun)))
 	}
 	return strings.Join(remarks, "; ")

@@ -160,7 +160,8 @@ func describeReceipt(c *presenter.Case, opening *journal.Entry) datedWork {
 // the case, how much time was allowed, and whether the officer finished the step. index is the visit's position in
 // c.Breakdown().Visits.
 func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *datedWork {
-	visit := c.Breakdown().Visits[index]
+	a := c.Breakdown()
+	visit := a.Visits[index]
 	work := newWork(c, visit.Machine)
 	work.Step = new(visit.Step)
 	work.Duty = orNull(visit.State.Duty.In(c.Lang))
@@ -168,28 +169,32 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	work.Held = part.Held.Seconds()
 	work.Overrun = part.Overrun.Seconds()
 
-	// Report the time allowed only if it was for the office's own work, not for an outside body's answer. visit.Row
-	// holds that limit. It is nil if the case only waited during the visit, or already had its result.
-	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
-		work.Allowed = new(row.Allowed.Seconds())
-		work.StepOverrun = row.Overrun.Seconds()
-		work.Due = timeOrNull(visit.Due)
-		work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), visit.Due)
-	}
-
 	// Find when the officer first held the case in this visit. A unit head can later charge that time to somebody else,
 	// so use Span.Unruled, which ignores such rulings.
 	isTheirs := func(span attribution.Span) bool {
 		return span.Visit == visit && span.Unruled.Party.Officer == part.Officer
 	}
-	spans := c.Breakdown().Spans
-	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {
-		work.Received = spans[i].From
-		if turn := spans[i].Turn; turn != nil && work.Allowed != nil {
-			work.Allowed = new(turn.Allowed.Seconds())
+	var turn *attribution.Turn
+	if i := slices.IndexFunc(a.Spans, isTheirs); i >= 0 {
+		work.Received, turn = a.Spans[i].From, a.Spans[i].Turn
+	} else { // the officer took the case only by ending the visit
+		work.Received = part.At
+	}
+
+	// Report the time allowed only if it was for the office's own work, not for an outside body's answer. visit.Row
+	// holds that limit. It is nil if the case only waited during the visit, or already had its result.
+	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
+		work.Allowed = new(row.Allowed.Seconds())
+		work.StepOverrun = row.Overrun.Seconds()
+		work.limit = row.Allowed
+		if turn != nil {
+			// The step timer does not stop for leave, but the officer's own clock does.
+			due := calendar.Later(visit.Due, a.TurnDue(work.Received, part.At.Add(calendar.Tick), stopsOwnClock))
+			work.Due = timeOrNull(due)
+			work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), due)
+			work.Allowed = new((turn.Allowed - row.QueuedIn(turn)).Seconds())
+			work.limit = turn.Allowed
 		}
-	} else { // the officer ended the visit without ever holding the case
-		work.Received = visit.End.Before.StepTimer.Started
 	}
 
 	if part.HasFinished {
@@ -201,6 +206,13 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.Entry = nil
 	}
 	return &datedWork{CompletedWork: work, at: part.At, visit: index, unit: part.Unit}
+}
+
+// stopsOwnClock reports whether span does not count against the due date of the officer in whose turn it lies. Time in
+// the queue before the officer took over the queue's due date does count.
+func stopsOwnClock(span *attribution.Span) bool {
+	isFirstQueue := span.Reason == attribution.Unassigned && !span.IsLeaveOrReleased() && !span.AwaitsOpinion
+	return !span.IsOfficersOwn() && !isFirstQueue
 }
 
 // own returns the cases that w.officer received and the steps that w.officer worked on during the period, as work log

@@ -23,8 +23,8 @@ func (o Owner) matches(unit, officer string) bool {
 type Breakdown struct {
 	// Worked is the time attributed to the owner. For a unit, it includes the time of the unit's officers.
 	Worked time.Duration
-	// Watched is the time for which the owner had the case, but which counts against no unit. Examples are a wait for
-	// the applicant and an excused delay.
+	// Watched is the time for which the owner had the case, but was not responsible for it. Examples are a wait for
+	// the applicant, an excused delay and, for an officer, the wait for an opinion.
 	Watched time.Duration
 	// Others is the remaining time.
 	Others time.Duration
@@ -71,6 +71,8 @@ func (s *Survey) addBreakdown(h *History) {
 		isWithOwner := s.Owner.matches(span.Assignee.Unit, span.Assignee.Officer) || isOwner(span.Unruled.Party)
 		isUnitsTime := span.Party.WithoutOfficer().Kind == attribution.UnitParty
 		switch {
+		case isOwner(span.Party) && s.Owner.Officer != "" && !span.IsOfficersOwn(): // the wait for an opinion
+			split.Watched += inPeriod
 		case isOwner(span.Party):
 			split.Worked += inPeriod
 		case isWithOwner && !isUnitsTime:
