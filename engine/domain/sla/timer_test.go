@@ -1,129 +1,172 @@
 package sla_test
 
 import (
-	"reflect"
 	"testing"
-	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-func workingHours(n int64) sla.Limit {
-	return sla.Limit{Limit: calendar.Limit{N: n * 60, Unit: calendar.WorkingMinute}}
-}
+// dueAtNoon begins a story with a timer that is due on Monday at 12:00.
+const dueAtNoon = "Mon 2 10:00 start 2 working hours"
 
-func checkTime(t *testing.T, what string, got, want time.Time) {
-	t.Helper()
-	if !got.Equal(want) {
-		t.Errorf("%s = %v, want %v", what, got, want)
-	}
-}
-
-func TestReplayingRecordedChangesRebuildsTimerWithoutCalendar(t *testing.T) {
-	counter := sla.Counter{Calendar: office()}
-	var timer, replayed sla.Timer
-	check := func(change sla.Change, at, due time.Time) {
-		t.Helper()
-		checkTime(t, "Due after "+string(change.Kind), timer.Due, due)
-
-		replayed.Apply(&change, at)
-		if !reflect.DeepEqual(replayed, timer) {
-			t.Errorf("Apply(%s) gives %+v, want %+v", change.Kind, replayed, timer)
-		}
-	}
-
-	// Thursday has 7 hours left, Friday has 8, and the last is on Monday.
-	at := march(5, 10)
-	check(must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, sla.Terms{}, at)), at, march(9, 10))
-
-	// A pause of three hours defers the due date.
-	at = march(5, 12)
-	check(must(counter.Pause(&timer, at)), at, time.Time{})
-	at = march(5, 15)
-	check(must(counter.Resume(&timer, at)), at, march(9, 13))
-
-	// An extension adds 4 hours on Monday, and 2 on Tuesday.
-	check(must(counter.Extend(&timer, workingHours(6).Limit, at)), at, march(10, 11))
-	checkTime(t, "FirstDue", timer.FirstDue, march(9, 10))
-}
-
-func TestRestartResetsOriginalDueDateOfStepTimerButNotOfLegalTimer(t *testing.T) {
-	counter := sla.Counter{Calendar: office()}
-	start := sla.Change{Limit: workingHours(8)}
-	for name, want := range map[string]time.Time{"legal": march(3, 10), sla.StepTimer: march(5, 10)} {
-		timer := sla.Timer{Name: name}
-		must(counter.Start(&timer, start, sla.Terms{}, march(2, 10)))
-		timer.Apply(&sla.Change{Kind: sla.Stop}, march(2, 12))
-		must(counter.Start(&timer, start, sla.Terms{}, march(4, 10)))
-
-		checkTime(t, "FirstDue of "+name+" after a second Start", timer.FirstDue, want)
-	}
-}
-
-func TestNextAlarmReturnsAlarmsInTimeOrder(t *testing.T) {
-	counter := sla.Counter{Calendar: office()}
-	var timer sla.Timer
-	must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, sla.Terms{}, march(2, 10)))
-
-	warnings := []sla.Warning{{Limit: workingHours(2).Limit}, {Limit: workingHours(3).Limit, After: true}, {Percent: 50}}
-	isGiven := map[int]bool{}
-	given := func(i int) (forDue, inRun bool) { return isGiven[i], isGiven[i] }
-
-	for _, want := range []sla.Alarm{
-		{Kind: sla.Warn, At: march(3, 10), Warning: 2},
-		{Kind: sla.Warn, At: march(3, 16), Warning: 0},
-		{Kind: sla.Expiry, At: march(4, 10).Add(calendar.Tick)},
-		{Kind: sla.Warn, At: march(4, 13), Warning: 1},
-		{Kind: sla.NoAlarm},
+func TestTimerIsLateOnlyFromOneTickAfterItsDueTime(t *testing.T) {
+	for _, tt := range []struct {
+		name, story        string
+		endedLate, wasLate bool
+	}{
+		{"stopped early", dueAtNoon + "; Mon 2 11:00 stop", false, false},
+		{"stopped at the due time", dueAtNoon + "; Mon 2 12:00 stop", false, false},
+		{"stopped a tick later", dueAtNoon + "; Mon 2 12:00+ stop", true, true},
+		{"expired but still running", dueAtNoon + "; Mon 2 12:00+ expire", false, false},
+		{"stopped without a limit", "Mon 2 10:00 start; Fri 27 10:00 stop", false, false},
+		{"paused in time and stopped", dueAtNoon + "; Mon 2 11:00 pause; Fri 6 10:00 stop", false, false},
+		{"paused too late and stopped", dueAtNoon + "; Mon 2 13:00 pause; Fri 6 10:00 stop", true, true},
+		{"extended at the due time", dueAtNoon + "; Mon 2 12:00 extend 8 working hours", false, false},
+		{"extended a tick later", dueAtNoon + "; Mon 2 12:00+ extend 8 working hours", false, true},
+		{"extended during a pause", dueAtNoon + "; Mon 2 11:00 pause; Fri 6 10:00 extend 1 working hour", false, false},
+		{"restarted while overdue", dueAtNoon + "; Mon 2 13:00 start 8 working hours", false, true},
+		{"stopped in time and restarted", dueAtNoon + "; Mon 2 11:00 stop; Fri 6 10:00 start 1 day", false, false},
 	} {
-		got := must(counter.NextAlarm(&timer, warnings, given, time.Time{}))
-		if got.Kind != want.Kind || !got.At.Equal(want.At) || got.Warning != want.Warning {
-			t.Fatalf("NextAlarm() = %+v, want %+v", got, want)
-		}
-
-		switch got.Kind {
-		case sla.Expiry:
-			timer.Expired = true
-		case sla.Warn:
-			isGiven[got.Warning] = true
-		}
+		timer := play(t, tt.story)
+		checkEqual(t, tt.name+": EndedLate()", timer.EndedLate(), tt.endedLate)
+		checkEqual(t, tt.name+": WasLate()", timer.WasLate(), tt.wasLate)
 	}
 }
 
-// fieldDates implements sla.Fields.
-type fieldDates map[string]time.Time
-
-func (f fieldDates) FieldDue(field string, _ calendar.Ending) (time.Time, error) {
-	return f[field], nil
-}
-
-func TestTimerWhoseFixedDatePassesWhilePausedIsDueOnResume(t *testing.T) {
-	counter := sla.Counter{Calendar: office(), Fields: fieldDates{"hearing": march(4, 17)}}
-	var timer sla.Timer
-
-	must(counter.Start(&timer, sla.Change{Limit: sla.Limit{Until: "hearing"}}, sla.Terms{}, march(2, 10)))
-	checkTime(t, "Due after Start", timer.Due, march(4, 17))
-	must(counter.Pause(&timer, march(3, 10)))
-	checkTime(t, "Due after Pause", timer.Due, time.Time{})
-	must(counter.Resume(&timer, march(6, 10)))
-	checkTime(t, "Due after Resume", timer.Due, march(6, 10))
-}
-
-func TestTimerExtendedAfterItsDueTimeStillCountsAsLate(t *testing.T) {
-	counter := sla.Counter{Calendar: office()}
-	for hour, want := range map[int]bool{12: false, 13: true} {
-		var timer sla.Timer
-		must(counter.Start(&timer, sla.Change{Limit: workingHours(2)}, sla.Terms{}, march(2, 10)))
-
-		at := march(2, hour)
-		extended := timer
-		change := must(counter.Extend(&extended, workingHours(8).Limit, at))
-		timer.KeepLimit(&change, "extend", 2, at)
-		timer.Apply(&change, at)
-
-		if got := timer.WasLate(); got != want {
-			t.Errorf("WasLate() of a timer due at 12:00 and extended at %d:00 = %v, want %v", hour, got, want)
+func TestMissedListsEveryLimitThatRanOutByTheGivenTime(t *testing.T) {
+	miss := func(run int, started, due, stopped, paused string) sla.Miss {
+		return sla.Miss{
+			Timer: "legal", Run: run, Started: at(started), Due: at(due), Stopped: at(stopped), Pauses: pauses(paused),
 		}
 	}
+	for _, tt := range []struct {
+		name, story, now string
+		want             []sla.Miss
+	}{
+		{"at the due time", dueAtNoon, "Mon 2 12:00", nil},
+		{
+			"a tick later", dueAtNoon, "Mon 2 12:00+",
+			[]sla.Miss{miss(1, "Mon 2 10:00", "Mon 2 12:00", "Mon 2 12:00+", "")},
+		},
+		{"paused with time left", dueAtNoon + "; Mon 2 11:00 pause", "Fri 6 10:00", nil},
+		{"stopped in time", dueAtNoon + "; Mon 2 12:00 stop", "Fri 6 10:00", nil},
+		{"before a late stop was late", dueAtNoon + "; Mon 2 15:00 stop", "Mon 2 11:00", nil},
+		{
+			"stopped late after a pause", dueAtNoon + "; Mon 2 11:00 pause; Mon 2 12:00 resume; Mon 2 15:00 stop",
+			"Fri 6 10:00",
+			[]sla.Miss{miss(1, "Mon 2 10:00", "Mon 2 13:00", "Mon 2 15:00", "Mon 2 11:00..Mon 2 12:00")},
+		},
+		{
+			"missed before an extension, after it, and after a restart",
+			dueAtNoon + "; Mon 2 13:00 extend 2 working hours; Mon 2 15:00 start 1 working hour", "Tue 3 10:00",
+			[]sla.Miss{
+				miss(1, "Mon 2 10:00", "Mon 2 12:00", "Mon 2 13:00", ""),
+				miss(1, "Mon 2 10:00", "Mon 2 14:00", "Mon 2 15:00", ""),
+				miss(2, "Mon 2 15:00", "Mon 2 16:00", "Tue 3 10:00", ""),
+			},
+		},
+	} {
+		got := play(t, tt.story).Missed(at(tt.now))
+		for i := range got {
+			if len(got[i].Pauses) == 0 {
+				got[i].Pauses = nil
+			}
+		}
+		checkEqual(t, tt.name+": Missed()", got, tt.want)
+	}
+}
+
+func TestPromisedDateCountsOnlyIfItIsKnownToBeAfterTheDueDate(t *testing.T) {
+	const promise = "; Mon 2 10:30 promise Tue 3 17:00"
+	for _, tt := range []struct{ name, story, want string }{
+		{"no promise", dueAtNoon, ""},
+		{"after the due date", dueAtNoon + promise, "Tue 3 17:00"},
+		{"on the due date", "Mon 2 10:00 start 1 working day" + promise, ""},
+		{"overtaken by an extension", dueAtNoon + promise + "; Mon 2 11:00 extend 16 working hours", ""},
+		{"no limit", "Mon 2 10:00 start" + promise, "Tue 3 17:00"},
+		{"paused with time left", dueAtNoon + promise + "; Mon 2 11:00 pause", ""},
+		{"paused when overdue", dueAtNoon + promise + "; Mon 2 13:00 pause", "Tue 3 17:00"},
+		{"resumed", dueAtNoon + promise + "; Mon 2 11:00 pause; Mon 2 14:00 resume", "Tue 3 17:00"},
+		{"restarted", dueAtNoon + promise + "; Mon 2 11:00 start 2 working hours", "Tue 3 17:00"},
+	} {
+		checkTime(t, tt.name+": PromisedAfterDue()", play(t, tt.story).PromisedAfterDue(), tt.want)
+	}
+
+	var none *sla.Timer
+	checkTime(t, "PromisedAfterDue() of a nil timer", none.PromisedAfterDue(), "")
+}
+
+func TestTimerRecordsPausesWithoutEmptyOrAdjacentOnes(t *testing.T) {
+	const paused = dueAtNoon + "; Mon 2 11:00 pause"
+	for _, tt := range []struct {
+		name, story, want string
+		isPaused          bool
+	}{
+		{"never paused", dueAtNoon, "", false},
+		{"paused", paused, "Mon 2 11:00..", true},
+		{"resumed", paused + "; Mon 2 13:00 resume", "Mon 2 11:00..Mon 2 13:00", false},
+		{"resumed at once", paused + "; Mon 2 11:00 resume", "", false},
+		{"paused again at once", paused + "; Mon 2 13:00 resume; Mon 2 13:00 pause", "Mon 2 11:00..", true},
+		{
+			"paused again later", paused + "; Mon 2 13:00 resume; Mon 2 13:30 pause",
+			"Mon 2 11:00..Mon 2 13:00, Mon 2 13:30..", true,
+		},
+		{"stopped during the pause", paused + "; Mon 2 15:00 stop", "Mon 2 11:00..Mon 2 15:00", false},
+		{
+			"stopped after the pause", paused + "; Mon 2 13:00 resume; Mon 2 15:00 stop", "Mon 2 11:00..Mon 2 13:00",
+			false,
+		},
+		{"restarted", paused + "; Mon 2 15:00 start 1 day", "", false},
+	} {
+		timer := play(t, tt.story)
+		checkPauses(t, tt.name+": Pauses", timer.Pauses, tt.want)
+		checkEqual(t, tt.name+": Paused()", timer.Paused(), tt.isPaused)
+	}
+}
+
+func TestTimerStoppedDuringAPauseWithTimeLeftIsCountedAsStillPaused(t *testing.T) {
+	for _, tt := range []struct{ name, story, wantPauses, wantDue string }{
+		{"never paused", dueAtNoon + "; Mon 2 15:00 stop", "", "Mon 2 12:00"},
+		{"time left", dueAtNoon + "; Mon 2 11:00 pause; Mon 2 15:00 stop", "Mon 2 11:00..", ""},
+		{
+			"overdue before the pause", dueAtNoon + "; Mon 2 13:00 pause; Mon 2 15:00 stop",
+			"Mon 2 13:00..Mon 2 15:00", "Mon 2 12:00",
+		},
+		{
+			"resumed without a limit", "Mon 2 10:00 start; Mon 2 11:00 pause; Mon 2 13:00 resume; Mon 2 15:00 stop",
+			"Mon 2 11:00..Mon 2 13:00", "",
+		},
+	} {
+		timer := play(t, tt.story)
+		checkPauses(t, tt.name+": CountedPauses()", timer.CountedPauses(), tt.wantPauses)
+		checkTime(t, tt.name+": Due()", must(counter.Due(timer)), tt.wantDue)
+		checkEqual(t, tt.name+": the timer afterwards", timer, play(t, tt.story))
+	}
+}
+
+func TestRunIncludesItsStartButNotItsStop(t *testing.T) {
+	const twoRuns = dueAtNoon + "; Mon 2 11:00 stop; Tue 3 10:00 start 1 day"
+	running, stopped := play(t, twoRuns), play(t, twoRuns+"; Tue 3 11:00 stop")
+	for _, tt := range []struct {
+		when                 string
+		ifRunning, ifStopped bool
+	}{
+		{"Mon 2 09:59", false, false},
+		{"Mon 2 10:00", true, true},
+		{"Mon 2 11:00", false, false},
+		{"Tue 3 10:00", true, true},
+		{"Tue 3 11:00", true, false},
+	} {
+		checkEqual(t, "still running: WasActiveAt("+tt.when+")", running.WasActiveAt(at(tt.when)), tt.ifRunning)
+		checkEqual(t, "stopped: WasActiveAt("+tt.when+")", stopped.WasActiveAt(at(tt.when)), tt.ifStopped)
+	}
+}
+
+func TestTimerIsOnlyInItsLatestRunAndOnlyUntilItStops(t *testing.T) {
+	const twoRuns = dueAtNoon + "; Tue 3 10:00 start 1 day"
+	var none *sla.Timer
+	checkEqual(t, "IsInRun(2) after a restart", play(t, twoRuns).IsInRun(2), true)
+	checkEqual(t, "IsInRun(1) after a restart", play(t, twoRuns).IsInRun(1), false)
+	checkEqual(t, "IsInRun(2) after a stop", play(t, twoRuns+"; Tue 3 11:00 stop").IsInRun(2), false)
+	checkEqual(t, "IsInRun(0) of a nil timer", none.IsInRun(0), false)
 }

@@ -1,0 +1,228 @@
+package sla_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// overdue returns a timer in its first run that has expired, and whose limits all differ from each other.
+func overdue(t *testing.T) *sla.Timer {
+	t.Helper()
+	timer := play(t, dueAtNoon+"; Mon 2 10:30 promise Tue 3 17:00; Mon 2 12:00+ expire")
+	timer.LimitIndex, timer.FirstLimitIndex = 1, 2
+	timer.BaseLimit, timer.FirstLimit = limit("11 days"), limit("12 days")
+	timer.FromReception = true
+	return timer
+}
+
+func TestEachKindOfChangeReplacesOnlyItsOwnFields(t *testing.T) {
+	// The change carries every field, so that the table also shows which fields each kind ignores.
+	full := sla.Change{
+		Timer: "legal", Run: 2, LimitIndex: 3,
+		Limit: limit("3 days"), BaseLimit: limit("4 days"), FirstLimit: limit("5 days"),
+		Due: at("Thu 5 24:00"), FirstDue: at("Fri 6 24:00"), Promised: at("Mon 9 17:00"),
+	}
+	now := at("Mon 2 14:00")
+
+	for kind, edit := range map[sla.Kind]func(*sla.Timer){
+		sla.Stop:             func(w *sla.Timer) { w.Active, w.Stopped = false, now },
+		sla.Pause:            func(w *sla.Timer) { w.Due, w.Pauses = full.Due, pauses("Mon 2 14:00..") },
+		sla.Promise:          func(w *sla.Timer) { w.Promised = full.Promised },
+		sla.Move:             func(w *sla.Timer) { w.Due = full.Due },
+		sla.Resume:           func(w *sla.Timer) { w.Due, w.Limit = full.Due, full.Limit },
+		sla.Extend:           func(w *sla.Timer) { w.Due, w.Limit = full.Due, full.Limit },
+		sla.CorrectExtension: func(w *sla.Timer) { w.Due, w.Limit = full.Due, full.Limit },
+		sla.Recompute:        func(w *sla.Timer) { w.Due, w.Limit, w.FirstDue = full.Due, full.Limit, full.FirstDue },
+		sla.Backdate:         func(w *sla.Timer) { w.Due, w.Limit, w.FirstDue = full.Due, full.Limit, full.FirstDue },
+		sla.Follow: func(w *sla.Timer) {
+			w.Due = full.Due
+			w.Limit, w.BaseLimit, w.FirstLimit = full.Limit, full.BaseLimit, full.FirstLimit
+		},
+		sla.Correct: func(w *sla.Timer) {
+			w.Due, w.LimitIndex = full.Due, 3
+			w.Limit, w.BaseLimit = full.Limit, full.BaseLimit
+		},
+		sla.Migrate: func(w *sla.Timer) {
+			w.Due, w.FirstDue = full.Due, full.FirstDue
+			w.LimitIndex, w.FirstLimitIndex = 3, 3
+			w.Limit, w.BaseLimit, w.FirstLimit = full.Limit, full.BaseLimit, full.FirstLimit
+		},
+		sla.Start: func(w *sla.Timer) {
+			w.Run, w.Started, w.Due, w.Expired = 2, now, full.Due, false
+			w.LimitIndex, w.FirstLimitIndex = 3, 3
+			w.Limit, w.BaseLimit = full.Limit, sla.Limit{}
+		},
+	} {
+		change := full
+		change.Kind = kind
+		got, want := overdue(t), overdue(t)
+		got.Apply(&change, now)
+		edit(want)
+		checkEqual(t, "the timer after "+string(kind), got, want)
+	}
+}
+
+func TestChangeThatOmitsALimitOrOriginalDueDateKeepsIt(t *testing.T) {
+	for _, kind := range []sla.Kind{sla.Resume, sla.Recompute, sla.Backdate} {
+		timer := overdue(t)
+		timer.Apply(&sla.Change{Kind: kind}, at("Mon 2 14:00"))
+		checkEqual(t, "Limit after "+string(kind), timer.Limit, limit("2 working hours"))
+	}
+
+	timer := overdue(t)
+	timer.Apply(&sla.Change{Kind: sla.Migrate}, at("Mon 2 14:00"))
+	checkTime(t, "FirstDue after migrate", timer.FirstDue, "Mon 2 12:00")
+}
+
+func TestCorrectedCalendarLeavesTheOriginalDueDateOfARestartedTimer(t *testing.T) {
+	timer := play(t, dueAtNoon+"; Tue 3 10:00 start 2 working hours")
+	change := sla.Change{Kind: sla.Recompute, Due: at("Wed 4 11:00"), FirstDue: at("Wed 4 11:00")}
+	timer.Apply(&change, at("Tue 3 11:00"))
+	checkTime(t, "Due", timer.Due, "Wed 4 11:00")
+	checkTime(t, "FirstDue", timer.FirstDue, "Mon 2 12:00")
+}
+
+func TestCorrectionKeepsAnOverriddenLimitOnlyForTheSameAlternative(t *testing.T) {
+	for index, want := range map[int]string{1: "11 days", 0: ""} {
+		timer := overdue(t)
+		timer.Apply(&sla.Change{Kind: sla.Correct, LimitIndex: index}, at("Mon 2 14:00"))
+		checkEqual(t, "BaseLimit", timer.BaseLimit, limit(want))
+	}
+}
+
+func TestStepTimerStartsWithTheBalanceAsItsOnlyOverriddenLimit(t *testing.T) {
+	balance := sla.Balance{Since: at("Mon 2 10:00"), Whole: limit("16 working hours"), Allowed: 960, Used: 600}
+	for want, balance := range map[string]sla.Balance{"6 working hours": balance, "": {}} {
+		timer := overdue(t)
+		start := sla.Change{
+			Timer: sla.StepTimer, Kind: sla.Start, Run: 2, Limit: limit("6 working hours"), Balance: balance,
+		}
+		timer.Apply(&start, at("Tue 3 10:00"))
+
+		checkEqual(t, "Balance", timer.Balance, balance)
+		checkEqual(t, "BaseLimit", timer.BaseLimit, limit(want))
+		checkEqual(t, "FirstLimit", timer.FirstLimit, limit(want))
+		checkTime(t, "FirstStarted", timer.FirstStarted, "Tue 3 10:00")
+	}
+}
+
+func TestStoppedTimerStaysExpiredUnlessItsCorrectedDueDateWasMet(t *testing.T) {
+	const (
+		expired = dueAtNoon + "; Mon 2 12:00+ expire"
+		stop    = "; Mon 2 14:00 stop"
+	)
+	recalculate := func(due string) sla.Change { return sla.Change{Kind: sla.Recalculate, Due: at(due)} }
+	backdate := func(due string, isLater bool) sla.Change {
+		return sla.Change{Kind: sla.Backdate, Due: at(due), Later: isLater}
+	}
+
+	for _, tt := range []struct {
+		name, story string
+		change      sla.Change
+		isExpired   bool
+	}{
+		{"recalculated to the stop", expired + stop, recalculate("Mon 2 14:00"), false},
+		{"recalculated to before the stop", expired + stop, recalculate("Mon 2 13:59"), true},
+		{"recalculated, but no expiry was recorded", dueAtNoon + stop, recalculate("Mon 2 13:59"), false},
+		{"received later, and due at the stop", expired + stop, backdate("Mon 2 14:00", true), false},
+		{"received later, and due before the stop", expired + stop, backdate("Mon 2 13:59", true), true},
+		{"received later, but no expiry was recorded", dueAtNoon + stop, backdate("Mon 2 13:59", true), false},
+		{"received later, but still running", expired, backdate("Mon 2 13:00", true), true},
+		{"backdated without gaining time", expired + stop, backdate("Mon 2 14:00", false), true},
+	} {
+		timer := play(t, tt.story)
+		timer.Apply(&tt.change, at("Fri 6 10:00"))
+		checkEqual(t, tt.name+": Due", timer.Due, tt.change.Due)
+		checkEqual(t, tt.name+": Expired", timer.Expired, tt.isExpired)
+	}
+}
+
+func TestInheritedTimerContinuesTheOriginalWithoutChangingIt(t *testing.T) {
+	const story = dueAtNoon + "; Mon 2 10:30 extend 1 working hour; Mon 2 11:00 pause"
+	original := play(t, story)
+
+	var heir sla.Timer
+	heir.Inherit(original, &sla.Change{Kind: sla.Inherit, Due: at("Tue 3 10:00")})
+	want := play(t, story)
+	want.Due = at("Tue 3 10:00")
+	checkEqual(t, "the inherited timer", &heir, want)
+
+	must(counter.Resume(&heir, at("Mon 2 14:00")))
+	checkTime(t, "Due after resuming", heir.Due, "Mon 2 16:00")
+	checkEqual(t, "the original timer", original, play(t, story))
+}
+
+func TestCorrectedStartMovesOnlyItsOwnRun(t *testing.T) {
+	const story = dueAtNoon + "; Tue 3 10:00 start 2 working hours; Tue 3 11:00 extend 1 working hour"
+	for _, tt := range []struct {
+		run                     int
+		start, first, secondRun string
+	}{
+		{run: 1, start: "Mon 2 09:00", first: "Mon 2 09:00", secondRun: "Tue 3 10:00"},
+		{run: 2, start: "Tue 3 09:00", first: "Mon 2 10:00", secondRun: "Tue 3 09:00"},
+	} {
+		original := play(t, story)
+		timer := *original
+		timer.MoveStart(tt.run, at(tt.start))
+
+		checkTime(t, "FirstStarted", timer.FirstStarted, tt.first)
+		checkTime(t, "the start of run 1", timer.Past[0].Started, tt.first)
+		checkTime(t, "the start of run 2 before its extension", timer.Past[1].Started, tt.secondRun)
+		checkTime(t, "Started", timer.Started, tt.secondRun)
+		checkEqual(t, "a copy of the timer", original, play(t, story))
+	}
+}
+
+func TestCorrectedResumptionMovesTheEndOfThePause(t *testing.T) {
+	for _, tt := range []struct{ name, pauses, corrected, want string }{
+		{"earlier", "Mon 2 11:00..Mon 2 13:00", "Mon 2 12:00", "Mon 2 11:00..Mon 2 12:00"},
+		{"later", "Mon 2 11:00..Mon 2 13:00", "Mon 2 14:00", "Mon 2 11:00..Mon 2 14:00"},
+		{"back to the start of the pause", "Mon 2 11:00..Mon 2 13:00", "Mon 2 11:00", ""},
+		{"later, after an empty pause", "", "Mon 2 14:00", "Mon 2 13:00..Mon 2 14:00"},
+		{"up to the next pause", "Mon 2 11:00..Mon 2 13:00, Mon 2 14:00..", "Mon 2 14:00", "Mon 2 11:00.."},
+		{
+			"earlier, when the next pause began at once", "Mon 2 11:00..Mon 2 15:00", "Mon 2 12:00",
+			"Mon 2 11:00..Mon 2 12:00, Mon 2 13:00..Mon 2 15:00",
+		},
+		{
+			"earlier, when the next pause began at once and is open", "Mon 2 11:00..", "Mon 2 12:00",
+			"Mon 2 11:00..Mon 2 12:00, Mon 2 13:00..",
+		},
+		{
+			"earlier, between other pauses",
+			"Mon 2 10:00..Mon 2 10:30, Mon 2 11:00..Mon 2 13:00, Mon 2 15:00..Mon 2 16:00", "Mon 2 12:00",
+			"Mon 2 10:00..Mon 2 10:30, Mon 2 11:00..Mon 2 12:00, Mon 2 15:00..Mon 2 16:00",
+		},
+	} {
+		timer := sla.Timer{Run: 1, Pauses: pauses(tt.pauses)}
+		timer.MoveResumption(1, at("Mon 2 13:00"), at(tt.corrected))
+		checkPauses(t, tt.name+": Pauses", timer.Pauses, tt.want)
+	}
+}
+
+// The first run is paused from 11:00 to 13:00, and its limit is replaced once.
+func TestCorrectedResumptionAlsoCorrectsTheLimitsThatAppliedThen(t *testing.T) {
+	const (
+		paused   = dueAtNoon + "; Mon 2 11:00 pause"
+		during   = paused + "; Mon 2 12:00 extend 1 working hour; Mon 2 13:00 resume"
+		after    = paused + "; Mon 2 13:00 resume; Mon 2 15:00 extend 1 working hour"
+		nextRun  = paused + "; Mon 2 13:00 resume; Mon 2 15:00 start 1 day; Mon 2 16:00 extend 1 day"
+		from1100 = "Mon 2 11:00..Mon 2 "
+	)
+	for _, tt := range []struct{ name, story, corrected, wantLastPast, wantCurrent string }{
+		{"extended after the pause", after, "Mon 2 14:00", from1100 + "14:00", from1100 + "14:00"},
+		{"extended during the pause", during, "Mon 2 14:00", from1100 + "12:00", from1100 + "14:00"},
+		{"extended after the corrected end", during, "Mon 2 11:30", from1100 + "11:30", from1100 + "11:30"},
+		{"extended in the next run", nextRun, "Mon 2 14:00", "", ""},
+	} {
+		original := play(t, tt.story)
+		timer := *original
+		timer.MoveResumption(1, at("Mon 2 13:00"), at(tt.corrected))
+
+		checkPauses(t, tt.name+": the pauses of the replaced limit", timer.Past[len(timer.Past)-1].Pauses,
+			tt.wantLastPast)
+		checkPauses(t, tt.name+": Pauses", timer.Pauses, tt.wantCurrent)
+		checkEqual(t, tt.name+": a copy of the timer", original, play(t, tt.story))
+	}
+}
