@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -50,8 +51,8 @@ func (d *decider) decideCommand(now time.Time) error {
 // built-in command, such as a claim.
 //
 // It also makes the checks that come before authorisation and input. A transition is refused if the case has ended or
-// is suspended, if the caller's view of the case is stale, or if the transition does not exist or is automatic. A
-// built-in command has its own checks, and may be allowed on an ended or suspended case.
+// is suspended, if the caller's view of the case is stale, if the state does not allow the event, or if the transition
+// is automatic. A built-in command has its own checks, and may be allowed on an ended or suspended case.
 func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 	// Check this first, because the other refusals would reveal details of a confidential case.
 	if err := d.checkConfidential(); err != nil {
@@ -63,7 +64,7 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 
 	// Only built-in commands can be disabled, not a declared transition of the same name.
 	event := d.cmd.Event
-	if slices.Contains(d.cmd.Disabled, event) && d.m.State(d.c.State).Transition(event) == nil {
+	if slices.Contains(d.cmd.Disabled, event) && !d.m.Allows(d.c.State, event) {
 		return nil, d.refuse(casefile.CodeDisabled, textDisabled(event))
 	}
 	// The caller has seen more entries than the case has, so some were lost, as in a restore from a backup. Refuse
@@ -87,12 +88,15 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 		return nil, d.refuse(casefile.CodeClosed, textReopenToSupply(d.m, d.c))
 	}
 
+	// The state machine decides whether the event is possible. If the case has ended or is suspended, give that as the
+	// reason, because no other event would help the caller either.
+	if !d.m.Allows(d.c.State, event) {
+		return nil, cmp.Or(d.checkActive(now), d.refuseEvent())
+	}
+
 	trans := d.m.State(d.c.State).Transition(event)
 	if err := d.checkMovable(trans, now); err != nil {
 		return nil, err
-	}
-	if trans == nil {
-		return nil, d.refuseEvent()
 	}
 	if trans.Automatic() {
 		return nil, d.refuse(casefile.CodeAutomatic, textAutomatic(trans))
@@ -101,11 +105,11 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 }
 
 // checkMovable refuses a transition if the case has ended or is suspended, or if the caller's view of the case is
-// stale. trans is nil if the current state has no transition for the event.
+// stale.
 //
 // An application can be withdrawn even during a suspension.
 func (d *env) checkMovable(trans *procedure.Transition, now time.Time) error {
-	if trans != nil && d.m.Withdraws(trans) {
+	if d.m.Withdraws(trans) {
 		return d.checkOpen(now)
 	}
 	return d.checkActive(now)
@@ -114,7 +118,7 @@ func (d *env) checkMovable(trans *procedure.Transition, now time.Time) error {
 // resolveOpening returns the procedure's opening transition, for a case that has not been opened yet. It refuses any
 // other event, and refuses the opening if the district cannot take the case.
 func (d *env) resolveOpening() (*procedure.Transition, error) {
-	if d.cmd.Event != journal.EventOpen {
+	if !d.m.Allows("", d.cmd.Event) {
 		return nil, d.refuse(casefile.CodeClosed, textNotOpened)
 	}
 

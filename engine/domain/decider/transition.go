@@ -270,12 +270,18 @@ func leavesBranchUnknown(trans *procedure.Transition, refused error) bool {
 //
 // chooseRoute returns a refusal if:
 //
+//   - the case's state does not allow the transition;
 //   - the transition's own guard is false;
 //   - no branch applies;
 //   - the chosen branch is declared as a refusal;
 //   - a guard cannot be evaluated.
 func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, instant time.Time) (route, error) {
+	// Automatic transitions do not pass through resolveEvent, so the state machine has its say on them here.
 	to, allowed := d.m.Next(d.c.State, trans.Event, 0)
+	if !allowed {
+		return route{}, d.refuse(casefile.CodeNoSuchTransition, textNoSuchTransition(d.m, d.c, trans.Event))
+	}
+
 	d.setFacts(e, "", instant)
 	// With several branches, the destination is not known yet when the transition's own guard runs.
 	if len(trans.Branches) == 1 {
@@ -299,7 +305,7 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 	for i := range trans.Branches {
 		branch := &trans.Branches[i]
 		if i > 0 {
-			to, allowed = d.m.Next(d.c.State, trans.Event, i)
+			to, _ = d.m.Next(d.c.State, trans.Event, i) // an allowed event has all its branches
 		}
 		d.facts.To = to
 		isTrue, err := d.evalGuard(branch.When)
@@ -312,11 +318,6 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 
 		if !branch.Refuse.IsZero() { // the procedure declares this branch as a refusal, with its own message
 			return route{}, d.refuse(casefile.CodeGuard, branch.Refuse)
-		}
-		// This should not happen: the state machine is built from these transitions, and omits only the branches that
-		// refuse.
-		if !allowed {
-			return route{}, d.refuse(casefile.CodeNoSuchTransition, textNoSuchTransition(d.m, d.c, trans.Event))
 		}
 
 		way := route{transition: trans, branch: branch, to: d.m.State(to)}

@@ -26,8 +26,8 @@
 // A case can ask another office to give an opinion or to carry out some steps. Such a request is a child case, and
 // Compile generates its procedure; see [Machine.Request].
 //
-// Finally, Compile loads the transitions into a looplab/fsm machine. When a case runs, guards choose the branch of a
-// transition, and [Machine.Next] looks up where that branch leads.
+// Finally, Compile loads the transitions into a looplab/fsm machine. When a case runs, [Machine.Allows] asks it whether
+// the state accepts an event. Guards then choose a branch, and [Machine.Next] asks it where that branch leads.
 //
 // # Hashes
 //

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/looplab/fsm"
@@ -16,26 +17,31 @@ import (
 // states, because it is not a valid state name.
 const initialState = "/"
 
+// Allows reports whether the procedure's looplab/fsm machine accepts event in state. Pass "" as the state of a case
+// that has not been opened yet. Guards may still refuse an event that the state allows.
+func (m *Machine) Allows(state, event string) bool {
+	if strings.Contains(event, branchSeparator) { // a command must not choose a branch, and so skip its guard
+		return false
+	}
+
+	automaton := m.fsms.get(state)
+	defer m.fsms.put(automaton)
+	return automaton.Can(event)
+}
+
 // Next returns the state that a case enters when the given event happens in the given state. Pass "" as the state for
 // the event that opens a case.
 //
 // A transition can have several branches, and branch is an index into [Transition.Branches]. Next evaluates no
 // conditions; the caller chooses the branch.
 //
-// If the case stays in its state, Next returns "", true. If there is no such branch, or the branch refuses the command,
-// Next returns "", false.
+// If the case stays in its state, as it does if the branch refuses the command, Next returns "", true. If the state
+// does not allow the event, or there is no such branch, Next returns "", false.
 func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
-	automaton := m.fsms.get()
+	automaton := m.fsms.get(state)
 	defer m.fsms.put(automaton)
-	automaton.SetState(cmp.Or(state, initialState))
 
-	// Check first, because a failing Event would scan all transitions to build its error.
-	name := eventName(event, branch)
-	if !automaton.Can(name) {
-		return "", false
-	}
-
-	if err := automaton.Event(context.Background(), name); err != nil {
+	if err := automaton.Event(context.Background(), eventName(event, branch)); err != nil {
 		// The library reports a self-transition as an error.
 		_, stays := errors.AsType[fsm.NoTransitionError](err)
 		return "", stays
@@ -47,8 +53,8 @@ func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 // machine, but changes to this copy affect no case.
 //
 // The FSM starts in the state "/", and [OpenEvent] leaves that state. Each branch of a transition is a separate FSM
-// event: the branches of "sign" are named "sign", "sign/2", "sign/3" and so on. Branches that refuse the command are
-// omitted. A branch that stays in its state is a self-transition.
+// event: the branches of "sign" are named "sign", "sign/2", "sign/3" and so on. A branch that stays in its state or
+// refuses the command is a self-transition.
 //
 // The FSM has no callbacks, because package decider evaluates conditions and timers.
 func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
@@ -92,43 +98,57 @@ func FromEvents(initial string, events fsm.Events) *Definition {
 	return def
 }
 
+// branchSeparator separates an event from the number of a branch. It is not valid in the name of an event.
+const branchSeparator = "/"
+
 // eventName returns the looplab/fsm event name for a branch of a transition, given the branch's index. For the event
 // "sign", branch 0 is "sign" and branch 1 is "sign/2".
 func eventName(event string, branch int) string {
 	if branch == 0 {
 		return event
 	}
-	return event + "/" + strconv.Itoa(branch+1)
+	return event + branchSeparator + strconv.Itoa(branch+1)
 }
 
-// fsmPool is a pool of looplab/fsm machines for one procedure. An FSM has a current state, so concurrent calls of
-// [Machine.Next] cannot share one. Next sets the state before each use, so all FSMs in the pool are interchangeable.
+// fsmPool is a pool of looplab/fsm machines for one procedure. An FSM has a current state, so concurrent callers
+// cannot share one. The state is set before each use, so all FSMs in the pool are interchangeable.
 type fsmPool struct {
 	events fsm.Events
 	idle   sync.Pool
 }
 
-// newFSMPool returns a pool of looplab/fsm machines for m. They have one event for each branch of each transition,
-// except for branches that refuse the command.
+// newFSMPool returns a pool of looplab/fsm machines for m. They have one event for each branch of each transition.
 func newFSMPool(m *Machine) *fsmPool {
 	p := &fsmPool{}
-	for _, t := range m.arcs() {
-		p.events = append(p.events, fsm.EventDesc{
-			Name: eventName(t.transition.Event, t.branch),
-			Src:  []string{cmp.Or(t.from, initialState)},
-			Dst:  t.to,
-		})
+	p.add(initialState, m.Open)
+	for _, state := range m.States {
+		for _, transition := range state.Transitions {
+			p.add(state.Name, transition)
+		}
 	}
 	return p
 }
 
+func (p *fsmPool) add(from string, transition *Transition) {
+	for i, branch := range transition.Branches {
+		p.events = append(p.events, fsm.EventDesc{
+			Name: eventName(transition.Event, i),
+			Src:  []string{from},
+			Dst:  cmp.Or(branch.To, from),
+		})
+	}
+}
+
 func (p *fsmPool) build() *fsm.FSM { return fsm.NewFSM(initialState, p.events, nil) }
 
-func (p *fsmPool) get() *fsm.FSM {
-	if f, ok := p.idle.Get().(*fsm.FSM); ok {
-		return f
+// get returns an FSM that is in the given state, or in initialState if state is "".
+func (p *fsmPool) get(state string) *fsm.FSM {
+	f, ok := p.idle.Get().(*fsm.FSM)
+	if !ok {
+		f = p.build()
 	}
-	return p.build()
+	f.SetState(cmp.Or(state, initialState))
+	return f
 }
 
 func (p *fsmPool) put(f *fsm.FSM) { p.idle.Put(f) }

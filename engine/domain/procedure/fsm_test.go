@@ -60,13 +60,13 @@ func written(m *Machine, state, event string, branch int) (to string, ok bool) {
 	} else if event == OpenEvent {
 		transition = m.Open
 	}
-	if transition == nil || branch >= len(transition.Branches) || !transition.Branches[branch].Refuse.IsZero() {
+	if transition == nil || branch >= len(transition.Branches) {
 		return "", false
 	}
 	return transition.Branches[branch].To, true
 }
 
-// askEverything calls Next for every state and event, also for the pairs and branches that
+// askEverything calls Allows and Next for every state and event, also for the pairs and branches that
 // the file does not have, and returns the first answer that differs from the file's.
 func askEverything(m *Machine) error {
 	states := []string{""}
@@ -75,6 +75,12 @@ func askEverything(m *Machine) error {
 	}
 	for _, state := range states {
 		for _, e := range append([]Named{{Name: OpenEvent}, {Name: "unknown"}}, m.Events...) {
+			if _, want := written(m, state, e.Name, 0); m.Allows(state, e.Name) != want {
+				return fmt.Errorf("Allows(%q, %q) = %v, want %v", state, e.Name, !want, want)
+			}
+			if m.Allows(state, e.Name+"/2") {
+				return fmt.Errorf("state %q allows the second branch of %q as an event of its own", state, e.Name)
+			}
 			for branch := range 4 {
 				to, ok := m.Next(state, e.Name, branch)
 				if want, allowed := written(m, state, e.Name, branch); to != want || ok != allowed {
@@ -99,6 +105,9 @@ func TestNextTakesDestinationStateFromUnderlyingFSMLibrary(t *testing.T) {
 	m.fsms = &fsmPool{events: fsm.Events{{Name: "send_back", Src: []string{"sign"}, Dst: "collect"}}}
 	if to, ok := m.Next("sign", "send_back", 0); to != "collect" || !ok {
 		t.Errorf("a transition that was redirected gives %q, %v", to, ok)
+	}
+	if m.Allows("", OpenEvent) {
+		t.Error("a transition that was removed is still allowed")
 	}
 	if to, ok := m.Next("", OpenEvent, 0); ok {
 		t.Errorf("a transition that was removed leads to %q", to)
