@@ -153,7 +153,7 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 		// gain access when the case arrives.
 		isReader := d.isOpenTo(officer)
 		if d.view.HasRole(officer, req.Unit, entry.Assignee.Role) {
-			isReader = isReader || d.readsOnArrival(officer, entry.Assignee)
+			isReader = d.readsOnArrival(officer, entry.Assignee)
 		} else if !d.c.Started() {
 			// The case is only now being opened, so isOpenTo still returns true for everybody. Count only the officer
 			// who opens it as a reader.
