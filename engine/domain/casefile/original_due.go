@@ -27,8 +27,8 @@ const (
 	// OriginalDueConfirmed means that the original due date was missed, but that somebody outside the office, such as
 	// the applicant, can confirm the reasons for the delay.
 	OriginalDueConfirmed OriginalDueStatus = "confirmed"
-	// OriginalDueUnconfirmed means that the original due date was missed, and that only the office's own records
-	// justify the delay.
+	// OriginalDueUnconfirmed means that only the office's own records show the case to be on time, because they justify
+	// a missed original due date or say that the result was ready before it was entered.
 	OriginalDueUnconfirmed OriginalDueStatus = "unconfirmed"
 )
 

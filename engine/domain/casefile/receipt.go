@@ -119,6 +119,6 @@ func (c *Case) applyReceipt(e *journal.Entry) {
 		before.Arrived = c.Arrived
 		before.Fold.IsBacklog = c.Fold.IsBacklog
 		before.Fold.Supplies = c.Fold.Supplies
-		before.Fold.HasPostponedReceipt = e.PostponesReceipt()
+		before.Fold.HasStaleExpiries = e.PostponesReceipt()
 	}
 }

@@ -237,8 +237,8 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 	return nil
 }
 
-// retractCorrected is called after a corrected calendar or time of receipt has moved the case's due dates. It writes an
-// entry to retract each recorded expiry that no longer holds; see isRefuted.
+// retractCorrected is called after a correction of the calendar, or of the time of receipt or of the result. It writes
+// an entry to retract each recorded expiry that no longer holds; see isRefuted.
 func (d *decider) retractCorrected() error {
 	for i := 0; i < len(d.c.Fold.Deadlines); {
 		passed := &d.c.Fold.Deadlines[i]

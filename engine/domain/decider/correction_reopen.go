@@ -186,7 +186,7 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 			return err
 		}
 	}
-	if d.c.Fold.HasPostponedReceipt { // the snapshot has brought back the expiries that were retracted
+	if d.c.Fold.HasStaleExpiries { // the snapshot has brought back the expiries that were retracted
 		if err := d.retractCorrected(); err != nil {
 			return err
 		}

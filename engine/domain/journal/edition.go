@@ -23,6 +23,7 @@ const (
 	// Edition9 is the edition of release 0.10.0. It changed these rules:
 	//
 	//   - A migration can waive the check of a changed condition, and cannot make an application an internal task.
+	//   - The time of a result can be corrected; see [EventReadyEarlier].
 	Edition9 = 9
 )
 

@@ -58,6 +58,7 @@ type ListParams struct {
 	OriginalDue   string   `query:"original_due" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose original due date has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`
+	ReadyEarlier  bool     `query:"ready_earlier" doc:"With on_time_in: only the applications that were finished on paper and entered late"`
 	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed around between offices"`
 	Explained     bool     `query:"explained" doc:"With passed_in: list instead the cases whose explanations were accepted"`
 	OverrunIn     string   `query:"overrun_in" maxLength:"18" doc:"Only cases that contribute to the overview's overrun for this period"`

@@ -37,8 +37,7 @@ func (c *Case) dueChanges(t *sla.Timer) []view.DueChange {
 
 	// A pending correction of the time of receipt has not changed any timer yet. Mention it anyway, because once
 	// confirmed it can move the start of the timers that began at receipt.
-	pending := c.File.Pending
-	if pending != nil && pending.Event == journal.EventReceivedEarlier && t.FromReception {
+	if pending := c.File.PendingReceipt(); pending != nil && t.FromReception {
 		stated := view.FormatTime(pending.Stated, c.Calendar().Zone())
 		changes = append(changes, view.DueChange{
 			Entry: pending.Request,

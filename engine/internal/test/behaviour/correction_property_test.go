@@ -147,8 +147,8 @@ func (w *erring) correct(id string) {
 	// Lateness may vanish if the case is voided as a duplicate, or if it is reopened and so gets the closures that were
 	// declared after its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && isCorrected
-	// Lateness may also vanish if the time of receipt is corrected to a later one.
-	mayVanish = mayVanish || slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], postponesReceipt)
+	// Lateness may also vanish if the time of receipt is corrected to a later one, or that of the result to an earlier.
+	mayVanish = mayVanish || slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], shortensWork)
 	breakdownNow := w.CaseOf("ward", id).Breakdown
 	if lateSteps(breakdownNow) < lateSteps(breakdown) && !mayVanish {
 		w.r.Fatalf("a late step vanished from the account: %s", EntryKinds(w.Entries("ward", id)))
@@ -165,7 +165,7 @@ func (w *erring) correct(id string) {
 	}
 }
 
-func postponesReceipt(e journal.Entry) bool { return e.PostponesReceipt() }
+func shortensWork(e journal.Entry) bool { return e.PostponesReceipt() || !e.StatedReady().IsZero() }
 
 // areSharesOutgrown reports whether a case has become so much later that the finding "overdue" names nobody in the
 // ward, although none of their shares has shrunk. That finding names a party whose share is at least a fifth of the
@@ -293,7 +293,7 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 		if !wasEnded && hidesLaterDue(&ledger, &e, open, c) {
 			w.r.Fatalf("%s: the later due of entry %d is not deducted", id, e.Seq)
 		}
-		if c.Ended() || slices.ContainsFunc(w.Entries("ward", id)[open.Seq:e.Seq], postponesReceipt) {
+		if c.Ended() || slices.ContainsFunc(w.Entries("ward", id)[open.Seq:e.Seq], shortensWork) {
 			continue
 		}
 		isBackdated := c.Arrived.Before(open.Arrived) // by this entry or, if it reopens the case, by one after the end

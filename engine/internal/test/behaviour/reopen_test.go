@@ -103,12 +103,15 @@ procedures: {licence: {version: 1}}
 }
 
 // licenceCity returns a city with licenceWard and the police.
-func licenceCity(t testing.TB) *City {
+func licenceCity(t testing.TB) *City { return cityWithLicence(t, licence) }
+
+// cityWithLicence is licenceCity with another text of the procedure.
+func cityWithLicence(t testing.TB, text string) *City {
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(name string) ([]byte, error) {
 			if name == "licence" {
-				return []byte(licence), nil
+				return []byte(text), nil
 			}
 			return ProcedureFile(name)
 		},

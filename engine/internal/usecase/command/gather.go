@@ -40,7 +40,8 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	switch sub.cmd.Event {
 	case eventExtend:
 		return x.prepareExtension(ctx, sub)
-	case journal.EventReopen, journal.EventReceivedEarlier, journal.EventConfirm, journal.EventDecline:
+	case journal.EventReopen, journal.EventReceivedEarlier, journal.EventReadyEarlier, journal.EventConfirm,
+		journal.EventDecline:
 		return x.prepareCorrection(ctx, sub)
 	case journal.EventVoid:
 		return x.findOriginal(ctx, sub)

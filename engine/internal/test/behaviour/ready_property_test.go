@@ -1,0 +1,162 @@
+package behaviour
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/domain/journal"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
+)
+
+var (
+	wardOfficers = []string{"binh", "em", "an", "chi", "tam"}
+	wardHeads    = []string{"an", "chi", "tam"}
+)
+
+// stateReady has a random officer say that the result of a case was ready at a random earlier time, and has random
+// officers answer. It checks that this rewrites no entry, and that a request alone changes nothing.
+func (w *erring) stateReady(id string) {
+	recorded := w.Entries("ward", id)
+	wasLate := w.Row("ward", id).HasMissedLimit()
+
+	ready := w.now.Add(-oneOf(w, "before", 18*time.Hour, 22*time.Hour, 24*time.Hour, time.Hour, 48*time.Hour))
+	w.try("ward", id, statingReady(oneOf(w, "author", "binh", "an", "binh", "em", "chi"), w.now, ready))
+	if wasLate && !w.Row("ward", id).HasMissedLimit() {
+		w.r.Fatalf("one command made the case punctual: %s", EntryKinds(w.Entries("ward", id)))
+	}
+
+	event := oneOf(w, "answer", engine.Confirm, engine.Confirm, engine.Confirm, engine.Decline)
+	for _, officer := range rapid.Permutation(wardOfficers).Draw(w.r, "answerers") {
+		if w.try("ward", id, because(event, officer, w.now)) {
+			break
+		}
+	}
+
+	for i, e := range w.Entries("ward", id) {
+		if i < len(recorded) && !reflect.DeepEqual(e, recorded[i]) {
+			w.r.Fatalf("entry %d has changed from %+v to %+v", e.Seq, recorded[i], e)
+		}
+		if i >= len(recorded) && e.Correction != nil && !e.EffectiveAt().Equal(w.now) {
+			w.r.Fatalf("entry %d was made at %v, but is dated %v", e.Seq, w.now, e.EffectiveAt())
+		}
+	}
+}
+
+// checkPunctualInTheOpen checks a case that counts as on time although its first result was entered after its due date.
+// It must have a second person, a count beside the rate, and a line in the audit. The result says whether the case is
+// such a case.
+func (w *erring) checkPunctualInTheOpen(id string) bool {
+	verdict, err := audit.Replay(w.r.Context(), w.Store, audit.Options{})
+	w.must(err)
+	if !verdict.OK {
+		w.r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)
+	}
+
+	c, entries := w.CaseOf("ward", id), w.Entries("ward", id)
+	counts := overviewOfMarch(w.City)
+	listed := w.CaseIDs(view.Query{Report: view.ReportFilter{OnTimeIn: "2026-03", ReadyEarlier: true}})
+	if len(listed) != counts.ReadyEarlier {
+		w.r.Fatalf("the overview counts %d cases beside the rate, and the list has %d", counts.ReadyEarlier, len(listed))
+	}
+
+	// Nothing in these histories moves the due date from closing time on the day of receipt.
+	received := w.Row("ward", id).Arrived
+	due := received.Truncate(24 * time.Hour).Add(10 * time.Hour)
+	isResult := func(e journal.Entry) bool {
+		return e.Kind == journal.Moved && slices.Contains([]string{"collect", "done", "refused"}, e.To)
+	}
+	result := slices.IndexFunc(entries, isResult)
+	if result < 0 || !entries[result].At.After(due) || counts.OnTime == 0 {
+		if counts.ReadyEarlier > 0 {
+			w.r.Fatalf("the case is counted beside the rate without cause: %s", EntryKinds(entries))
+		}
+		return false
+	}
+
+	i := slices.IndexFunc(entries, func(e journal.Entry) bool { return !e.StatedReady().IsZero() })
+	if i < 0 {
+		w.r.Fatalf("a late result counts as on time without a correction: %s", EntryKinds(entries))
+	}
+	author, head := entries[i].Correction.By, entries[i].Actor
+	if author == head || !slices.Contains(wardHeads, head) {
+		w.r.Fatalf("%s confirmed the request of %s", head, author)
+	}
+	if counts.ReadyEarlier != 1 || counts.OriginalDueKept != 0 {
+		w.r.Fatalf("the overview does not show the correction: %+v", counts.Counts)
+	}
+	namesBoth := func(f auditview.AuditFinding) bool {
+		return slices.Contains(f.Cases, c.Number) && f.By == author && strings.Contains(f.Message.In("en"), "“"+head+"”")
+	}
+	if !slices.ContainsFunc(verdict.Findings, namesBoth) {
+		w.r.Fatalf("the audit does not name %s and %s: %+v", author, head, verdict.Findings)
+	}
+	return true
+}
+
+// A case that is due on the day of its receipt gets random work, reopenings and statements about its result.
+func TestCorrectedTimeOfResultRewritesNothingAndIsNeverUnseen(t *testing.T) {
+	t.Parallel()
+	results := []string{"sign", "grant", "refuse", "approve"}
+	work := append(results, "submit", "send_back", "charge", "paid", "extend", "give", "reissue", engine.Claim, engine.Note)
+	runs, punctual := 0, 0
+	rapid.Check(t, func(r *rapid.T) {
+		w := &erring{City: cityWithLicence(t, paperLicence), r: r, now: march(3, 10)}
+		if oneOf(w, "desk without superior", false, false, true) {
+			w.Load(Replaced(licenceWard("office", ", em: [boss]", nil), "Desk, parent: board,", "Desk,"))
+		}
+		opening := openLicence(1, w.now)
+		if oneOf(w, "power cut", false, true) {
+			opening.At = march(4, 8)
+			opening.Received = w.now.Format(time.RFC3339)
+			opening.Input[engine.KeyReason] = "mất điện"
+		}
+		opened, err := w.OpenCase(r.Context(), opening)
+		w.must(err)
+		id := opened.Case
+		w.now = opening.At
+
+		wander := func(steps int) {
+			for range rapid.IntRange(0, steps).Draw(r, "steps") {
+				switch oneOf(w, "step", "work", "ready", "pass", "reopen") {
+				case "work":
+					w.act(id, func(event string) bool { return slices.Contains(work, event) })
+				case "ready":
+					w.stateReady(id)
+				case "pass":
+					w.pass(oneOf(w, "time", time.Minute, time.Hour, 24*time.Hour))
+				case "reopen":
+					w.act(id, func(event string) bool { return event == engine.Reopen })
+					w.act(id, func(event string) bool { return event == engine.Confirm })
+				}
+			}
+		}
+
+		// Wholly random histories would seldom have a result that qualifies, so try to enter one on Wednesday morning.
+		wander(2)
+		w.pass(max(0, march(4, 8).Sub(w.now)))
+		w.act(id, func(event string) bool { return slices.Contains(results, event) })
+		wander(1)
+		w.stateReady(id)
+		wander(4)
+
+		w.pass(time.Minute)
+		w.checkTime(id)
+		if w.checkPunctualInTheOpen(id) {
+			punctual++
+		}
+		runs++
+	})
+	t.Logf("%d of %d histories became punctual", punctual, runs)
+	if runs >= 100 && !t.Failed() && punctual == 0 {
+		t.Error("no history became punctual by the correction")
+	}
+}
