@@ -35,10 +35,10 @@ func (l *lateness) afterStep(w *world) {
 		has := func(kind journal.Kind) bool {
 			return slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Kind == kind })
 		}
-		// A voided duplicate counts nowhere, and a closure or a later receipt may refute a delay.
+		// A voided duplicate counts nowhere, and a closure, a later receipt or an earlier result may refute a delay.
 		isExcused := has(journal.Voided) || has(journal.Retracted) ||
 			after.History[len(after.History)-1].Calendar != before.History[len(before.History)-1].Calendar
-		isExcused = isExcused || has(journal.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
+		isExcused = isExcused || (has(journal.ReceivedEarlier) || has(journal.ReadyEarlier)) && shortensWork(w, after.ID, entries[0].Seq)
 		// An office that reopens its answer takes over the overrun that the requesting case has had since that answer.
 		isPassedToOffice := has(journal.ChildReopened) && overrunOf(after) >= overrunOf(before)
 		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice
@@ -72,10 +72,11 @@ func (l *lateness) afterStep(w *world) {
 	l.lateSteps = lateSteps
 }
 
-// postponesReceipt reports whether the entry seq of a case, or a later one, corrects a time of receipt to a later one.
-func postponesReceipt(w *world, id string, seq int64) (found bool) {
+// shortensWork reports whether the entry seq of a case, or a later one, corrects a time of receipt to a later one, or
+// the time of the result to an earlier one.
+func shortensWork(w *world, id string, seq int64) (found bool) {
 	w.fold(id, func(e *journal.Entry, _ *casefile.Case) {
-		found = found || e.Seq >= seq && e.PostponesReceipt()
+		found = found || e.Seq >= seq && (e.PostponesReceipt() || !e.StatedReady().IsZero())
 	})
 	return found
 }
@@ -159,7 +160,9 @@ func checkCorrection(w *world, c *view.CaseDetail, e *journal.Entry, before, aft
 	switch {
 	case !isConfirmed && e.Kind != journal.Corrected:
 		w.fail("no head confirmed entry %d of case %s", e.Seq, label)
-	case after.Ended(), e.PostponesReceipt(), e.Kind == journal.Reopened && postponesReceipt(w, c.ID, e.TakesBack):
+	case x.Alone && !x.Ready.IsZero():
+		w.fail("no second person confirmed the time of the result in entry %d of case %s", e.Seq, label)
+	case after.Ended(), e.PostponesReceipt(), !x.Ready.IsZero(), e.Kind == journal.Reopened && shortensWork(w, c.ID, e.TakesBack):
 		return
 	}
 	isBackdated := after.Arrived.Before(before.Arrived) // by this entry or, if it reopens the case, by one after the end
