@@ -8,10 +8,13 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // This file lets one form both open and end a case whose result was signed on paper while the applicant waited, such as
@@ -19,6 +22,10 @@ import (
 
 // signaturePrefix distinguishes the HTML inputs of the second command from those of the opening.
 const signaturePrefix = "signature."
+
+// readyAtReceiptBox names the check box with which a clerk says that the result was signed and handed over at the stated
+// time of receipt, as during a power cut. The form then also asks a head to confirm that time for the result.
+const readyAtReceiptBox = "ready_at_receipt"
 
 // signatureTransition returns the transition with which the desk records who signed the result of a new case, or nil if
 // the procedure's first step has none.
@@ -77,11 +84,14 @@ func signatureOf(posted url.Values) url.Values {
 var errSignature = errors.New("the signature cannot be recorded")
 
 // checkSignature returns an error if opening the case would lose what the clerk entered about its signature.
-func checkSignature(signature url.Values, asksForMissing bool) error {
+func checkSignature(signature, form url.Values) error {
+	isReadyAtReceipt := form.Has(readyAtReceiptBox)
 	switch {
+	case isReadyAtReceipt && (form.Get("received") == "" || len(signature) == 0):
+		return ui.BadRequest(errSignature, "for a paper that was signed and handed over earlier, enter both when it was received and who signed it")
 	case len(signature) == 0:
 		return nil
-	case asksForMissing:
+	case form.Has(askForMissingButton):
 		return ui.BadRequest(errSignature, "a case that lacks documents cannot be ended; empty the part about the signature")
 	case !signature.Has(forms.ValuePrefix + procedure.SignedBy):
 		return ui.BadRequest(errSignature, "enter who signed the paper, or empty the part about the signature")
@@ -119,6 +129,49 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 		return err
 	}
 
+	if req.R.PostForm.Has(readyAtReceiptBox) {
+		err := requestReadyAtReceipt(req, ended.Case)
+		if forms.IsRefusal(err) {
+			return renderRefusedReady(req, ended.Case, err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+
 	done := url.Values{"done": {ended.Number}, "seq": {strconv.FormatInt(ended.Seq, 10)}, atCounterParam: {"1"}}
 	return req.Redirect(ui.BuildURL("/reception", done))
+}
+
+// requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted time
+// of receipt. It does nothing if the case is on time without that, as after a power cut that ended on the same day.
+func requestReadyAtReceipt(req *ui.Request, id string) error {
+	_, err := req.Client.Do(req.Ctx(), id, engine.Command{
+		ID:    id + "/" + engine.ReadyEarlier,
+		Event: engine.ReadyEarlier,
+		Input: map[string]any{
+			engine.KeyStated: req.R.PostForm.Get("received"),
+			engine.KeyReason: strings.TrimSpace(req.R.PostForm.Get(forms.ValuePrefix + engine.KeyReason)),
+		},
+	})
+	// The result has only just been entered, so the one final refusal is that there is nothing to correct.
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok && refused.Detail.Code == casefile.CodeFinal {
+		return nil
+	}
+	return err
+}
+
+// renderRefusedReady tells the clerk that the case with the given ID was recorded, but why the time of its result was
+// not. It does not show the form again, because the clerk would then enter the case twice.
+func renderRefusedReady(req *ui.Request, id string, cause error) error {
+	detail, err := req.Client.Case(req.Ctx(), id)
+	if err != nil {
+		return err
+	}
+
+	notice := newCaseBanner(&detail, req.Tr("The case was recorded, but its result counts from now, and not from the time of receipt:"))
+	notice.IsError = true
+	notice.Lines = []string{ui.Sentence(req.ReasonOf(cause))}
+	_, status := web.Classify(cause)
+	return renderCounterRefusal(req, status, notice, id, nil)
 }

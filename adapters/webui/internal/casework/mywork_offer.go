@@ -33,7 +33,7 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 			offer.Officers = forms.ChoicesOf(option, engine.KeyOfficer)
 		case option.Event == engine.Forward:
 			offer.Units = forms.ChoicesOf(option, engine.KeyUnit)
-		case isBulkEvent(&c.Case, option) && (offer.Events == nil || ui.Deref(option.For) == principal):
+		case isBulkEvent(c, option) && (offer.Events == nil || ui.Deref(option.For) == principal):
 			principal = ui.Deref(option.For)
 			offer.Events = append(offer.Events, view.Choice{Value: option.Event, Title: ui.ShortTitle(option.Title)})
 		}
@@ -42,17 +42,20 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 }
 
 // isBulkEvent reports whether an action can be applied to several cases with one click. Claiming, releasing and the
-// assignee's own transitions qualify, if they need no input.
+// assignee's own transitions qualify, if they need no input. So does confirming when finished work was done on paper.
 //
 // Two kinds of transition are excluded, because the user must consider each case:
 //
 //   - refusing an application for a reason that was proposed earlier (option.Reason)
 //   - ending the case without a result (option.Ends)
-func isBulkEvent(c *view.Case, option *view.Option) bool {
+func isBulkEvent(c *view.ListedCase, option *view.Option) bool {
 	if forms.NeedsInput(option) || option.Reason != "" || len(option.Ends) > 0 {
 		return false
 	}
-	return forms.IsAssigneeTransition(c, option) || option.Event == engine.Claim || option.Event == engine.Release
+	if option.Event == engine.Confirm {
+		return c.PaperRequest != nil
+	}
+	return forms.IsAssigneeTransition(&c.Case, option) || option.Event == engine.Claim || option.Event == engine.Release
 }
 
 // anyOffer returns the bulk actions that at least one of the cases allows. The list of cases uses it to build its

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/webui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
@@ -62,6 +63,7 @@ func newEmptyWard(t testing.TB) *fixture {
 		Attachments: &memory.Attachments{},
 		Builtins:    engine.AllBuiltins(),
 		Language:    "vi",
+		Plugins:     []engine.Plugin{audit.New()},
 	})
 	p := &fixture{Engine: eng, t: t}
 	p.check(err)

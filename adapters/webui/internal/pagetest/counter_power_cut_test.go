@@ -1,0 +1,176 @@
+package pagetest
+
+import (
+	"fmt"
+	"html"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// paperCopyForm is the counter's form for a copy that was signed and handed over at the time of its receipt.
+func paperCopyForm(id, received string) url.Values {
+	form := signedCopyForm(id, "value.signed_by", "Trần Xuân Bách")
+	form.Set("received", received)
+	form.Set("value.reason", "Mất điện")
+	form.Set("ready_at_receipt", "on")
+	return form
+}
+
+// wardOnThursday is the sample ward at 08:15 on Thursday 3 December 2026.
+func wardOnThursday(t *testing.T) *fixture {
+	act := newEmptyWard(t)
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 3, 1, 15, 0, 0, time.UTC)))
+	return act
+}
+
+var (
+	caseInput   = regexp.MustCompile(`name="case" value="([^"]*)"`)
+	caseAddress = regexp.MustCompile(`/cases/[^"#?]+`)
+)
+
+// casesIn returns the cases that a part of a page would post to /many.
+func casesIn(text string) (values []string) {
+	for _, input := range caseInput.FindAllStringSubmatch(text, -1) {
+		values = append(values, html.UnescapeString(input[1]))
+	}
+	return values
+}
+
+// confirmTogether presses a head's two buttons for the work that was done on paper, and returns the page between them.
+func (act *fixture) confirmTogether(head string) (review response) {
+	act.t.Helper()
+	form, _, isOffered := strings.Cut(act.get(head, "/").Body.String(), "Xem lại và xác nhận một lần")
+	if !isOffered {
+		act.t.Fatalf("%s cannot confirm the corrections together", head)
+	}
+	review = act.post(head, "/many", url.Values{"do": {"correction.confirm"}, "case": casesIn(form)})
+
+	confirmed := url.Values{"do": {"correction.confirm"}, "case": casesIn(review.Body.String()), "confirmed": {"1"}}
+	act.expect(act.post(head, "/many", confirmed), http.StatusSeeOther)
+	return review
+}
+
+func TestTenCopiesFromPowerCutTakeOneFormEachAndOneConfirmation(t *testing.T) {
+	act := wardOnThursday(t)
+	act.expect(act.get("em", "/reception?procedure=certified-copy"), http.StatusOK, "Đã ký và trả kết quả ngay lúc đó")
+	for i := range 10 {
+		form := paperCopyForm(strconv.Itoa(i), fmt.Sprintf("2026-12-02T14:%02d", 5*i))
+		for range 2 { // a double click
+			act.expect(act.post("em", "/reception", form), http.StatusSeeOther)
+		}
+	}
+
+	review := act.confirmTogether("diep")
+	act.expect(review, http.StatusOK, "10 hồ sơ", "Phạm Thị Em", "có kết quả trên giấy lúc 02/12/2026 14:45", "Mất điện")
+	act.expectNone(act.get("diep", "/"), "xác nhận một lần")
+
+	const beside = "trong đó 10 hồ sơ làm xong trên giấy, nhập máy muộn"
+	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", beside)
+	names := act.listed("anh", act.linkTo("anh", "/city?period=2026-12", ">"+beside))
+	if len(names) != 10 {
+		t.Errorf("the count beside the rate opens a list of %d cases, want 10", len(names))
+	}
+
+	book, err := excelize.OpenReader(act.getInEnglish("anh", "/city/excel?period=2026-12").Body)
+	act.check(err)
+	defer book.Close()
+	totals, err := book.GetRows("Totals")
+	act.check(err)
+	for column, want := range map[string]string{"On time": "10", "Late": "0", "On time, finished on paper and entered late": "10"} {
+		if got := totals[1][slices.Index(totals[0], column)]; got != want {
+			t.Errorf("the workbook has %s under %q, want %s", got, column, want)
+		}
+	}
+
+	audited := act.audit("anh", "/audit")
+	act.expect(audited, http.StatusOK, "Nhất quán")
+	_, pair, _ := strings.Cut(audited.Body.String(), "“diep” đã xác nhận")
+	pair, _, _ = strings.Cut(pair, "</table>")
+	links := caseAddress.FindAllString(pair, -1)
+	if len(links) != 10 {
+		t.Fatalf("the audit names the clerk and the head in %d cases, want 10:\n%s", len(links), audited.text)
+	}
+	act.expect(act.get("diep", links[0]), http.StatusOK, "đã có trên giấy đúng hạn")
+}
+
+func TestHeadConfirmsCopiesFromPowerCutWithTwoClicks(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
+	act := wardOnThursday(t)
+	for i := range 9 {
+		act.post("em", "/reception", paperCopyForm(strconv.Itoa(i), "2026-12-02T14:00"))
+	}
+	user := "em"
+	b, site := act.browse(&user)
+
+	b.Open(site + "/reception?procedure=certified-copy&lang=vi")
+	b.Type("Họ tên người yêu cầu", "Lê Văn An")
+	b.Type("Số bản sao", "1")
+	b.Click("Chọn đủ giấy tờ bắt buộc")
+	b.Type("Người đã ký chứng thực", "Trần Xuân Bách")
+	b.Click("Trường hợp đặc biệt")
+	b.Eval(`document.querySelector("[name=received]").value = "2026-12-02T14:30"`)
+	b.Click("Đã ký và trả kết quả ngay lúc đó")
+	b.Type("Lý do nhập muộn", "Mất điện")
+	b.Inspect("counter-power-cut")
+	b.Submit("Tiếp nhận và trả kết quả")
+	b.Expect("khi Trần Thị Diệp xác nhận")
+
+	user = "diep"
+	b.Open(site + "/?lang=vi")
+	b.Inspect("mywork-power-cut")
+	b.Submit("Xem lại và xác nhận một lần")
+	b.Inspect("mywork-power-cut-review")
+	b.Submit("Xác nhận sửa sai sót")
+	b.Expect("Đã ghi 10 hồ sơ")
+
+	user = "anh"
+	b.Open(site + "/city?period=2026-12")
+	b.Inspect("overview-power-cut")
+}
+
+// A copy that is received after 15:00 is due on the next day, so only its time of receipt needs a head.
+func TestCopyFromPowerCutThatIsOnTimeAnywayIsConfirmedWithTheOthers(t *testing.T) {
+	act := wardOnThursday(t)
+	act.expect(act.post("em", "/reception", paperCopyForm("a", "2026-12-02T14:00")), http.StatusSeeOther)
+	act.expect(act.post("em", "/reception", paperCopyForm("b", "2026-12-02T16:00")), http.StatusSeeOther)
+
+	act.confirmTogether("diep")
+	act.expectNone(act.get("diep", "/"), "Chờ tôi xác nhận")
+	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", "trong đó 1 hồ sơ làm xong trên giấy")
+}
+
+func TestCounterSaysWhyCopyCannotCountFromItsReceipt(t *testing.T) {
+	act := wardOnThursday(t)
+	count := func() int {
+		list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
+		act.check(err)
+		return len(list.Cases)
+	}
+
+	for _, omitted := range []string{"received", "signature.value.signed_by"} {
+		form := paperCopyForm("a", "2026-12-02T14:00")
+		form.Del(omitted)
+		page := act.post("em", "/reception", form)
+		act.expect(page, http.StatusUnprocessableEntity, "cả thời điểm nhận và người đã ký", `name="ready_at_receipt" checked`)
+	}
+	if n := count(); n != 0 {
+		t.Errorf("the incomplete forms opened %d cases", n)
+	}
+
+	page := act.post("em", "/reception", paperCopyForm("b", "2026-12-01T14:00"))
+	act.expect(page, http.StatusUnprocessableEntity, "Đã ghi hồ sơ, nhưng", "ngày làm việc liền trước", "Khách b")
+	if n := count(); n != 1 {
+		t.Errorf("a copy from two days ago opened %d cases, want 1", n)
+	}
+}
