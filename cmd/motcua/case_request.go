@@ -20,8 +20,8 @@ func caseRequestCmd(app *app) *cobra.Command {
 			"even\nif the procedure's condition for sending it is not met, and replaces the current request of " +
 			"that name.\nWith --due, the command extends the open request instead. The time limits of the case " +
 			"itself do not change.\n\nIf NAME is a UNIT or a DISTRICT:UNIT, that office is asked for its opinion. " +
-			"The office can read your reason\nand all documents and values. It has five working days to answer, or " +
-			"until --due if that is later.\n\nYou must be the case's assignee, or a head above the assignee. If a " +
+			"The office can read your reason\nand all documents and values. It has five working days to answer, and " +
+			"--due can only give it longer.\n\nYou must be the case's assignee, or a head above the assignee. If a " +
 			"request asks another office to do a\nwhole step of the procedure, only a head can recall that " +
 			"request."),
 		Example: `  motcua case request 0001 fire --as binh --due 2026-03-16 --reason ` + app.Tr("\"They need a week more\"") + `

@@ -216,6 +216,9 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 	case f.Name == casefile.RulingTo:
 		return w.now.Add(-wr.step.duration(f.Name)).Format(time.RFC3339)
 	case f.Name == engine.KeyDue: // it is given as days from today
+		if wr.step.get("event") == engine.AskRequest { // ISO dates sort as text
+			return max(w.day(wr.step.number(f.Name)), f.Min)
+		}
 		return w.day(wr.step.number(f.Name))
 	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge, f.Name == engine.KeyRequest: // they are not personal
 		return given

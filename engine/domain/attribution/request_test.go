@@ -1,6 +1,7 @@
 package attribution_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // consults asks both offices at hour 14, and Fire answers in time.
@@ -271,6 +273,19 @@ func TestAdHocConsultationTimeIsChargedToAskersUnitUntilItsDueDateThenToConsulte
 			w.want("check 4/8" + c.want)
 		})
 	}
+}
+
+// Binh asks on Tuesday 3 March, so five working days end on Tuesday the 10th.
+func TestDateThatGivesConsultedOfficeUnderFiveDaysIsRefused(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n10")
+	const ask = "binh request.ask request=works reason due="
+
+	err := w.do(ask + "2026-03-09")
+	if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "10/03/2026") {
+		t.Errorf("asking for an answer by 9 March gives %v, want a refusal that names 10/03/2026", err)
+	}
+	w.must(w.do(ask + "2026-03-10"))
 }
 
 func TestLateAdHocConsultationIsReportedUnderDateOnWhichItWasDue(t *testing.T) {

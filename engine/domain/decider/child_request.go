@@ -216,6 +216,23 @@ func (d *decider) askAdvice(draft *journal.Entry) error {
 // officer from making that office late by setting an impossible date.
 var leastTimeToAnswer = calendar.Limit{N: 5, Unit: calendar.WorkingDay}
 
+// EarliestAnswerDate returns the first date by which a unit that is asked for its opinion now can be told to answer.
+// For example, a unit that is asked on a Monday has until the next Monday. The result is 0 if m declares the named
+// request, and so sets its limit, or if the date is outside the calendar.
+//
+// Callers should refuse an earlier date. [Decide] replaces it instead, because the journals of older releases have
+// such dates.
+func EarliestAnswerDate(m *procedure.Machine, cal *calendar.Calendar, request string, now time.Time) calendar.Date {
+	if declaresRequest(m, request) {
+		return 0
+	}
+	due, _, err := cal.Due(leastTimeToAnswer, now, nil)
+	if err != nil {
+		return 0
+	}
+	return cal.DueDate(due)
+}
+
 // adviceDue returns when a unit must answer an officer's ad hoc request for its opinion. That is normally the date that
 // the officer chose, draft.Request.Due. If the date is missing or too soon, the unit gets leastTimeToAnswer (5 working
 // days) instead.

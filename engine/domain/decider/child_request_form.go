@@ -68,6 +68,9 @@ func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 		// declared request.
 		due := d.requestDueField(now)
 		due.Need = Optional
+		if first := EarliestAnswerDate(d.m, d.cal, named, now); first != 0 {
+			due.Min = first.String()
+		}
 		if named == "" && declaresAny {
 			due.Need = Conditional
 		}

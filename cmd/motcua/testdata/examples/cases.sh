@@ -139,7 +139,7 @@ motcua case reopen 0002 --as diep --supplied 2026-03-10T09:00 --doc drawings=sca
 # Requests.
 restore accepted
 motcua case do 0001 claim --as binh
-motcua case request 0001 fire --as binh --due 2026-03-09 --reason "Is the tree a danger?"
+motcua case request 0001 fire --as binh --reason "Is the tree a danger?"
 motcua case request 0001 fire --as binh --due 2026-03-16 --reason "They need a week more"
 motcua case request 0001 fire --as binh --recall --reason "Asked by mistake"
 

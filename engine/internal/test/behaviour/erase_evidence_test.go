@@ -141,7 +141,7 @@ func TestErasureLeavesObjectionThatAnotherDistrictWrote(t *testing.T) {
 func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyAfterParentHasEnded(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
-	question := map[string]any{"request": "office", "due": "2026-03-03", engine.KeyReason: "Is it sound?"}
+	question := map[string]any{"request": "office", engine.KeyReason: "Is it sound?"}
 	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: engine.AskRequest, Input: question})))
 	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
 	Must(t, c.RunOnce(t.Context()))

@@ -69,7 +69,7 @@ func TestResumedErasureKeepsNotesWrittenAfterItWasInterrupted(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: db}, ProcedureTexts["permit"])
 	c.Load(policeOfEveryRole)
 	parent, child := c.Consult(Monday.Add(time.Hour))
-	question := map[string]any{"request": "board", "due": "2026-03-03", engine.KeyReason: "before"}
+	question := map[string]any{"request": "board", engine.KeyReason: "before"}
 	ask := engine.Command{Event: engine.AskRequest, Input: question}
 	Must(t, ErrOf(c.AsOfficer("police", "dung").Do(t.Context(), child, ask)))
 	Must(t, c.RunOnce(t.Context()))

@@ -386,7 +386,7 @@ func (g generator) changeRequests() {
 
 	later := values{engine.KeyRequest: opinion, engine.KeyDue: "2026-11-16", "reason": "Heavy rain"}
 	g.do(name, "my", engine.ExtendRequest, later)
-	advice := values{engine.KeyRequest: "works", engine.KeyDue: "2026-11-16", "reason": "Is the wall sound?"}
+	advice := values{engine.KeyRequest: "works", engine.KeyDue: "2026-11-18", "reason": "Is the wall sound?"}
 	g.do(name, "my", engine.AskRequest, advice)
 	g.nameLastChild(name, "town/advice")
 

@@ -164,6 +164,18 @@ func (c *inputConverter) addBuiltin(key string, value input.Value) {
 	}
 }
 
+// checkAnswerDate rejects a date that gives a unit too little time for its opinion. Call it after adding all the input.
+func (c *inputConverter) checkAnswerDate(cal *calendar.Calendar) {
+	request := c.out.Request
+	if c.cmd.Event != journal.EventRequestAsk || request.Due == 0 {
+		return
+	}
+	if first := decider.EarliestAnswerDate(c.machine, cal, request.Name, c.now); request.Due < first {
+		c.addFieldErrorOf(casefile.RequestDue,
+			i18n.T("the office has five working days to answer, so enter %s or a later date", c.zone.FormatDate(first)))
+	}
+}
+
 // dateOf parses value as a date such as 2026-04-30, and reports whether it succeeded. If the command is Localised
 // (typed by a person), it also accepts the district's local date format.
 func (c *inputConverter) dateOf(value input.Value) (calendar.Date, bool) {

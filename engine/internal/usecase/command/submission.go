@@ -361,6 +361,7 @@ func (s *submission) prepare(
 			return nil, err
 		}
 	}
+	converter.checkAnswerDate(cal)
 
 	// Compute the digest last, because it needs the salts of all the private values.
 	cmd.Digest, _ = s.digest(s.private)
