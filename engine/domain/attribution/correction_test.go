@@ -183,7 +183,7 @@ func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 			101 em receive plan stated=21
 			111`)
 		w.wantSpans(`
-			4 check unassigned desk
+			4 check held em
 			10 examine held binh
 			7 lacking waiting
 			80 unrecorded desk
@@ -198,7 +198,7 @@ func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 			103 em supplied
 			111`)
 		w.wantSpans(`
-			4 check unassigned desk
+			4 check held em
 			10 examine held binh
 			7 lacking waiting
 			80 unrecorded desk
@@ -214,7 +214,7 @@ func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 			101 em supplied
 			111`)
 		w.wantSpans(`
-			4 check unassigned desk
+			4 check held em
 			10 examine held binh
 			7 lacking waiting
 			80 unrecorded desk
@@ -249,7 +249,7 @@ func TestConsultedOfficeIsNotChargedForTimeBetweenCaseEndAndReopening(t *testing
 		51 minh agree in=roads
 		55`)
 	w.wantSpans(`
-		4 check unassigned desk
+		4 check held em
 		6 examine held binh
 		8 opinions asked
 		32 unrecorded desk
@@ -283,6 +283,7 @@ func TestReplacementCaseBreakdownIncludesTimeSpentOnVoidedCase(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(voids + `
 			74 em open
+			74 em claim
 			79 em pass unit=land
 			79 cuc claim
 			91`)
@@ -463,7 +464,7 @@ func TestWaitForConfirmationOfVoidIsTimeOfAskingUnit(t *testing.T) {
 		10 em correction.void reason
 		30 head correction.confirm`)
 	w.wantSpans(`
-		4 check unassigned desk
+		4 check held em
 		6 examine held binh
 		20 unrecorded desk`)
 

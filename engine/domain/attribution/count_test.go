@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 )
 
 // This file is a reference implementation that counts the time of a case minute by minute, as on a tally sheet. It uses
@@ -18,6 +19,10 @@ type minute struct {
 	reason string
 	// party is a unit, an outside body or "backlog". officer is set if the reason is "held".
 	party, officer string
+	// heldBy is what officer was at the time. It stays if the officer's leave is entered later in the day.
+	heldBy string
+	// staff has the officers of the assigned unit.
+	staff []string
 	// visit is nil in a gap. Minutes of one gap have the same number.
 	visit *visit
 	gap   int
@@ -42,6 +47,9 @@ type visit struct {
 	// returned work.
 	began                    int
 	isSentBack, isCorrection bool
+	// hasEnded is set if a transition ended the visit, and endedBy is the officer who then had the case, if any.
+	hasEnded bool
+	endedBy  string
 }
 
 // grant is an extension, with the minutes that the step and the case timer had until then.
@@ -65,8 +73,14 @@ type sheet struct {
 	askedUnit string
 	// waits are those of its case during which a request was open, in order.
 	waits []*visit
-	// passers are the officers whom a finding names for passing the buck.
-	passers []string
+	// cited has the passes for which a finding names an officer.
+	cited []citedPass
+}
+
+// citedPass is a pass by an officer, who has the form "unit/officer".
+type citedPass struct {
+	officer string
+	at      time.Time
 }
 
 // tally is minutes by party. Officers have the form "unit/officer".
@@ -93,7 +107,7 @@ func (s *sheet) ruled(m minute) minute {
 	}
 
 	for _, d := range slices.Backward(s.decisions) {
-		isSelected := d.heldBy == "" || d.heldBy == m.officer
+		isSelected := d.heldBy == "" || d.heldBy == m.heldBy
 		if isSelected && d.from <= m.at && m.at < d.to {
 			m.reason = "ruled"
 			m.party = d.party
@@ -136,6 +150,7 @@ type countedTurn struct {
 	holder      string
 	visit       *visit
 	used, clock int
+	limit       int
 	own         []lostMinute
 }
 
@@ -200,6 +215,7 @@ func (c *counter) add(m minute) {
 	c.limit[row] = max(c.limit[row], limit)
 	turn := c.turnOf(m, limit)
 	turn.clock++
+	turn.limit = limit
 
 	ruled := c.ruled(m)
 	spent := lostMinute{row: row, party: ruled.party, at: m.at}
@@ -254,11 +270,22 @@ func (c *counter) turnOf(m minute, limit int) *countedTurn {
 	}
 	c.previous = m
 
-	isSentBack := last != nil && last.visit != m.visit && last.visit.isSentBack
-	if isSentBack || (last != nil && last.visit == m.visit && last.holder != m.holder) {
+	if last == nil {
+		return c.current
+	}
+
+	hasMoved := last.visit != m.visit
+	isSentBack := hasMoved && last.visit.isSentBack
+	isQueue := last.holder == unitOf(last.holder) && previous.reason != "outside"
+	wasLeftInQueue := hasMoved && last.visit.hasEnded && isQueue && 4*last.clock > last.limit
+	hasChangedHands := !hasMoved && last.holder != m.holder && !(last == c.current && c.isReclaimed(m, last.holder))
+	isCited := slices.ContainsFunc(c.cited, func(pass citedPass) bool {
+		return pass.officer == last.holder && pass.at.After(instant(previous.at)) && !pass.at.After(instant(m.at))
+	})
+	if isSentBack || wasLeftInQueue || hasChangedHands {
 		for _, spent := range last.own {
 			spent.at = m.at
-			if slices.Contains(c.passers, last.holder) {
+			if isCited {
 				spent.party = last.holder
 			}
 			if isSentBack {
@@ -269,6 +296,17 @@ func (c *counter) turnOf(m minute, limit int) *countedTurn {
 		last.own = nil
 	}
 	return c.current
+}
+
+// isReclaimed reports whether releaser was the next to take the case, which is in the queue during m.
+func (c *counter) isReclaimed(m minute, releaser string) bool {
+	for _, later := range c.minutes {
+		isTaken := later.holder != m.holder && later.reason != "waiting"
+		if later.at > m.at && later.visit == m.visit && (isTaken || later.stint != m.stint) {
+			return later.holder == releaser && later.stint == m.stint
+		}
+	}
+	return m.holder+"/"+m.visit.endedBy == releaser
 }
 
 // lose notes a lost minute. The minute that takes a party beyond a quarter of the limit makes all its minutes in that

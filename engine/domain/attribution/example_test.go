@@ -30,6 +30,7 @@ func Example() {
 
 	receipt := engine.Command{Actor: "em", At: instant(0)}
 	id := must(ward.OpenCase(ctx, engine.Opening{Procedure: "licence", Command: receipt})).Case
+	must(ward.Do(ctx, id, engine.Command{Actor: "em", Event: engine.Claim, At: instant(0)}))
 	must(ward.Do(ctx, id, engine.Command{
 		Actor: "em", Event: "pass", At: instant(4 * 60),
 		Input: map[string]any{"unit": "land"},

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/loop"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
@@ -47,8 +48,8 @@ var (
 	}
 )
 
-// licenceWithSurvey lets the examiner send the case to the fire service for a step.
-var licenceWithSurvey = edited(licence,
+// licenceWithSurvey lets the examiner send the case to the fire service for a step, and submit a corrected area.
+var licenceWithSurvey = edited(licenceWithArea,
 	"      refer: {", "      send: {title: Send for a survey, to: survey}\n      refer: {",
 	"  lacking:\n", `  survey:
     owner: expert
@@ -192,7 +193,9 @@ func (g *generator) note(from int) {
 		case g.visit.step == "opinions", g.visit.step == "survey" && !g.visit.isRecalled:
 			m.reason = "asked"
 		default:
-			m.reason, m.party, m.officer = g.whoHas(assignee.Unit, assignee.Officer, at)
+			m.staff = g.staff[assignee.Unit]
+			g.noteWhoHas(&m)
+			m.heldBy = m.officer
 		}
 		g.sheet.minutes = append(g.sheet.minutes, m)
 		g.noteRequests(at)
@@ -212,8 +215,9 @@ func (g *generator) noteRequests(at int) {
 
 		m := minute{at: at, visit: opinion, reason: "unassigned", party: request.askedUnit, holder: request.askedUnit}
 		if name == "fire" {
-			m.reason, m.party, m.officer = g.whoHas("fire", "", at)
-			m.holder = "fire/lam"
+			m.holder, m.staff = "fire/lam", g.staff["fire"]
+			g.noteWhoHas(&m)
+			m.heldBy = m.officer
 		}
 
 		isProvinceClosed := at/minutesPerDay == 5
@@ -243,23 +247,22 @@ func (g *generator) noteGap(from, to int, reason, party string, run int) {
 	slices.SortFunc(g.sheet.minutes, func(a, b minute) int { return a.at - b.at })
 }
 
-// whoHas returns the reason, the party and the officer of a minute of work.
-func (g *generator) whoHas(unit, officer string, at int) (reason, party, heldBy string) {
-	isAway := func(officer string) bool { return g.absent[officer].from <= at && at < g.absent[officer].to }
+// noteWhoHas sets the reason, the party and the officer of a minute of work, from its holder and its staff.
+func (g *generator) noteWhoHas(m *minute) {
+	isAway := func(officer string) bool { return g.absent[officer].from <= m.at && m.at < g.absent[officer].to }
 	canWork := func(officer string) bool { return !isAway(officer) || g.absent[officer].hasSubstitute }
-	if officer == "" && len(g.staff[unit]) == 1 {
-		officer = g.staff[unit][0]
-	}
+	unit, officer, _ := strings.Cut(m.holder, "/")
 
 	switch {
-	case !slices.ContainsFunc(g.staff[unit], canWork):
-		return "vacant", "board", ""
+	case !slices.ContainsFunc(m.staff, canWork):
+		m.reason, m.party, m.officer = "vacant", "board", ""
 	case officer == "":
-		return "unassigned", unit, ""
+		m.reason, m.party, m.officer = "unassigned", unit, ""
 	case isAway(officer):
-		return "leave", unit, ""
+		m.reason, m.party, m.officer = "leave", unit, ""
+	default:
+		m.reason, m.party, m.officer = "held", unit, officer
 	}
-	return "held", unit, officer
 }
 
 // enter begins a visit.
@@ -288,9 +291,18 @@ func (g *generator) enter(step string) {
 
 // follow begins a visit if the case has moved.
 func (g *generator) follow() {
-	if step := g.history().Case.State; step != g.visit.step {
-		g.enter(step)
+	h := g.history()
+	if h.Case.State == g.visit.step {
+		return
 	}
+
+	g.visit.hasEnded = true
+	for _, e := range h.Entries {
+		if e.To != "" {
+			g.visit.endedBy = e.HeldBy
+		}
+	}
+	g.enter(h.Case.State)
 }
 
 // actor returns an officer who may be expected to act on the case.
@@ -315,6 +327,9 @@ func (g *generator) transition() {
 	command := g.pick(transitions[g.visit.step]...)
 	if g.isSuspended {
 		command = "resume"
+	}
+	if command == "submit" && g.now%2 == 0 {
+		command += fmt.Sprint(" area=", g.now)
 	}
 	if g.visit.step == "lacking" && g.number(2) == 0 {
 		g.enterSupplementLate()
@@ -377,21 +392,29 @@ func (g *generator) recallSurvey() {
 	g.did["recall"] = true
 }
 
-// grantLeave enters leave for an officer who has had none. It may have begun yesterday.
+// grantLeave enters leave for an officer who has had none. It may have begun yesterday or today.
 func (g *generator) grantLeave() {
 	officer := g.pick(g.actor(), g.actor(), "chair", "lam")
 	if _, hasHadLeave := g.absent[officer]; hasHadLeave {
 		return
 	}
 
-	firstDay := g.now/minutesPerDay - 1 + g.number(3)
+	today := g.now / minutesPerDay
+	firstDay := today - 1 + g.number(3)
+	if officer == "lam" && firstDay == today { // the sheets of requests are never rewritten
+		firstDay--
+	}
 	lastDay := firstDay + 1 + g.number(4)
-	away := absence{
-		from:          max(firstDay*minutesPerDay, g.now),
-		to:            (lastDay + 1) * minutesPerDay,
-		hasSubstitute: g.number(2) == 0,
+	away := absence{from: firstDay * minutesPerDay, to: (lastDay + 1) * minutesPerDay, hasSubstitute: g.number(2) == 0}
+	if firstDay < today {
+		away.from = g.now
 	}
 	g.absent[officer] = away
+	for i := range g.sheet.minutes {
+		if m := &g.sheet.minutes[i]; m.staff != nil {
+			g.noteWhoHas(m)
+		}
+	}
 
 	date := func(day int) string { return instant(day * minutesPerDay).Format("2006-01-02") }
 	g.leaves += fmt.Sprintf("  - officer: %s\n    from: '%s'\n    to: '%s'\n", officer, date(firstDay), date(lastDay))
@@ -590,8 +613,21 @@ func (g *generator) copyVerdicts() {
 	h := g.history()
 	passes := attribution.PassesOf(h, func() *attribution.Breakdown { return attribution.Of(h) })
 	for _, judgement := range passes.Judge(h.Case.Seq) {
-		g.sheet.passers = append(g.sheet.passers, judgement.Party.Unit+"/"+judgement.Party.Officer)
+		for _, evidence := range judgement.Evidence {
+			officer := judgement.Party.Unit + "/" + judgement.Party.Officer
+			g.sheet.cited = append(g.sheet.cited, citedPass{officer, h.Entries[passes[evidence.Index].Seq-1].At})
+		}
 	}
+
+	// A return counts as mended if the area changes before the answer to the signer's last return.
+	var endOfDispute int64
+	for _, pass := range passes {
+		if pass.Kind == loop.SendBack {
+			endOfDispute = cmp.Or(pass.Shown, h.Case.Seq)
+		}
+	}
+	changesArea := func(e history.Entry) bool { return len(e.Data) > 0 }
+	takesInput := func(e history.Entry) bool { return e.Event == "submit" || e.Event == "supplied" }
 
 	var previous *visit
 	for _, m := range g.sheet.minutes {
@@ -599,9 +635,16 @@ func (g *generator) copyVerdicts() {
 			continue
 		}
 		for _, pass := range passes {
-			if pass.Kind == loop.SendBack && pass.Shown > 0 && h.Entries[pass.Seq-1].At.Equal(instant(m.visit.began)) {
-				previous.isSentBack, m.visit.isCorrection = pass.IsEmpty, !pass.IsEmpty
+			at := h.Entries[pass.Seq-1].At
+			if pass.Kind != loop.SendBack || pass.Shown == 0 || !at.Equal(instant(m.visit.began)) {
+				continue
 			}
+			isCited := slices.ContainsFunc(g.sheet.cited, func(c citedPass) bool {
+				return c.officer == "board/chair" && c.at.Equal(at)
+			})
+			couldShowWork := slices.ContainsFunc(h.Entries[pass.Seq:pass.Shown], takesInput)
+			previous.isSentBack = pass.IsEmpty && (couldShowWork || isCited)
+			m.visit.isCorrection = slices.ContainsFunc(h.Entries[pass.Seq:endOfDispute], changesArea)
 		}
 		previous = m.visit
 	}

@@ -80,11 +80,14 @@ func (a *Breakdown) chargeTurns() {
 	for i := range a.Spans {
 		span := &a.Spans[i]
 		l.now = i
-		l.noteReturn(span)
+		l.noteTransition(span)
 		span.addToHolding()
 
 		switch {
 		case span.row == nil: // a wait for which nobody is responsible
+		case span.ProlongsWait() && span.isFreeWait():
+			l.markOver(span, span.Time)
+			span.row.Charges.Add(Party{Kind: ProcedureParty}, span.Time)
 		case span.row.allowsNoTime():
 			l.markOver(span, span.Time)
 			charge(span.row, Part{Charge{span.Party, span.Time}, Unattended, span})
@@ -114,9 +117,11 @@ func (l *ledger) add(span *Span, budget sla.Budget, late time.Duration) {
 	ground, isLoss := l.groundOf(span)
 	party := cmp.Or(span.Party, span.Turn.Holder).WithoutOfficer() // a wait for another office has no party of its own
 	spent := &loss{Part: Part{Charge{party, span.Time - late}, ground, span}, step: step}
-	if isLoss {
+	switch {
+	case span.isFreeWait(): // not even if the turn is left unfinished
+	case isLoss:
 		l.lose(spent)
-	} else {
+	default:
 		l.ownTime[span.Turn] = append(l.ownTime[span.Turn], spent)
 	}
 
@@ -199,8 +204,7 @@ func (l *ledger) settle() {
 func (l *ledger) payersOf(turn *Turn) []*loss {
 	payers := slices.Clone(l.first)
 	for _, lost := range l.free {
-		sender := lost.Span.Turn.Holder
-		if lost.Ground == SentBack && sender.Unit == turn.Holder.Unit && sender.Officer == turn.Holder.Officer {
+		if lost.Ground == SentBack && lost.sender == turn.Holder.asPasser() {
 			payers = append(payers, lost)
 		}
 	}

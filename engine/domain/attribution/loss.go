@@ -1,6 +1,7 @@
 package attribution
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/history"
@@ -17,8 +18,8 @@ const (
 	Late       Ground = iota // the holder was past their due date
 	Unfinished               // the step was left to somebody else
 	SentBack                 // the holder sent the case back for nothing
-	Corrected                // the unit had to correct its work
-	Consulted                // the unit waited for an opinion that it chose to ask for
+	Corrected                // the unit had to correct its work, as a new file or a changed value shows
+	Consulted                // the unit waited for an opinion, and then cancelled its request
 	Unattended               // no officer was working on the case, or a head has ruled on the time; see Span.Reason
 )
 
@@ -27,6 +28,8 @@ type loss struct {
 	Part
 	step *account
 	at   int // the index of the span at which the time turned out to be lost
+	// sender is who sent the case back, if the ground is SentBack.
+	sender loop.Party
 }
 
 // freeFor returns how much more time the party can lose in the step for free. It is negative beyond the quarter.
@@ -49,38 +52,82 @@ func (l *ledger) groundOf(span *Span) (ground Ground, isLoss bool) {
 func (l *ledger) noteHandover(span *Span) {
 	previous := l.holding[span.Visit.task]
 	l.holding[span.Visit.task] = span
+	if previous == nil || previous.row != span.row {
+		return
+	}
 
+	turn := previous.Turn
 	switch {
-	case previous == nil || previous.row != span.row:
-	case previous.Turn == span.Turn && !span.isReleased:
-	case previous.Turn.Holder == span.Turn.Holder.WithoutOfficer(): // the case lay in the unit's own queue
-		l.abandon(previous.Turn, Unattended)
-	default:
-		l.abandon(previous.Turn, Unfinished)
+	case turn == span.Turn && (!span.isReleased || l.isReclaimed(span)):
+	case turn.Holder == span.Turn.Holder.WithoutOfficer(): // the case lay in the unit's own queue
+		l.abandon(turn, Unattended, turn.Holder)
+	case l.isCitedBetween(turn.Holder, previous.To, span.From):
+		l.abandon(turn, Unfinished, turn.Holder)
+	default: // a journal cannot tell whether an officer idled or was called away
+		l.abandon(turn, Unfinished, turn.Holder.WithoutOfficer())
 	}
 }
 
-// noteReturn counts the previous holder's time as lost if they sent the case back for nothing just before span.
-func (l *ledger) noteReturn(span *Span) {
+// isReclaimed reports whether the officer who released the case before span, which is the span being added, was also
+// the next to take it from the queue.
+func (l *ledger) isReclaimed(span *Span) bool {
+	releaser := span.Turn.Holder
+	for i := l.now; i < len(l.Spans); i++ {
+		if later := &l.Spans[i]; later.Visit == span.Visit && later.holder.Kind == OfficerParty {
+			return later.holder == releaser
+		}
+	}
+	end := span.Visit.End
+	return end != nil && end.HeldBy == releaser.Officer
+}
+
+// noteTransition counts the last turn of a step as lost, if the case left that step just before span, and was either
+// sent back for nothing or had lain in the queue for long.
+func (l *ledger) noteTransition(span *Span) {
 	if l.now == 0 {
 		return
 	}
 	visit := l.Spans[l.now-1].Visit
-	if visit == nil || !l.emptyReturns[visit.End] || span.From.Before(whole(visit.End.EffectiveAt())) {
+	if visit == nil || visit == span.Visit || visit.End == nil || span.From.Before(whole(visit.End.EffectiveAt())) {
 		return
 	}
-	if sender := l.holding[visit.task]; sender != nil && visit != span.Visit {
-		l.abandon(sender.Turn, SentBack)
+	last := l.holding[visit.task]
+	if last == nil {
+		return
+	}
+
+	turn := last.Turn
+	switch {
+	case l.emptyReturns[visit.End]:
+		l.abandonForReturn(turn, visit.End)
+	case turn.isQueue() && !turn.isBriefQueue(): // acting from the queue counts as a claim at that moment
+		l.abandon(turn, Unattended, turn.Holder)
 	}
 }
 
-// abandon counts the time that turn has spent within its limit as lost. The holder's unit bears the loss, because a
-// journal cannot tell whether an officer idled or was called away. It is the officer's own only if a finding names them
-// for passing the buck.
-func (l *ledger) abandon(turn *Turn, ground Ground) {
+// abandonForReturn counts turn, which ended with a return for nothing, as lost. The unit bears the loss, unless a
+// finding names the officer for that return. An officer cannot escape that by leaving the case unclaimed.
+func (l *ledger) abandonForReturn(turn *Turn, sentBack *history.Entry) {
+	sender := turn.Holder
+	if turn.isQueue() && sentBack.HeldBy != "" {
+		sender.Kind, sender.Officer = OfficerParty, sentBack.HeldBy
+	}
 	for _, lost := range l.ownTime[turn] {
-		if l.passers()[loop.Party{Unit: turn.Holder.Unit, Officer: turn.Holder.Officer}] {
-			lost.Party = turn.Holder
+		lost.sender = sender.asPasser()
+	}
+
+	if at := whole(sentBack.EffectiveAt()); l.isCitedBetween(sender, at, at) {
+		l.abandon(turn, SentBack, sender)
+	} else {
+		l.abandon(turn, SentBack, sender.WithoutOfficer())
+	}
+}
+
+// abandon counts the time that turn has spent within its limit as a loss of party.
+func (l *ledger) abandon(turn *Turn, ground Ground, party Party) {
+	for _, lost := range l.ownTime[turn] {
+		if party.Kind == OfficerParty { // otherwise keep the unit of that time, which a merger may have dissolved
+			lost.Party = party
 		}
 		lost.Ground = ground
 		l.lose(lost)
@@ -90,11 +137,17 @@ func (l *ledger) abandon(turn *Turn, ground Ground) {
 
 // judge holds what the detector of buck-passing makes of a case's handovers. A return is judged once it is answered.
 type judge struct {
-	// emptyReturns holds the returns that led to no work, and corrections the tasks that mended returned work.
+	// emptyReturns holds the returns that were for nothing, and corrections the tasks that mended returned work.
 	emptyReturns map[*history.Entry]bool
 	corrections  map[*StateVisit]bool
-	// passers returns the parties that a finding names for passing the buck.
-	passers func() map[loop.Party]bool
+	// citations returns the passes for which a finding names somebody.
+	citations func() []citation
+}
+
+// citation is a pass that a finding of buck-passing cites against a unit or an officer.
+type citation struct {
+	pass  *history.Entry
+	named loop.Party
 }
 
 func newJudge(a *Breakdown) judge {
@@ -107,35 +160,46 @@ func newJudge(a *Breakdown) judge {
 	})
 
 	j := judge{emptyReturns: map[*history.Entry]bool{}, corrections: map[*StateVisit]bool{}}
-	j.passers = lazily(func() map[loop.Party]bool {
-		named := map[loop.Party]bool{}
-		for _, judgement := range passes().Judge(h.Case.Seq) {
-			named[judgement.Party] = true
-		}
-		return named
-	})
+	j.citations = lazily(func() []citation { return citationsOf(h, passes()) })
 
 	for i := 1; i < len(a.Visits); i++ {
 		end := a.Visits[i-1].End
 		if end == nil || !end.Route.IsReturn() {
 			continue
 		}
+		isOfEnd := func(c citation) bool { return c.pass == end }
 		for _, pass := range passes() {
 			if pass.Kind == loop.SendBack && pass.Shown > 0 && &h.Entries[pass.Seq-1] == end {
-				j.emptyReturns[end] = pass.IsEmpty
-				j.corrections[a.Visits[i].task] = pass.isMended || (pass.isOnPaper && !j.names(pass.By))
+				// That nothing changed proves little if the procedure had no way to record a change.
+				j.emptyReturns[end] = pass.IsEmpty && (pass.couldShowWork || slices.ContainsFunc(j.citations(), isOfEnd))
+				j.corrections[a.Visits[i].task] = pass.isMended
 			}
 		}
 	}
 	return j
 }
 
-// names reports whether a finding names sender, or the sender's unit, for passing the buck. Their returns are then no
-// evidence that anything had to be corrected.
-func (j *judge) names(sender Participant) bool {
-	named := j.passers()
-	return named[loop.Party{Unit: sender.Unit, Officer: sender.Officer}] || named[loop.Party{Unit: sender.Unit}]
+func citationsOf(h *history.History, passes Passes) (all []citation) {
+	for _, judgement := range passes.Judge(h.Case.Seq) {
+		if judgement.Party == (loop.Party{}) { // the finding only describes the case's route
+			continue
+		}
+		for _, evidence := range judgement.Evidence {
+			all = append(all, citation{&h.Entries[passes[evidence.Index].Seq-1], judgement.Party})
+		}
+	}
+	return all
 }
+
+// isCitedBetween reports whether a finding names party for a pass that was made in the period [from, to].
+func (j *judge) isCitedBetween(party Party, from, to time.Time) bool {
+	return slices.ContainsFunc(j.citations(), func(c citation) bool {
+		at := whole(c.pass.EffectiveAt())
+		return c.named == party.asPasser() && !at.Before(from) && !at.After(to)
+	})
+}
+
+func (p Party) asPasser() loop.Party { return loop.Party{Unit: p.Unit, Officer: p.Officer} }
 
 // lazily returns a function that calls compute on its first call, and always returns that result.
 func lazily[T any](compute func() T) func() T {

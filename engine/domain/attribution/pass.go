@@ -41,9 +41,9 @@ type Pass struct {
 	// These fields are described in [loop.Pass].
 	held, heldInPerson           time.Duration
 	isEarlier, goesBack, insists bool
-	// isMended reports that the journal proves that the pass led to work. isOnPaper reports that such work is only
-	// assumed; see mayBeReworkedOnPaper.
-	isMended, isOnPaper bool
+	// isMended reports that a new file or a changed value followed the pass. couldShowWork reports that the way back
+	// could have recorded a document or a value.
+	isMended, couldShowWork bool
 	// objection is the request to another office, if the pass is that office's refusal to agree.
 	objection *casefile.Child
 }

@@ -222,21 +222,21 @@ func TestExcusingChildRequestsDelayFromParentCaseIsRefused(t *testing.T) {
 const asksWorks = reachesBinh + `
 	10 binh request.ask request=works reason`
 
-func TestAdHocConsultationTimeIsChargedToAskersUnitUntilItsDueDateThenToConsultedOffice(t *testing.T) {
+func TestWaitForOptionalOpinionIsLossOnlyIfAskerCancelsOrOfficeIsLate(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
-		{"is the unit's until its date", asksWorks + `
+		{"is nobody's until its date", asksWorks + `
 			50 hai agree in=works`, `
-			examine 46/32: land 14`},
-		{"is its own after that", asksWorks + `
+			examine 46/32: procedure 14`},
+		{"is the office's after that", asksWorks + `
 			98 hai agree in=works
 			100`, `
-			examine 54/32: land 22
+			examine 54/32: procedure 22
 			examine 42: works 42
-			late 12: works 42 (66%), land 22 (34%)`},
-		{"stays its own after an extension", asksWorks + `
+			late 12: works 42 (100%)`},
+		{"stays the office's after an extension", asksWorks + `
 			66 binh request.extend request=works due=2026-03-13 reason
 			70 hai agree in=works`, `
-			examine 56/32: land 24
+			examine 56/32: procedure 24
 			examine 10: works 10`},
 		{"stays the asker's if it is their own unit", reachesBinh + `
 			10 binh request.ask request=land reason
@@ -246,6 +246,19 @@ func TestAdHocConsultationTimeIsChargedToAskersUnitUntilItsDueDateThenToConsulte
 			10 binh request.ask request=nowhere:works reason
 			70`, `
 			examine 66/32: binh 34`},
+		{"is the unit's if it cancels the request", asksWorks + `
+			50 binh request.recall request=works reason`, `
+			examine 46/32: land 14`},
+		{"is nobody's while another opinion is needed too", asksWorks + `
+			10 binh request.ask request=registry reason
+			50 binh request.recall request=works reason
+			50 kim agree in=registry`, `
+			examine 46/32: procedure 14`},
+		{"is not part of an unfinished turn", asksWorks + `
+			40 hai agree in=works
+			41 an assign officer=cuc
+			51`, `
+			examine 47/32: procedure 15`},
 		{"ends with a recall", asksWorks + `
 			60 binh request.recall request=works reason
 			70`, `
@@ -256,7 +269,7 @@ func TestAdHocConsultationTimeIsChargedToAskersUnitUntilItsDueDateThenToConsulte
 			70`, `
 			examine 8/32
 			sign 58/16: chair 42`},
-		{"is the unit's where it prolongs a wait", asksWorks + `
+		{"is nobody's where it prolongs a wait", asksWorks + `
 			14 binh consult
 			18 lam agree in=fire
 			18 minh agree in=roads
@@ -264,7 +277,17 @@ func TestAdHocConsultationTimeIsChargedToAskersUnitUntilItsDueDateThenToConsulte
 			61`, `
 			examine 10/32
 			opinions 28: works 4
-			opinions 18/0: land 18
+			opinions 18/0: procedure 18
+			sign 1/16`},
+		{"is the unit's where it prolongs a wait and is cancelled", asksWorks + `
+			14 binh consult
+			18 lam agree in=fire
+			18 minh agree in=roads
+			50 binh request.recall request=works reason
+			51`, `
+			examine 10/32
+			opinions 24
+			opinions 12/0: land 12
 			sign 1/16`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -21,7 +21,7 @@ func TestBackdatedLeaveShiftsDelayFromOfficerToUnitOnlyFromTimeItWasRecorded(t *
 	w.play("70")
 
 	w.wantSpans(`
-		4 check unassigned desk
+		4 check held em
 		38 examine held binh
 		22 examine leave land
 		6 examine held binh`)
@@ -55,7 +55,7 @@ func TestOverrunWhileUnitIsUnstaffedIsChargedToParentUnit(t *testing.T) {
 			5 binh submit
 			18`)
 		w.wantSpans(`
-			4 check unassigned desk
+			4 check held em
 			1 examine held binh
 			3 sign held chair
 			8 sign vacant board

@@ -1,6 +1,7 @@
 package attribution
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,8 +32,12 @@ func (s *Span) IsCoveredBy(r *journal.Ruling) bool {
 	}
 
 	overlaps := s.From.Before(whole(r.To)) && s.To.After(whole(r.From))
-	return overlaps && (r.HeldBy == "" || r.HeldBy == s.Unruled.Party.Officer)
+	return overlaps && (r.HeldBy == "" || r.HeldBy == s.partyAtTheTime().Officer)
 }
+
+// partyAtTheTime returns who was responsible for s, according to the leave that had been entered by then. Rulings use
+// it, so that leave which is entered later in the day neither lifts a ruling nor makes it fail its audit.
+func (s *Span) partyAtTheTime() Party { return cmp.Or(s.partyBeforeLeave, s.Unruled.Party) }
 
 // applyRulings sets the Cause of every span, taking account of rulings. In a ruling, a unit head decides who, if
 // anybody, is to blame for a period of delay. Where rulings overlap, the most recent wins.

@@ -5,6 +5,7 @@ import "testing"
 // reachesBinh begins most stories. The desk uses half of its time, and Binh has the case from hour 4.
 const reachesBinh = `
 	0 em open
+	0 em claim
 	4 em pass unit=land
 	4 binh claim`
 
@@ -33,6 +34,7 @@ func TestBlameForLateCaseIsSplitAmongOfficersAndUnitsInProportionToTheirOverruns
 		},
 		{"it lies unassigned", `
 			0 em open
+			0 em claim
 			4 em pass unit=land
 			54 an assign officer=cuc
 			78 cuc submit

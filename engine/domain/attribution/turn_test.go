@@ -156,6 +156,35 @@ func TestLimitInDaysIsCountedFromStartOfEachTurn(t *testing.T) {
 	}
 }
 
+// The step reaches Land on Monday at 16:30, and so is due in half an hour.
+func TestNewTurnInSameDayStepIsDueAtClosingTime(t *testing.T) {
+	const queued = "0 em open\n7.5 em pass unit=land\n"
+
+	for _, c := range []struct {
+		name, story string
+		due         int
+		turns       string
+	}{
+		{"a claim on Tuesday morning", "9 binh claim\n11", 16, "land 1.5/0.5\nbinh 2/7"},
+		{"a colleague on Tuesday", "7.5 binh claim\n10 an assign officer=cuc\n11", 16, "binh 2.5/0.5\ncuc 1/6"},
+		{"a return on Wednesday", "7.5 binh claim\n7.75 binh submit\n17 chair back reason\n18", 24, "binh 0.25/0.5\nbinh 1/7"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, edited(licence, "32 working hours", "same day"), wardFile)
+			w.play(queued + c.story)
+			w.wantDue(c.due)
+			wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), c.turns)
+		})
+	}
+}
+
+// The step has 1 working day, which gives Binh 9 hours. The case then lies in the queue, until Cuc gets 16 hours.
+func TestLongerTurnDoesNotUndoEarlierExcess(t *testing.T) {
+	w := newWard(t, edited(licence, "32 working hours", "1 working day"), wardFile)
+	w.play("0 em open\n0 em claim\n7 em pass unit=land\n7 binh claim\n7.5 binh release\n24 cuc claim\n25")
+	w.want("check 7/8\nexamine 18/9: land 9")
+}
+
 // The step reaches Land at hour 4, and is due at hour 36. Land then becomes part of Economy.
 func TestMergerBeginsNoNewTurn(t *testing.T) {
 	for _, c := range []struct {
@@ -259,17 +288,17 @@ func TestExcessIsChargedToVacancyBeforeEarlierLoss(t *testing.T) {
 	w.want("check 4/8\nexamine 16/32\nsign 2/16\nstamp 19/8: board 11")
 }
 
-// Binh has used 30 of his 32 hours when he asks for an opinion. The wait is free for 8 hours.
+// Binh has used 30 of his 32 hours when he goes on leave, at hour 40. The leave is free for 8 hours.
 func TestChargeJumpsWhenLossPassesAQuarter(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + "\n34 binh request.ask request=works reason\n39")
-	w.want("check 4/8\nexamine 35/32: procedure 3")
+	w := newWard(t, licence, wardFile+"leave:\n"+leave("binh", 9, 13, ""))
+	w.play("8 em open\n10 em pass unit=land\n10 binh claim\n45")
+	w.want("check 2/8\nexamine 35/32: procedure 3")
 	if got := attribution.Of(w.history()).SteadyFor; got != 3*time.Hour {
 		t.Errorf("SteadyFor = %v, want 3h", got)
 	}
 
-	w.play("43")
-	w.want("check 4/8\nexamine 39/32: land 7")
+	w.play("49")
+	w.want("check 2/8\nexamine 39/32: land 7")
 }
 
 // The case is opened on Monday 2 March, so 30 days end on Wednesday 1 April.
@@ -353,7 +382,7 @@ func TestReturnIsChargedAsCorrectionOnlyIfPersonalValueChanged(t *testing.T) {
 			w.play(reachesBinh + "\n34 binh submit number=7\n49 chair back reason\n79 binh submit number=" + c.number)
 
 			h := w.history()
-			if first, again := &h.Entries[3], &h.Entries[len(h.Entries)-1]; first.Data[0] == again.Data[0] {
+			if first, again := &h.Entries[4], &h.Entries[len(h.Entries)-1]; first.Data[0] == again.Data[0] {
 				t.Error("the value has the same hash twice")
 			}
 			if c.edition == journal.Edition7 {
@@ -366,24 +395,15 @@ func TestReturnIsChargedAsCorrectionOnlyIfPersonalValueChanged(t *testing.T) {
 	}
 }
 
-func TestWorkOnPaperIsNotChargedOnceFindingNamesWhoeverReturnedIt(t *testing.T) {
-	w := newWard(t, edited(licence, "title: Submit,", `title: Submit, needs: ["plan?"],`), wardFile)
-	w.play(reachesBinh + "\n34 binh submit\n35 chair back reason\n45 binh submit\n46 chair back reason\n56 binh submit")
-	wantLines(t, describe(attribution.Of(w.history()))[1:2], "examine 50/32: land 18")
-
-	w.play("57 chair back reason\n67 binh submit")
-	wantLines(t, describe(attribution.Of(w.history()))[1:2], "examine 60/32: procedure 28")
-}
-
-func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
-	w := newWard(t, licence, wardFile)
+// decideUnder returns a function that sends a command to one new case of the ward, under a given edition of the rules.
+func (w *ward) decideUnder() func(edition, hour int, cmd decider.Command) *history.History {
 	w.play("0 em open")
 	loaded := w.history()
 
 	c := &casefile.Case{ID: "upgraded", District: "ward"}
 	var entries []journal.Entry
-	decide := func(edition, hour int, cmd decider.Command) *history.History {
-		t.Helper()
+	return func(edition, hour int, cmd decider.Command) *history.History {
+		w.t.Helper()
 		cmd.ID = "id"
 		now := instant(hour * 60).UTC()
 		var decision decider.Decision
@@ -395,11 +415,26 @@ func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
 		}
 		return must(history.Of(log, loaded.Machine, entries, now))
 	}
+}
+
+// The step reaches Land at hour 7, an hour before closing time, and Binh claims it on the next morning.
+func TestEdition8GivesNewTurnInSameDayStepMinutesOfFirst(t *testing.T) {
+	w := newWard(t, edited(licence, "32 working hours", "same day"), wardFile)
+	decide := w.decideUnder()
+	decide(8, 0, decider.Command{Event: journal.EventOpen, Actor: "em"})
+	decide(8, 7, decider.Command{Event: "pass", Actor: "em", Unit: "land"})
+	wantDueAt(t, decide(8, 9, decider.Command{Event: journal.EventClaim, Actor: "binh"}), 10)
+}
+
+func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	decide := w.decideUnder()
 	assign := func(officer string) decider.Command {
 		return decider.Command{Event: journal.EventAssign, Actor: "an", Officer: officer}
 	}
 
 	decide(7, 0, decider.Command{Event: journal.EventOpen, Actor: "em"})
+	decide(7, 0, decider.Command{Event: journal.EventClaim, Actor: "em"})
 	decide(7, 4, decider.Command{Event: "pass", Actor: "em", Unit: "land"})
 	decide(7, 4, assign("binh"))
 	wantDueAt(t, decide(7, 30, assign("cuc")), 36)

@@ -34,6 +34,11 @@ var (
 	wardFile string
 )
 
+// licenceWithArea lets the examiner record a correction, by submitting another area.
+var licenceWithArea = edited(licence,
+	"documents:", "data: {area: {type: decimal, title: Area}}\ndocuments:",
+	"title: Submit,", `title: Submit, needs: ["area?"],`)
+
 // consent is the line with which the province agrees to answer the ward's requests.
 const consent = "answers: [ward]\n"
 

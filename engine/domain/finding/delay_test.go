@@ -33,7 +33,7 @@ func TestOverdueFindingNamesPartyThatCausedDelay(t *testing.T) {
 		{name: "a correction is the unit's loss", want: []string{"held expert"}, story: `
 			15/05/2026 16:00 expert submit draft
 			15/05/2026 16:30 leader return reason=x
-			25/05/2026 16:30 expert submit draft`},
+			25/05/2026 16:30 expert submit draft=mended.pdf`},
 		{name: "an untouched case gives one finding", want: []string{"held expert/expert"}, story: `
 			26/05/2026 08:00 expert submit`},
 		{name: "a release at the last minute shifts nothing", want: []string{"held expert/expert"}, story: `

@@ -244,7 +244,11 @@ func (w *world) command(line string) *decider.Command {
 			}
 			cmd.Inputs = append(cmd.Inputs, g)
 		default:
-			cmd.Documents = append(cmd.Documents, journal.Document{Name: key, Commitment: journal.Commitment{2}})
+			document := journal.Document{Name: key, Commitment: journal.Commitment{2}}
+			if value != "" { // otherwise the document is on paper
+				document.Files = journal.Files(document.Commitment[:])
+			}
+			cmd.Documents = append(cmd.Documents, document)
 		}
 	}
 	return cmd

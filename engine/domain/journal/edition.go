@@ -24,6 +24,7 @@ const (
 	//
 	//   - A migration can waive the check of a changed condition, and cannot make an application an internal task.
 	//   - The time of a result can be corrected; see [EventReadyEarlier].
+	//   - Each new turn in a "same day" step is due at closing time, and no longer gets the first turn's minutes.
 	Edition9 = 9
 )
 

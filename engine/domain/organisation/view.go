@@ -448,6 +448,31 @@ func (t *Timeline) Absences(officer string, from, to time.Time) []calendar.Pause
 	return t.periodsWithout(from, to, (*View).isPresent, func(*View) []string { return []string{officer} })
 }
 
+// WithFirstDayLeave returns a timeline for the period [from, to) in which leave that was entered on its first day
+// applies from the start of that day, as suits sick leave that is reported at noon. It ignores leave that was entered
+// at or after known. The organisation must not change during the period. The result is t if there is no such leave.
+func (t *Timeline) WithFirstDayLeave(from, to, known time.Time) *Timeline {
+	view := t.At(from)
+	day := view.zone.DateOf(to)
+	evening := t.At(calendar.Earliest(view.zone.At(day+1, 0), known))
+	if evening.position <= view.position {
+		return t
+	}
+
+	backdated := *view
+	backdated.leave = slices.Clip(view.leave)
+	for _, entered := range evening.leave {
+		isSame := func(r row[Leave]) bool { return r.value.Officer == entered.value.Officer && r.value.From == day }
+		if entered.value.From == day && !slices.ContainsFunc(view.leave, isSame) {
+			backdated.leave = append(backdated.leave, entered)
+		}
+	}
+	if len(backdated.leave) == len(view.leave) {
+		return t
+	}
+	return &Timeline{moments: []moment{{view: &backdated}}}
+}
+
 func (v *View) isPresent(officer string, at time.Time) bool {
 	return v.AwayUntil(officer, at).IsZero()
 }

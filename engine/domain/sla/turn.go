@@ -36,10 +36,15 @@ func (b Budget) Allowance(used time.Duration) time.Duration {
 // of the turn of whoever takes the case, and a loss of up to that length is charged to nobody.
 func Quarter(limit time.Duration) time.Duration { return limit / 4 }
 
-// IsInDays reports whether limit is a number of days or months. Such a limit ends with a day, so it has more working
-// hours if it starts in the morning than if it starts in the evening.
+// IsInDays reports whether limit is "same day", or a number of days or months. Such a limit ends with a day, so it has
+// more working hours if it starts in the morning than if it starts in the evening.
 func IsInDays(limit calendar.Limit) bool {
-	return limit.Unit == calendar.WorkingDay || limit.Unit == calendar.Day || limit.Unit == calendar.Month
+	switch limit.Unit {
+	case calendar.SameDay, calendar.WorkingDay, calendar.Day, calendar.Month:
+		return true
+	default:
+		return false
+	}
 }
 
 // OfTurn returns the limit and the balance with which the step timer starts for holder. The balance b comes from

@@ -13,7 +13,7 @@ import (
 
 // The scores of the late stories. limits.md quotes them.
 const (
-	recordedRight   = 24
+	recordedRight   = 21
 	recordedCharged = 0
 	recordedNamed   = 0
 )

@@ -1,0 +1,130 @@
+package attribution_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/attribution"
+)
+
+// wantStep compares the line of one step in the case's breakdown, in the format of [describe].
+func (w *ward) wantStep(line string) {
+	w.t.Helper()
+	a := attribution.Of(w.history())
+	checkSums(w.t, a)
+
+	step, _, _ := strings.Cut(line, " ")
+	var got []string
+	for _, row := range describe(a) {
+		if strings.HasPrefix(row, step+" ") {
+			got = append(got, row)
+		}
+	}
+	wantLines(w.t, got, line)
+}
+
+// Binh takes 30 of his 32 hours. The chair returns the case after 15 of 16, and Binh takes 10 more.
+func TestReturnIsChargedOnlyOnEvidence(t *testing.T) {
+	withPlan := edited(licence, "title: Submit,", `title: Submit, needs: ["plan?"],`)
+
+	for _, c := range []struct{ name, procedure, first, again, want string }{
+		{"a changed value is a correction", licenceWithArea, "area=7", "area=8", "land 8"},
+		{"an unchanged value shows a return for nothing", licenceWithArea, "area=7", "area=7", "board 8"},
+		{"so does a value that could have been given", licenceWithArea, "", "", "board 8"},
+		{"a draft that is not recorded shows neither", withPlan, "", "", "procedure 8"},
+		{"nor does a draft on paper", withPlan, "", "plan", "procedure 8"},
+		{"nor does a procedure that cannot record a correction", licence, "", "", "procedure 8"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, c.procedure, wardFile)
+			w.play(reachesBinh + "\n34 binh submit " + c.first + "\n49 chair back reason\n59 binh submit " + c.again)
+			w.wantStep("examine 40/32: " + c.want)
+		})
+	}
+}
+
+// Either of two signers could take the case. Pho returns it twice, each time after 12 hours, and never claims it.
+func TestOfficerWhomFindingNamesBearsEveryReturnThatItCites(t *testing.T) {
+	w := newWard(t, licence, edited(wardFile, "chair: [signer],", "chair: [signer], pho: [signer],"))
+	w.play(reachesBinh + `
+		34 binh submit
+		46 pho back reason
+		56 binh submit
+		68 pho back reason
+		78 binh submit`)
+	w.wantStep("examine 50/32: pho 18")
+	w.wantStep("sign 24/16: pho 4, procedure 4") // the second return came after this excess
+}
+
+// A finding names Binh for his forward. His head had ended his first 10 hours.
+func TestOfficerWhomFindingNamesDoesNotBearTurnThatHeadEnded(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		14 an assign officer=cuc
+		15 an assign officer=binh
+		33 binh forward unit=works reason
+		33 hai claim
+		64`)
+	w.wantStep("examine 60/32: binh 17, land 11")
+}
+
+// The chair is away on the hours 40 to 56, with a substitute. That leaves an excess of 8 hours in the step "sign".
+func TestOldestLossPaysForLaterExcess(t *testing.T) {
+	const (
+		queued  = "0 em open\n0 em claim\n4 em pass unit=land\n"
+		claimed = queued + "4 binh claim\n"
+	)
+
+	for _, c := range []struct{ name, story, want string }{
+		{"no loss", claimed + "34 binh submit", "board 8"},
+		{"a long queue and a claim", queued + "33 binh claim\n34 binh submit", "land 8"},
+		{"a long queue and no claim", queued + "34 binh submit", "land 8"},
+		{"a release for a minute", claimed + "29 binh release\n29.02 binh claim\n34 binh submit", "board 8"},
+		{"a release for an hour", claimed + "29 binh release\n30 binh claim\n34 binh submit", "board 8"},
+		{"a release and no new claim", claimed + "29 binh release\n34 binh submit", "board 8"},
+		{"a release to a colleague", claimed + "29 binh release\n30 cuc claim\n34 cuc submit", "binh 8"},
+		{"a release to a colleague who does not claim", claimed + "29 binh release\n34 cuc submit", "binh 8"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile+"leave:\n"+leave("chair", 9, 10, "substitute: quan"))
+			w.play(c.story + "\n58 chair sign")
+			w.wantStep("sign 24/16: " + c.want)
+		})
+	}
+}
+
+// Binh gets the case at hour 4, and is away from Wednesday to Friday, which are the hours 16 to 40.
+func TestLeaveEnteredOnItsFirstDayCountsForThatWholeDay(t *testing.T) {
+	for entered, want := range map[string]string{
+		"15": "examine 54/32: land 22",
+		"20": "examine 54/32: land 22",
+		"23": "examine 54/32: land 22",
+		"25": "examine 54/32: binh 7, land 15", // Thursday is too late for the 9 hours that have passed
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n" + entered)
+		w.load(wardFile + "leave:\n" + leave("binh", 4, 6, ""))
+		w.play("58 binh submit")
+		w.wantStep(want)
+	}
+}
+
+func TestLeaveEnteredAfterResultChangesNoCharge(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n42 binh submit\n42 chair sign\n42 kim issue\n44")
+	w.load(wardFile + "leave:\n" + leave("binh", 9, 9, ""))
+	w.play("45")
+	w.wantStep("examine 38/32: binh 6")
+}
+
+// Kim is the only clerk, so her leave is a vacancy. Her sick leave on Wednesday is entered at noon, which is hour 20.
+func TestRulingOnOfficersTimeAppliesToMorningBeforeLeaveWasEntered(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n5 binh submit\n8 chair sign\n20")
+	w.load(wardFile + "leave:\n" + leave("kim", 4, 4, ""))
+	w.play("24")
+	w.wantStep("stamp 16/8: board 8")
+
+	w.play("24 chair rule from=16 to=24 held_by=kim reason")
+	w.wantStep("stamp 16/8: board 4, excused 4")
+}
