@@ -95,7 +95,8 @@ func (c *Case) countInSteps(counts []view.WaivedStep, steps []string) []view.Wai
 	for _, name := range steps {
 		i, isCounted := slices.BinarySearchFunc(counts, name, byState)
 		if !isCounted {
-			counts = slices.Insert(counts, i, view.WaivedStep{State: name, Title: c.Machine.State(name).Title.In(c.Lang)})
+			title := c.Machine.State(name).Title.In(c.Lang)
+			counts = slices.Insert(counts, i, view.WaivedStep{State: name, Title: title})
 		}
 		counts[i].Cases++
 	}
