@@ -129,11 +129,13 @@ func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]
 // sorted by date. If zone is "", the calendar has the time and the office hours of Viet Nam.
 //
 // holidays must not be empty, and known lists the years for which it is complete. The calendar starts with the year
-// first, and ends eight years after the last holiday. Its years that are not known are provisional.
+// first. It ends eight years after the last known year, but not before the year of the last holiday. Its years that
+// are not known are provisional.
 func HolidayCalendarSkeleton(
 	name string, l i18n.Lang, first int, zone string, known []int, holidays []calendar.Closure,
 ) ([]byte, error) {
-	last := holidays[len(holidays)-1].Date.Year() + 8
+	lastKnown := slices.Max(append([]int{first}, known...))
+	last := max(lastKnown+8, holidays[len(holidays)-1].Date.Year())
 	var undecided []string
 	for year := first; year <= last; year++ {
 		if !slices.Contains(known, year) {

@@ -71,7 +71,7 @@ func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next
 	if c.cmd.Flags().Changed("from") {
 		from = c.firstYear
 	}
-	file, err := holidays.Read(published, from)
+	file, err := holidays.Read(published, from, c.firstYear)
 	if err != nil {
 		return nil, "", cli.BadInput("cannot import the holidays of %q: %s", path, i18n.ErrorText(err))
 	}
@@ -83,10 +83,16 @@ func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next
 		return nil, "", cli.BadInput("%q has no all-day event that can be imported; use a file that lists each holiday with its date", path)
 	}
 
-	known := slices.Clone(file.Years)
-	for _, partial := range file.Partial() {
-		c.warn(i18n.T("the file seems to have only some of the holidays of %d, so that year is provisional; add the others under closures, and then remove the year from provisional", partial))
-		known = slices.DeleteFunc(known, func(year int) bool { return year == partial })
+	var known []int
+	for _, year := range file.Years {
+		switch {
+		case slices.Contains(file.Partial(), year):
+			c.warn(i18n.T("the file seems to have only some of the holidays of %d, so that year is provisional; add the others under closures, and then remove the year from provisional", year))
+		case file.LeavesOut(year):
+			c.warn(i18n.T("an event of %d was left out, so that year is provisional; add the event under closures if the office closes, and then remove the year from provisional", year))
+		default:
+			known = append(known, year)
+		}
 	}
 
 	first := cmp.Or(from, file.Years[0])

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,23 +32,35 @@ const (
 	maxTitle    = 120     // in characters
 )
 
+// laterYears is the number of years after a file's last year in which its yearly holidays are still listed. A new
+// calendar covers that many more years.
+const laterYears = 8
+
 // File is the content of an iCalendar file.
 type File struct {
 	Closures []calendar.Closure // one for each closed day, sorted by date
-	Years    []int              // the years in which a holiday begins, sorted
-	LeftOut  []LeftOut          // in the order of the file
+	// Years lists, in order, the years that the file is about: those in which a holiday that does not repeat begins.
+	// A file that has only yearly holidays is about the calendar's first two years.
+	Years   []int
+	LeftOut []LeftOut // in the order of the file
+
+	single []calendar.Date // the days closed by the holidays that do not repeat, sorted
 }
 
-// Partial returns the years of which f seems to list only a part, because it begins or ends within them. f must have
-// closures.
+// Partial returns the years of which f seems to list only a part, because it begins or ends within them. Yearly
+// holidays are ignored, because they say nothing about where the file ends.
 //
 // The last year is partial if its holidays end in January, or at least two months earlier than those of the year
 // before. For example, a file that has 25 December 2026, and ends on 1 May 2027, has only a part of 2027. The first
 // year is judged likewise. One month proves nothing, because lunar holidays move.
 func (f *File) Partial() (years []int) {
+	if len(f.single) == 0 {
+		return nil
+	}
+
 	earliest, latest := map[int]time.Month{}, map[int]time.Month{}
-	for _, closure := range f.Closures {
-		year, month, _ := closure.Date.Civil()
+	for _, date := range f.single {
+		year, month, _ := date.Civil()
 		earliest[year] = cmp.Or(earliest[year], month)
 		latest[year] = month
 	}
@@ -62,63 +75,159 @@ func (f *File) Partial() (years []int) {
 	return slices.Compact(years)
 }
 
+// LeavesOut reports whether an event that was left out may fall in year.
+func (f *File) LeavesOut(year int) bool {
+	return slices.ContainsFunc(f.LeftOut, func(event LeftOut) bool {
+		return event.Date.Year() <= year && year <= event.lastYear
+	})
+}
+
 // LeftOut is an event that closes no day.
 type LeftOut struct {
 	Date   calendar.Date // the day on which the event begins
 	Title  string
 	Reason i18n.Text
+
+	lastYear int // the last year in which the event may fall
+}
+
+// holiday is an all-day event.
+type holiday struct {
+	title  string
+	start  calendar.Date
+	days   int
+	yearly *yearlyRule     // nil if the holiday does not repeat
+	except []calendar.Date // the dates of yearly on which the holiday does not begin
 }
 
 // Read returns the days that the all-day events in text close. An event ends on the day before its DTEND, and lasts
 // one day if it has neither that nor a DURATION. For example, an event from 10 to 12 March closes the 10th and 11th.
 //
-// Events that have a time of day, repeat, are cancelled, or begin before the year first are left out. So the result
-// may have no closures. Read returns an error if text is malformed, incomplete or too large.
-func Read(text []byte, first int) (*File, error) {
+// first is the calendar's first year. If it is 0, the calendar starts with the first holiday that does not repeat, or
+// else in thisYear. A yearly holiday is listed from then until eight years after the last of [File.Years].
+//
+// Events that have a time of day, repeat in another way, are cancelled, or begin before the year first are left out.
+// So the result may have no closures. Read returns an error if text is malformed, incomplete or too large.
+func Read(text []byte, first, thisYear int) (*File, error) {
 	events, err := parse(text)
 	if err != nil {
 		return nil, err
 	}
 
 	var file File
-	titles := map[calendar.Date][]string{}
+	holidays, err := file.sortOut(events, first)
+	if err != nil {
+		return nil, err
+	}
+	if len(holidays) == 0 {
+		return &file, nil
+	}
+
+	if len(file.Years) == 0 {
+		first = cmp.Or(first, thisYear)
+		file.Years = []int{first, first + 1}
+	}
+	first = cmp.Or(first, file.Years[0])
+	last := file.Years[len(file.Years)-1]
+	if last-file.Years[0] > maxYears {
+		return nil, i18n.NewError("its holidays run from %d to %d; correct the dates, or remove the years that you do not need",
+			file.Years[0], last)
+	}
+
+	if err := file.addClosures(holidays, first, last+laterYears); err != nil {
+		return nil, err
+	}
+	return &file, nil
+}
+
+// sortOut returns the holidays among events, and fills in f.Years and f.LeftOut. first is as for [Read].
+func (f *File) sortOut(events []*ics.VEvent, first int) (holidays []holiday, err error) {
+	// An event with a RECURRENCE-ID replaces that occurrence of the yearly event that has the same UID.
+	replaced := map[string][]calendar.Date{}
 	for _, event := range events {
-		title := titleOf(event)
-		start, days, reason, err := datesOf(event)
+		uid := valueOf(event, ics.ComponentPropertyUniqueId)
+		replaced[uid] = append(replaced[uid], listedDates(event, ics.ComponentPropertyRecurrenceId)...)
+	}
+
+	for _, event := range events {
+		h, reason, err := holidayOf(event)
 		if err != nil {
-			return nil, i18n.NewError("the event “%s”: %s", title, i18n.ErrorText(err))
+			return nil, i18n.NewError("the event “%s”: %s", titleOf(event), i18n.ErrorText(err))
 		}
-		if reason.IsZero() && start.Year() < first {
+		if reason.IsZero() && h.yearly == nil && h.start.Year() < first {
 			reason = i18n.T("it begins before the calendar's first year")
 		}
-		if !reason.IsZero() {
-			file.LeftOut = append(file.LeftOut, LeftOut{Date: start, Title: title, Reason: reason})
+
+		switch {
+		case !reason.IsZero():
+			lastYear := (h.start + calendar.Date(h.days-1)).Year()
+			if repeats(event) {
+				lastYear = math.MaxInt
+			}
+			f.LeftOut = append(f.LeftOut, LeftOut{Date: h.start, Title: h.title, Reason: reason, lastYear: lastYear})
 			continue
+		case len(holidays) == maxHolidays:
+			return nil, errTooMany
+		case h.yearly != nil:
+			uid := valueOf(event, ics.ComponentPropertyUniqueId)
+			h.except = slices.Concat(listedDates(event, ics.ComponentPropertyExdate), replaced[uid])
+		case !event.HasProperty(ics.ComponentPropertyRecurrenceId):
+			f.Years = append(f.Years, h.start.Year())
+		}
+		holidays = append(holidays, h)
+	}
+
+	slices.Sort(f.Years)
+	f.Years = slices.Compact(f.Years)
+	return holidays, nil
+}
+
+var errTooMany = i18n.NewError("it has more than %d holidays; remove the years that you do not need", maxHolidays)
+
+// addClosures fills in f.Closures with the days that holidays close in the years from first to last.
+func (f *File) addClosures(holidays []holiday, first, last int) error {
+	titles := map[calendar.Date][]string{}
+	newYear := calendar.DateOf(first, time.January, 1)
+	count := 0
+	for _, h := range holidays {
+		starts := h.startsIn(first-1, last) // a holiday may begin in December and end in January
+		count += len(starts)
+		if count > maxHolidays {
+			return errTooMany
 		}
 
-		file.Years = append(file.Years, start.Year())
-		if len(file.Years) > maxHolidays {
-			return nil, i18n.NewError("it has more than %d holidays; remove the years that you do not need", maxHolidays)
-		}
-		for date := start; date < start+calendar.Date(days); date++ {
-			if !slices.Contains(titles[date], title) {
-				titles[date] = append(titles[date], title)
+		for _, start := range starts {
+			for date := max(start, newYear); date < start+calendar.Date(h.days); date++ {
+				if !slices.Contains(titles[date], h.title) {
+					titles[date] = append(titles[date], h.title)
+				}
+				if h.yearly == nil {
+					f.single = append(f.single, date)
+				}
 			}
 		}
 	}
 
-	slices.Sort(file.Years)
-	file.Years = slices.Compact(file.Years)
-	if n := len(file.Years); n > 0 && file.Years[n-1]-file.Years[0] > maxYears {
-		return nil, i18n.NewError("its holidays run from %d to %d; correct the dates, or remove the years that you do not need",
-			file.Years[0], file.Years[n-1])
-	}
-
+	slices.Sort(f.single)
 	for _, date := range slices.Sorted(maps.Keys(titles)) {
 		title := shorten(strings.Join(titles[date], ", "))
-		file.Closures = append(file.Closures, calendar.Closure{Date: date, Title: i18n.Verbatim(title)})
+		f.Closures = append(f.Closures, calendar.Closure{Date: date, Title: i18n.Verbatim(title)})
 	}
-	return &file, nil
+	return nil
+}
+
+// startsIn returns the dates on which h begins in the years from first to last.
+func (h *holiday) startsIn(first, last int) (starts []calendar.Date) {
+	for year := first; year <= last; year++ {
+		date, occurs := h.start, h.start.Year() == year
+		if h.yearly != nil {
+			date, occurs = h.yearly.dateIn(year)
+		}
+		if occurs && !slices.Contains(h.except, date) {
+			starts = append(starts, date)
+		}
+	}
+	return starts
 }
 
 func parse(text []byte) ([]*ics.VEvent, error) {
@@ -146,7 +255,8 @@ func parse(text []byte) ([]*ics.VEvent, error) {
 }
 
 // usedLine matches the start of a line that Read needs.
-var usedLine = regexp.MustCompile(`^(?i:BEGIN|END|SUMMARY|DTSTART|DTEND|DURATION|STATUS|RRULE|RDATE)\b`)
+var usedLine = regexp.MustCompile(
+	`^(?i:BEGIN|END|SUMMARY|DTSTART|DTEND|DURATION|STATUS|RRULE|RDATE|EXDATE|UID|RECURRENCE-ID)\b`)
 
 // parseLine parses one unfolded line. It skips those that Read does not need, such as descriptions, because published
 // files often have small faults in them.
@@ -181,27 +291,53 @@ func valueOf(event *ics.VEvent, name ics.ComponentProperty) string {
 	return ""
 }
 
-// datesOf returns the day on which event begins, and either how many days it closes or the reason for leaving it out.
-func datesOf(event *ics.VEvent) (start calendar.Date, days int, reason i18n.Text, err error) {
+// listedDates returns the dates in the event's properties of the given name, each of which may hold a list.
+func listedDates(event *ics.VEvent, name ics.ComponentProperty) (dates []calendar.Date) {
+	for _, property := range event.GetProperties(name) {
+		for value := range strings.SplitSeq(property.Value, ",") {
+			text, _, _ := strings.Cut(value, "T")
+			if date, ok := parseDate(text); ok {
+				dates = append(dates, date)
+			}
+		}
+	}
+	return dates
+}
+
+func repeats(event *ics.VEvent) bool {
+	return event.HasProperty(ics.ComponentPropertyRrule) || event.HasProperty(ics.ComponentPropertyRdate)
+}
+
+// holidayOf returns the holiday that event describes, and the reason for leaving the event out, if there is one.
+func holidayOf(event *ics.VEvent) (h holiday, reason i18n.Text, err error) {
 	startText, _, hasTime := strings.Cut(valueOf(event, ics.ComponentPropertyDtStart), "T")
 	start, ok := parseDate(startText)
+	h = holiday{title: titleOf(event), start: start, days: 1}
+
+	rules := event.GetProperties(ics.ComponentPropertyRrule)
+	if len(rules) == 1 && !event.HasProperty(ics.ComponentPropertyRdate) {
+		if rule, isYearly := parseYearly(rules[0].Value, start); isYearly {
+			h.yearly = &rule
+		}
+	}
 
 	switch {
 	case !ok:
-		return 0, 0, reason, i18n.NewError("DTSTART is missing or is not a date; write it like 20260304")
+		return h, reason, i18n.NewError("DTSTART is missing or is not a date; write it like 20260304")
 	case valueOf(event, ics.ComponentPropertyStatus) == string(ics.ObjectStatusCancelled):
-		return start, 0, i18n.T("it is cancelled"), nil
-	case event.HasProperty(ics.ComponentPropertyRrule), event.HasProperty(ics.ComponentPropertyRdate):
-		return start, 0, i18n.T("it repeats; add each of its dates under closures"), nil
+		return h, i18n.T("it is cancelled"), nil
+	case repeats(event) && h.yearly == nil:
+		return h, i18n.T("it repeats, but not simply once a year; add each of its dates under closures"), nil
 	case hasTime:
-		return start, 0, i18n.T("it has a time of day; if the office closes, add it under closures with its hours"), nil
+		return h, i18n.T("it has a time of day; if the office closes, add it under closures with its hours"), nil
 	}
 
-	days, ok = lengthOf(event, start)
+	days, ok := lengthOf(event, start)
 	if !ok || days < 0 || days > maxDays {
-		return 0, 0, reason, i18n.NewError("DTEND or DURATION must end it on a date within a year after DTSTART")
+		return h, reason, i18n.NewError("DTEND or DURATION must end it on a date within a year after DTSTART")
 	}
-	return start, max(days, 1), reason, nil // some publishers repeat the start as the end
+	h.days = max(days, 1) // some publishers repeat the start as the end
+	return h, reason, nil
 }
 
 var wholeDays = regexp.MustCompile(`^\+?P(\d{1,4})([DW])$`)

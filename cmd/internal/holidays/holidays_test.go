@@ -2,6 +2,7 @@ package holidays
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,7 +35,13 @@ var readable = []struct{ name, text, want string }{
 	{"a faulty description", published(day + "\nDESCRIPTION;=:x\nmore"), "2026-03-04 A; [2026]"},
 	{"an alarm", published(day + "\nBEGIN:VALARM\nDURATION:PT5M\nEND:VALARM"), "2026-03-04 A; [2026]"},
 	{"a time of day", published("DTSTART;TZID=Europe/London:20260304T130000\nSUMMARY:A"), "without 2026-03-04 A; []"},
-	{"a rule", published(day + "\nRRULE:FREQ=YEARLY"), "without 2026-03-04 A; []"},
+	{"a monthly rule", published(day + "\nRRULE:FREQ=MONTHLY"), "without 2026-03-04 A; []"},
+	{"a lunar rule", published(day + "\nRRULE:RSCALE=CHINESE;FREQ=YEARLY"), "without 2026-03-04 A; []"},
+	{"two months", published(day + "\nRRULE:FREQ=YEARLY;BYMONTH=3,9"), "without 2026-03-04 A; []"},
+	{"every Wednesday", published(day + "\nRRULE:FREQ=YEARLY;BYMONTH=3;BYDAY=WE"), "without 2026-03-04 A; []"},
+	{"a week of the year", published(day + "\nRRULE:FREQ=YEARLY;BYDAY=2WE"), "without 2026-03-04 A; []"},
+	{"yearly into January", published("DTSTART:20251231\nDURATION:P2D\nRRULE:FREQ=YEARLY;COUNT=1"), "2026-01-01 Holiday; [2026 2027]"},
+	{"twice", published(day + "\nRRULE:FREQ=YEARLY;COUNT=2"), "2026-03-04 A; 2027-03-04 A; [2026 2027]"},
 	{"more dates", published(day + "\nRDATE;VALUE=DATE:20270304"), "without 2026-03-04 A; []"},
 	{"cancelled", published(day + "\nSTATUS:CANCELLED"), "without 2026-03-04 A; []"},
 	{"too early", published("DTSTART:20251225\nSUMMARY:B", day), "2026-03-04 A; without 2025-12-25 B; [2026]"},
@@ -56,7 +63,7 @@ func TestYearIsPartialIfFileBeginsOrEndsWithinIt(t *testing.T) {
 		for date := range strings.FieldsSeq(dates) {
 			events = append(events, "DTSTART:"+date)
 		}
-		file, err := Read([]byte(published(events...)), 0)
+		file, err := Read([]byte(published(events...)), 0, 2026)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -66,9 +73,68 @@ func TestYearIsPartialIfFileBeginsOrEndsWithinIt(t *testing.T) {
 	}
 }
 
+func TestYearlyHolidayIsListedUntilEightYearsAfterFileEnds(t *testing.T) {
+	const moved = "\nEND:VEVENT\nBEGIN:VEVENT\nUID:a\nRECURRENCE-ID;VALUE=DATE:20270430\nDTSTART:20270503"
+	for _, test := range []struct{ start, rule, want string }{
+		{"20000229", "", "2028-02-29 2032-02-29"},
+		{"20330430", "", "2033-04-30 2034-04-30"},
+		{"19800430", ";UNTIL=20270430T000000Z", "2026-04-30 2027-04-30"},
+		{"20250430", ";COUNT=3", "2026-04-30 2027-04-30"},
+		{"19810430", ";INTERVAL=5", "2026-04-30 2031-04-30"},
+		{"20260430", ";COUNT=2;BYMONTH=4;BYMONTHDAY=30\nDTEND:20260502", "2026-04-30 2026-05-01 2027-04-30 2027-05-01"},
+		{"20260525", ";COUNT=2;BYMONTH=5;BYDAY=-1MO", "2026-05-25 2027-05-31"},
+		{"20261228", ";COUNT=2;BYMONTH=12;BYDAY=MO;BYSETPOS=-1", "2026-12-28 2027-12-27"},
+		{"20261126", ";COUNT=2;BYMONTH=11;BYDAY=4TH", "2026-11-26 2027-11-25"},
+		{"20260430", ";COUNT=4\nEXDATE;VALUE=DATE:20270430,20280430", "2026-04-30 2029-04-30"},
+		{"20260430", ";COUNT=2\nUID:a" + moved, "2026-04-30 2027-05-03"},
+	} {
+		file, err := Read([]byte(published(day, "DTSTART:"+test.start+"\nRRULE:FREQ=YEARLY"+test.rule)), 0, 2020)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, closure := range file.Closures[1:] { // the first is that of day
+			got = append(got, closure.Date.String())
+		}
+		if strings.Join(got, " ") != test.want || fmt.Sprint(file.Years) != "[2026]" {
+			t.Errorf("%s %q: got %v for the years %v, want %s for 2026", test.start, test.rule, got, file.Years, test.want)
+		}
+	}
+}
+
+func TestYearlyHolidayDoesNotMakePartialYearComplete(t *testing.T) {
+	text := published("DTSTART:20260102", "DTSTART:20261126", "DTSTART:20270104", "DTSTART:20001225\nRRULE:FREQ=YEARLY")
+	file, err := Read([]byte(text), 0, 2026)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := fmt.Sprint(file.Partial()); got != "[2027]" {
+		t.Errorf("the partial years are %s, want [2027]", got)
+	}
+}
+
+func TestLeftOutEventConcernsEveryYearInWhichItMayFall(t *testing.T) {
+	for event, want := range map[string]string{
+		"DTSTART:20270305T140000":              "[2027]",
+		"DTSTART:20270305\nSTATUS:CANCELLED":   "[2027]",
+		"DTSTART:20270305\nRRULE:FREQ=MONTHLY": "[2027 2028]",
+		"DTSTART:20251231\nDTEND:20260103":     "[2026]",
+		"DTSTART:20251231":                     "[]",
+	} {
+		file, err := Read([]byte(published(day, event)), 2026, 2026)
+		if err != nil {
+			t.Fatal(err)
+		}
+		years := slices.DeleteFunc([]int{2026, 2027, 2028}, func(year int) bool { return !file.LeavesOut(year) })
+		if got := fmt.Sprint(years); got != want {
+			t.Errorf("%q is left out of the years %s, want %s", event, got, want)
+		}
+	}
+}
+
 func TestReadClosesDaysOfAllDayEventsAndListsOtherEvents(t *testing.T) {
 	for _, test := range readable {
-		file, err := Read([]byte(test.text), 2026)
+		file, err := Read([]byte(test.text), 2026, 2026)
 		if err != nil {
 			t.Errorf("%s: %v", test.name, err)
 			continue
@@ -111,7 +177,7 @@ func TestReadRefusesBadAndHugeFiles(t *testing.T) {
 		{"too many", published(many...), "more than 1000"},
 		{"too large", published("X:" + strings.Repeat("x", maxBytes)), "larger than 2 MB"},
 	} {
-		if _, err := Read([]byte(test.text), 0); err == nil || !strings.Contains(err.Error(), test.want) {
+		if _, err := Read([]byte(test.text), 0, 2026); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: the error is %v, want %q", test.name, err, test.want)
 		}
 	}
@@ -123,7 +189,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(test.text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		file, err := Read([]byte(text), 1000)
+		file, err := Read([]byte(text), 1000, 2026)
 		if err != nil {
 			if message := i18n.ErrorText(err); message.VI == message.EN {
 				t.Errorf("the error %q is not translated", message.EN)
@@ -134,7 +200,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 
-		written, err := procedures.HolidayCalendarSkeleton("town", i18n.EN, file.Years[0], "", file.Years, file.Closures)
+		written, err := procedures.HolidayCalendarSkeleton("town", i18n.EN, file.Closures[0].Date.Year(), "", file.Years, file.Closures)
 		if err != nil {
 			t.Fatalf("the calendar is refused: %v\n%s", err, written)
 		}
