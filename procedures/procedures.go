@@ -73,7 +73,7 @@ func (e *UnknownError) Error() string { return e.Text().EN }
 // Text returns the error message in Vietnamese and English. The message lists the available names.
 func (e *UnknownError) Text() i18n.Text {
 	if e.What == calendars.what && strings.HasSuffix(strings.ToLower(e.Name), ".ics") {
-		return i18n.T("%q is an iCalendar file; make a calendar from it with motcua calendar new NAME --holidays %s", e.Name, e.Name)
+		return i18n.T("%q is an iCalendar file; make a calendar from it with motcua calendar new NAME --holidays FILE.ics", e.Name)
 	}
 	return i18n.T("no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }

@@ -53,7 +53,7 @@ func auditReplayCmd(app *app) *cobra.Command {
 		Long: app.Tr("Replay every journal and compare the result with the stored data. This shows that the database is\n" +
 			"consistent, but not that its history is the original one.\n\nTo detect history that was rewritten, " +
 			"truncated or backdated, add --checkpoints. The command then also\ncompares the database with the " +
-			"signed checkpoints that motcua audit witness has saved.\n\nThe exit status is 1 if anything does not " +
+			"signed checkpoints that the command audit witness has saved.\n\nThe exit status is 1 if anything does not " +
 			"match, or an attachment is missing. It is 4 if a restore lost\ncheckpointed entries and you have not " +
 			"accepted that restore with --accept."),
 		Example: `  motcua audit replay
@@ -262,7 +262,7 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 		return nil, cli.ReadError(dir, err)
 	}
 	if len(districts) == 0 {
-		return nil, cli.BadInput("%q has no checkpoints; name the folder that motcua audit witness writes to", dir)
+		return nil, cli.BadInput("%q has no checkpoints; name the folder that the command audit witness writes to", dir)
 	}
 	return archive, nil
 }

@@ -20,7 +20,7 @@ func auditProveCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prove CASE",
 		Short: app.Tr("Write a proof of one case that a court can check"),
-		Long: app.Tr("Write a proof of one case, which a court can check with motcua audit verify. The proof contains the\n" +
+		Long: app.Tr("Write a proof of one case, which a court can check with motcua audit verify FILE. The proof contains the\n" +
 			"case's journal, a checkpoint that covers the journal, the procedure and the calendar. It contains " +
 			"nothing\nabout other cases, and only the personal values that you name with --value.\n\nWith " +
 			"--checkpoints, the proof uses the earliest saved checkpoint that covers the whole case."),

@@ -76,7 +76,7 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 	}
 	switch {
 	case options.Leave:
-		defer s.advise("The district is now read-only here. Run motcua restore --district on its new database.")
+		defer s.advise("The district is now read-only here. Run motcua restore FILE --district DISTRICT on its new database.")
 	case options.District != "" && !doc.ForAudit:
 		defer s.advise("The district is still active in this database. To relocate it, add --leave.")
 	}

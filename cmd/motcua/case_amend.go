@@ -20,7 +20,7 @@ func caseEraseCmd(app *app) *cobra.Command {
 		Use:   "erase CASE [FIELD] --reason TEXT",
 		Short: app.Tr("Erase a personal value or a misplaced note from a case"),
 		Long: app.Tr("Erase a personal value from a case. FIELD is a field, a document, \"applicant\", or \"reason\" for all\n" +
-			"reasons and notes.\n\nTo erase one note or reason, give its entry with --entry instead. motcua case show " +
+			"reasons and notes.\n\nTo erase one note or reason, give its entry with --entry instead. motcua case show CASE " +
 			"numbers the entries.\nThe entry stays in the case's history, and so do all other texts."),
 		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Tr("\"At the applicant's request\"") + `
   motcua case erase 0001 --entry 3 --as minh --reason ` + app.Tr("\"A note on the wrong case\""),
@@ -55,7 +55,7 @@ func caseAnswerCmd(app *app) *cobra.Command {
 			"concerns, or\nby the head of a unit that it concerns. Your explanation covers all of the case's " +
 			"findings that concern\nyou, and is shown with each of them.\n\nGive FINDING only to add to an earlier " +
 			"explanation. FINDING is the finding's title, its indicator, or the\nnumber of a journal entry that it " +
-			"cites. motcua case show lists the findings."),
+			"cites. motcua case show CASE lists the findings."),
 		Example: `  motcua case answer 0001 --as minh --text ` + app.Tr("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {

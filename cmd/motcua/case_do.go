@@ -23,7 +23,7 @@ func caseDoCmd(app *app) *cobra.Command {
 		Use:   "do CASE... EVENT",
 		Short: app.Tr("Make a transition, or send a built-in event such as claim, release, forward, assign or note"),
 		Long: app.Tr("Make a transition that the procedure defines, or send a built-in event such as claim, release, "+
-			"forward,\nassign, note, resume or take_back. motcua case options lists the possible events and what "+
+			"forward,\nassign, note, resume or take_back. The command case options lists the possible events and what "+
 			"each needs.\n\nCASE is a case number, the end of a case number, a key or an id. In a request for a "+
 			"supplement, name the\nmissing documents with --set lacks=a,b.") + "\n\n" +
 			app.Tr("If you name several cases of one district, each case gets its own command, in the given order. The\n"+

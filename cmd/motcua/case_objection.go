@@ -36,7 +36,7 @@ func (f *commandFlags) checkNoObjections(ctx context.Context, s *session, typed 
 		}
 	}
 	if len(objected) > 0 {
-		return cli.BadInput("nothing was recorded, because another office has objected to %s; read the objection with motcua case show, and run the command for each such case separately",
+		return cli.BadInput("nothing was recorded, because another office has objected to %s; read the objection with motcua case show CASE, and run the command for each such case separately",
 			strings.Join(objected, ", "))
 	}
 	return nil

@@ -109,7 +109,7 @@ func districtNewCmd(app *app) *cobra.Command {
 			}
 
 			if len(definitions) == 0 {
-				return nil, "", cli.BadInput("this folder has no procedure, and the built-in procedures are Vietnamese; create one with motcua procedure new")
+				return nil, "", cli.BadInput("this folder has no procedure, and the built-in procedures are Vietnamese; create one with motcua procedure new NAME")
 			}
 			return procedures.PlainDistrictSkeleton(name, calendar, definitions...), "district load ", nil
 		})

@@ -38,7 +38,7 @@ subfolders, every file whose name ends in scenario.txt is run. Keep a scenario b
 
 A command is a line with a date, a time, a role and an event. It must be accepted, unless a refusal is
 written below it. The lines show, loops, findings and charge examine the case. Expected results are
-indented. motcua procedure new writes an example.
+indented. motcua procedure new NAME writes an example.
 
 The exit status is 1 if a result differs, and 2 if a scenario is missing, empty or cannot be run.`),
 		Example: "  motcua procedure test .\n  motcua procedure test permit.scenario.txt --update",

@@ -85,14 +85,14 @@ func recoverSnapshotCmd(app *app) *cobra.Command {
 		}),
 	}
 
-	app.Flags(cmd).Add(&district, "--district DISTRICT", "Record the rollback only for this district. If motcua backup --leave closed the district in this database, the district is reopened")
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Record the rollback only for this district. If backup --leave closed the district in this database, the district is reopened")
 	return cmd
 }
 
 // adviseOfReopening prints the steps that remain after the user has cancelled a district's relocation to another
 // database.
 func (s *session) adviseOfReopening() {
-	s.advise("If the district has been active in another database, close the district there with motcua backup --leave. The cases and case numbers issued in the other database are missing from this one. If any tokens were revoked in the other database, revoke them here too before you approve this database.")
+	s.advise("If the district has been active in another database, close the district there with motcua backup FILE --district DISTRICT --leave. The cases and case numbers issued in the other database are missing from this one. If any tokens were revoked in the other database, revoke them here too before you approve this database.")
 }
 
 // adviseOfApproval tells the user if the database is waiting for an administrator's approval. A database needs approval

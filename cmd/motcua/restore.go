@@ -200,7 +200,7 @@ func (s *session) adviseAfterRestore(district string, result backup.Result, epoc
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
 		s.adviseOfReopening()
 	case district != "" && len(epochs) > 0 && epochs[0].IsLoss():
-		s.advise("If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup --leave.")
+		s.advise("If this district is still active in its old database, both databases will issue the same case numbers; close it there with motcua backup FILE --district DISTRICT --leave.")
 	}
 
 	switch {

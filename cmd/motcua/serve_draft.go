@@ -56,7 +56,7 @@ func (s *serve) chooseDraft(args []string, hasDBFlag bool) (err error) {
 	case len(args) == 0:
 		return nil
 	case hasDBFlag:
-		return cli.BadInput("--demo FILE runs in memory and saves nothing, so omit --db; to put the procedure in force, use motcua catalogue adopt")
+		return cli.BadInput("--demo FILE runs in memory and saves nothing, so omit --db; to put the procedure in force, use motcua catalogue adopt FILE")
 	}
 
 	s.Backups = "" // the environment may name the folder of a real server

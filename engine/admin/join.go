@@ -78,7 +78,7 @@ func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 	}
 
 	warning := i18n.T(
-		"the ward will stop accepting applications for these procedures: %s; to keep accepting them, adopt each procedure for the province with motcua catalogue adopt",
+		"the ward will stop accepting applications for these procedures: %s; to keep accepting them, adopt each procedure for the province with motcua catalogue adopt NAME@VERSION",
 		strings.Join(dropped, ", "))
 	doc.Warnings = append(doc.Warnings, warning.In(lang))
 	doc.Cautions = append(doc.Cautions, warning)

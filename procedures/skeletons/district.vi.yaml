@@ -42,5 +42,5 @@ units:                       # đơn vị, trưởng đơn vị, công chức v�
 
 roles:                       # vai trò của thủ tục → đơn vị thực hiện
 ROLES
-procedures:                  # các thủ tục ở đây; đổi phiên bản bằng motcua catalogue adopt
+procedures:                  # các thủ tục ở đây; đổi phiên bản bằng motcua catalogue adopt TỆP
 PROCEDURES

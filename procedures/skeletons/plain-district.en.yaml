@@ -37,5 +37,5 @@ units:                       # offices, their heads, and their officers with the
 
 roles:                       # for each role in the procedures, the units that do its work
 ROLES
-procedures:                  # the procedures that this district runs; change their versions with motcua catalogue adopt
+procedures:                  # the procedures that this district runs; change their versions with motcua catalogue adopt FILE
 PROCEDURES

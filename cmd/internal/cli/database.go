@@ -209,7 +209,7 @@ func openError(db string, mode OpenMode, err error) error {
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
 		return BadInput("%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):
-		return BadInput("no database %q; create it with motcua district load or motcua migrate. If it was lost, do not create it: restore a backup with motcua restore FILE", name)
+		return BadInput("no database %q; create it with motcua district load FILE or motcua migrate. If it was lost, do not create it: restore a backup with motcua restore FILE", name)
 	case errors.Is(err, sqlite.ErrUnfinished):
 		return BadInput("%q is in a read-only folder, and its -wal file holds data that is not in the main file yet; copy both files to a writable folder and use the copy", name)
 	case errors.Is(err, sqlite.ErrForAudit):

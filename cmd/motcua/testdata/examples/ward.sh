@@ -78,6 +78,7 @@ webhook=$(motcua webhook list --json | jq -r '.webhooks[0].id')
 motcua webhook change $webhook --url https://new.portal.example/motcua
 motcua webhook change $webhook --new-secret
 
+motcua token new --as diep --district phuong-hoan-kiem
 motcua token new --service portal --procedure certified-copy --acts-for applicants
 
 # The clock jumps to the time that the example confirms, which is Unix time 1803864600.
