@@ -1,17 +1,27 @@
 package main
 
 import (
+	"archive/zip"
 	"compress/gzip"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
-// frozenDatabase returns the path of a copy of a database that the upgrade tests keep in their folder testdata.
+// frozenDatabase returns the path of a copy of a database that the upgrade tests keep. For example, the name
+// "refused/backup.db.gz" stands for the file backup.db.gz in their archive refused.zip.
 func frozenDatabase(t *testing.T, name string) string {
 	t.Helper()
-	frozen, err := os.Open("../../engine/internal/test/upgrade/testdata/" + name)
+	release, file, _ := strings.Cut(name, "/")
+	archive, err := zip.OpenReader("../../engine/internal/test/upgrade/testdata/" + release + ".zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer archive.Close()
+
+	frozen, err := archive.Open(file)
 	if err != nil {
 		t.Fatal(err)
 	}

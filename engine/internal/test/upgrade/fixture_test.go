@@ -1,6 +1,6 @@
 // Package upgrade tests that this version of motcua can take over the databases of every release from 0.7.0 on, on
 // SQLite and on PostgreSQL. Each test also runs on a database that today's code has just written. Each release freezes
-// such a database in the folder testdata, with a backup, checkpoints and a proof. The README there describes these
+// such a database in an archive in testdata, with a backup, checkpoints and a proof. The README there describes these
 // fixtures. The package has only tests.
 package upgrade
 
@@ -136,22 +136,13 @@ type fixture struct {
 
 var backends = []backend{sqliteBackend, postgresBackend}
 
-// releases returns the folders of the releases whose fixtures are frozen.
-func releases(t *testing.T) (dirs []string) {
-	sums, err := filepath.Glob("testdata/*/migrations.sum")
-	must(t, err)
-	for _, file := range sums {
-		dirs = append(dirs, filepath.Dir(file))
-	}
-	return dirs
-}
-
-// freshFixtures is the folder that keeps the fresh fixture of each store until all tests have run.
-var freshFixtures string
+// sharedFixtures is the folder that keeps the unpacked archives, and the fresh fixture of each store, until all tests
+// have run.
+var sharedFixtures string
 
 func TestMain(m *testing.M) {
-	freshFixtures = get(os.MkdirTemp("", "fixtures"))
-	defer os.RemoveAll(freshFixtures)
+	sharedFixtures = get(os.MkdirTemp("", "fixtures"))
+	defer os.RemoveAll(sharedFixtures)
 	m.Run()
 }
 
@@ -160,7 +151,7 @@ func TestMain(m *testing.M) {
 func fresh(t *testing.T, b backend) string {
 	testenv.NeedFull(t)
 
-	dir := filepath.Join(freshFixtures, b.name)
+	dir := filepath.Join(sharedFixtures, b.name)
 	if _, err := os.Stat(dir); err != nil {
 		must(t, os.CopyFS(dir, os.DirFS(generate(t, b))))
 	}
@@ -174,8 +165,8 @@ func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 			test(t, loadFixture(t, fresh(t, b), b))
 		})
 		for _, release := range releases(t) {
-			t.Run(filepath.Base(release)+"/"+b.name, func(t *testing.T) {
-				test(t, loadFixture(t, filepath.Join(release, b.name), b))
+			t.Run(release+"/"+b.name, func(t *testing.T) {
+				test(t, loadFixture(t, unpacked(t, release, b.name), b))
 			})
 		}
 	}

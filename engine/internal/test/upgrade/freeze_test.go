@@ -2,6 +2,7 @@ package upgrade
 
 import (
 	"crypto/sha256"
+	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
@@ -14,27 +15,26 @@ import (
 
 var releaseToFreeze = flag.String("freeze", "", "keep fresh fixtures in testdata, as those of this `release`")
 
-// TestFreeze writes the fixtures of a release. Without -freeze, it writes them to a temporary folder.
+// TestFreeze writes the archive of a release. Without -freeze, it writes the archive to a temporary folder.
 func TestFreeze(t *testing.T) {
 	testenv.NeedFull(t)
-	dir := filepath.Join(t.TempDir(), "release")
-	if *releaseToFreeze != "" {
-		dir = filepath.Join("testdata", *releaseToFreeze)
-	}
-	generated := map[string]string{}
+	dir := t.TempDir()
 	for _, b := range backends {
-		generated[b.name] = fresh(t, b)
-	}
-
-	must(t, os.Mkdir(dir, 0o755)) // fails for a release that is frozen already
-	for name, source := range generated {
-		must(t, os.CopyFS(filepath.Join(dir, name), os.DirFS(source)))
+		must(t, os.CopyFS(filepath.Join(dir, b.name), os.DirFS(fresh(t, b))))
 	}
 	must(t, os.WriteFile(filepath.Join(dir, "procedures.sum"), procedureSums(t), 0o644))
-
-	// The tests take a folder for a release once it has this file, so it is written last.
 	must(t, os.WriteFile(filepath.Join(dir, "migrations.sum"), migrationSums(t), 0o644))
 	checkMigrations(t, dir)
+
+	path := filepath.Join(t.TempDir(), "release.zip")
+	if *releaseToFreeze != "" {
+		path = archivePath(*releaseToFreeze)
+	}
+	packed := pack(t, dir)
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644) // fails for a release that is frozen
+	must(t, err)
+	_, err = file.Write(packed)
+	must(t, errors.Join(err, file.Close()))
 }
 
 // migrationSums lists the migrations of both stores as sha256sum would.

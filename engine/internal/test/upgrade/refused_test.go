@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// refused is the folder of the files that release 0.6.0 wrote.
-const refused = "testdata/refused"
+// refused is the name of the archive of the files that release 0.6.0 wrote.
+const refused = "refused"
 
 // execute runs SQL on the database at an address, without opening a store.
 func (b backend) execute(t *testing.T, address, statements string) {
@@ -81,14 +81,14 @@ func (b backend) wantRefused(t *testing.T, address string) {
 func TestDatabaseWithDataFromBefore070IsRefusedUntouched(t *testing.T) {
 	for _, b := range backends {
 		t.Run(b.name, func(t *testing.T) {
-			address := b.load(t, gunzip(t, filepath.Join(refused, b.dumpName)))
+			address := b.load(t, gunzip(t, unpacked(t, refused, b.dumpName)))
 			t.Run("as 0.6.0 left it", func(t *testing.T) { b.wantRefused(t, address) })
 
 			b.upgradeTo080(t, address)
 			t.Run("upgraded by 0.8.0", func(t *testing.T) { b.wantRefused(t, address) })
 
 			t.Run("with new entries in a district that 0.4.0 created", func(t *testing.T) {
-				f := loadFixture(t, filepath.Join("testdata/0.8.0", b.name), b)
+				f := loadFixture(t, unpacked(t, "0.8.0", b.name), b)
 				b.replaceIn(t, f.address, "register", "position = 3", "#e2206542efa9", "#8f1ddeb4ef68")
 				b.wantRefused(t, f.address)
 			})
@@ -99,13 +99,13 @@ func TestDatabaseWithDataFromBefore070IsRefusedUntouched(t *testing.T) {
 func TestBackupAndAuditCopyFromBefore070AreRefusedUntouched(t *testing.T) {
 	for _, name := range []string{backupName, auditCopyName} {
 		t.Run(name, func(t *testing.T) {
-			sqliteBackend.wantRefused(t, sqliteBackend.load(t, gunzip(t, filepath.Join(refused, name))))
+			sqliteBackend.wantRefused(t, sqliteBackend.load(t, gunzip(t, unpacked(t, refused, name))))
 		})
 	}
 }
 
 func TestProofFromBefore070GetsNoVerdict(t *testing.T) {
-	verdict, err := audit.VerifyProof(get(os.ReadFile(filepath.Join(refused, proofName))), nil)
+	verdict, err := audit.VerifyProof(get(os.ReadFile(unpacked(t, refused, proofName))), nil)
 	if err == nil || !strings.Contains(err.Error(), "verify it with motcua 0.8.0") {
 		t.Errorf("VerifyProof = %+v, %v; want an error with the release to use", verdict, err)
 	}
@@ -113,7 +113,7 @@ func TestProofFromBefore070GetsNoVerdict(t *testing.T) {
 
 // The refusal must not let damage pass for old age.
 func TestUnreadableFirstEntryIsReportedByAuditInsteadOfRefused(t *testing.T) {
-	f := loadFixture(t, "testdata/0.8.0/sqlite", sqliteBackend)
+	f := loadFixture(t, unpacked(t, "0.8.0", "sqlite"), sqliteBackend)
 	f.execute(t, f.address, "update journal set bytes = x'01ff' where position = 1")
 
 	verdict, _ := f.replay(t, f.migrate(t, f.address))

@@ -17,7 +17,7 @@ const root = "../../../.."
 // A database that has applied a migration never applies it again, so an edit would reach only new databases.
 func TestReleasedMigrationsNeverChange(t *testing.T) {
 	for _, release := range releases(t) {
-		checkMigrations(t, release)
+		checkMigrations(t, unpacked(t, release))
 	}
 }
 

@@ -19,7 +19,12 @@ import (
 // A template or the compiler can change a procedure too, without any edit of the procedure's file.
 func TestChangedShippedProcedureHasNewVersion(t *testing.T) {
 	shipped := shippedProcedures(t)
-	for _, path := range get(filepath.Glob("testdata/*/procedures*.sum")) {
+	var sums []string
+	for _, release := range releases(t) {
+		sums = append(sums, get(filepath.Glob(unpacked(t, release, "procedures*.sum")))...)
+	}
+
+	for _, path := range sums {
 		for line := range strings.Lines(string(get(os.ReadFile(path)))) {
 			fields := strings.Fields(line)
 			name, version, hashes := fields[0], get(strconv.Atoi(fields[1])), fields[2:]
@@ -31,8 +36,8 @@ func TestChangedShippedProcedureHasNewVersion(t *testing.T) {
 			// Releases before 0.9.0 recorded only the hash of the rules.
 			currentHashes := []string{current.RulesHash, current.TextsHash}[:len(hashes)]
 			if !slices.Equal(currentHashes, hashes) {
-				t.Errorf("the rules or texts of %s differ from those in %s; raise its version above %d",
-					name, path, version)
+				t.Errorf("the rules or texts of %s differ from those of release %s; raise its version above %d",
+					name, filepath.Base(filepath.Dir(path)), version)
 			}
 		}
 	}

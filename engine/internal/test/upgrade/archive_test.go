@@ -1,0 +1,69 @@
+package upgrade
+
+import (
+	"archive/zip"
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// releases returns the versions of the releases whose fixtures are frozen, such as "0.7.0".
+func releases(t *testing.T) (versions []string) {
+	for _, path := range get(filepath.Glob("testdata/[0-9]*.zip")) {
+		versions = append(versions, strings.TrimSuffix(filepath.Base(path), ".zip"))
+	}
+	if len(versions) == 0 {
+		t.Fatal("testdata has no archive of a release")
+	}
+	return versions
+}
+
+// archivePath returns the path of the archive with the given name, which is a version or "refused".
+func archivePath(name string) string { return filepath.Join("testdata", name+".zip") }
+
+// unpacked returns the path of a file or folder from the named archive, or of the whole archive if elem is empty. The
+// tests share the unpacked files, and must not change them.
+func unpacked(t *testing.T, name string, elem ...string) string {
+	dir := filepath.Join(sharedFixtures, name)
+	if _, err := os.Stat(dir); err != nil {
+		archive, err := zip.OpenReader(archivePath(name))
+		must(t, err)
+		defer archive.Close()
+		must(t, os.CopyFS(dir, archive))
+	}
+	return filepath.Join(dir, filepath.Join(elem...))
+}
+
+// pack returns a zip archive of the files in dir. The same files always give the same bytes, because the archive has
+// no real dates or permissions, and is not compressed. The large files are compressed already.
+func pack(t *testing.T, dir string) []byte {
+	var packed bytes.Buffer
+	archive := zip.NewWriter(&packed)
+	files := os.DirFS(dir)
+	earliest := time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC) // the format has no earlier date
+
+	must(t, fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		must(t, err)
+		if entry.IsDir() {
+			return nil
+		}
+		w, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Store, Modified: earliest})
+		must(t, err)
+		_, err = w.Write(get(fs.ReadFile(files, name)))
+		return err
+	}))
+	must(t, archive.Close())
+	return packed.Bytes()
+}
+
+func TestPackingTheFilesOfAnArchiveReproducesIt(t *testing.T) {
+	for _, name := range append(releases(t), refused) {
+		if !bytes.Equal(pack(t, unpacked(t, name)), get(os.ReadFile(archivePath(name)))) {
+			t.Errorf("%s was not written by TestFreeze, or a test has changed its unpacked files", archivePath(name))
+		}
+	}
+}
