@@ -138,6 +138,29 @@ func TestStoppedTimerStaysExpiredUnlessItsCorrectedDueDateWasMet(t *testing.T) {
 	}
 }
 
+func TestStoppedTimerIsJudgedByItsEarlierStop(t *testing.T) {
+	const (
+		expired = dueAtNoon + "; Mon 2 12:00+ expire"
+		stop    = "; Mon 2 15:00 stop"
+	)
+	for _, tt := range []struct {
+		name, story, earlier, wantStopped string
+		isLate, isExpired                 bool
+	}{
+		{"ready at the due time", expired + stop, "Mon 2 12:00", "Mon 2 12:00", false, false},
+		{"ready earlier, but still late", expired + stop, "Mon 2 13:00", "Mon 2 13:00", true, true},
+		{"still late, but no expiry was recorded", dueAtNoon + stop, "Mon 2 13:00", "Mon 2 13:00", true, false},
+		{"a running timer is left alone", expired, "Mon 2 12:00", "", false, true},
+	} {
+		timer := play(t, tt.story)
+		timer.Apply(&sla.Change{Kind: sla.StopEarlier}, at(tt.earlier))
+		checkTime(t, tt.name+": Stopped", timer.Stopped, tt.wantStopped)
+		checkTime(t, tt.name+": Due", timer.Due, "Mon 2 12:00")
+		checkEqual(t, tt.name+": EndedLate()", timer.EndedLate(), tt.isLate)
+		checkEqual(t, tt.name+": Expired", timer.Expired, tt.isExpired)
+	}
+}
+
 func TestInheritedTimerContinuesTheOriginalWithoutChangingIt(t *testing.T) {
 	const story = dueAtNoon + "; Mon 2 10:30 extend 1 working hour; Mon 2 11:00 pause"
 	original := play(t, story)

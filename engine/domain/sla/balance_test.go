@@ -217,6 +217,10 @@ func TestTurnGetsTheWholeLimitLessTheHoldersOwnTime(t *testing.T) {
 		{"a resumed turn in hours", "16 working hours", []stay{inHours}, ann, "12 working hours"},
 		{"a new turn in working days", day, []stay{annsFour}, bob, day},
 		{"a new turn in days", "2 days", []stay{held(ann, "2 days", "Mon 2 10:00..Mon 2 14:00")}, bob, "2 days"},
+		{
+			"a new turn on the same day", "same day", []stay{held(ann, "same day", "Mon 2 10:00..Mon 2 14:00")}, bob,
+			"same day",
+		},
 		{"a new turn in months", "1 month", []stay{held(ann, "1 month", "Mon 2 10:00..Mon 2 14:00")}, bob, "1 month"},
 		{"a resumed turn keeps its own hours", day, []stay{annsFour, bobsHour}, ann, "11 working hours"},
 		{
