@@ -161,6 +161,18 @@ func TestStoppedTimerIsJudgedByItsEarlierStop(t *testing.T) {
 	}
 }
 
+func TestPausingAndRestartingATimerDoesNotAllocate(t *testing.T) {
+	start, pause := sla.Change{Kind: sla.Start, Run: 1}, sla.Change{Kind: sla.Pause}
+	now := at("Mon 2 10:00")
+	var timer sla.Timer
+
+	allocations := testing.AllocsPerRun(10, func() {
+		timer.Apply(&start, now)
+		timer.Apply(&pause, now)
+	})
+	checkEqual(t, "allocations after the first start", allocations, 0)
+}
+
 func TestInheritedTimerContinuesTheOriginalWithoutChangingIt(t *testing.T) {
 	const story = dueAtNoon + "; Mon 2 10:30 extend 1 working hour; Mon 2 11:00 pause"
 	original := play(t, story)
@@ -230,11 +242,13 @@ func TestCorrectedResumptionAlsoCorrectsTheLimitsThatAppliedThen(t *testing.T) {
 		paused   = dueAtNoon + "; Mon 2 11:00 pause"
 		during   = paused + "; Mon 2 12:00 extend 1 working hour; Mon 2 13:00 resume"
 		after    = paused + "; Mon 2 13:00 resume; Mon 2 15:00 extend 1 working hour"
+		atOnce   = paused + "; Mon 2 13:00 resume; Mon 2 13:00 extend 1 working hour"
 		nextRun  = paused + "; Mon 2 13:00 resume; Mon 2 15:00 start 1 day; Mon 2 16:00 extend 1 day"
 		from1100 = "Mon 2 11:00..Mon 2 "
 	)
 	for _, tt := range []struct{ name, story, corrected, wantLastPast, wantCurrent string }{
 		{"extended after the pause", after, "Mon 2 14:00", from1100 + "14:00", from1100 + "14:00"},
+		{"extended as the pause ended", atOnce, "Mon 2 14:00", from1100 + "13:00", from1100 + "14:00"},
 		{"extended during the pause", during, "Mon 2 14:00", from1100 + "12:00", from1100 + "14:00"},
 		{"extended after the corrected end", during, "Mon 2 11:30", from1100 + "11:30", from1100 + "11:30"},
 		{"extended in the next run", nextRun, "Mon 2 14:00", "", ""},

@@ -81,9 +81,9 @@ func TestBalanceAddsUpTheEarlierVisitsToAStep(t *testing.T) {
 		},
 		{"a tick is not", whole, []stay{held(ann, whole, "Mon 2 10:00..Wed 4 10:00+")}, 16 * hour, 16 * hour},
 		{
-			// The visit is due at 11:10:01.8. In whole seconds it lasted an hour and a second.
+			// The visit ends at its due time. In whole seconds it lasted an hour and a second.
 			"rounding does not make a punctual visit late", "1 working hour",
-			[]stay{held(ann, "1 working hour", "Mon 2 10:00:00.9..Mon 2 11:10:01.5").
+			[]stay{held(ann, "1 working hour", "Mon 2 10:00:00.9..Mon 2 11:10:01.8").
 				paused("Mon 2 10:10..Mon 2 10:20:00.9")},
 			hour + 1, hour + 1,
 		},

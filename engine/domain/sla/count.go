@@ -176,8 +176,8 @@ func (c Counter) LimitDue(limit Limit, start time.Time, pauses []calendar.Pause)
 		return time.Time{}, nil
 	}
 
-	base, count := splitLimit(limit.Limit)
-	if isExtendedSameDay := limit.Unit == calendar.SameDay && count != base.N; isExtendedSameDay {
+	if limit.Unit == calendar.SameDay { // Due would reject the N that an extension has raised
+		base, count := splitLimit(limit.Limit)
 		return ignoreRange(c.Calendar.AtCount(base, count, start, pauses))
 	}
 

@@ -61,6 +61,7 @@ func TestPauseDefersTheDueDate(t *testing.T) {
 func TestExtensionCountsFromTheSameStart(t *testing.T) {
 	checkDues(t, []dueTest{
 		{"working hours", dueAtNoon + "; Mon 2 11:00 extend 6 working hours", "Tue 3 10:00"},
+		{"beyond the end of the calendar", dueAtNoon + "; Mon 2 11:00 extend 3000 working hours", ""},
 		{"granted late", dueAtNoon + "; Fri 6 11:00 extend 6 working hours", "Tue 3 10:00"},
 		{"working days", "Mon 2 10:00 start 3 working days; Tue 3 10:00 extend 2 working days", "Mon 9 17:00"},
 		// Three days end on Saturday, and so on Monday. The added days count from Saturday.
