@@ -1,0 +1,254 @@
+package casefile
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// march returns an hour in March 2026, whose second day is a Monday.
+func march(day, hour int) time.Time { return time.Date(2026, 3, day, hour, 0, 0, 0, time.UTC) }
+
+// weekdays returns a calendar for 2026 that is open from Monday to Friday, 09:00 to 17:00 UTC.
+func weekdays(t *testing.T) *calendar.Calendar {
+	days, _ := calendar.ParseWeekdays("mon-fri")
+	cal, err := calendar.New(calendar.Data{
+		Name: "weekdays", Edition: "1", Title: i18n.Verbatim("Weekdays"),
+		From: calendar.DateOf(2026, 1, 1), To: calendar.DateOf(2026, 12, 31),
+		Sessions: []calendar.Sessions{{Days: days, Hours: []calendar.Session{{From: 9 * 60, To: 17 * 60}}}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cal
+}
+
+// stoppedAt returns the timer of a result that was due two working days after Monday 2 March.
+func stoppedAt(stopped time.Time) []sla.Timer {
+	return []sla.Timer{{
+		Name: "legal", Run: 1, Limit: sla.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}},
+		Started: march(2, 9), Stopped: stopped, FirstDue: march(4, 17), Due: march(4, 17),
+	}}
+}
+
+func TestOnlyOneCaseOfATransferredApplicationCounts(t *testing.T) {
+	next, parent := journal.CaseRef{Case: "next"}, journal.CaseRef{Case: "parent"}
+	first := journal.CaseRef{Case: "first"}
+	for _, tt := range []struct {
+		name               string
+		c                  Case
+		counts, answers    bool // as an application, and for the original due date
+		passesOn, isBroken bool // what Application tells the next case about lateness and the original due date
+	}{
+		{name: "never transferred", c: Case{Timers: stoppedAt(march(5, 9))}, counts: true, answers: true},
+		{name: "a child", c: Case{Parent: parent}},
+		{name: "transferred in time", c: Case{TransferredTo: next, Timers: stoppedAt(march(4, 17))}},
+		{
+			name: "transferred late", c: Case{TransferredTo: next, Timers: stoppedAt(march(5, 9))},
+			counts: true, answers: true, passesOn: true, isBroken: true,
+		},
+		{
+			name:   "transferred late, and excused afterwards",
+			c:      Case{TransferredTo: next, Fold: FoldState{leftLate: true}},
+			counts: true, answers: true, passesOn: true, isBroken: true,
+		},
+		{
+			name:    "transferred after the original due date only",
+			c:       Case{TransferredTo: next, Fold: FoldState{endingBreaksOriginalDue: true}},
+			answers: true, isBroken: true,
+		},
+		{
+			name:   "ended after the original due date without a transfer",
+			c:      Case{Fold: FoldState{endingBreaksOriginalDue: true}},
+			counts: true, answers: true,
+		},
+		{
+			name: "arrived late", c: Case{Origin: journal.Origin{CaseRef: first, WasLate: true, HadOriginalDue: true}},
+			passesOn: true, isBroken: true,
+		},
+	} {
+		origin := tt.c.Application("0001")
+		got := []bool{tt.c.CountsAsApplication(), tt.c.AnswersForOriginalDue(), origin.WasLate, origin.HadOriginalDue}
+		if want := []bool{tt.counts, tt.answers, tt.passesOn, tt.isBroken}; !slices.Equal(got, want) {
+			t.Errorf("%s: counts, answers for the original due date, WasLate and HadOriginalDue = %v, want %v",
+				tt.name, got, want)
+		}
+	}
+}
+
+func TestOnlyAFeeAfterTheOpeningKeepsACaseFromBeingTransferred(t *testing.T) {
+	value := func(name string, amount int64) []journal.FieldValue {
+		return []journal.FieldValue{{Name: name, Value: procedure.Value{Int: amount}}}
+	}
+	hashed := []journal.FieldValue{{Name: procedure.FeePaid, Commitment: journal.Commitment{1}}}
+
+	for _, tt := range []struct {
+		name         string
+		kind         journal.Kind
+		before, data []journal.FieldValue
+		want         bool
+	}{
+		{"charged at the opening", journal.Opened, nil, value(procedure.FeeDue, 5), false},
+		{"charged later", journal.Moved, nil, value(procedure.FeeDue, 5), true},
+		{"charged again", journal.Moved, value(procedure.FeeDue, 5), value(procedure.FeeDue, 7), true},
+		{"paid later", journal.Moved, nil, value(procedure.FeePaid, 5), true},
+		{"an amount that is kept secret", journal.Moved, nil, hashed, true},
+		{"free of charge", journal.Moved, nil, value(procedure.FeeDue, 0), false},
+		{"another number", journal.Moved, nil, value("area", 5), false},
+		{"the amount is corrected", journal.Corrected, value(procedure.FeeDue, 5), value(procedure.FeeDue, 7), false},
+		{"a correction adds a fee", journal.Corrected, value(procedure.FeeDue, 0), value(procedure.FeeDue, 7), true},
+	} {
+		c := Case{Data: tt.before}
+		c.trackFee(&journal.Entry{Kind: tt.kind, Data: tt.data})
+		if c.Fold.HasLaterFee != tt.want {
+			t.Errorf("%s: HasLaterFee = %v, want %v", tt.name, c.Fold.HasLaterFee, tt.want)
+		}
+	}
+}
+
+// The result is due on Wednesday 4 March at 17:00.
+func TestVoidedCaseIsExcusedOnlyIfItWasStillInTimeWhenTheVoidWasRequested(t *testing.T) {
+	for _, tt := range []struct {
+		name                 string
+		requested, confirmed time.Time
+		want                 bool
+	}{
+		{"requested at the due time", march(4, 17), march(5, 9), true},
+		{"requested late", march(4, 18), march(5, 9), false},
+		{"confirmed in time, so there is nothing to excuse", march(3, 9), march(4, 9), false},
+	} {
+		c := Case{Voided: true, Timers: stoppedAt(tt.confirmed), Fold: FoldState{voidRequestedAt: tt.requested}}
+		if got := c.ExpiredAwaitingVoid(); got != tt.want {
+			t.Errorf("%s: ExpiredAwaitingVoid() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestVoidedCaseMayBeReplacedForTenWorkingDays(t *testing.T) {
+	cal := weekdays(t)
+	for _, tt := range []struct {
+		isVoided bool
+		at       time.Time
+		want     bool
+	}{
+		{true, march(17, 17), true},
+		{true, march(17, 18), false},
+		{false, march(4, 9), false},
+	} {
+		c := Case{Voided: tt.isVoided, Arrived: march(2, 9), StepTimer: sla.Timer{Stopped: march(3, 9)}}
+		if got := c.MayBeReplaced(cal, tt.at); got != tt.want {
+			t.Errorf("MayBeReplaced(%v) of a case that ended on 3 March, voided: %v, = %v", tt.at, tt.isVoided, got)
+		}
+	}
+}
+
+// The application was due on Wednesday 4 March, and is typed in on Monday 9 March. Counted from then, it is due on
+// Wednesday 11 March.
+func TestOldApplicationGoesBackToPaperOnlyIfItIsVoidedWithinItsLimitFromTheOpening(t *testing.T) {
+	cal := weekdays(t)
+	for _, tt := range []struct {
+		name  string
+		alter func(*Case)
+		want  bool
+	}{
+		{"voided at the end of the limit", func(*Case) {}, true},
+		{"voided later", func(c *Case) { c.Timers = stoppedAt(march(11, 18)) }, false},
+		{"an earlier run was late", func(c *Case) {
+			run := stoppedAt(march(12, 9))[0]
+			c.Timers[0].Past = []sla.PastLimit{
+				{Limit: run.Limit, Started: run.Started, Stopped: run.Stopped, Due: run.Due},
+			}
+		}, false},
+		{"due on a fixed date", func(c *Case) { c.Timers[0].Limit = sla.Limit{Until: "hearing"} }, false},
+		{"not voided", func(c *Case) { c.Voided = false }, false},
+		{"not from before the adoption", func(c *Case) { c.Fold.IsBacklog = false }, false},
+		{"replaces a voided case", func(c *Case) { c.Predecessor.ReceivedAt = march(2, 9) }, false},
+		{"not yet overdue when it was typed in", func(c *Case) { c.Timers[0].FirstDue = c.Opened }, false},
+		{"never had a due date", func(c *Case) { c.Timers[0].FirstDue = time.Time{} }, false},
+	} {
+		c := Case{Voided: true, Opened: march(9, 9), Timers: stoppedAt(march(11, 17)), Fold: FoldState{IsBacklog: true}}
+		tt.alter(&c)
+		if got := c.WentBackToPaper(cal); got != tt.want {
+			t.Errorf("%s: WentBackToPaper() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+// The recorded receipt is on 10 March.
+func TestStartOfATimerFollowsACorrectedReceiptButNeverMovesTheOtherWay(t *testing.T) {
+	for _, tt := range []struct {
+		name                     string
+		started, corrected, want int // days of March
+		inherited                time.Time
+	}{
+		{name: "earlier", started: 10, corrected: 8, want: 8},
+		{name: "earlier, but the timer started before that", started: 5, corrected: 8, want: 5},
+		{name: "later", started: 10, corrected: 12, want: 12},
+		{name: "later, but the timer started after that", started: 13, corrected: 12, want: 13},
+		{name: "later than an inherited receipt", started: 10, corrected: 12, inherited: march(11, 9), want: 11},
+	} {
+		c := Case{Predecessor: journal.Predecessor{ReceivedAt: tt.inherited}}
+		e := journal.Entry{Kind: journal.ReceivedEarlier}
+		e.Gap.From, e.Gap.To = march(tt.corrected, 9), march(10, 9)
+
+		if got := c.StartByReceipt(&sla.Timer{FirstStarted: march(tt.started, 9)}, &e); !got.Equal(march(tt.want, 9)) {
+			t.Errorf("%s: StartByReceipt() = %v, want %d March", tt.name, got, tt.want)
+		}
+	}
+}
+
+// The case entered its state with entry 5.
+func TestCaseStopsWaitingForAnOfficeOnceItsWorkIsTakenBack(t *testing.T) {
+	recalled := func(requested int64, alter func(*Child)) []Child {
+		child := Child{Requested: requested, IsWithdrawn: true}
+		child.IsSteps = true
+		alter(&child)
+		return []Child{child}
+	}
+	asIs := func(*Child) {}
+	const agency, applicant = procedure.WaitsForAgency, procedure.WaitsForApplicant
+
+	for _, tt := range []struct {
+		name       string
+		children   []Child
+		wait, want procedure.WaitsFor
+	}{
+		{"taken back", recalled(5, asIs), agency, ""},
+		{"taken back in an earlier state", recalled(4, asIs), agency, agency},
+		{"not taken back", recalled(5, func(c *Child) { c.IsWithdrawn = false }), agency, agency},
+		{"taken back and sent again", recalled(5, func(c *Child) { c.IsDropped = true }), agency, agency},
+		{"an opinion was withdrawn", recalled(5, func(c *Child) { c.IsSteps = false }), agency, agency},
+		{"waiting for the applicant", recalled(5, asIs), applicant, applicant},
+	} {
+		c := Case{Wait: tt.wait, Children: tt.children, Fold: FoldState{VisitSeq: 5}}
+		if got := c.Awaited(); got != tt.want {
+			t.Errorf("%s: Awaited() = %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestApplicationThatReturnsToADistrictByTransfersAloneHasLooped(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		outcome procedure.Outcome // of the case in the second district
+		want    int
+	}{
+		{"transferred back", procedure.Transferred, 1},
+		{"refused, and filed again", procedure.Refused, 0},
+	} {
+		c := Case{District: "ward"}
+		c.Predecessor.EarlierCases = []journal.EarlierCase{
+			{CaseRef: journal.CaseRef{District: "ward"}, Outcome: procedure.Transferred},
+			{CaseRef: journal.CaseRef{District: "town"}, Outcome: tt.outcome},
+		}
+		if got := c.transfersBack(); got != tt.want {
+			t.Errorf("%s: %d loops, want %d", tt.name, got, tt.want)
+		}
+	}
+}
