@@ -3,7 +3,7 @@
 # If the copy is signed while the applicant waits, the desk records who signed and hands it over in one action.
 language: 1
 procedure: certified-copy
-version: 3
+version: 4
 code: "2.000815"
 title: Chứng thực bản sao từ bản chính | Certification of copies from the original
 sector: Chứng thực | Certification
@@ -48,22 +48,25 @@ states:
     within: 45 working minutes
     transitions:
       submit: {title: Trình ký | Submit for signature, needs: ["copy?"], to: sign}
-      # The signature on paper is the legal act. The desk only records whose it is.
+      # The signature on paper is the legal act. The desk only records whose it is, and cannot overrule a signer.
       signed_on_paper:
         title: "Ghi nhận đã ký trên giấy, trả kết quả | Record the signature on paper, hand over"
         needs: [signed_by, "fee_paid?", "result_number?", "signed?", "collected_by?", "postal_code?"]
         issues: result
-        to: done
+        choose:
+          - {when: count.send_back == 0, to: done}
+          - {refuse: Người ký đã trả lại hồ sơ nên phải trình ký lại | The signer has sent the case back and must be asked to sign again}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, refusal_record], to: sign_refusal}
       more_time: {title: Hẹn lại theo thỏa thuận | Agree on more time, needs: [reason, consent], at_most: 1, extends: {legal: 2 working days, visit: 16 working hours}, issues: notice}
   sign:
     national_status: 4
     owner: signer
-    duty: Ký chứng thực hoặc trả lại | Sign or send back
+    duty: "Ký chứng thực, trả lại hoặc từ chối | Sign, send back or refuse"
     within: 45 working minutes
     transitions:
       sign: {title: Ký chứng thực | Sign, not_by: [submit], to: stamp}
-      send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: compare}
+      send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: compare}
+      refuse: {title: Từ chối chứng thực | Refuse to certify, needs: [reason], to: seal_refusal}
   stamp:
     national_status: 4
     owner: clerk

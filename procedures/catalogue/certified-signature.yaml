@@ -3,7 +3,7 @@
 # If it is certified while the applicant waits, the desk records who signed and hands it over in one action.
 language: 1
 procedure: certified-signature
-version: 3
+version: 4
 code: "2.000884"
 title: "Chứng thực chữ ký trong giấy tờ, văn bản | Certification of a signature"
 sector: Chứng thực | Certification
@@ -54,23 +54,26 @@ states:
     within: 45 working minutes
     transitions:
       submit: {title: Chứng kiến và trình ký | Witness and submit, needs: ["paper?"], to: sign}
-      # The signature on paper is the legal act. The desk only records whose it is.
+      # The signature on paper is the legal act. The desk only records whose it is, and cannot overrule a signer.
       signed_on_paper:
         title: "Ghi nhận đã ký trên giấy, trả kết quả | Record the signature on paper, hand over"
         needs: [signed_by, "fee_paid?", "result_number?", "signed?", "collected_by?", "postal_code?"]
         issues: result
-        to: done
+        choose:
+          - {when: count.send_back == 0, to: done}
+          - {refuse: Người ký đã trả lại hồ sơ nên phải trình ký lại | The signer has sent the case back and must be asked to sign again}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
   sign:
     title: Ký chứng thực | Certify
     national_status: 4
     owner: signer
-    duty: Ký chứng thực hoặc trả lại | Certify it or send it back
+    duty: "Ký chứng thực, trả lại hoặc từ chối | Certify it, send it back or refuse"
     within: 45 working minutes
     transitions:
       sign: {title: Ký chứng thực | Certify, not_by: [submit], to: stamp}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: witness}
+      refuse: {title: Từ chối chứng thực | Refuse to certify, needs: [reason], to: seal_refusal}
   stamp:
     title: Đóng dấu | Stamp
     national_status: 4
