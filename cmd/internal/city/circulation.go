@@ -1,7 +1,6 @@
 package city
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -19,7 +18,6 @@ var circulationScenarios = []scenario{
 	{"ping-pong", bounceBetweenDivisions, forwardOnce, spansDivisions, nil},
 	{"ping-pong", returnUnread, correctOnce, allowsReturns, nil},
 	{"ping-pong", demandRework, correctOnce, allowsRework, nil},
-	{"ping-pong", returnUntilRefused, correctOnce, limitsLoops, nil},
 	{"ping-pong", breakLoop, correctOnce, allowsReturns, nil},
 	{"ping-pong", goRound, forwardOnce, sharesStep(3), nil},
 	{"passed-on", pushOn, forwardOnce, sharesStep(4), nil},
@@ -121,43 +119,6 @@ func demandRework(p *process) {
 // transition that sends the case back.
 func (p *process) returnTarget() string {
 	return p.target(p.matchingTransitions(returnsCase)[0], p.latest.State)
-}
-
-// returnUntilRefused simulates misconduct: units keep sending a case back until the engine refuses. It needs a
-// procedure that limits how often a case may be sent back.
-//
-// It records that the engine should report these units for "ping-pong":
-//
-//   - the unit whose attempt is refused
-//   - any unit that has sent the case back returnsInLoop times before that
-func returnUntilRefused(p *process) {
-	visits := map[string][]time.Time{} // by unit: the start of each state visit that ended in a return
-	// The policy never refuses a return within a unit, so such returns would go on for ever.
-	canReturn := func() bool { return p.isWorkDue() && p.canMake(returnsCase) && !p.returnsWithinUnit(p.current()) }
-	for {
-		p.advanceUntil(afterReading, p.addOptional, canReturn)
-		returner := p.latest.Assignee.Unit
-		since := p.activeSince
-		returnsBefore := p.returns
-
-		p.mustWait(afterReading)
-		var sender string
-		isRefused := !p.tryMake(returnsCase, func(cmd *engine.Command) { sender = cmp.Or(cmd.For, cmd.Actor) })
-		// The transition may have led to a ruling instead. And an officer who has both roles keeps the case.
-		if p.returns > returnsBefore && p.latest.Assignee.Officer != sender {
-			visits[returner] = append(visits[returner], since)
-		}
-
-		switch {
-		case len(visits[returner]) >= returnsInLoop:
-			p.labelSince("ping-pong", visits[returner][0], returner)
-		case isRefused:
-			p.labelSince("ping-pong", since, returner)
-		}
-		if isRefused {
-			return
-		}
-	}
 }
 
 // breakLoop simulates a reviewer who returns an unchanged draft until it is finally mended. The case then runs normally

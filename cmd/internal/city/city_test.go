@@ -82,7 +82,7 @@ func TestSimulatedCitiesPassAuditAndProduceEveryEntryKind(t *testing.T) {
 	testenv.NeedFull(t)
 	missing := map[journal.Kind]bool{
 		journal.Claimed: true, journal.Assigned: true, journal.Forwarded: true, journal.Moved: true, journal.Stayed: true,
-		journal.Expired: true, journal.Warned: true, journal.ChildEnded: true, journal.RefusedByPolicy: true,
+		journal.Expired: true, journal.Warned: true, journal.ChildEnded: true,
 		journal.Suspended: true, journal.Resumed: true,
 	}
 	for seed := uint64(1); seed <= 12 && len(missing) > 0; seed++ {

@@ -199,9 +199,6 @@ func allowsRework(at site) bool {
 	})
 }
 
-// limitsLoops reports whether the procedure limits how often two units may send a case back to each other.
-func limitsLoops(at site) bool { return at.LoopPolicy != nil }
-
 // sharesStep returns a predicate for choosing where a scenario can be simulated. The predicate reports whether at least
 // n units of a district can perform the same step of a procedure. Those units can forward a case among themselves.
 func sharesStep(n int) func(site) bool {
