@@ -154,6 +154,9 @@ func (d *decider) reopen(e *journal.Entry) error {
 			return err
 		}
 	}
+	if d.c.Fold.Reopened.Equal(now) { // a person had ended the case, so a timeout may move it on; see afterReopening
+		return d.fireTimers(now)
+	}
 	return d.fireTimersWithoutTransition(now, hasChildEnded)
 }
 
@@ -168,8 +171,9 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 	e.To = before.State
 	e.Wait = before.Wait
 	e.Assignee = d.withUnitDetails(before.Assignee)
-	// The officer may since have been barred from a confidential case, or have lost access to it.
-	if d.isShutOut(e.Assignee.Officer) {
+	// The case goes to the unit's queue if its officer is now on leave, or may no longer read a confidential case.
+	isAway := !d.isBefore(journal.Edition9) && !d.view.AwayUntil(e.Assignee.Officer, e.At).IsZero()
+	if isAway || d.isShutOut(e.Assignee.Officer) {
 		e.Assignee = e.Assignee.WithOfficer("")
 	}
 	d.notifyOfReopening(e, before)
@@ -351,10 +355,27 @@ func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool)
 			return nil
 		case wasWaiting && d.c.Ended(): // the case has lapsed, so ask when within the wait the applicant came
 			return d.refuse(casefile.CodeNeeds, textWaitRanOut, casefile.StatedName)
+		case d.c.Ended():
+			return d.refuse(casefile.CodeTimer, textWouldEndAgain(trans.Title))
 		default:
 			return d.refuse(casefile.CodeTimer, textWouldTrigger(trans.Title))
 		}
 	}
+	return nil
+}
+
+// previewTimeout sets preview.Timeout and preview.TimeoutAfter for a case that has just been reopened.
+func (d *decider) previewTimeout(preview *Preview) error {
+	if d.c.Ended() || d.c.Suspended() {
+		return nil
+	}
+
+	var next alarm
+	if err := d.offerTransitionAlarms(&next, d.m.State(d.c.State)); err != nil {
+		return err
+	}
+	preview.Timeout = next.transition
+	preview.TimeoutAfter = next.at.Add(-calendar.Tick)
 	return nil
 }
 
@@ -373,6 +394,10 @@ func (d *env) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 
 
 func textReopenTooLate(at string) i18n.Text {
 	return i18n.T("a case can be reopened only within ten working days after it ends, or until its due date if that is later, and that period expired at %s%s", at, openAnew)
+}
+
+func textWouldEndAgain(transition i18n.Text) i18n.Text {
+	return i18n.T("the case cannot be reopened, because its time has run out and the automatic action “%s” would end it again at once", transition)
 }
 
 func textOutsideWait(from, until string) i18n.Text {

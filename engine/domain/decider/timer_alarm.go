@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -202,9 +203,9 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 			if err != nil {
 				return err
 			}
-			a.at = d.afterTimeToAnswer(timeout)
+			a.at = d.afterReopening(trans, timeout)
 		default: // triggered by the expiry of the step timer or a declared timer
-			a.at = d.afterTimeToAnswer(d.afterExpiry(trans))
+			a.at = d.afterReopening(trans, d.afterExpiry(trans))
 		}
 
 		if !a.at.IsZero() {
@@ -214,22 +215,35 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	return nil
 }
 
-// answerWithin is the grace period after an office reopens a request. The request cannot time out during that period,
-// so that the office can answer it.
-var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
+// gracePeriod is how long a timeout can be held back after a case is reopened; see afterReopening.
+var gracePeriod = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
-// afterTimeToAnswer postpones a timeout so that a reopened request does not expire at once. A request is a child case
-// in which another office answers the parent case. If that office reopens the request, it gets at least one working day
-// (answerWithin) to answer.
+// afterReopening returns when to make the automatic transition trans, which a time limit triggers at timeout. That is
+// timeout itself, which may be zero, unless the case was reopened:
 //
-// If there was no such reopening, or if timeout is zero, it returns timeout unchanged.
-func (d *env) afterTimeToAnswer(timeout time.Time) time.Time {
-	reopened := d.c.Fold.RequestReopened
-	if timeout.IsZero() || reopened.IsZero() {
+//   - A timeout that fell due while the case was closed takes effect at the reopening, so that the next step gets its
+//     whole time limit.
+//   - If that timeout could end the case again, it waits for gracePeriod, so that somebody can act first. For example,
+//     a case that is reopened on Monday stays open until closing time on Tuesday.
+//   - A request that its own office has reopened also gets gracePeriod, so that the office can answer it.
+func (d *env) afterReopening(trans *procedure.Transition, timeout time.Time) time.Time {
+	if timeout.IsZero() {
 		return timeout
 	}
 
-	due, _, err := d.cal.Due(answerWithin, reopened, nil)
+	graceFrom := d.c.Fold.RequestReopened
+	if reopened := d.c.Fold.Reopened; !timeout.After(reopened) {
+		timeout = reopened
+		endsCase := func(branch procedure.Branch) bool { return branch.To != "" && d.m.State(branch.To).Final() }
+		if slices.ContainsFunc(trans.Branches, endsCase) {
+			graceFrom = reopened
+		}
+	}
+	if graceFrom.IsZero() {
+		return timeout
+	}
+
+	due, _, err := d.cal.Due(gracePeriod, graceFrom, nil)
 	if err != nil { // that day is beyond the end of the calendar
 		return time.Time{}
 	}

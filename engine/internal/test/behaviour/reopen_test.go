@@ -411,3 +411,20 @@ func TestChildRequestDueDateMovesByWholeSuspensionOfReopenedParent(t *testing.T)
 	c.CheckProofs(&got)
 	c.CheckAudit()
 }
+
+// The applicant has until 24:00 on Wednesday 4 March. The case is withdrawn on Tuesday, and reopened on Friday.
+func TestApplicantCanSupplyDocumentsAfterMistakenWithdrawalOutlastedTheWait(t *testing.T) {
+	c := licenceCity(t)
+	id := newLicence(c)
+	request := because("request", "chi", march(2, 10))
+	request.Input[engine.KeyLacks] = []string{"plan"}
+	expect(c, "", id, request)
+	c.MustDo(id, "withdraw", "binh", march(3, 9))
+	expect(c, "", id, because(engine.Reopen, "binh", march(6, 9)))
+	c.MustDo(id, engine.Confirm, "an", march(6, 10))
+
+	supply := engine.Command{Event: "supplied", Actor: "binh", At: march(9, 16), Input: map[string]any{"plan": ScanID}}
+	expect(c, "", id, supply)
+	wantBlame(c, id)
+	c.CheckAudit()
+}
