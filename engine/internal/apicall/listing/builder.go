@@ -29,6 +29,7 @@ type builder struct {
 	after       *position      // the parsed Query.After, or nil for the first page
 	order       store.Order
 	descending  bool
+	exactFirst  bool              // list the exact matches of Query.Text before the other cases
 	logCount    int               // the number of districts whose cases are merged
 	search      store.SearchTerms // the parsed Query.Text, or else one value from Query.Values
 	spaced      store.SearchTerms // the parsed Query.Text, with spaces for its apostrophes and hyphens
@@ -95,6 +96,12 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 			if err := b.collectPastDeadline(ctx, stream); err != nil {
 				return err
 			}
+		}
+	}
+
+	if b.exactFirst {
+		if err := b.markExactMatches(ctx); err != nil {
+			return err
 		}
 	}
 

@@ -20,10 +20,15 @@ type position struct {
 	id  string
 	// isOverdue sorts the case before all cases that are not overdue. It is set only when sorting by urgency.
 	isOverdue bool
+	// isExact sorts the case before all others in a search; see [view.ListedCase.IsExactMatch].
+	isExact bool
 }
 
-// overduePrefix is written before the time in a pagination cursor if position.isOverdue is set.
-const overduePrefix = "o"
+// These prefixes are written before the time in a pagination cursor if position.isOverdue or position.isExact is set.
+const (
+	overduePrefix = "o"
+	exactPrefix   = "e"
+)
 
 func (p position) compare(o position) int {
 	switch {
@@ -45,6 +50,9 @@ func (p position) cursor(o view.Order) string {
 	if p.isOverdue {
 		at = overduePrefix + at
 	}
+	if p.isExact {
+		at = exactPrefix + at
+	}
 	return strings.Join([]string{string(o), at, p.log, p.id}, ":")
 }
 
@@ -56,8 +64,9 @@ func parseCursor(text string, order view.Order) (p position, ok bool) {
 		return position{}, false
 	}
 
-	at, isOverdue := strings.CutPrefix(parts[1], overduePrefix)
-	p = position{log: parts[2], id: parts[3], isOverdue: isOverdue}
+	at, isExact := strings.CutPrefix(parts[1], exactPrefix)
+	at, isOverdue := strings.CutPrefix(at, overduePrefix)
+	p = position{log: parts[2], id: parts[3], isOverdue: isOverdue, isExact: isExact}
 	if at == "" {
 		return p, true
 	}
@@ -72,7 +81,12 @@ func parseCursor(text string, order view.Order) (p position, ok bool) {
 
 // compare compares two sort keys, taking into account whether the list is in descending order.
 func (b *builder) compare(x, y position) int {
-	if b.descending {
+	switch {
+	case x.isExact && !y.isExact:
+		return -1
+	case y.isExact && !x.isExact:
+		return 1
+	case b.descending:
 		return y.compare(x)
 	}
 	return x.compare(y)

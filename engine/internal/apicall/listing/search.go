@@ -45,7 +45,11 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 	if len(ids) > b.directBudget {
 		// From now on, a single match in another district is enough to read that district page by page too.
 		b.directBudget = 0
-		return b.collectBesides(ctx, district, confidential)
+		exact, err := b.findExactMatches(ctx, district)
+		if err != nil {
+			return err
+		}
+		return b.collectBesides(ctx, district, append(confidential, exact...))
 	}
 
 	ids, err = b.withoutConfidentialNumbers(ctx, district, ids)
@@ -67,6 +71,62 @@ func (b *builder) collectByText(ctx context.Context, district string) error {
 	}
 	// The cases that withKeyed added can exceed the budget, and a store accepts no negative limit.
 	b.directBudget = max(0, b.directBudget-(len(b.loaded)-loadedBefore))
+	return nil
+}
+
+// findExactMatches returns the cases of a district that have the whole name in Query.Text, if they are to be listed
+// first. It is needed when a search has too many matches to load, because the store cannot sort by exactness.
+//
+// If even the exact matches may be too many, findExactMatches clears b.exactFirst. An arbitrary part of them would
+// otherwise push the newest cases off the first pages.
+func (b *builder) findExactMatches(ctx context.Context, district string) (exact []uuid.UUID, err error) {
+	if !b.exactFirst {
+		return nil, nil
+	}
+
+	// The store sorts by the matching value, so a whole name comes before the longer names that begin with it.
+	letters := b.search.Prefixes[0]
+	ids, err := b.Store.Search(ctx, district, letters, snapshot.PageSize)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	private, err := b.Store.Private(ctx, district, ids)
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	if len(ids) == snapshot.PageSize && record.HasSearchText(private[len(ids)-1], []string{letters}) {
+		b.exactFirst = false
+		return nil, nil
+	}
+	for i, id := range ids {
+		if record.HasName(private[i], b.query.Text) {
+			exact = append(exact, id)
+		}
+	}
+	return exact, nil
+}
+
+// markExactMatches marks the cases in b.loaded that have the whole name in Query.Text, so that they sort first. It
+// compares only the values that the caller may read, because the order would otherwise reveal the others.
+func (b *builder) markExactMatches(ctx context.Context) error {
+	if err := b.read.AddPrivateToEach(ctx, LoadedCases(b.loaded)); err != nil {
+		return err
+	}
+
+	for i := range b.loaded {
+		item := &b.loaded[i]
+		m, file := item.Case.Machine, item.Case.File
+		values := append(record.FieldSearchValues(m, file.Data), item.Case.Private...)
+		if m.Confidential {
+			values = record.ConfidentialSearchValues(m, file, item.Case.Private)
+		}
+		item.isExact = record.HasName(values, b.query.Text)
+		item.View.IsExactMatch = item.isExact
+	}
 	return nil
 }
 

@@ -148,10 +148,9 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		p.narrow(&filter)
 	}
 
-	// Continue after the last case of the previous page, unless that case was overdue. When sorting by urgency, overdue
-	// cases are loaded separately and listed first. If the page ended among them, this query must start from the
-	// beginning.
-	if b.after != nil && !b.after.isOverdue {
+	// Continue after the last case of the previous page, unless that case was overdue or an exact match. Such cases are
+	// loaded separately and listed first. If the page ended among them, this query must start from the beginning.
+	if b.after != nil && !b.after.isOverdue && !b.after.isExact {
 		filter.After = b.pageKey(*b.after, district)
 	}
 	return filter

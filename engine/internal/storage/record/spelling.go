@@ -1,9 +1,12 @@
 package record
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"unicode"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -63,20 +66,60 @@ func spellingsOf(parts []string) (keys []string) {
 // SpacedSearchValues returns the search index records that a case would have if its indexed texts were [Spaced]. The
 // slice private holds the case's personal values together with its search index records.
 func SpacedSearchValues(private []store.PrivateValue) (spaced []store.PrivateValue) {
-	for _, value := range private {
-		isItsRecord := func(p store.PrivateValue) bool {
-			return p.Seq == value.Seq && p.Name == store.SearchPrefix+">"+value.Name
-		}
-		if slices.ContainsFunc(private, isItsRecord) {
-			spaced = append(spaced, SearchValues(value.Name, Spaced(string(value.Value)))...)
-		}
-
-		// A searchable field is no personal value, but one of its records has its exact text; see [FieldSearchText].
-		field, isExact := strings.CutPrefix(value.Name, store.SearchPrefix+fieldExactMark)
-		text, isOfField := strings.CutPrefix(string(value.Value), "\x02"+field+"\x00")
-		if isExact && isOfField {
-			spaced = append(spaced, SearchValues(field, Spaced(text))...)
-		}
+	for name, text := range indexedTexts(private) {
+		spaced = append(spaced, SearchValues(name, Spaced(text))...)
 	}
 	return spaced
+}
+
+// HasName reports whether one of a case's indexed texts is the whole of name. private is as for [SpacedSearchValues].
+//
+// Names with different marks, such as "Văn Hùng" and "Văn Hưng", belong to different people. A name that was typed
+// without any marks matches both. Letter case and the choice between a space and a hyphen do not matter, and neither
+// does the vowel that carries a tone mark, as in "Hòa" and "Hoà".
+func HasName(private []store.PrivateValue, name string) bool {
+	letters, spaced, marks := SearchText(name), SearchText(Spaced(name)), marksOf(name)
+	for _, text := range indexedTexts(private) {
+		hasSameLetters := SearchText(text) == letters || SearchText(Spaced(text)) == spaced
+		if !hasSameLetters {
+			continue
+		}
+		if other := marksOf(text); marks == "" || other == "" || marks == other {
+			return true
+		}
+	}
+	return false
+}
+
+// marksOf returns the diacritical marks of name, in order.
+func marksOf(name string) string {
+	return strings.Map(func(r rune) rune {
+		//i18n:keep vocabulary
+		if r == 'đ' || unicode.Is(unicode.Mn, r) { // Unicode does not decompose this letter
+			return r
+		}
+		return -1
+	}, norm.NFD.String(strings.ToLower(i18n.Plain(name))))
+}
+
+// indexedTexts yields the name and the original text of each value of a case that is in the search index.
+func indexedTexts(private []store.PrivateValue) iter.Seq2[string, string] {
+	return func(yield func(name, text string) bool) {
+		for _, value := range private {
+			isItsRecord := func(p store.PrivateValue) bool {
+				return p.Seq == value.Seq && p.Name == store.SearchPrefix+">"+value.Name
+			}
+			if slices.ContainsFunc(private, isItsRecord) && !yield(value.Name, string(value.Value)) {
+				return
+			}
+
+			// A searchable field is no personal value, but one of its records has its exact text; see
+			// [FieldSearchText].
+			field, isExact := strings.CutPrefix(value.Name, store.SearchPrefix+fieldExactMark)
+			text, isOfField := strings.CutPrefix(string(value.Value), "\x02"+field+"\x00")
+			if isExact && isOfField && !yield(field, text) {
+				return
+			}
+		}
+	}
 }

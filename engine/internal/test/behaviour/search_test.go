@@ -153,3 +153,43 @@ func TestAWorkListCannotBeSearched(t *testing.T) {
 		}
 	}
 }
+
+// 20 near matches are loaded at once, and 520 are read from their summaries.
+func TestSearchListsExactNameBeforeNewerCasesWithNearNames(t *testing.T) {
+	for _, near := range []int{20, 520} {
+		c := VirtualCity(t)
+		opened := 0
+		open := func(name string) string {
+			opened++
+			o := PermitOpening("")
+			o.Applicant, o.Input["name"], o.At = "", name, Monday.Add(time.Duration(opened)*time.Second)
+			result, err := c.OpenCase(t.Context(), o)
+			Must(t, err)
+			return result.Case
+		}
+		exact := []string{open("Lê Thị Hà"), open("LÊ THỊ HÀ"), open("Le Thi Ha")}
+		var others []string
+		for i := range near {
+			others = append(others, open("Lê Thị "+[]string{"Hải", "Hằng", "Hạ", "Hảo", "Hà My"}[i%5]))
+		}
+		Must(t, c.RunOnce(t.Context()))
+		slices.Reverse(exact)
+		slices.Reverse(others)
+
+		query := view.Query{Text: "Lê Thị Hà", Limit: 2}
+		first, err := c.Cases(t.Context(), query)
+		Must(t, err)
+		if got := []string{first.Cases[0].ID, first.Cases[1].ID}; !slices.Equal(got, exact[:2]) {
+			t.Errorf("among %d near names, the first page is not the two newest exact matches", near)
+		}
+		query.After = *first.Next
+		if got := paged(c, query, 200); !slices.Equal(got, slices.Concat(exact[2:], others)) {
+			t.Errorf("among %d near names, the later pages are not the last exact match and then the others", near)
+		}
+
+		newest := paged(c, view.Query{Text: "Lê Thị Hà", Order: "-" + view.ByOpening}, 200)
+		if !slices.Equal(newest, slices.Concat(others, exact)) {
+			t.Errorf("among %d near names, a search ignores the order that was asked for", near)
+		}
+	}
+}

@@ -76,6 +76,30 @@ func TestCasesCountAsSimilarIfTheyShareNameApplicantIDOrUploadedFile(t *testing.
 	c.CheckAudit()
 }
 
+func TestNamesThatDifferInTheirMarksAreNotSimilar(t *testing.T) {
+	for _, test := range []struct {
+		first, second string
+		isSimilar     bool
+	}{
+		{"Nguyễn Văn Hùng", "Nguyễn Văn Hưng", false},
+		{"Lê Đức", "Lê Dức", false},
+		{"Nguyễn Văn Hùng", "NGUYỄN VĂN HÙNG", true},
+		{"Nguyen Van Hung", "Nguyễn Văn Hưng", true},
+		{"Trần Thúy Hòa", "Trần Thuý Hoà", true},
+	} {
+		c := VirtualCity(t)
+		named := func(name string) engine.Opening {
+			o := PermitOpening("")
+			o.Input["name"], o.Applicant, o.Input["form"] = name, "", engine.OnPaper
+			return o
+		}
+		Must(t, ErrOf(c.OpenCase(t.Context(), named(test.first))))
+		if got := similarNumbers(t, c.Client, named(test.second)); (got != nil) != test.isSimilar {
+			t.Errorf("%s is similar to %s: %t, want %t", test.second, test.first, got != nil, test.isSimilar)
+		}
+	}
+}
+
 func TestSharedAddressOrPhoneDoesNotMakeCasesSimilar(t *testing.T) {
 	const contact = "data:\n  address: {type: string, personal: true, title: Address}\n" +
 		"  phone: {type: string, personal: true, title: Phone}\n"

@@ -75,7 +75,7 @@ func (x executor) numberHolderIn(
 		return "", errmap.Wrap(err)
 	}
 	if machine.Confidential {
-		confidential, err := x.searchConfidential(ctx, log, text)
+		confidential, err := x.searchConfidential(ctx, log, traits{texts: []string{text}})
 		if err != nil {
 			return "", err
 		}
