@@ -83,6 +83,12 @@ type FormField struct {
 	// Granted is set only in the form that corrects an earlier extension of a time limit. It is the amount of that
 	// extension, in the reader's language.
 	Granted string
+
+	// # For motcua's own pages; these fields may change in any release
+	//
+	// Current is the value that the case already has, in the format that commands accept, so that a form can show it
+	// instead of asking again. It is set only in the form of a transition, and only if the caller may read the value.
+	Current string
 }
 
 // Choice is one of the values that a form field accepts, with its label.

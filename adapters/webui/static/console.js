@@ -226,7 +226,7 @@ if (location.protocol.startsWith("http")) { // a page that was saved as a file m
     sessionStorage.answers = JSON.stringify(answers);
   };
   counter?.addEventListener("click", (e) => e.target.closest("[data-switch]") && passOn());
-  counter?.querySelector(".counter-search").addEventListener("submit", passOn);
+  counter?.querySelector(".counter-search")?.addEventListener("submit", passOn);
 
   // Copy a fee that was typed in a row into the full form of the same case.
   const fee = "[name='number.fee_paid']", fullFee = document.querySelector(`form.do ${fee}`);

@@ -26,6 +26,7 @@ type Summary struct {
 	OpenedBy           []string // who may open a case
 	OpensWithReceipt   bool
 	IsReceivedAnywhere bool
+	IsInternal         bool
 	NeedsResults       bool // whether one of its documents is the result of a procedure
 }
 
@@ -46,6 +47,7 @@ func Summarise(m *procedure.Machine) *Summary {
 		OpenedBy:           m.Open.By,
 		OpensWithReceipt:   m.Open.IssuesReceipt(),
 		IsReceivedAnywhere: m.IsReceivedAnywhere(),
+		IsInternal:         m.IsInternal(),
 		NeedsResults:       slices.ContainsFunc(m.Documents, isResult),
 	}
 }

@@ -58,6 +58,9 @@ func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Fiel
 
 		field := forms.Field{Title: declared.Title.In(req.Lang), Input: "text", Optional: true}
 		field.Name = signaturePrefix + forms.ValuePrefix + name
+		if name == procedure.SignedBy {
+			field.Offered = forms.Signers(&req.Home)
+		}
 		if declared.Type == procedure.Money {
 			field.Name = signaturePrefix + forms.NumberPrefix + name
 			field.Input = "number"

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -24,4 +25,21 @@ func HasChoice(choices []view.Choice, value string) bool {
 // ChoicesOf returns the allowed values for the field named key in option.Form, or nil if there is no such field.
 func ChoicesOf(option *view.Option, key string) []view.Choice {
 	return ui.Deref(option.Form.Field(key)).Choices
+}
+
+// Signers returns the sorted names of the officers who sign on behalf of a district.
+func Signers(district *view.District) (names []string) {
+	for _, unit := range district.Units {
+		signsFor := func(p view.DistrictProcedure) bool { return slices.Contains(p.Roles[procedure.RankSigner], unit.ID) }
+		if !slices.ContainsFunc(district.Procedures, signsFor) {
+			continue
+		}
+		for officer := range unit.Officers {
+			if ui.HasRole(&unit, officer, procedure.RankSigner) {
+				names = append(names, district.OfficerName(officer))
+			}
+		}
+	}
+	slices.SortFunc(names, ui.CompareTitles)
+	return slices.Compact(names)
 }

@@ -42,7 +42,7 @@ var linkToCases = regexp.MustCompile(`href="(/cases\?[^"]*)"`)
 func TestHeadsFirstPageIncludesUnitsUnderTheirs(t *testing.T) {
 	act, overdue, task := newNestedWard(t)
 	page := act.getInEnglish("dung", "/?tab=unit")
-	act.expectLines(page, "Committee 1 2 1 of 1 0", "Vũ Dũng 0 0", "Leaders unit 1 1 1 of 1 0", "Desk unit 0 1 0 of 1 0")
+	act.expectLines(page, "Committee (with the units under it) 1 2 1 of 1 0", "Vũ Dũng 0 0", "Leaders unit 1 1 1 of 1 0", "Desk unit 0 1 0 of 1 0")
 
 	followed := 0
 	for _, link := range linkToCases.FindAllStringSubmatch(page.text, -1) {

@@ -39,6 +39,13 @@ func (req *Request) CanReceive() bool {
 	return slices.ContainsFunc(req.Home.Procedures, func(p view.DistrictProcedure) bool { return p.MayOpen })
 }
 
+// OnlyAssignsTasks reports whether the user may open internal tasks, but no other cases. Such a user does not work at
+// the counter, so the page for opening a case is named after tasks.
+func (req *Request) OnlyAssignsTasks() bool {
+	isReceived := func(p view.DistrictProcedure) bool { return p.MayOpen && !p.IsInternal }
+	return req.CanReceive() && !slices.ContainsFunc(req.Home.Procedures, isReceived)
+}
+
 // Ward returns the default district for a page about cases. That is the user's own district, if it runs any procedure.
 //
 // A supervising office may run no procedures, and so have no cases. Ward then searches the districts that the user may

@@ -231,6 +231,7 @@ func (d *District) addProcedures(doc *view.District, runs []*source.Summary) {
 			Roles:       shared[key.String()],
 			Unverified:  nonNil(run.Legal.Unverified),
 			IsForPublic: run.IsReceivedAnywhere,
+			IsInternal:  run.IsInternal,
 		}
 	}
 }

@@ -29,6 +29,9 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
+		if option.Transition != nil {
+			field.Current = c.reusableValue(&fields[i], option.Transition)
+		}
 		// If the form asks for a reason, tell the user whether the applicant will read it. This does not apply to
 		// built-in commands, which have no Transition.
 		if field.Name == procedure.NeedReason && option.Transition != nil {
@@ -59,6 +62,29 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	}
 	c.requireAddressForPost(form)
 	return form
+}
+
+// fieldsOfOneAction describe a single action, such as one handover of a result, so a later action must not reuse them.
+var fieldsOfOneAction = []string{
+	procedure.SignedBy, procedure.ResultNumber, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid,
+	procedure.Competent,
+}
+
+// reusableValue returns the value that the case already has for a field of a transition's form. It returns "" if there
+// is none, if the value is personal and not loaded, or if the transition needs a new value, as an apology does.
+func (c *Case) reusableValue(asked *decider.Field, transition *procedure.Transition) string {
+	isTime := asked.Type == procedure.Date || asked.Type == procedure.Instant
+	setsNewDate := isTime && (transition.Suspends != nil || transition.MayIssue(procedure.Apology))
+	if asked.Declared == nil || setsNewDate || slices.Contains(fieldsOfOneAction, asked.Name) {
+		return ""
+	}
+
+	value := journal.FindFieldValue(c.File.Data, asked.Name)
+	if value == nil {
+		return ""
+	}
+	text, _ := c.textOfFieldValue(value)
+	return text
 }
 
 // requireAddressForPost marks a form's optional address field as required for delivery by post, so that the result can

@@ -43,8 +43,8 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 	}
 
 	// Officers can ask for extra documents that the procedure does not list. The forms need their descriptions as
-	// labels, and those are stored as personal values.
-	if subject.File.ExtraDocuments > 0 {
+	// labels, and those are stored as personal values. A form also shows the values that it asks for again.
+	if subject.File.ExtraDocuments > 0 || asksForKnownPersonalValue(subject, cmd.Event) {
 		if err := exec.Read.AddPrivate(ctx, subject); err != nil {
 			return doc, err
 		}
@@ -69,6 +69,14 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 
 	doc.AsOf, err = exec.Read.AsOf(ctx, subject.File.District)
 	return doc, err
+}
+
+// asksForKnownPersonalValue reports whether the transition named event takes a personal value that the case already has.
+func asksForKnownPersonalValue(subject *presenter.Case, event string) bool {
+	transition := subject.Machine.State(subject.File.State).Transition(event)
+	return transition != nil && slices.ContainsFunc(subject.File.Data, func(value journal.FieldValue) bool {
+		return !value.Commitment.IsZero() && transition.AcceptsInput(value.Name)
+	})
 }
 
 // OpeningOptions returns the form for opening a case, with any reason why the opening would be refused and a preview of

@@ -189,11 +189,16 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		return slip, err
 	}
 
-	// Skip child cases and internal tasks, which are not applications. Skip confidential cases even if the caller may
-	// read them, because others may see the printed page. A page can therefore have fewer rows than its limit.
+	// Child cases and internal tasks get no row, because they are not applications. Neither do confidential cases, even
+	// if the caller may read them, because others may see the printed page. A page can therefore have fewer rows than
+	// its limit.
+	hasRow := func(c *presenter.Case) bool {
+		isApplication := c.File.Parent.Case == "" && !c.IsTask()
+		return isApplication && !c.Machine.Confidential && days.Contains(c.File.CountsFrom())
+	}
 	slip = district.LogbookSlip(query.From)
 	for _, item := range page {
-		if item.View.Parent != nil || item.Case.IsTask() || item.Case.Machine.Confidential {
+		if !hasRow(item.Case) {
 			continue
 		}
 		if err := call.Read.AddJournal(ctx, item.Case); err != nil {
@@ -202,13 +207,17 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		slip.Cases = append(slip.Cases, item.Case.LogbookRow())
 	}
 
-	// Count each fee on the day when it was paid, so that the total matches the cash taken. The case may have been
-	// received earlier and have no row, so list each payment separately.
+	// Count each fee on the day when it was paid, so that the total matches the cash taken. A row shows the fee of
+	// its own case, so list only the payments of cases without a row, such as those that were received earlier.
 	var total int64
 	period := listing.Activity{First: query.From, Last: query.Until - 1}
 	err = call.List.EachActive(ctx, name, period, func(c *presenter.Case) {
-		if amount, at := c.Payment(); amount != 0 && days.Contains(at) {
-			total += amount
+		amount, at := c.Payment()
+		if amount == 0 || !days.Contains(at) {
+			return
+		}
+		total += amount
+		if !hasRow(c) {
 			paid := district.Money(strconv.FormatInt(amount, 10))
 			slip.Values = append(slip.Values, view.Value{Title: c.Number, Value: paid})
 		}
