@@ -36,7 +36,7 @@ func TestAuditPageLetsAuditorOrUnitHeadVerifyJournalAndReportsTampering(t *testi
 	p.expect(p.get("an", "/audit?progress"), 200, "đang chờ bắt đầu", "<progress", "Ngừng cập nhật trang này")
 	p.expect(p.get("an", "/audit"), 200, "Theo dõi tiến độ")
 	p.expect(p.audit("an", "/audit"), 200, "Nhất quán: mọi mục nhật ký đều đúng quy tắc.</h2>", "3 mục của 2 hồ sơ",
-		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.")
+		"Không có bản chốt sổ thì không loại trừ được việc nhật ký đã bị viết lại.")
 	p.expectNone(p.audit("an", "/audit"), "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
 	audited, _ := newAdministered(t)
 	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness",
