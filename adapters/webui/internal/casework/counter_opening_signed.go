@@ -23,8 +23,8 @@ import (
 // signaturePrefix distinguishes the HTML inputs of the second command from those of the opening.
 const signaturePrefix = "signature."
 
-// readyAtReceiptBox names the check box with which a clerk says that the result was signed and handed over at the stated
-// time of receipt, as during a power cut. The form then also asks a head to confirm that time for the result.
+// readyAtReceiptBox names the check box with which a clerk says that the result was signed and handed over at the
+// stated time of receipt, as during a power cut. The form then also asks a head to confirm that time for the result.
 const readyAtReceiptBox = "ready_at_receipt"
 
 // signatureTransition returns the transition with which the desk records who signed the result of a new case, or nil if
@@ -146,8 +146,8 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	return req.Redirect(ui.BuildURL("/reception", done))
 }
 
-// requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted time
-// of receipt. It does nothing if the case is on time without that, as after a power cut that ended on the same day.
+// requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted
+// time of receipt. It does nothing if the case is on time without that, as after a power cut earlier on the same day.
 func requestReadyAtReceipt(req *ui.Request, id string) error {
 	_, err := req.Client.Do(req.Ctx(), id, engine.Command{
 		ID:    id + "/" + engine.ReadyEarlier,
