@@ -93,6 +93,10 @@ var storeFaults = []fault{
 		func(s *storedData) { s.items[kv.Restore] = []store.Item{{Value: []byte("{")}} },
 		"/0: the record that marks this database as a backup is damaged…",
 	},
+	{"the list of national codes is damaged", alone("late", func(s *storedData) {
+		damage := map[string]error{"Codes": &store.CorruptError{Why: i18n.Verbatim("a bad page")}}
+		s.onRead = func(method string) error { return damage[method] }
+	}), "/0: a bad page"},
 	{"there are no cases", func(s *storedData) {
 		s.cases, s.log, s.summaries, s.summarised.Log = nil, nil, 0, 0
 		s.district.Log, s.district.Last = 0, s.configLog[len(s.configLog)-1].At

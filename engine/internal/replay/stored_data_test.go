@@ -15,7 +15,10 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/canonical"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/checkpoint"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/finding"
 	past "github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -65,6 +68,7 @@ states:
 //   - "late", which misses two limits at the same instant, and has a ruling;
 //   - "house", with its requests "house.1" for a step and "house.2" for an opinion;
 //   - "moved", which was transferred from the district town;
+//   - "slip", which is voided;
 //   - "keyed", which has a key, and is migrated to version 2.
 type variedWard struct {
 	*ward
@@ -75,7 +79,7 @@ type variedWard struct {
 var caseNames = map[string]string{
 	"ward-260302-0001": "good", "ward-260302-0002": "late", "ward-260302-0004": "moved",
 	"ward-260302-0003": "house", "ward-260302-0003.1": "house.1", "ward-260302-0003.2": "house.2",
-	"ward-260305-0001": "keyed", "ward-260305-0002": "again",
+	"ward-260305-0001": "keyed", "ward-260305-0002": "slip", "ward-260305-0003": "again",
 }
 
 func newVariedWard(t *testing.T) *variedWard {
@@ -113,6 +117,10 @@ func newVariedWard(t *testing.T) *variedWard {
 			_, err := admin.For(w.engine.Operator()).LoadDistricts(w.Context(), files, options)
 			return err
 		}},
+		open(thursday.Add(time.Hour), "slip"),
+		command(thursday.Add(time.Hour), "slip", "an", auth.SignedIn, engine.Command{
+			Event: engine.Void, Input: map[string]any{engine.KeyReason: "entered by mistake"},
+		}),
 		openAs(thursday.Add(time.Hour), "ward", "again", engine.Opening{
 			Procedure: "permit", Applicant: "Lê Thị good", Follows: id("good"), Command: by("Lê Thị good"),
 		}),
@@ -353,6 +361,12 @@ func (s *storedData) CheckStorage() error             { return s.onRead("CheckSt
 func (s *storedData) CheckDistrict(string) error      { return s.onRead("CheckDistrict") }
 func (s *storedData) Check() error                    { return s.onRead("Check") }
 func (s *storedData) HidesConfidential() bool         { return s.hidesConfidential }
+
+func (s *storedData) Codes() (map[string]string, error) { return nil, s.onRead("Codes") }
+
+func (s *storedData) ReplacementOf(*configlog.State, *casefile.Case) (finding.Replacement, error) {
+	return finding.NotReplaced, s.onRead("ReplacementOf")
+}
 
 func (s *storedData) Link(h *past.History) error { return cmp.Or(s.onRead("Link"), s.Source.Link(h)) }
 
