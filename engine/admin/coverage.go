@@ -22,7 +22,8 @@ import (
 )
 
 // Coverage reports where districts differ from the procedure versions, calendar and units that their province
-// prescribes. It also lists the roles that lack staff. It covers all districts, even if the client is limited to one.
+// prescribes, including the differences of version that are only scheduled. It also lists the roles that lack staff. It
+// covers all districts, even if the client is limited to one.
 //
 // If the store has several districts, two rules apply to a district that follows no province:
 //
@@ -70,6 +71,7 @@ type survey struct {
 	exceptions map[[3]string]*Exception  // the differences found so far, keyed by kind, subject and title
 	differs    map[string]bool           // IDs of the districts that have at least one difference
 	runBy      map[catalogue.Version]int // how many wards run each version
+	diverging  map[string]bool           // the procedures in which some ward is scheduled to differ
 	vacancies  *vacancyFinder
 }
 
@@ -90,6 +92,7 @@ func (c *call) newSurvey(ctx context.Context, all []districtconfig.TitledDistric
 		exceptions: map[[3]string]*Exception{},
 		differs:    map[string]bool{},
 		runBy:      map[catalogue.Version]int{},
+		diverging:  map[string]bool{},
 		vacancies:  c.newVacancyFinder(),
 	}
 	s.vacancies.leaveAt = now
@@ -247,6 +250,32 @@ func (s *survey) compareVersions(province, member *configlog.State, now time.Tim
 			subject := fmt.Sprintf("%s@%d", name, version)
 			s.add(member.District, ExceptionVersion, subject, i18n.T("%v, version %d", title, version))
 		}
+		if org.IsWard() {
+			s.compareSchedule(province, member, name, now)
+		}
+	}
+}
+
+// compareSchedule adds an exception for each later date on which ward begins to differ from the other wards in the
+// named procedure, or goes on differing with another version.
+func (s *survey) compareSchedule(province, ward *configlog.State, name string, now time.Time) {
+	ownVersion := func(at time.Time) int { // 0 if the ward runs the same version as the others
+		if version := province.VersionFor(ward, name, at); version != province.CommonVersion(name, at) {
+			return version
+		}
+		return 0
+	}
+
+	previous := ownVersion(now)
+	for _, at := range districtconfig.LaterChanges(province.Adoptions(name), now) {
+		version := ownVersion(at)
+		if version != 0 && version != previous {
+			date := ward.Zone().DateOf(at)
+			title := i18n.T("%v, version %d, from %s", s.procedures[name], version, ward.Zone().FormatDate(date))
+			s.add(ward.District, ExceptionVersion, fmt.Sprintf("%s@%d", name, version), title).From = date
+			s.diverging[name] = true
+		}
+		previous = version
 	}
 }
 
@@ -337,8 +366,8 @@ func (s *survey) addUnreachable(district string) {
 
 // add records one way in which a district differs from its province's configuration. The kind, subject and title
 // describe the difference; see [Exception]. Districts with the same difference share one Exception. Repeating a call
-// has no effect.
-func (s *survey) add(district string, kind ExceptionKind, subject string, title i18n.Text) {
+// has no effect. The result is the shared Exception.
+func (s *survey) add(district string, kind ExceptionKind, subject string, title i18n.Text) *Exception {
 	key := [3]string{string(kind), subject, title.In(s.Lang)}
 	exception := s.exceptions[key]
 	if exception == nil {
@@ -350,6 +379,7 @@ func (s *survey) add(district string, kind ExceptionKind, subject string, title 
 		exception.Districts = slices.Insert(exception.Districts, at, district)
 	}
 	s.differs[district] = true
+	return exception
 }
 
 // finish sorts the collected results and returns the completed report. Call it after all districts have been added.
@@ -361,7 +391,7 @@ func (s *survey) finish(ctx context.Context) Coverage {
 	}
 
 	for version, wards := range s.runBy {
-		if wards == s.doc.Wards {
+		if wards == s.doc.Wards && !s.diverging[version.Name] {
 			s.doc.Common = append(s.doc.Common, s.procedures[version.Name].In(s.Lang))
 		}
 	}

@@ -1,5 +1,7 @@
 package admin
 
+import "github.com/motcua/motcua/engine/calendar"
+
 // Coverage reports where districts differ from their province's standard. The standard consists of the procedure
 // versions, calendar and units that a province prescribes for its wards. Each difference is called an exception.
 //
@@ -16,7 +18,8 @@ type Coverage struct {
 	// Classes lists the ids of the wards in each class. A class is a category of wards for which a procedure may set
 	// different time limits. Such differences are not exceptions.
 	Classes map[string][]string `json:"classes"`
-	// Common lists the sorted titles of the procedures that all the counted wards run in the same version.
+	// Common lists the sorted titles of the procedures that all the counted wards run in the same version, now and
+	// on every later date.
 	Common []string `json:"-"`
 }
 
@@ -32,6 +35,8 @@ type Exception struct {
 	Subject   string   `json:"subject"`
 	Title     string   `json:"title"`     // a description of the difference, in the reader's language
 	Districts []string `json:"districts"` // the ids of the districts that differ in this way, sorted
+	// From is the date on which a scheduled difference of version begins. It is omitted if the districts differ now.
+	From calendar.Date `json:"from,omitzero"`
 }
 
 // ExceptionKind says how a district differs from the configuration that its province prescribes.
@@ -39,7 +44,7 @@ type ExceptionKind string
 
 // The ways in which a district can differ from the configuration that its province prescribes.
 const (
-	// ExceptionVersion means that the district runs a different version of a procedure, for example to try it out.
+	// ExceptionVersion means that the district runs a different version of a procedure, now or from a later date.
 	ExceptionVersion  ExceptionKind = "version"
 	ExceptionCalendar ExceptionKind = "calendar" // the district has different hours or days off, as after a storm
 	// ExceptionBehind means that the district has not copied the province's latest changes, or cannot be read.

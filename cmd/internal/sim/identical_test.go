@@ -85,6 +85,9 @@ func (p *province) exceptions() map[string]map[admin.ExceptionKind]bool {
 
 	listed := map[string]map[admin.ExceptionKind]bool{}
 	for _, exception := range doc.Exceptions {
+		if exception.From != 0 { // a difference that is only scheduled explains no letter yet
+			continue
+		}
 		for _, district := range exception.Districts {
 			if listed[district] == nil {
 				listed[district] = map[admin.ExceptionKind]bool{}

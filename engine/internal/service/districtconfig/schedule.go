@@ -68,7 +68,7 @@ func (o Override) Notice() i18n.Text {
 func (c *DraftCheck) addOverrides(changed catalogue.Published, now time.Time) {
 	name := changed.Name
 	zone := c.Before.Zone()
-	for _, at := range laterChanges(c.Before.Adoptions(name), now) {
+	for _, at := range LaterChanges(c.Before.Adoptions(name), now) {
 		for _, district := range c.Districts {
 			ending := c.Before.AdoptionFor(district, name, at.Add(-calendar.Tick))
 			starting := c.Before.AdoptionFor(district, name, at)
@@ -102,9 +102,9 @@ func (o Override) isSame(other Override) bool {
 	return o.Procedure == other.Procedure && o.Day == other.Day && o.Version == other.Version && hasSameVersions
 }
 
-// laterChanges returns the future times at which one of the adoptions starts or ends. The times are sorted and have no
+// LaterChanges returns the future times at which one of the adoptions starts or ends. The times are sorted and have no
 // duplicates.
-func laterChanges(adoptions []configlog.Adoption, now time.Time) (instants []time.Time) {
+func LaterChanges(adoptions []configlog.Adoption, now time.Time) (instants []time.Time) {
 	for _, adoption := range adoptions {
 		instants = append(instants, adoption.From, adoption.Until)
 	}
