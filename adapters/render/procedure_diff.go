@@ -15,10 +15,15 @@ type ProcedureDiff struct {
 	Title string           `json:"title"` // the procedure's title in the To version
 	From  *view.VersionRef `json:"from"`  // null if To is the first version; Differences is then empty
 	To    view.VersionRef  `json:"to"`
+	// FromStatus says where and when the From version runs, as in "scheduled for 01/07/2026". It is set only if a file
+	// is compared with the versions in use.
+	FromStatus string `json:"from_status,omitempty"`
 	// SameRules reports whether cases run the same way under both versions, even if titles and other texts differ.
 	SameRules   bool         `json:"same_rules"`
 	Differences []Difference `json:"differences"`
 	SameSteps   int          `json:"same_steps"` // the number of states that are unchanged
+	// Others compares the same file with each further version that is in force or scheduled.
+	Others []ProcedureDiff `json:"others,omitempty"`
 }
 
 // The values of Difference.Change. They say what happened to a part of a procedure, such as a state or a timer.
@@ -134,13 +139,17 @@ func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 		return p.String()
 	}
 
-	p.Line("%s, %s → %s", diff.Title, name(*diff.From), name(diff.To))
+	from := name(*diff.From) + textIf(diff.FromStatus != "", " ("+diff.FromStatus+")")
+	p.Line("%s, %s → %s", diff.Title, from, name(diff.To))
 	for _, difference := range diff.Differences {
 		p.Line("  %s", DifferenceLine(difference, lang))
 	}
 	p.Line("  %s: %s", p.Tr("unchanged"), p.Tr("%d {step|steps}", diff.SameSteps))
 	if diff.SameRules {
 		p.Line("%s", p.Tr("Both versions handle cases in the same way."))
+	}
+	for _, other := range diff.Others {
+		p.WriteString("\n" + procedureDiffText(other, lang))
 	}
 	return p.String()
 }
