@@ -34,14 +34,21 @@ type EffectGroup struct {
 // of their first districts.
 //
 // The change may also affect former districts that have been merged into a current one. Each of those gets a line in
-// its successor's description.
+// its successor's description. If an adoption changes only the versions of a district, that district is left to
+// [ForecastGroups].
 func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 	p := NewPrinter(lang)
 	// The changes to a new district would just repeat its whole configuration file. List them only in a dry run that
 	// covers few districts.
 	describesNew := effect.IsDryRun && len(effect.Districts) <= maxPlaces
+	isAdoption := effect.Title != "" && effect.Forecasts != nil
 
 	for _, district := range effect.Districts {
+		isUpToDate := district.Status != admin.EffectBehind && !district.IsOnlyNamed
+		if isAdoption && isUpToDate && len(district.Changes) == 0 {
+			continue
+		}
+
 		own := EffectGroup{Status: p.effectStatus(&district)}
 		if !district.IsNew || describesNew {
 			own.Lines = p.changeLines(&district)
@@ -195,6 +202,16 @@ func effectText(effect admin.Effect, lang i18n.Lang) string {
 			where := textIf(len(group.Districts) > 1, district.Title+": ")
 			for _, warning := range district.Warnings {
 				p.Line("%s", p.Tr("  warning: %s", where+warning))
+			}
+		}
+	}
+
+	for _, group := range ForecastGroups(effect, lang) {
+		p.Line("%s:", group.Heading)
+		for _, period := range group.Periods {
+			p.Line("  %s", period.Heading)
+			for _, line := range period.Lines {
+				p.Line("    %s", line)
 			}
 		}
 	}

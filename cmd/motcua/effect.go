@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -38,5 +39,24 @@ func (s *session) printEffect(effect admin.Effect) error {
 			s.advise("To see which open cases can be migrated from the faulty version: %s", command+s.app.dbFlag())
 		}
 	}
+	s.adviseOnPassedDates(effect.Forecasts)
 	return nil
+}
+
+// adviseOnPassedDates suggests the commands that migrate the cases which were received after the legal date of a
+// version, but before its adoption. It skips a version that starts later, because no case can migrate to it yet.
+func (s *session) adviseOnPassedDates(forecasts []admin.Forecast) {
+	var commands []string
+	for _, forecast := range forecasts {
+		now := forecast.Periods[0]
+		for _, from := range slices.Sorted(maps.Keys(now.ReceivedSince)) {
+			command := fmt.Sprintf("motcua case migrate %s --from %d --to %d --received-from %s",
+				forecast.Procedure, from, now.Terms.Version, now.PassedLegalDate)
+			if !slices.Contains(commands, command) {
+				commands = append(commands, command)
+				s.advise("Once the version is adopted, preview the migration of the cases received since its legal date: %s",
+					command+s.app.dbFlag())
+			}
+		}
+	}
 }

@@ -171,7 +171,8 @@ func TestAdoptedProcedureVersionAppliesOnlyToNewCasesAndStaysAfterDistrictFileRe
 	p := virtualProvince(t)
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN),
-		"a, b, c: 1 change, in force from now", "Open cases of Letter that keep their version: 1")
+		"New cases in a, b, c:\n  Letter, in force from now: version 2 instead of version 1\n",
+		"Open cases of Letter that keep their version: 1")
 	p.file("a")
 	p.file("b")
 	for _, file := range []string{commune("a"), edited(commune("a"), "procedures: [letter]", "")} {
@@ -413,7 +414,8 @@ func TestWithdrawingProcedureVersionRestoresPreviousVersionForNewCases(t *testin
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
-		"a: 2 changes, in force from now", "version 1; before: version 3", "Open cases of Letter that keep their version: 1")
+		"New cases in a:\n  Letter, in force from now: version 1 instead of version 3\n",
+		"Open cases of Letter that keep their version: 1")
 	p.refuseList(commune("a"), "{letter: {version: 3}}", "withdrawn by hand")
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
@@ -428,7 +430,8 @@ func TestScheduledVersionRunsUntilDateOfItsWithdrawal(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(2)})
 	p.wantAdopted(admin.Adoption{Procedure: "letter", Version: 2, Withdraw: true, On: dayAfter(4)},
-		"a: 2 changes, in force from 06/03/2026\n  Letter, version 2 (a): withdrawn\n")
+		"Letter, from 04/03/2026: version 2 stays scheduled\n",
+		"Letter, in force from 06/03/2026: version 1 instead of version 2\n")
 	p.skipTo(3)
 	p.expect("a2 b2 c2")
 	p.skipTo(5)

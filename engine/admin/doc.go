@@ -36,7 +36,8 @@
 //   - [Client.Coverage] lists the districts that differ from their standard.
 //
 // Adopt resolves the requested versions (adoption_subject.go), drafts the change to each standard (adoption_draft.go),
-// and checks the drafts (adoption_check.go). It then stores the changes and updates the districts (adoption.go).
+// and checks the drafts (adoption_check.go). It works out what new cases will get (forecast.go), and then stores the
+// changes and updates the districts (adoption.go).
 //
 // A central administrator is a caller who has [auth.OpProcedurePublish]. The operator, who runs the server, counts as a
 // central administrator.

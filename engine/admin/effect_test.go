@@ -187,8 +187,8 @@ func TestPreviewShowsScheduledChangeAsIfMadeToday(t *testing.T) {
 	effect = p.adopt(admin.Adoption{Version: 2, On: dayAfter(1)})
 	wantOutline(t, effect, "a scheduled 0, b scheduled 0")
 	want := []admin.VersionChange{{Procedure: "letter", Title: "Letter", From: 1, To: 2, OpenCases: 1}}
-	if got := effect.Districts[0]; !slices.Equal(got.Versions, want) || len(got.Changes) != 1 {
-		t.Errorf("the versions are %+v and the changes %q, want %+v in one line", got.Versions, got.Changes, want)
+	if got := effect.Districts[0]; !slices.Equal(got.Versions, want) || got.Changes != nil {
+		t.Errorf("the versions are %+v and the changes %q, want %+v and no other change", got.Versions, got.Changes, want)
 	}
 	p.expectLetter("a", 1, 11)
 }

@@ -425,7 +425,7 @@ func versionLinks(effect admin.Effect) (links []versionLink) {
 }
 
 // previewDigest returns a hash of what a preview shows when procedures are put in force. The hash covers the chosen
-// date, districts, procedures and role bindings, and each district's old and new versions.
+// date, districts, procedures and role bindings, and each district's old and new versions on every date.
 //
 // The confirm button posts the hash back, and [RollOut] proceeds only if it still matches. A confirmation therefore
 // cannot undo a change that somebody else made after the preview.
@@ -440,6 +440,12 @@ func previewDigest(a *admin.Adoption, preview *admin.Effect) string {
 	for _, d := range preview.Districts {
 		for _, v := range d.Versions {
 			fmt.Fprintln(h, d.District, v.Procedure, v.From, v.To)
+		}
+	}
+	for _, forecast := range preview.Forecasts {
+		fmt.Fprintln(h, forecast.Procedure, forecast.Districts)
+		for _, period := range forecast.Periods {
+			fmt.Fprintln(h, period.From, period.Terms.Version, period.Otherwise.Version)
 		}
 	}
 	return fmt.Sprintf("%x", h.Sum(nil))

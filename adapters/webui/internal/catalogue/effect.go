@@ -28,6 +28,7 @@ func foldList[T any](items []T) folded[T] {
 type EffectPart struct {
 	IsDryRun, HasChanges bool
 	Groups               folded[effectGroup]
+	Forecasts            []forecastGroup
 	Notes                []string
 	// Open lists the open cases that get a different assignee or due date, or that will have nobody to work on them.
 	Open touchedCases
@@ -45,6 +46,13 @@ type effectGroup struct {
 	Places, Status string
 	AllPlaces      string // the full list of districts; "" if Places already names them all
 	Lines          folded[string]
+}
+
+// forecastGroup describes what new cases get in some districts, period by period.
+type forecastGroup struct {
+	Heading   string
+	AllPlaces string // the full list of districts; "" if Heading already names them all
+	Periods   folded[render.ForecastPeriod]
 }
 
 // touchedCases lists the cases that a configuration change affects, grouped by district.
@@ -91,6 +99,14 @@ func NewEffectPart(req *ui.Request, effect admin.Effect) *EffectPart {
 		groups = append(groups, newEffectGroup(group))
 	}
 	part.Groups = foldList(groups)
+
+	for _, group := range render.ForecastGroups(effect, req.Lang) {
+		shown := forecastGroup{Heading: group.Heading, Periods: foldList(group.Periods)}
+		if all := strings.Join(group.DistrictTitles, ", "); !strings.Contains(group.Heading, all) {
+			shown.AllPlaces = all
+		}
+		part.Forecasts = append(part.Forecasts, shown)
+	}
 
 	for _, district := range effect.Districts {
 		addTouchedCases(req, part, &district)

@@ -257,3 +257,17 @@ func TestConfirmingOutdatedRolloutPreviewSavesNothing(t *testing.T) {
 	p.check(err)
 	p.expect(p.post(jurist, page, form), http.StatusOK, "khác lúc xem trước, nên chưa ghi gì")
 }
+
+func TestRolloutPreviewSaysThatFeeChanges(t *testing.T) {
+	p := newProvince(t, 2)
+	for i, fee := range []string{"12000", "8000"} {
+		text := strings.Replace(permit, "version: 1", fmt.Sprintf("version: %d\nfee: %s", i+2, fee), 1)
+		_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})
+		p.check(err)
+	}
+	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Version: 2})
+	p.check(err)
+
+	p.expect(p.get(jurist, "/procedures/permit/adopt?version=3"), http.StatusOK,
+		"có hiệu lực ngay: phiên bản 3 thay vì phiên bản 2", "<li>phí: 8.000 đồng thay vì 12.000 đồng</li>")
+}

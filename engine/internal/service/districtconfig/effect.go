@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
@@ -21,6 +22,9 @@ type Rehearsed struct {
 	Live, Stage *Service
 	// Written is the in-memory store behind Stage.
 	Written *overlay.Rehearsal
+	// OmitsVersions makes [Rehearsed.Lines] leave out the changes of procedure version, for a caller that describes
+	// those itself.
+	OmitsVersions bool
 }
 
 // Effect describes what a dry run of a configuration change did to one district, and to the districts merged into it.
@@ -202,7 +206,8 @@ func (r *Rehearsed) historyLines(ctx context.Context, effect *Effect, lang i18n.
 		// in each district.
 		isSaid := change.Kind == configlog.AdoptionsKind &&
 			(change.Key == configlog.BaseCalendar || slices.Contains(changed, change.Key))
-		if !isSaid && !slices.Contains(bookkeepingKinds, change.Kind) {
+		isOmitted := r.OmitsVersions && slices.Contains(versionKinds, change.Kind)
+		if !isSaid && !isOmitted && !slices.Contains(bookkeepingKinds, change.Kind) {
 			lines = append(lines, change.Lines...)
 		}
 	}
@@ -212,6 +217,9 @@ func (r *Rehearsed) historyLines(ctx context.Context, effect *Effect, lang i18n.
 // bookkeepingKinds lists the kinds of configuration record that a preview omits, because they only accompany another
 // change.
 var bookkeepingKinds = []string{configlog.NamesKind, configlog.OverridesKind, configlog.CopyKind}
+
+// versionKinds lists the kinds of configuration record that adopt, start or withdraw a procedure version.
+var versionKinds = []string{configlog.AdoptionsKind, string(organisation.ProcedureFact), configlog.WithdrawalKind}
 
 // renamings describes the dry run's changes to the district's title, and to officers' names, logins and e-mail
 // addresses. A new district and newly added officers are not listed. The configuration log holds only hashes of

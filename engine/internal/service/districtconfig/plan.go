@@ -10,6 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
@@ -138,6 +140,29 @@ func (s *planSchedule) recheck() {
 
 // Date returns the date on which a stored plan takes effect.
 func (p *Plan) Date() calendar.Date { return configlog.PlanDate(p.ID) }
+
+// ChangedProcedures returns the names of the procedures that the plan adds, removes or lists with another version,
+// either for its own district or for a province's wards.
+func (p *Plan) ChangedProcedures() (names []string) {
+	if p.Base == nil { // the plan creates its district
+		return nil
+	}
+	base := source.District("", p.Base).File
+	file := source.District("", p.File).File
+	before := slices.Concat(base.Procedures, base.WardProcedures)
+	after := slices.Concat(file.Procedures, file.WardProcedures)
+
+	for _, listed := range slices.Concat(before, after) {
+		matches := func(other organisation.Procedure) bool {
+			keepsVersion := other.Version == 0 || listed.Version == 0 // the file gives no number
+			return other.Name == listed.Name && (keepsVersion || other.Version == listed.Version)
+		}
+		if !slices.ContainsFunc(before, matches) || !slices.ContainsFunc(after, matches) {
+			names = appendNew(names, listed.Name)
+		}
+	}
+	return names
+}
 
 // DropPlan cancels a scheduled change that was returned by [Service.Plans]. The configuration log records the
 // cancellation in author's name.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/configlog"
@@ -18,10 +19,18 @@ import (
 // merged into it. Confidential cases are not counted. If procedure is "", the cases of all procedures are counted. On
 // an error, OpenByVersion also returns the counts so far.
 func (svc *Service) OpenByVersion(ctx context.Context, district, procedure string) (map[int]int, error) {
+	return svc.OpenSince(ctx, district, procedure, time.Time{})
+}
+
+// OpenSince is like [Service.OpenByVersion], but omits the cases that were received before since.
+func (svc *Service) OpenSince(ctx context.Context, district, procedure string, since time.Time) (map[int]int, error) {
 	cases, err := svc.config.Callbacks.OpenCases(ctx, district, procedure)
 	counts := map[int]int{}
 	for _, c := range cases {
-		counts[c.Version]++
+		// A transferred case counts from its receipt in the first district, as it does in a migration.
+		if received := calendar.Earliest(c.Origin.Received, c.CountsFrom()); !received.Before(since) {
+			counts[c.Version]++
+		}
 	}
 	return counts, err
 }
