@@ -34,7 +34,7 @@ func (c *City) runLive(run func()) {
 // live demo regularly has a loop to show. It does nothing if no district has a procedure that allows such a loop.
 func (c *City) scheduleQuarrel() {
 	sites := c.feasibleSites(&scenario{feasible: func(at site) bool {
-		return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.returnsToOtherUnit)
+		return at.takesEndlessReturns() && slices.ContainsFunc(at.States, at.returnsToOtherUnit)
 	}})
 	firstWednesday := c.firstDay() + 2
 	for day := firstWednesday; day < 7*c.Weeks && len(sites) > 0; day += 7 {

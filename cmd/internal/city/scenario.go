@@ -146,10 +146,14 @@ func offers(matches transitionFilter) func(site) bool {
 	}
 }
 
+// takesEndlessReturns reports whether nothing but a transition's own limit stops a case from being sent back again. A
+// loop policy would refuse the return, and an internal task that keeps coming back goes to its assigner.
+func (at site) takesEndlessReturns() bool { return at.LoopPolicy == nil && !at.IsInternal() }
+
 // allowsReturns reports whether the procedure lets one unit send a case back to another any number of times. The
 // scenarios that simulate ping-pong between units need this.
 func allowsReturns(at site) bool {
-	return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.canBounce)
+	return at.takesEndlessReturns() && slices.ContainsFunc(at.States, at.canBounce)
 }
 
 // canBounce reports whether a case in state s can be sent back to another unit any number of times. States in which one
@@ -188,7 +192,7 @@ func (at site) returnsWithinUnit(s *procedure.State) bool {
 // transitions or through its LoopPolicy.
 func allowsRework(at site) bool {
 	returnedBy := map[string]string{} // maps a state to the last role seen that sends cases back to it
-	return at.LoopPolicy == nil && at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
+	return at.takesEndlessReturns() && at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
 		if !returnsCase(at, s, trans) || trans.AtMost > 0 {
 			return false
 		}
