@@ -197,8 +197,13 @@ func TestComparingRandomCasesInTwoDistrictsDetectsThatOneHasAlteredProcedure(t *
 	shipped := compile("", "")
 	org, cal := timeline(t, everyRole(shipped)), weekdays(t)
 	for was, is := range map[string]string{
-		"by: [applicant, one_stop], except:": "by: one_stop, except:", "not_by: [submit], ": "", "sends_back: true, at_most: 2": "sends_back: true, at_most: 1",
+		"by: [applicant, one_stop], except:": "by: one_stop, except:",
+		"not_by: [submit], ":                 "",
+		"sends_back: true, to: compare":      "sends_back: true, at_most: 1, to: compare",
 	} {
+		if !strings.Contains(string(text), was) {
+			t.Fatalf("the procedure no longer contains %q", was)
+		}
 		altered := abroad(t, compile(was, is))
 		walk := rapid.Custom(func(r *rapid.T) string {
 			h, steps := &history{world: &world{m: shipped, cal: cal, org: org, c: &casefile.Case{ID: "case-1", District: "d1", Parent: journal.CaseRef{Case: "case-0", District: "d1"}}}}, 0
