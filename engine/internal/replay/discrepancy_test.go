@@ -450,12 +450,12 @@ var relativeFaults = []fault{
 		"house.2/1: the case number is ward-260302-0003.3, not ward-260302-0003.2",
 	},
 	{
-		"a child says that it ended in silence", forged("house.2", 2, func(e *journal.Entry) { e.IsSilence = true }),
+		"a child says that it ended in silence", forged("house.2", 4, func(e *journal.Entry) { e.IsSilence = true }),
 		"house/…: this entry and the child case disagree on whether…no answer came in time",
 	},
 	{
-		"a child says that it followed a suspension",
-		forged("house.2", 2, func(e *journal.Entry) { e.Child.Followed = 1 }),
+		"a child miscounts the notices that it followed",
+		forged("house.2", 4, func(e *journal.Entry) { e.Child.Followed++ }),
 		"house/…: this entry and the child case disagree…",
 	},
 	{
@@ -613,6 +613,46 @@ func TestAuditNeverPassesIfItCannotReadTheStore(t *testing.T) {
 		if !isReported && !isReturned {
 			t.Errorf("read %d, %s, meets damage: the audit finds %q, %v; want a discrepancy", i, method, s.describe(v),
 				err)
+		}
+	}
+}
+
+// The audit of one case reads its relatives to confirm a parent's notice, and to explain a summary that differs.
+func TestOutageWhileARelativeIsReadNeitherClearsNorAccusesACase(t *testing.T) {
+	w := newVariedWard(t)
+	errOutage := errors.New("the database is down")
+
+	for _, f := range []fault{
+		{"an honest child", alone("house.2", func(*storedData) {}), ""},
+		{
+			"a parent with a wrong summary",
+			alone("house", func(s *storedData) { s.cases["house"].Summary.State = "x" }),
+			"house/…: in case lists, the state is x, not done",
+		},
+	} {
+		s := w.stored(t)
+		f.alter(s)
+		var reads []string
+		s.onRead = func(method string) error {
+			reads = append(reads, method)
+			return nil
+		}
+		if v, err := s.audit(); err != nil || !matches(s.describe(v), f.want) {
+			t.Fatalf("%s: the audit finds %q, %v; want %q", f.name, s.describe(v), err, f.want)
+		}
+
+		for i, method := range reads {
+			count := 0
+			s.onRead = func(string) error {
+				if count++; count == i+1 {
+					return errOutage
+				}
+				return nil
+			}
+			if v, err := s.audit(); !errors.Is(err, errOutage) {
+				t.Errorf("%s: read %d, %s, fails: the audit finds %q, %v; want the error",
+					f.name, i, method, s.describe(v), err)
+			}
 		}
 	}
 }

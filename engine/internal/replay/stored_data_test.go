@@ -58,6 +58,7 @@ states:
     within: 5 working days
     opens: {books: {at: boss, within: 2 working days}}
     transitions:
+      hold: {title: Tạm dừng | Hold, suspends: 5 working days}
       heard: {title: Đã có ý kiến | Heard, after: all children, to: done}
   done: {title: Xong | Done, outcome: done}
 `
@@ -66,7 +67,7 @@ states:
 //
 //   - "good", which is signed in time, and "again", which follows it;
 //   - "late", which misses two limits at the same instant, and has a ruling;
-//   - "house", with its requests "house.1" for a step and "house.2" for an opinion;
+//   - "house", with its requests "house.1" for a step and "house.2" for an opinion, which follows a suspension;
 //   - "moved", which was transferred from the district town;
 //   - "slip", which is voided;
 //   - "keyed", which has a key, and is migrated to version 2.
@@ -104,7 +105,10 @@ func newVariedWard(t *testing.T) *variedWard {
 		}},
 		fireTimers(monday), witness(monday),
 		transition(hour(1), "good", "pass", "binh"), transition(hour(2), "good", "sign", "chi"),
-		answer(hour(2), 0, "visit"), fireTimers(hour(2)), answer(hour(2), 1, "agree"), fireTimers(hour(2)),
+		answer(hour(2), 0, "visit"), fireTimers(hour(2)),
+		transition(hour(2), "house", "hold", "an"), fireTimers(hour(2)),
+		transition(hour(3), "house", engine.Resume, "an"), fireTimers(hour(3)),
+		answer(hour(3), 1, "agree"), fireTimers(hour(3)),
 		transition(hour(24), "late", "pass", "binh"), fireTimers(hour(72)), transition(hour(72), "late", "sign", "chi"),
 		excuse(hour(72), "late", "chi", hour(25), hour(26)),
 		openAs(thursday, "ward", "keyed", engine.Opening{Procedure: "permit", Key: "PP-1", Command: by("Vũ Nam")}),
