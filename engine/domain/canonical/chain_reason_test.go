@@ -46,9 +46,11 @@ func TestDiffersShowsValuesInWordsThatAnAuditorCanRead(t *testing.T) {
 		got, want any
 		text      string
 	}{
-		{"seq", 0, uint8(0), "the entry number is 0, not 0"},
+		{"seq", 0, 3, "the entry number is 0, not 3"},
+		{"position", 3, uint8(0), "the position in the log is 3, not 0"},
 		{"late", true, false, "the flag “resolved late” is “yes”, not “no”"},
-		{"due_at", time.Time{}, nil, "the due date is empty, not empty"},
+		{"due_at", time.Time{}, "04/03/2026", "the due date is empty, not 04/03/2026"},
+		{"calendar", "england", nil, "the calendar version is england, not empty"},
 		{"hash", [32]byte{0xab, 8: 0xcd}, [32]byte{}, "the fingerprint is ab00000000000000…, not empty"},
 		{"colour", "red", "", "“colour” is red, not empty"},
 	} {

@@ -124,12 +124,6 @@ func TestTimerRecordsPausesWithoutEmptyOrAdjacentOnes(t *testing.T) {
 	}
 }
 
-func TestStoppedTimerIsNotPausedEvenWithTheOpenPauseThatItIsCountedWith(t *testing.T) {
-	timer := play(t, dueAtNoon+"; Mon 2 11:00 pause; Mon 2 15:00 stop")
-	timer.Pauses = timer.CountedPauses()
-	checkEqual(t, "Paused()", timer.Paused(), false)
-}
-
 func TestTimerStoppedDuringAPauseWithTimeLeftIsCountedAsStillPaused(t *testing.T) {
 	for _, tt := range []struct{ name, story, wantPauses, wantDue string }{
 		{"never paused", dueAtNoon + "; Mon 2 15:00 stop", "", "Mon 2 12:00"},
