@@ -26,8 +26,8 @@ const (
 	fraudMissed   outcome = "fraud: not listed"
 )
 
-// recorded is the number of stories with each outcome. The project's README and limits.md quote the numbers for
-// buck-passing and honest stories, so update those pages too.
+// recorded is the number of stories with each outcome. The guide limits.md quotes the numbers for buck-passing and
+// honest stories, and the project's README sums them up, so update those pages too.
 var recorded = map[outcome]int{
 	passersNamed:  63,
 	innocentNamed: 4,
