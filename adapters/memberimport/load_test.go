@@ -62,17 +62,19 @@ type fixture struct {
 	store *failingStore
 }
 
-// failingStore fails to store key-value items, such as officers' names, for one district.
+// failingStore fails to change the configuration of one district.
 type failingStore struct {
 	*memory.Store
 	district string
 }
 
-func (s *failingStore) PutItems(ctx context.Context, district string, items []store.Item) error {
+func (s *failingStore) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	if district == s.district {
 		return errors.New("killed")
 	}
-	return s.Store.PutItems(ctx, district, items)
+	return s.Store.Append(ctx, district, expect, records, items...)
 }
 
 func newFixture(t *testing.T) *fixture {
@@ -357,8 +359,6 @@ func TestReloadingOldWorkbookDoesNotUndoLaterMergerOfWards(t *testing.T) {
 	}
 }
 
-// The test interrupts the load at the worst moment: after a district's configuration log has been written, but before
-// its officers' names have.
 func TestInterruptedLoadCanBeRepeated(t *testing.T) {
 	for _, district := range []string{landOffice, firstWard, secondWard} {
 		f := newFixture(t)

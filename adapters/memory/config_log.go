@@ -17,8 +17,13 @@ import (
 // The caller passes the number of records that it expects the log to have, and gets store.ErrConflict if that is wrong.
 // Records must not go back in time: Append returns a *store.PastError if one is dated before the preceding record, or
 // before the district's latest journal entry.
-func (s *Store) Append(ctx context.Context, name string, expect int64, records []store.ConfigLogRecord) error {
+func (s *Store) Append(
+	ctx context.Context, name string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	if err := store.CheckConfigLog(name, expect, records); err != nil {
+		return err
+	}
+	if err := store.CheckItems(name, items); err != nil {
 		return err
 	}
 
@@ -54,6 +59,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		district.last = last
 		s.advanceClock(last)
 		s.districts[name] = district
+		s.putItems(name, items)
 		return nil
 	})
 }
@@ -132,20 +138,25 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	}
 
 	return s.write(ctx, func() error {
-		if s.items[district] == nil {
-			s.items[district] = map[itemKey][]byte{}
-		}
-
-		for _, item := range items {
-			key := itemKey{item.Kind, item.Name}
-			if len(item.Value) == 0 {
-				delete(s.items[district], key)
-			} else {
-				s.items[district][key] = bytes.Clone(item.Value)
-			}
-		}
+		s.putItems(district, items)
 		return nil
 	})
+}
+
+// putItems writes or deletes items. The caller must hold the write lock.
+func (s *Store) putItems(district string, items []store.Item) {
+	if s.items[district] == nil {
+		s.items[district] = map[itemKey][]byte{}
+	}
+
+	for _, item := range items {
+		key := itemKey{item.Kind, item.Name}
+		if len(item.Value) == 0 {
+			delete(s.items[district], key)
+		} else {
+			s.items[district][key] = bytes.Clone(item.Value)
+		}
+	}
 }
 
 // Item implements [store.Items]. It returns one value from the key-value store, or store.ErrNotFound.

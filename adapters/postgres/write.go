@@ -26,8 +26,13 @@ const (
 
 // Append implements [store.ConfigLogs]. It atomically adds records to a district's configuration log. The expect
 // parameter is the position of the log's last record, or 0 to create the district.
-func (s *Store) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+func (s *Store) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	if err := store.CheckConfigLog(district, expect, records); err != nil {
+		return err
+	}
+	if err := store.CheckItems(district, items); err != nil {
 		return err
 	}
 	id := sqlstore.DistrictID(district)
@@ -53,8 +58,13 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 		}
 	}
 
-	answer, err := call[[]byte](ctx, s, sqlAppend, id, district, expect,
-		times.bytes(), kinds.bytes(), hashes.bytes(), bodies.bytes())
+	statement := sqlAppend
+	args := []any{id, district, expect, times.bytes(), kinds.bytes(), hashes.bytes(), bodies.bytes()}
+	if len(items) > 0 {
+		statement = sqlAppendWithItems
+		args = append(args, itemArrays(items)...)
+	}
+	answer, err := call[[]byte](ctx, s, statement, args...)
 	if err != nil {
 		return err
 	}
@@ -124,6 +134,13 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 		return nil
 	}
 
+	args := append([]any{sqlstore.DistrictID(district), district}, itemArrays(items)...)
+	_, err := call[string](ctx, s, sqlPutItems, args...)
+	return err
+}
+
+// itemArrays returns the kinds, names and values of items as three SQL arguments.
+func itemArrays(items []store.Item) []any {
 	kinds := array{elem: oid.T_text}
 	names := array{elem: oid.T_text}
 	values := array{elem: oid.T_bytea}
@@ -136,10 +153,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 			values.blob(item.Value)
 		}
 	}
-
-	id := sqlstore.DistrictID(district)
-	_, err := call[string](ctx, s, sqlPutItems, id, district, kinds.bytes(), names.bytes(), values.bytes())
-	return err
+	return []any{kinds.bytes(), names.bytes(), values.bytes()}
 }
 
 // PutDefinitions implements [store.Definitions].

@@ -110,12 +110,14 @@ type interruptingStore struct {
 	interrupt func()
 }
 
-func (s *interruptingStore) Append(ctx context.Context, district string, after int64, records []store.ConfigLogRecord) error {
+func (s *interruptingStore) Append(
+	ctx context.Context, district string, after int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	if interrupt := s.interrupt; interrupt != nil {
 		s.interrupt = nil
 		interrupt()
 	}
-	return s.Store.Append(ctx, district, after, records)
+	return s.Store.Append(ctx, district, after, records, items...)
 }
 
 func TestConcurrentDayOffAndStaffChangeToOneDistrictAreBothKept(t *testing.T) {

@@ -51,24 +51,6 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 	return []store.Item{kv.Alert.JSON(key, a)}, nil
 }
 
-// storeAlert queues a security alert for an officer. The key identifies the alert within the district. It does nothing
-// if the officer cannot be reached by e-mail or by a gateway such as SMS.
-//
-// A background job sends the alert. The map nf.rounds holds the time of that job's next run for each district, and
-// storeAlert deletes the district's time to make the run due at once.
-func (nf *notifier) storeAlert(ctx context.Context, district, key string, a alert) error {
-	items, err := nf.alertItems(ctx, district, key, a)
-	if err != nil {
-		return err
-	}
-	if len(items) == 0 {
-		return nil
-	}
-
-	defer nf.rounds.Delete(district)
-	return errmap.Wrap(kv.Write(ctx, nf.Store, district, items...))
-}
-
 // storedPerson reads an officer's name, login and e-mail address from the store, bypassing the cache. It returns the
 // zero Person if nothing is stored for the officer.
 func (nf *notifier) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
@@ -89,7 +71,17 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	}
 
 	to := outbound.Recipient{Officer: officer, Email: person.Email}
-	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: issuer, At: now})
+	items, err := nf.alertItems(ctx, district, invitation, alert{To: to, By: issuer, At: now})
+	if err != nil {
+		return err
+	}
+	if len(items) == 0 {
+		return nil
+	}
+
+	// A background job sends the alert. Delete the time of that job's next run, to make the run due at once.
+	defer nf.rounds.Delete(district)
+	return errmap.Wrap(kv.Write(ctx, nf.Store, district, items...))
 }
 
 // alertsOfLoginChanges returns security alerts for the officers whose login or e-mail address is about to change,
@@ -202,21 +194,30 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, reque
 	return nil
 }
 
-// alertOfPowers queues security alerts after a change to a district's configuration, so that an administrator cannot
-// gain powers unnoticed. author identifies who made the change. There are two kinds of alert:
+// alertsOfPowers returns the security alerts to store with records, a change to a district's configuration, so that an
+// administrator cannot gain powers unnoticed. There are two kinds of alert:
 //
 //   - An officer is told if somebody else has named a substitute to act for them during a leave.
 //   - A unit's head is told if the author has given themselves a role or a head's powers in that unit or below it.
 //
 // The change itself is not refused, because an administrator may assign any post. Changes by the server's operator
 // cause no alert, because the operator can write to the database anyway.
-func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.State, author string) error {
-	// There is nothing to report if the organisation is unchanged. A new district has no earlier staff to warn. After a
-	// merger, the successor district sends the alerts.
+func (nf *notifier) alertsOfPowers(
+	ctx context.Context, before *configlog.State, records []configlog.Record,
+) ([]store.Item, error) {
+	author := records[0].By
+	if isNewDistrict := before.Position == 0; isNewDistrict || author == configlog.CommandLine {
+		return nil, nil
+	}
+	after, err := before.With(records)
+	if err != nil {
+		return nil, err
+	}
+
+	// There is nothing to report if the organisation is unchanged. After a merger, the successor sends the alerts.
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
-	isNewDistrict := before.Position == 0
-	if author == configlog.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
-		return nil
+	if is == was || is.ContinuedBy() != "" {
+		return nil, nil
 	}
 
 	var alerts []alert
@@ -234,6 +235,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 		alerts = append(alerts, alert{To: outbound.Recipient{Officer: head}, Units: units})
 	}
 
+	var all []store.Item
 	for i, a := range alerts {
 		a.By = author
 		a.At = after.At
@@ -241,16 +243,18 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 
 		// An imported configuration file may also change the recipient's address. The alert still goes to the former
 		// address, because the file's personal details have not been stored yet.
+		var items []store.Item
 		person, err := nf.storedPerson(ctx, after.District, a.To.Officer)
 		if err == nil {
 			a.To.Email = person.Email
-			err = nf.storeAlert(ctx, after.District, key, a)
+			items, err = nf.alertItems(ctx, after.District, key, a)
 		}
 		if errors.Is(err, errs.ErrUnavailable) { // any other error, such as a corrupt record, loses only this alert
-			return err
+			return nil, err
 		}
+		all = append(all, items...)
 	}
-	return nil
+	return all, nil
 }
 
 // isWithinKnownLeave reports whether a leave of absence adds nothing to the leaves that were recorded before. Such a

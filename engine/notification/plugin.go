@@ -48,7 +48,7 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf.roundSlots = make(chan struct{}, maxRounds)
 	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.runRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
-		Appended:           nf.alertOfPowers,
+		Appending:          nf.alertsOfPowers,
 		Renaming:           nf.alertsOfLoginChanges,
 		Reset:              nf.alertOfReset,
 		BeforeEraseOfficer: nf.alertOfErasure,

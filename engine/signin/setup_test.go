@@ -87,9 +87,11 @@ type pausingStore struct {
 	pause func()
 }
 
-func (s pausingStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+func (s pausingStore) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	s.pause()
-	return s.Store.Append(ctx, district, expect, records)
+	return s.Store.Append(ctx, district, expect, records, items...)
 }
 
 // One node has found the database empty and is about to write, when another is asked to finish.

@@ -116,10 +116,13 @@ type Timers interface {
 type ConfigLogs interface {
 	// Append atomically adds records to a district's configuration log. The first append creates the district.
 	//
+	// The items are written in the same transaction, as by [Items.PutItems]. Pass the data whose hashes the records
+	// hold, such as officers' names, so that a crash cannot store one without the other.
+	//
 	// The expect parameter is the position of the log's last record, or 0 for a new district. Append returns
 	// ErrConflict if the log ends elsewhere. It returns a *PastError if a record is dated before an earlier record or
 	// any journal entry of the district, because such a record would change past decisions.
-	Append(ctx context.Context, district string, expect int64, records []ConfigLogRecord) error
+	Append(ctx context.Context, district string, expect int64, records []ConfigLogRecord, items ...Item) error
 	// ConfigLog yields a district's records in order, starting at position after+1. It yields nothing for an unknown
 	// district.
 	ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[ConfigLogRecord, error]

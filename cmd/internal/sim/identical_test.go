@@ -187,11 +187,13 @@ func (p *province) auditEachAlone(step) {
 // standard.
 type deafStore struct{ store.Store }
 
-func (s deafStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+func (s deafStore) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	if district == "b" && records[0].At.After(begin.AddDate(0, 0, 1)) {
 		return store.ErrUnavailable
 	}
-	return s.Store.Append(ctx, district, expect, records)
+	return s.Store.Append(ctx, district, expect, records, items...)
 }
 
 func TestProvinceSimulationDetectsInjectedBugs(t *testing.T) {

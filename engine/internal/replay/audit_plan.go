@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -44,7 +45,8 @@ func (a *audit) auditPlans() error {
 // damagedPlans returns the IDs of the plans that do not match their hashes in the district's configuration log.
 //
 // A district can also schedule a plan for another district that does not exist yet. Such a plan counts as damaged if it
-// was altered. It may be missing, however, because a backup of a single district omits it.
+// was altered. It may be missing, however, because a backup of a single district omits it. It may also be an earlier
+// version, which is never applied, because a crash can fall between recording such a plan and storing it.
 func (a *audit) damagedPlans() ([]string, error) {
 	items, err := a.Plans(a.district.Name)
 	if err != nil {
@@ -56,8 +58,7 @@ func (a *audit) damagedPlans() ([]string, error) {
 	schedule := a.state.Schedule()
 	for _, key := range slices.Sorted(maps.Keys(schedule)) {
 		district, id, _ := strings.Cut(key, "/")
-		digest := schedule[key].Digest
-		isScheduled := digest != ""
+		isScheduled := schedule[key].Digest != ""
 		// DamagedPlans has checked the district's own plans. A plan that is no longer scheduled has no digest to check.
 		if district == a.district.Name || !isScheduled {
 			continue
@@ -67,7 +68,7 @@ func (a *audit) damagedPlans() ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if plan == nil || configlog.PlanDigest(plan) == digest {
+		if plan == nil || a.wasScheduled(key, configlog.PlanDigest(plan)) {
 			continue
 		}
 
@@ -82,4 +83,16 @@ func (a *audit) damagedPlans() ([]string, error) {
 		}
 	}
 	return damaged, nil
+}
+
+// wasScheduled reports whether the district's configuration log has ever recorded digest for the plan with that key.
+func (a *audit) wasScheduled(key, digest string) bool {
+	return slices.ContainsFunc(a.records, func(rec configlog.Record) bool {
+		if rec.Kind != configlog.ScheduleKind {
+			return false
+		}
+		var changes configlog.Schedule
+		_ = json.Unmarshal([]byte(rec.Body), &changes) // auditConfigLog has decoded it already
+		return changes[key].Digest == digest
+	})
 }

@@ -24,6 +24,29 @@ var configLogChecks = []Check{
 		}
 		same(t, "configuration log of an unknown district", collect(t, s.ConfigLog(ctx, "nowhere", 0)), nil)
 	}},
+	{Name: "an append stores its records and its items together, or neither", Run: func(t testing.TB, s store.Store) {
+		item := func(name, value string) store.Item {
+			return store.Item{District: "d1", Kind: "name", Name: name, Value: []byte(value)}
+		}
+		wantItems := func(want ...store.Item) {
+			t.Helper()
+			got, err := s.Items(ctx, "name", "d1")
+			ok(t, err)
+			same(t, "items", got, want)
+		}
+		first := []store.ConfigLogRecord{record(1, hour(1))}
+		second := []store.ConfigLogRecord{record(2, hour(2))}
+		ok(t, s.Append(ctx, "d1", 0, first, item("a", "An"), item("b", "Binh")))
+
+		wantError(t, s.Append(ctx, "d1", 0, first, item("a", "Conflict")), store.ErrConflict)
+		wantError(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, start)}, item("a", "Past")), store.ErrPast)
+		wantError(t, s.Append(ctx, "d1", 1, second, item("a", "Once"), item("a", "Twice")), store.ErrInvalid)
+		wantItems(item("a", "An"), item("b", "Binh"))
+
+		ok(t, s.Append(ctx, "d1", 1, second, item("a", ""), item("b", "Bao")))
+		wantItems(item("b", "Bao"))
+		same(t, "configuration log", collect(t, s.ConfigLog(ctx, "d1", 0)), append(first, second...))
+	}},
 	{Name: "an append elsewhere than at the end conflicts", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		wantError(t, s.Append(ctx, "d1", 0, []store.ConfigLogRecord{record(1, hour(9))}), store.ErrConflict)

@@ -286,8 +286,12 @@ func (s proxy) Due(ctx context.Context, district string, after store.PageKey, no
 	return due, next, more, nil
 }
 
-func (s proxy) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
-	return do(ctx, s.of(district), "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
+func (s proxy) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
+	return do(ctx, s.of(district), "Append", func() error {
+		return s.inner.Append(ctx, district, expect, records, items...)
+	})
 }
 
 func (s proxy) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {

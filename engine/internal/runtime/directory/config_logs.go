@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -229,13 +231,18 @@ func (rs *ConfigLogs) Records(ctx context.Context, name string, after int64) ([]
 
 // Append adds records to a district's configuration log, and returns the resulting configuration. The state argument is
 // the configuration on which the records are based. Append returns store.ErrConflict if the log has grown since state
-// was read.
+// was read. The items are stored in the same transaction.
 //
 // Before returning, Append waits for the cached copies on other nodes to expire; see [CacheTTL]. A query that begins
 // afterwards therefore sees the new records on any node.
 func (rs *ConfigLogs) Append(
-	ctx context.Context, state *configlog.State, records []configlog.Record,
+	ctx context.Context, state *configlog.State, records []configlog.Record, items ...store.Item,
 ) (_ *configlog.State, err error) {
+	items, err = kv.Prepare(items)
+	if err != nil {
+		return nil, err
+	}
+
 	// Before returning, sleep until the cached copies on all nodes have expired. No wait is needed for a new district,
 	// which nobody has cached, or after a conflict, which changed nothing. After any other error, the records may have
 	// been stored.
@@ -251,9 +258,11 @@ func (rs *ConfigLogs) Append(
 		rows[i] = store.ConfigLogRecord{Position: r.Position, At: r.At, Kind: r.Kind, Bytes: r.Bytes, Hash: r.Hash}
 	}
 
-	err = rs.store.Append(ctx, state.District, state.Position, rows)
-	if errors.Is(err, store.ErrUnavailable) {
-		// The outcome is unknown, so check whether the records were stored after all.
+	err = rs.store.Append(ctx, state.District, state.Position, rows, items...)
+	// If the outcome is unknown, check whether the records were stored after all. That would not show whether erased
+	// personal data is gone from the store's files, so an erasure keeps its error.
+	isErasure := func(item store.Item) bool { return item.IsErasure && len(item.Value) == 0 }
+	if errors.Is(err, store.ErrUnavailable) && !slices.ContainsFunc(items, isErasure) {
 		if latest, ok := rs.endsWith(ctx, state.District, &records[len(records)-1]); ok {
 			return latest, nil
 		}

@@ -18,10 +18,10 @@ type interruptedConfigLogs struct {
 }
 
 func (r *interruptedConfigLogs) Append(
-	ctx context.Context, district string, after int64, records []store.ConfigLogRecord,
+	ctx context.Context, district string, after int64, records []store.ConfigLogRecord, items ...store.Item,
 ) error {
 	defer r.afterAppend()
-	return r.ConfigLogs.Append(ctx, district, after, records)
+	return r.ConfigLogs.Append(ctx, district, after, records, items...)
 }
 
 // The cache is cleared when the database is rolled back. A log that was read or written before the rollback must not

@@ -541,7 +541,7 @@ func (s *Overlay) Outdated(
 }
 
 // Append returns [store.ErrReadOnly].
-func (s *Overlay) Append(context.Context, string, int64, []store.ConfigLogRecord) error {
+func (s *Overlay) Append(context.Context, string, int64, []store.ConfigLogRecord, ...store.Item) error {
 	return store.ErrReadOnly
 }
 

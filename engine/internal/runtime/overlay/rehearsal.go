@@ -84,7 +84,12 @@ func (s *Rehearsal) Advance(_ context.Context, to time.Time) error {
 // Append implements [store.ConfigLogs]. It adds records to a district's configuration log, in memory only. The expect
 // parameter is the position at which the caller believes that the log ends. Append returns [store.ErrConflict] if the
 // log has grown beyond that position.
-func (s *Rehearsal) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+func (s *Rehearsal) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
+	if err := store.CheckItems(district, items); err != nil {
+		return err
+	}
 	for _, err := range s.ConfigLog(ctx, district, expect) {
 		return cmp.Or(err, store.ErrConflict)
 	}
@@ -96,6 +101,7 @@ func (s *Rehearsal) Append(ctx context.Context, district string, expect int64, r
 		return store.ErrConflict
 	}
 	s.records[district] = append(added, records...)
+	s.addItems(district, items)
 	return nil
 }
 
@@ -226,11 +232,16 @@ func (s *Rehearsal) PutItems(_ context.Context, district string, items []store.I
 
 	s.changesMu.Lock()
 	defer s.changesMu.Unlock()
+	s.addItems(district, items)
+	return nil
+}
+
+// addItems keeps items in memory. The caller must hold s.changesMu.
+func (s *Rehearsal) addItems(district string, items []store.Item) {
 	for _, item := range items {
 		item.District = district
 		s.items[district] = append(s.items[district], item)
 	}
-	return nil
 }
 
 // writtenItems returns the key-value items of one kind that the dry run has written in a district, oldest first. If

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/internal/runtime/logtree"
 	"github.com/motcua/motcua/engine/internal/service/storecopy"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -40,6 +41,31 @@ func (svc *Service) ConfigLog(ctx context.Context, district string) (*configlog.
 func (svc *Service) AppendToConfigLog(
 	ctx context.Context, district string, changes func(*configlog.State, time.Time) ([]configlog.Record, error),
 ) (configLogUpdate, error) {
+	return svc.appendChange(ctx, district, withoutItems(changes))
+}
+
+// AppendAt is like [Service.AppendToConfigLog], but stamps the records with the given time. It uses a later time if the
+// log or the store requires that.
+func (svc *Service) AppendAt(
+	ctx context.Context, district string, now time.Time,
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+) (configLogUpdate, error) {
+	return svc.appendChangeAt(ctx, district, now, withoutItems(changes))
+}
+
+// A changeFunc returns the records to append to a configuration log, and the items to write in the same transaction.
+// Data whose hash is in a record must be such an item, because otherwise a crash would look like tampering to an audit.
+type changeFunc func(state *configlog.State, now time.Time) ([]configlog.Record, []store.Item, error)
+
+func withoutItems(changes func(*configlog.State, time.Time) ([]configlog.Record, error)) changeFunc {
+	return func(state *configlog.State, now time.Time) ([]configlog.Record, []store.Item, error) {
+		records, err := changes(state, now)
+		return records, nil, err
+	}
+}
+
+// appendChange is like [Service.AppendToConfigLog], but also writes items.
+func (svc *Service) appendChange(ctx context.Context, district string, change changeFunc) (configLogUpdate, error) {
 	now, err := svc.Now(ctx)
 	if err != nil {
 		return configLogUpdate{}, err
@@ -47,16 +73,12 @@ func (svc *Service) AppendToConfigLog(
 	if now.IsZero() { // a virtual clock has not started
 		now = VirtualEpoch
 	}
-	return svc.AppendAt(ctx, district, now, changes)
+	return svc.appendChangeAt(ctx, district, now, change)
 }
 
-// AppendAt is like [Service.AppendToConfigLog], but stamps the records with the given time. It uses a later time if the
-// log or the store requires that.
-//
-// Plugins are notified after the records are stored, so an error does not always mean that the log is unchanged.
-func (svc *Service) AppendAt(
-	ctx context.Context, district string, now time.Time,
-	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+// appendChangeAt is like [Service.AppendAt], but also writes items.
+func (svc *Service) appendChangeAt(
+	ctx context.Context, district string, now time.Time, change changeFunc,
 ) (configLogUpdate, error) {
 	for range 1 + concurrent.Retries {
 		state, err := svc.configLogToChange(ctx, district)
@@ -65,15 +87,21 @@ func (svc *Service) AppendAt(
 		}
 
 		now = calendar.Later(now, state.At) // no record may be older than the one before it
-		records, err := changes(state, now)
+		records, items, err := change(state, now)
 		if err != nil {
 			return configLogUpdate{}, errmap.Wrap(err)
 		}
 		if len(records) == 0 {
-			return configLogUpdate{District: district, Position: state.Position}, nil
+			return configLogUpdate{District: district, Position: state.Position}, svc.putItems(ctx, district, items)
 		}
 
-		next, err := svc.Node.ConfigLogs.Append(ctx, state, records)
+		alerts, err := svc.config.Hooks.Appending(ctx, state, records)
+		if err != nil {
+			return configLogUpdate{}, errmap.Wrap(err)
+		}
+		items = append(items, alerts...)
+
+		next, err := svc.Node.ConfigLogs.Append(ctx, state, records, items...)
 		// The store rejects a record that is dated too far back. Retry with the earliest time that it accepts.
 		if past, isTooEarly := errors.AsType[*store.PastError](err); isTooEarly {
 			now = past.NotBefore
@@ -86,10 +114,10 @@ func (svc *Service) AppendAt(
 			return configLogUpdate{}, errmap.Wrap(err)
 		}
 
-		// The records are already stored, so notify the plugins even if the clock cannot be advanced.
-		clockErr := svc.advancePast(ctx, next.ChangedAt)
-		hookErr := svc.config.Hooks.Appended(ctx, state, next, records[0].By)
-		if err := errors.Join(clockErr, hookErr); err != nil {
+		if len(items) > 0 {
+			svc.config.Hooks.Wake(district)
+		}
+		if err := svc.advancePast(ctx, next.ChangedAt); err != nil {
 			return configLogUpdate{}, err
 		}
 		return configLogUpdate{District: district, Records: len(records), Position: next.Position}, nil
@@ -97,6 +125,14 @@ func (svc *Service) AppendAt(
 
 	return configLogUpdate{}, errs.New(errs.ErrConflict, "too many people are changing the configuration of “%s” at once", district).
 		WithHint("try again")
+}
+
+// putItems writes items that need no new record, for example because the configuration log has their hashes already.
+func (svc *Service) putItems(ctx context.Context, district string, items []store.Item) error {
+	if len(items) == 0 {
+		return nil
+	}
+	return errmap.Wrap(kv.Write(ctx, svc.Store, district, items...))
 }
 
 // AppendEvidence appends audit records to a district's configuration log, attributed to the given author. Such records

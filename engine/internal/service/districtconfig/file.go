@@ -63,7 +63,8 @@ func (svc *Service) CurrentFile(ctx context.Context, district string) (*organisa
 // stored name whose hash is not in the log.
 //
 // Without this check, the next administrator to edit the district would record the altered name as their own change. A
-// match with any hash in the log is accepted, not just the latest, because a district file may be only partly loaded.
+// match with any hash in the log is accepted, not just the latest, because a crash of release 0.9.0 or earlier
+// could record a name without storing it.
 func (svc *Service) checkNamesAreRecorded(
 	ctx context.Context, state *configlog.State, people map[string]organisation.Person,
 ) error {

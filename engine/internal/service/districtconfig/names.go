@@ -67,8 +67,8 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 // AppendWithNames is like [Service.AppendToConfigLog], but also sets officers' names. The people map gives the names by
 // officer id, and a zero Person erases the name.
 //
-// Names are stored outside the log so that they can be erased, and the log records only their salted hashes. The hashes
-// are written first. If storing the names then fails, audits report a mismatch until the call is repeated.
+// Names are stored outside the log so that they can be erased, and the log records only their salted hashes. Both are
+// written in one transaction.
 func (svc *Service) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, author string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
@@ -76,48 +76,32 @@ func (svc *Service) AppendWithNames(
 	return svc.appendWithNames(ctx, district, people, author, changes, *svc.config.Hooks)
 }
 
-// appendWithNames implements [Service.AppendWithNames]. It appends records to a district's configuration log, together
-// with salted hashes of the given officers' names. It then stores the names themselves outside the log.
-//
-// hooks lists the plugins to notify of changed names, and may be nil. A plugin can return further items to store with
-// the names, such as a security alert.
+// appendWithNames implements [Service.AppendWithNames]. hooks lists the plugins to notify of changed names, and may be
+// nil. A plugin can return further items to store with the names, such as a security alert.
 func (svc *Service) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, author string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
 ) (configLogUpdate, error) {
-	// The append may be retried. Each attempt overwrites these items, so they match the hashes that end up in the log.
-	var nameItems, hookItems []store.Item
-	changesWithNames := func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
+	defer svc.names.Delete(district)
+
+	withNames := func(state *configlog.State, now time.Time) ([]configlog.Record, []store.Item, error) {
 		records, err := changes(state, now)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 
-		var commitments configlog.Names
-		commitments, nameItems, err = svc.nameChanges(ctx, state, people)
+		commitments, names, err := svc.nameChanges(ctx, state, people)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		hookItems, err = hooks.Renaming(ctx, state, nameItems, author, now)
+		alerts, err := hooks.Renaming(ctx, state, names, author, now)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		return state.WithNames(records, commitments, author, now)
+		records, err = state.WithNames(records, commitments, author, now)
+		return records, append(names, alerts...), err
 	}
-
-	update, err := svc.AppendToConfigLog(ctx, district, changesWithNames)
-	if err != nil {
-		return configLogUpdate{}, err
-	}
-
-	// Store the plugins' items together with the names, and wake the plugins only after that write.
-	if len(hookItems) > 0 {
-		defer hooks.Wake(district)
-	}
-	if err := svc.putNames(ctx, district, append(nameItems, hookItems...)); err != nil {
-		return configLogUpdate{}, err
-	}
-	return update, nil
+	return svc.appendChange(ctx, district, withNames)
 }
 
 // EraseOfficer erases an officer's names, login and other personal data. It covers the district, the districts merged
@@ -240,15 +224,6 @@ func (svc *Service) nameChanges(
 		}
 	}
 	return commitments, items, nil
-}
-
-// putNames writes officers' names and related items to the store, and invalidates the district's cached names.
-func (svc *Service) putNames(ctx context.Context, district string, items []store.Item) error {
-	if len(items) == 0 {
-		return nil
-	}
-	defer svc.names.Delete(district)
-	return errmap.Wrap(kv.Write(ctx, svc.Store, district, items...))
 }
 
 func (svc *Service) errNoName(ctx context.Context, district, officer string) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -87,24 +88,17 @@ func (svc *Service) putFile(ctx context.Context, plan Plan, author string) error
 // ReplacePlans removes the plans in old, and stores plans in their place. Plans are keyed by District and ID. The
 // change is recorded in author's name.
 //
-// The change is not atomic. A digest of each plan is first recorded in a configuration log, to detect tampering. The
-// plans are then written in one transaction per district. After an error, the stored plans may not match their digests
-// until the call is repeated.
+// A digest of each plan is recorded in a configuration log, to detect tampering; see [Service.writePlans].
 func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, author string) error {
-	if err := svc.recordPlans(ctx, old, plans, author); err != nil {
+	schedules, err := svc.scheduleChanges(ctx, old, plans)
+	if err != nil {
 		return err
 	}
 
-	// Queue the writes before the deletions, for two reasons:
-	//
-	//   - Only the first operation on a key is kept, so a plan that is overwritten is not also deleted.
-	//   - After an interruption, a leftover old plan is harmless, but a missing new plan cannot be applied.
-	var districts []string
+	// Queue the writes before the deletions. Only the first operation on a key is kept, so a plan that is overwritten
+	// is not also deleted.
 	items := map[string][]store.Item{}
 	add := func(plan Plan, item store.Item) {
-		if items[plan.District] == nil {
-			districts = append(districts, plan.District)
-		}
 		hasSameKey := func(other store.Item) bool { return other.Name == plan.ID }
 		if !slices.ContainsFunc(items[plan.District], hasSameKey) {
 			items[plan.District] = append(items[plan.District], item)
@@ -122,9 +116,39 @@ func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, author 
 	if len(plans) > 0 {
 		defer svc.plans.recheck() // also after an error, because some plans may have been stored
 	}
-	for _, district := range districts {
-		if err := kv.Write(ctx, svc.Store, district, items[district]...); err != nil {
-			return errmap.Wrap(err)
+	return svc.writePlans(ctx, schedules, items, author)
+}
+
+// writePlans records schedules in the configuration logs, and writes items, which hold the plans. Both maps are keyed
+// by district. A district's schedule and items are written in one transaction.
+//
+// A plan for a district that does not exist yet is recorded in another district's log, and so needs two transactions.
+// It is deleted before its record and stored after it, so that a crash leaves no plan that the log never scheduled.
+func (svc *Service) writePlans(
+	ctx context.Context, schedules map[string]configlog.Schedule, items map[string][]store.Item, author string,
+) error {
+	var later []string
+	for _, district := range slices.Sorted(maps.Keys(items)) {
+		isStored := func(item store.Item) bool { return len(item.Value) > 0 }
+		switch {
+		case schedules[district] != nil:
+		case slices.ContainsFunc(items[district], isStored):
+			later = append(later, district)
+		default:
+			if err := svc.putItems(ctx, district, items[district]); err != nil {
+				return err
+			}
+		}
+	}
+
+	for _, district := range slices.Sorted(maps.Keys(schedules)) {
+		if err := svc.recordSchedule(ctx, district, schedules[district], items[district], author); err != nil {
+			return err
+		}
+	}
+	for _, district := range later {
+		if err := svc.putItems(ctx, district, items[district]); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
 	"time"
 
@@ -169,16 +168,15 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 	return genuine, nil
 }
 
-// recordPlans records in the configuration logs that plans have been cancelled or scheduled. It does not store or
-// delete the plans themselves.
+// scheduleChanges returns what each district's configuration log must record when plans are cancelled or scheduled.
 //
 // old holds the plans that are no longer scheduled. plans holds the new ones, which are recorded with their digests so
 // that tampering can be detected.
-func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, author string) error {
+func (svc *Service) scheduleChanges(ctx context.Context, old, plans []Plan) (map[string]configlog.Schedule, error) {
 	all := slices.Concat(old, plans) // new plans come last, so that they overwrite old plans with the same key
 	states, err := svc.planConfigLogs(ctx, all)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	schedules := map[string]configlog.Schedule{}
@@ -199,27 +197,27 @@ func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, author s
 		}
 		schedules[district][plan.key()] = commitment
 	}
-
-	for _, district := range slices.Sorted(maps.Keys(schedules)) {
-		if err := svc.recordSchedule(ctx, district, schedules[district], author); err != nil {
-			return err
-		}
-	}
-	return nil
+	return schedules, nil
 }
 
 // recordSchedule appends a record to a district's configuration log that says which plans have been scheduled or
-// unscheduled. It appends nothing if the log already has all the changes, as it may after an earlier attempt or a call
-// on another node.
-func (svc *Service) recordSchedule(ctx context.Context, district string, changes configlog.Schedule, by string) error {
-	return svc.AppendEvidence(ctx, district, by, func(s *configlog.State) ([]configlog.Record, error) {
+// unscheduled, and writes items with it. It appends no record if the log already has all the changes, as it may after
+// an earlier attempt or a call on another node.
+func (svc *Service) recordSchedule(
+	ctx context.Context, district string, changes configlog.Schedule, items []store.Item, by string,
+) error {
+	schedule := func(state *configlog.State, now time.Time) ([]configlog.Record, []store.Item, error) {
 		for key, commitment := range changes {
-			if recorded, ok := s.Schedule()[key]; !ok || recorded != commitment {
-				return []configlog.Record{configlog.Evidence(configlog.ScheduleKind, "", changes)}, nil
+			if recorded, ok := state.Schedule()[key]; !ok || recorded != commitment {
+				evidence := configlog.Evidence(configlog.ScheduleKind, "", changes)
+				records, err := state.RecordsForEvidence([]configlog.Record{evidence}, by, now)
+				return records, items, err
 			}
 		}
-		return nil, nil
-	})
+		return nil, items, nil
+	}
+	_, err := svc.appendChange(ctx, district, schedule)
+	return err
 }
 
 // withWaitingPlans is called when a district is created. Changes may already be scheduled for the district, and its
@@ -260,7 +258,7 @@ func (svc *Service) withWaitingPlans(
 // data is missing or altered, or if the configuration log never recorded it. Only District and ID are set in the
 // results.
 //
-// A plan for a future date is left alone, because it may only look damaged while another engine is storing it.
+// A plan for a future date is left alone, because it may only look damaged if another engine has just replaced it.
 func (svc *Service) dropDamagedPlans(ctx context.Context, district string, now time.Time) (damaged []Plan, err error) {
 	items, err := svc.Items(ctx, kv.Plan, district)
 	if err != nil {

@@ -24,16 +24,17 @@ type Hooks struct {
 	// Scan reloads the plugin's event subscriptions, such as webhooks, which another engine on the same store may have
 	// changed. It is called whenever a change is announced, and also at regular intervals.
 	Scan func(ctx context.Context) error
-	// Appended is called after author has added records to a district's configuration log.
-	Appended func(ctx context.Context, before, after *configlog.State, author string) error
+	// Appending is called before records are added to the configuration log whose state is before. It may return items,
+	// such as a security alert, to be stored together with them. It may be called more than once for the same change.
+	Appending func(ctx context.Context, before *configlog.State, records []configlog.Record) ([]store.Item, error)
 	// Renaming is called before officers' names are changed, with the store items that hold the new names. It may
 	// return further items, such as a security alert, to be stored together with them. It may be called more than once
 	// for the same change.
 	Renaming func(
 		ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 	) ([]store.Item, error)
-	// Wake tells the plugin that it may have new work in a district. It is called after the items from Renaming have
-	// been stored, and after an administrator approves a restored database.
+	// Wake tells the plugin that it may have new work in a district. It is called after items have been stored with
+	// a change of configuration, and after an administrator approves a restored database.
 	Wake func(district string)
 	// BeforeEraseOfficer is called before author erases an officer's personal data. An error prevents the erasure.
 	BeforeEraseOfficer func(ctx context.Context, district, officer, author string) error
@@ -86,18 +87,22 @@ func (l List) Scan(ctx context.Context) (err error) {
 	return err
 }
 
-// Appended tells each plugin that author added records to a district's configuration log. Appended stops at the first
-// error.
-func (l List) Appended(ctx context.Context, before, after *configlog.State, author string) error {
+// Appending tells each plugin that records are about to be added to a district's configuration log. It returns the
+// items that the plugins want stored with them, and stops at the first error.
+func (l List) Appending(
+	ctx context.Context, before *configlog.State, records []configlog.Record,
+) (all []store.Item, err error) {
 	for _, hooks := range l {
-		if hooks.Appended == nil {
+		if hooks.Appending == nil {
 			continue
 		}
-		if err := hooks.Appended(ctx, before, after, author); err != nil {
-			return err
+		items, err := hooks.Appending(ctx, before, records)
+		if err != nil {
+			return nil, err
 		}
+		all = append(all, items...)
 	}
-	return nil
+	return all, nil
 }
 
 // Renaming tells each plugin that officers' names are about to change, and who is changing them. The given store items

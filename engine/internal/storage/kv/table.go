@@ -128,11 +128,21 @@ func Values(items []store.Item) map[string][]byte {
 // belong to different tables. If any item belongs to no declared table, Write stores nothing and returns
 // store.ErrInvalid.
 func Write(ctx context.Context, s store.Items, district string, items ...store.Item) error {
+	items, err := Prepare(items)
+	if err != nil {
+		return err
+	}
+	return s.PutItems(ctx, district, items)
+}
+
+// Prepare returns items as a store must receive them. Call it in place of [Write] for items that are written together
+// with records of a configuration log. It returns store.ErrInvalid if an item belongs to no declared table.
+func Prepare(items []store.Item) ([]store.Item, error) {
 	items = slices.Clone(items)
 	for i, item := range items {
 		table, ok := tableOf(item.Kind)
 		if !ok {
-			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
+			return nil, fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
 
 		// For personal data, set IsErasure, so that the store purges leftover copies of the old value. Purging is slow
@@ -142,5 +152,5 @@ func Write(ctx context.Context, s store.Items, district string, items ...store.I
 			items[i].IsErasure = true
 		}
 	}
-	return s.PutItems(ctx, district, items)
+	return items, nil
 }

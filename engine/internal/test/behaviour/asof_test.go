@@ -144,7 +144,7 @@ func (f readOnlyStore) Commit(context.Context, []store.Change) ([]store.Outcome,
 	return nil, f.write("a change")
 }
 
-func (f readOnlyStore) Append(context.Context, string, int64, []store.ConfigLogRecord) error {
+func (f readOnlyStore) Append(context.Context, string, int64, []store.ConfigLogRecord, ...store.Item) error {
 	return f.write("a record")
 }
 

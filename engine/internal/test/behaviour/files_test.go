@@ -156,11 +156,13 @@ func TestEditedDistrictFileAppliesOnlyWithHigherRevision(t *testing.T) {
 // nameless is a store that fails to write officers' names.
 type nameless struct{ store.Store }
 
-func (s nameless) PutItems(ctx context.Context, district string, items []store.Item) error {
-	if items[0].Kind == "name" {
+func (s nameless) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
+	if len(items) > 0 {
 		return store.ErrUnavailable
 	}
-	return s.Store.PutItems(ctx, district, items)
+	return s.Store.Append(ctx, district, expect, records)
 }
 
 func TestInterruptedStartupIsCompletedByNextStartup(t *testing.T) {

@@ -25,11 +25,13 @@ type tornStore struct {
 	left int
 }
 
-func (s *tornStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+func (s *tornStore) Append(
+	ctx context.Context, district string, expect int64, records []store.ConfigLogRecord, items ...store.Item,
+) error {
 	if s.left--; s.left < 0 {
 		return store.ErrUnavailable
 	}
-	return s.Store.Append(ctx, district, expect, records)
+	return s.Store.Append(ctx, district, expect, records, items...)
 }
 
 func TestInterruptedMergerIsCompletedByNextLoad(t *testing.T) {
