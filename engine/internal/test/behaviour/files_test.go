@@ -280,6 +280,29 @@ func TestStaffSetFromGoSurviveNewFileRevision(t *testing.T) {
 	c.CheckAudit()
 }
 
+func TestFileWithoutOfficersCannotDropUnitWithoutNamingItsSuccessor(t *testing.T) {
+	s, unstaffed := memory.New(memory.Config{Virtual: true}), strings.Replace(ownBorough, ownOfficers, "", 1)
+	c, _ := start(t, s, release(1, unstaffed))
+	Must(t, c.Advance(t.Context(), Monday))
+	staff := desk("alice")
+	Must(t, c.Engine.SetStaff(t.Context(), "borough", staff))
+	Must(t, ErrOf(c.AsOfficer("borough", "alice").OpenCase(t.Context(), engine.Opening{Procedure: "licence"})))
+
+	renamed := strings.ReplaceAll(unstaffed, "desk", "counter") + "revision: 2"
+	_, err := engine.Open(t.Context(), engine.Config{Store: s, Files: release(1, renamed)})
+	if want := `add succeeds: ["desk"]`; !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), want) {
+		t.Fatalf("Open = %v, want a refusal with %q", err, want)
+	}
+
+	c, _ = start(t, s, release(1, Replaced(renamed, "title: Desk", "title: Desk, succeeds: [desk]")))
+	staff.Posts[0].Unit = "counter"
+	Must(t, c.Engine.SetStaff(t.Context(), "borough", staff))
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+	if mine := c.FindCases("borough", view.Query{Mine: "alice"}); len(mine) != 1 {
+		t.Errorf("Alice has %d cases in the new unit, want 1", len(mine))
+	}
+}
+
 func TestSetStaffKeepsDistrictCalendarUnknownToCallingEngine(t *testing.T) {
 	c := VirtualCity(t)
 	f, base := exportedFile(c)

@@ -319,18 +319,12 @@ func (own ownDistrict) options(ctx context.Context, isNew bool) (options distric
 // keepStaff copies the officers, unit heads and absences from the district's current configuration into a new
 // configuration file. It is used if the file lists no officers, so that loading the file does not remove the staff.
 //
-// It also copies any current unit that the file neither lists nor replaces.
+// It does not keep a unit that the file has dropped. The load then refuses the file unless it names a successor.
 func keepStaff(file, current *organisation.File) {
-	hasSuccessor := func(id string) bool {
-		succeeds := func(unit organisation.Unit) bool { return slices.Contains(unit.Succeeds, id) }
-		return slices.ContainsFunc(file.Units, succeeds)
-	}
 	for _, unit := range current.Units {
 		if listed := file.Unit(unit.ID); listed != nil {
 			listed.Officers = unit.Officers
 			listed.Head = unit.Head
-		} else if !hasSuccessor(unit.ID) {
-			file.Units = append(file.Units, unit)
 		}
 	}
 
