@@ -25,10 +25,11 @@ func isObjection(wr *write) bool {
 	return wr.seen != nil && wr.seen.Parent != nil && wr.step.get("event") == "object"
 }
 
-// mayBeProtected reports whether the reason of a write may be another unit's, which an open case keeps.
+// mayBeProtected reports whether the reason of a write may be another unit's, which a case keeps until it can no
+// longer be reopened.
 func mayBeProtected(wr, erasing *write) bool {
 	isOwn := wr.step.get("by") == erasing.step.get("by")
-	return erasing.seen.Outcome == "" && !isOwn && wr.step.get("event") != engine.Note
+	return !isOwn && wr.step.get("event") != engine.Note
 }
 
 // erasedBy returns the markers that an accepted write has erased.

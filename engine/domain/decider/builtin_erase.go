@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -30,20 +31,22 @@ type ProtectedReason struct {
 	Unit string             // the unit that gave the reason, or "" if that is no known unit of the case's district
 }
 
-// ProtectedReasons returns the reasons in entries, the journal of c, that the head who holds c may not erase. While a
-// case is open, those are the reasons of all units that this head does not lead, because they may be the other side's
-// evidence in a dispute. For example, a drafter who heads his unit cannot erase why the signer sent his draft back.
+// ProtectedReasons returns the reasons in entries, the journal of c, that the head who holds c, or held it last, may not
+// erase while c is open or can be reopened. Those are the reasons of all units that this head does not lead, because
+// they may be the other side's evidence in a dispute. For example, a drafter who heads his unit cannot erase why the
+// signer sent his draft back.
 //
-// Notes, the head's own words and those of the applicant or a program are never protected. Nothing is protected once
-// the case has ended.
+// Notes, the head's own words and those of the applicant or a program are never protected. The caller must check
+// whether an ended case can still be reopened; see [ReasonsKeptUntil].
 func ProtectedReasons(org *organisation.Timeline, c *casefile.Case, entries []journal.Entry) []ProtectedReason {
+	lastUnit := c.Assignee.Unit
 	if c.Ended() {
-		return nil
+		lastUnit = c.Fold.FinalUnit
 	}
 
 	today := org.Latest()
 	var head string
-	if unit := today.Unit(today.CurrentUnit(c.Assignee.Unit)); unit != nil {
+	if unit := today.Unit(today.CurrentUnit(lastUnit)); unit != nil {
 		head = unit.Head
 	}
 
@@ -68,6 +71,19 @@ func ProtectedReasons(org *organisation.Timeline, c *casefile.Case, entries []jo
 		}
 	}
 	return protected
+}
+
+// ReasonsKeptUntil returns the time until which the ended case c keeps its [ProtectedReasons]. That is the end of the
+// period for reopening c, or for confirming a rollback that the engine has proposed. The result is zero for a voided
+// case, which cannot be reopened. A transferred case gets the period too, because the application can come back.
+//
+// own is the calendar of c, and latest is the district's latest calendar.
+func ReasonsKeptUntil(c *casefile.Case, own, latest *calendar.Calendar) time.Time {
+	until := c.ReopenUntil(own, latest)
+	if c.Pending != nil && c.Pending.Child != "" {
+		until = calendar.Later(until, casefile.ReopenUntil(own, c.Pending.At))
+	}
+	return until
 }
 
 // unitOfReason returns the unit that gave the reason in e, or "" if that is no unit in org. An officer who belongs to

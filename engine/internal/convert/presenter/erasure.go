@@ -1,6 +1,7 @@
 package presenter
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Remains lists what an erasure has left in its own case and in others.
@@ -67,6 +69,14 @@ func (c *Case) ProtectedReasonsText(reasons []decider.ProtectedReason) i18n.Text
 			list = append(list, i18n.T("entry %d (%s)", reason.Seq, c.UnitTitle(reason.Unit)))
 		}
 	}
-	return i18n.T("while the case is open, the reasons that other units gave are kept: %v; a unit's head can erase its reasons while that unit holds the case, and after the case has ended, the head of the unit that held it last can erase them all",
+
+	// A case that its parent closed has no date, because it can be reopened for as long as the parent.
+	if c.File.Ended() && !c.File.WasEndedByParent() {
+		latest := c.Calendar()
+		until := decider.ReasonsKeptUntil(c.File, cmp.Or(c.ConfigLog.Calendar(c.File.Calendar), latest), latest)
+		return i18n.T("until the period for reopening the case ends at %s, the reasons that other units gave are kept: %v; after that, the head of the unit that held the case last can erase them",
+			view.FormatTime(until, latest.Zone()), i18n.Join(list, ", "))
+	}
+	return i18n.T("while the case is open or can be reopened, the reasons that other units gave are kept: %v; a unit's head can erase its reasons while that unit holds the case, and once the case can no longer be reopened, the head of the unit that held it last can erase them all",
 		i18n.Join(list, ", "))
 }

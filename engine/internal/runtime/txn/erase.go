@@ -1,10 +1,12 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -25,8 +27,8 @@ import (
 // situations, because it may be another office's evidence:
 //
 //   - The child is in another district than its parent.
-//   - The erasure lists the texts of single entries, as every erasure of reasons in an open case does.
-//   - The text is a note or a reason, and the child is still open.
+//   - The erasure lists the texts of single entries, as every erasure of reasons does while [Cases.KeepsReasons].
+//   - The text is a note or a reason, and the child is open or can be reopened.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
@@ -41,6 +43,34 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 		names = append(names, value.Name)
 	}
 	return cs.eraseInChildren(ctx, loaded, entry, names)
+}
+
+// KeepsReasons reports whether c is open or can still be reopened at the given time, so that its
+// [decider.ProtectedReasons] must not be erased. A case that its parent closed can be reopened whenever the parent can.
+func (cs *Cases) KeepsReasons(ctx context.Context, c *casefile.Case, at time.Time) (bool, error) {
+	if !c.Ended() {
+		return true, nil
+	}
+	state, err := cs.configLogs.Refresh(ctx, c.District)
+	if err != nil {
+		return false, err
+	}
+	latest := state.LatestCalendar()
+	if !at.After(decider.ReasonsKeptUntil(c, cmp.Or(state.Calendar(c.Calendar), latest), latest)) {
+		return true, nil
+	}
+
+	if !c.WasEndedByParent() || cs.configLogs.HasLeft(ctx, c.Parent.District) {
+		return false, nil
+	}
+	parent, err := cs.ReadCase(ctx, record.CaseKey(c.Parent.District, c.Parent.Case))
+	if errors.Is(err, store.ErrNotFound) { // the parent is in another database
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return cs.KeepsReasons(ctx, parent.Case, at)
 }
 
 // eraseInCase carries out an erasure of personal data in one case, without its children. It deletes the personal values
@@ -179,6 +209,10 @@ func (cs *Cases) valuesToErase(
 	if err != nil {
 		return nil, err
 	}
+	keepsReasons, err := cs.KeepsReasons(ctx, child.Case, erasure.At)
+	if err != nil {
+		return nil, err
+	}
 
 	// An entry by the engine only passes on an ancestor's erasure, perhaps much later. It must not erase by name,
 	// because that could delete newer values.
@@ -206,8 +240,8 @@ func (cs *Cases) valuesToErase(
 		isReached := isListed(erasure, value) || (isOfSameField && !isOnlyOfCopies)
 
 		wasSent := entry.Opening != nil || entry.Actor == journal.Parent
-		isReasonOfOpenCase := value.Name == procedure.NeedReason && !child.Case.Ended()
-		isKept := !wasSent && (isForeign || isOnlyOfCopies || isReasonOfOpenCase)
+		isKeptReason := value.Name == procedure.NeedReason && keepsReasons
+		isKept := !wasSent && (isForeign || isOnlyOfCopies || isKeptReason)
 		if !isReached || isKept {
 			continue
 		}

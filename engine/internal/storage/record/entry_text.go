@@ -11,7 +11,7 @@ import (
 const entryTextPrefix = procedure.NeedReason + "#"
 
 // EntryText returns what an Erased entry lists for the note or reason of entry seq, when other texts may remain. Its
-// name, such as "reason#3", tells it from "reason", which stands for all notes and reasons of an ended case.
+// name, such as "reason#3", tells it from "reason", which stands for all notes and reasons of a case that is final.
 func EntryText(seq int64, text journal.Commitment) journal.Document {
 	return journal.Document{Name: entryTextPrefix + strconv.FormatInt(seq, 10), Commitment: text}
 }

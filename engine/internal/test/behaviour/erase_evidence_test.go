@@ -9,10 +9,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/apicall"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -68,6 +70,68 @@ func wantProtected(c *City, district, head, id string, field any, want string) {
 	}
 }
 
+// outlastReopening moves the clock past the period for reopening a case that ended in the week of [Monday].
+func outlastReopening(c *City) { Must(c.T, c.Advance(c.T.Context(), Monday.AddDate(0, 2, 0))) }
+
+func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseCanBeReopened(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.Act(id, "pass", "an")
+	sentBack := say(c, "ward", "chi", id, "back", "Wrong date of birth")
+	c.Act(id, "withdraw", "binh")
+
+	// Ten working days after Monday 2 March end on Monday 16 March.
+	const kept = "until the period for reopening the case ends at 16/03/2026"
+	wantProtected(c, "ward", "an", id, sentBack, kept)
+	wantProtected(c, "ward", "an", id, engine.KeyReason, kept)
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.ActorApplicant)))
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 14)))
+	wantProtected(c, "ward", "an", id, engine.KeyReason, kept)
+	wantReasons(c, "ward", id, "Wrong date of birth")
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	wantReasons(c, "ward", id)
+	c.CheckAudit()
+}
+
+func TestTransferDoesNotUnlockReasonsOfAnotherUnit(t *testing.T) {
+	c := AnotherNode(t, memory.New(memory.Config{Virtual: true}), nil)
+	ward := Replaced(Ward, "calendar:", "province: north\ncalendar:")
+	c.Load(ward)
+	c.Load(Replaced(ward, "district: ward", "district: other"))
+	id := c.Open("").Case
+	c.Act(id, "pass", "an")
+	say(c, "ward", "chi", id, "back", "Wrong date of birth")
+	transfer := engine.Command{Event: engine.Transfer, Input: map[string]any{"district": "other", engine.KeyReason: "Moved"}}
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, transfer)))
+	Must(t, c.RunOnce(t.Context()))
+
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	wantReasons(c, "ward", id, "Wrong date of birth")
+}
+
+func TestRequestThatItsParentClosedKeepsReasonsWhileParentCanBeReopened(t *testing.T) {
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})},
+		Replaced(ProcedureTexts["permit"], "within: 5 working days", "within: 30 working days"))
+	id := c.Open("").Case
+	question := map[string]any{"request": "office", "due": "2026-03-03", engine.KeyReason: "Is it sound?"}
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: engine.AskRequest, Input: question})))
+	Must(t, c.RunOnce(t.Context()))
+	c.Act(id, "withdraw", "an")
+	Must(t, c.RunOnce(t.Context()))
+	child := c.Row("ward", c.Row("ward", id).Children[0].ID)
+
+	// The request's own period ends on 16 March, and the parent's with its due date in April.
+	cases := apicall.Unwrap(c.Engine).Node.Cases
+	for days, want := range map[int]bool{21: true, 60: false} {
+		if got, err := cases.KeepsReasons(t.Context(), child, Monday.AddDate(0, 0, days)); got != want || err != nil {
+			t.Errorf("after %d days, KeepsReasons = %t, %v; want %t", days, got, err, want)
+		}
+	}
+}
+
 func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseIsOpen(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
@@ -88,6 +152,7 @@ func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseIsOpen(t *testing.T) {
 	wantReasons(c.MustBackUp(backup.Options{}), "ward", id, "Wrong date of birth") // a backup repeats every erasure
 
 	c.Act(id, "withdraw", "an")
+	outlastReopening(c)
 	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
 	wantReasons(c, "ward", id)
 	c.CheckAudit()
@@ -125,6 +190,7 @@ func TestErasureLeavesObjectionThatAnotherDistrictWrote(t *testing.T) {
 		}
 
 		c.Act(c.id, "withdraw", "an")
+		outlastReopening(c.City)
 		warning, err := eraseAs(c.City, "ward", "an", c.id, field)
 		Must(t, err)
 		if slices.Contains(storedReasons(c.City, "ward", c.id), "No fire exit") {
@@ -138,7 +204,7 @@ func TestErasureLeavesObjectionThatAnotherDistrictWrote(t *testing.T) {
 	}
 }
 
-func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyAfterParentHasEnded(t *testing.T) {
+func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyOnceParentCannotBeReopened(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	question := map[string]any{"request": "office", engine.KeyReason: "Is it sound?"}
@@ -153,6 +219,10 @@ func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyAfterParentHasEnded(t *tes
 	wantReasons(c, "ward", child, "It is not")
 
 	c.Act(id, "withdraw", "an")
+	wantProtected(c, "ward", "an", id, engine.KeyReason, "period for reopening")
+	wantReasons(c, "ward", child, "It is not")
+
+	outlastReopening(c)
 	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
 	wantReasons(c, "ward", id)
 	wantReasons(c, "ward", child)

@@ -49,22 +49,24 @@ func isRefusedWith(err error, code casefile.Code) bool {
 	return ok && refused.Detail.Code == code
 }
 
-func TestExcusedDelayStaysExcusedAfterReasonIsErasedAndCaseIsReopened(t *testing.T) {
+func TestExcusedDelayStaysExcusedAfterCaseIsReopenedAndReasonIsErased(t *testing.T) {
 	l := newLed(t)
 	l.MustDo(l.id, "withdraw", "an", time.Time{})
 	ruled, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("held_by", "an"))
 	Must(t, err)
 
+	l.mustSend("an", engine.Command{Event: engine.Reopen}, "the wrong case")
+	l.mustSend("uyen", engine.Command{Event: engine.Confirm}, "")
+	l.MustDo(l.id, "withdraw", "an", time.Time{})
+	outlastReopening(l.City)
 	l.mustSend("uyen", engine.Command{
 		Event: engine.Erase,
 		Input: map[string]any{"field": engine.KeyReason},
 	}, "it named the illness")
-	l.mustSend("an", engine.Command{Event: engine.Reopen}, "the wrong case")
-	l.mustSend("uyen", engine.Command{Event: engine.Confirm}, "")
 
 	c := l.seenBy("son")
-	if c.Outcome != "" || !c.History[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
-		t.Errorf("the outcome is %v, and %s are excused by %+v", c.Outcome, excused(c), c.History[ruled.Seq-1])
+	if !c.History[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
+		t.Errorf("%s are excused by %+v", excused(c), c.History[ruled.Seq-1])
 	}
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -146,7 +147,7 @@ func (s *submission) nothingToErase() *casefile.Refusal {
 
 // selectErased finds the stored personal values that an erase command asks to remove, and puts them in sub.erase. A
 // command can erase one field, one document, the applicant's identity, all notes and reasons, or those of one entry.
-// The reasons in [decider.ProtectedReasons] are never selected.
+// The reasons in [decider.ProtectedReasons] are not selected while the case is open or can be reopened.
 //
 // The result lists everything that could be erased in the case, for use in forms and error messages.
 func (x executor) selectErased(
@@ -161,7 +162,11 @@ func (x executor) selectErased(
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	texts := textsOf(described, caseJournal.Entries, private)
+	keepsReasons, err := x.Node.Cases.KeepsReasons(ctx, caseJournal.Case, cmp.Or(sub.now, described.Now))
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	texts := textsOf(described, caseJournal.Entries, private, keepsReasons)
 
 	sub.erase = []journal.Document{} // non-nil marks the command as an erasure
 	if seq, ok := sub.entryToErase(); ok {
@@ -184,8 +189,8 @@ func (x executor) selectErased(
 		return erasable, nil
 	}
 
-	// The name "reason" would also reach the reasons in child cases, so list an open case's texts one by one.
-	if field == procedure.NeedReason && !described.File.Ended() {
+	// The name "reason" would also reach the reasons in child cases, so list the texts one by one while any are kept.
+	if field == procedure.NeedReason && keepsReasons {
 		sub.erase = append(sub.erase, texts.erasable...)
 		sub.whyProtected = described.ProtectedReasonsText(texts.protected)
 		return erasable, nil
@@ -222,8 +227,13 @@ type entryTexts struct {
 	protected []decider.ProtectedReason
 }
 
-func textsOf(described *presenter.Case, entries []journal.Entry, private []store.PrivateValue) entryTexts {
-	texts := entryTexts{described: described, entries: entries, protected: described.ProtectedReasons(entries, private)}
+func textsOf(
+	described *presenter.Case, entries []journal.Entry, private []store.PrivateValue, keepsReasons bool,
+) entryTexts {
+	texts := entryTexts{described: described, entries: entries}
+	if keepsReasons {
+		texts.protected = described.ProtectedReasons(entries, private)
+	}
 	for i := range entries {
 		entry := &entries[i]
 		if entry.Kind == journal.Erased || entry.Reason.IsZero() || len(record.Find(private, entry.Reason)) == 0 {

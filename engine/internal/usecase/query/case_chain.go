@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -104,7 +105,7 @@ func (c reader) remainsOf(ctx context.Context, described *presenter.Case, erasur
 		case child.IsDeclined: // it was never opened
 		case child.District != file.District:
 			remains.Offices = append(remains.Offices, c.linkTo(ctx, child.District).DistrictTitle)
-		case isOfTexts, isOfAllReasons && child.Open():
+		case isOfTexts, isOfAllReasons && c.childKeepsReasons(ctx, child, erasure.At):
 			remains.Offices = append(remains.Offices, described.UnitTitle(child.Unit))
 		}
 	}
@@ -115,11 +116,22 @@ func (c reader) remainsOf(ctx context.Context, described *presenter.Case, erasur
 		key := record.CaseKey(file.District, file.ID)
 		caseJournal, journalErr := c.Node.Cases.ReadJournal(ctx, key)
 		private, privateErr := store.PrivateOf(ctx, c.Store, key.District, key.Case)
-		if journalErr == nil && privateErr == nil {
+		keepsReasons, _ := c.Node.Cases.KeepsReasons(ctx, file, erasure.At)
+		if keepsReasons && journalErr == nil && privateErr == nil {
 			remains.Reasons = described.ProtectedReasons(caseJournal.Entries, private)
 		}
 	}
 	return remains
+}
+
+// childKeepsReasons reports whether child was open or could be reopened at the given time, or cannot be read.
+func (c reader) childKeepsReasons(ctx context.Context, child *casefile.Child, at time.Time) bool {
+	loaded, err := c.Node.Cases.ReadCase(ctx, record.CaseKey(child.District, child.ID))
+	if err != nil {
+		return true
+	}
+	keeps, err := c.Node.Cases.KeepsReasons(ctx, loaded.Case, at)
+	return keeps || err != nil
 }
 
 // districtsWithCopies returns the names of the districts that may still hold personal data after it was erased from a
