@@ -137,7 +137,7 @@ func (w auditWriter) title() string {
 		return f.IsUnaudited
 	})
 	switch {
-	case hasStopped(w.audit):
+	case hasStopped(w.audit), w.audit.IsEmpty() && len(audited) == 0:
 		return w.Tr("Audit")
 	case len(audited) == 0:
 		return w.Tr("Audit of one case")

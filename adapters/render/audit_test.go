@@ -25,7 +25,7 @@ func TestFailedOrPartialAuditSaysSoFirst(t *testing.T) {
 		"MISMATCH":      {FirstDiscrepancy: &auditview.Discrepancy{}, IsUnverified: true},
 		"INCOMPLETE":    {MissingAttachments: 1},
 		"LOST":          {Losses: []auditview.Loss{{Districts: []string{"ward"}}}},
-		"PARTIAL":       {Checkpoints: &auditview.CheckpointCover{Count: 1, Absent: []string{"hill"}}},
+		"PARTIAL":       {Entries: 1, Checkpoints: &auditview.CheckpointCover{Count: 1, Absent: []string{"hill"}}},
 	} {
 		audit.Figures = []auditview.AuditFigures{{District: "ward"}}
 		audit, _ = audit.Accept()
@@ -79,6 +79,7 @@ func TestAuditSummaryShortensMessageOnlyBetweenClauses(t *testing.T) {
 
 func TestAuditSummarySortsDistrictsWithMostProblemsFirst(t *testing.T) {
 	audit := auditview.Audit{Figures: make([]auditview.AuditFigures, 6), Passed: auditview.Passed{BuckPassing: 3, Explained: 1}}
+	audit.Entries = 1
 	audit.Figures = append(audit.Figures,
 		auditview.AuditFigures{District: "slow", OriginalDues: map[casefile.OriginalDueStatus]int64{casefile.OriginalDueLate: 1}},
 		auditview.AuditFigures{District: "passer", BuckPassing: 2, Explained: 1})
@@ -95,7 +96,7 @@ func TestAuditSummarySortsDistrictsWithMostProblemsFirst(t *testing.T) {
 }
 
 func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
-	audit := auditview.Audit{Passed: auditview.Passed{BuckPassing: 30}}
+	audit := auditview.Audit{Entries: 1, Passed: auditview.Passed{BuckPassing: 30}}
 	rows := []auditview.AuditRow{{Case: "a"}, {Case: "g"}}
 	for i := range int64(30) {
 		name := fmt.Sprint("w", i)

@@ -216,6 +216,8 @@ func auditFailure(result auditview.Audit) error {
 	switch {
 	case result.OK:
 		return nil
+	case result.IsEmpty(): // a script must not take the wrong database for one that has passed
+		return cli.ErrRejected
 	case result.FirstDiscrepancy == nil: // so the audit failed because attachments are missing
 		message := i18n.T("attachments are missing, so the audit is incomplete; if they are in another folder, name it with --attachments")
 		return &cli.ExitError{Status: cli.StatusRejected, Message: message}

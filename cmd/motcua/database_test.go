@@ -52,7 +52,7 @@ func TestMissingDatabasePrivilegesErrorExplainsHowToGrantThem(t *testing.T) {
 	told(cli.StatusFailed, "grant motcua_app to that user", "migrate", "--db", u.String())
 	must(t, pgtest.Exec(own, "grant motcua_app to clerk"))
 	told(0, "is ready and uses real time", "migrate", "--db", u.String())
-	told(cli.StatusRejected, "there are no cases", "audit", "replay", "--db", u.String())
+	told(cli.StatusRejected, "nothing to audit", "audit", "replay", "--db", u.String())
 
 	// A dump that is restored without privileges leaves none to the application role.
 	node := *u

@@ -389,7 +389,6 @@ func (a *audit) auditCheckpointedDistricts(audited []store.District) error {
 
 	// Check the districts that the archive does list, even if it fails to list them all.
 	checkpointed, listErr := a.archive.Districts()
-	why := i18n.T("the district has checkpoints, but is not in this database")
 	for _, name := range checkpointed {
 		if slices.ContainsFunc(audited, func(district store.District) bool { return district.Name == name }) {
 			continue
@@ -397,12 +396,14 @@ func (a *audit) auditCheckpointedDistricts(audited []store.District) error {
 
 		a.district.Name = name // for the discrepancy or the finding
 		if !a.isAuditCopy {
-			return failed(auditview.CheckCheckpointOrigin, a.discrepancy("", 0, why))
+			return failed(auditview.CheckCheckpointOrigin, a.discrepancy("", 0, textDistrictAbsent))
 		}
 		a.cover.Absent = append(a.cover.Absent, name)
-		a.report(auditview.AuditFinding{Check: auditview.CheckCheckpointOrigin, Message: why})
+		a.report(auditview.AuditFinding{Check: auditview.CheckCheckpointOrigin, Message: textDistrictAbsent})
 	}
 
 	a.district.Name = ""
 	return listErr
 }
+
+var textDistrictAbsent = i18n.T("the district has checkpoints, but is not in this database")

@@ -97,10 +97,6 @@ var storeFaults = []fault{
 		damage := map[string]error{"Codes": &store.CorruptError{Why: i18n.Verbatim("a bad page")}}
 		s.onRead = func(method string) error { return damage[method] }
 	}), "/0: a bad page"},
-	{"there are no cases", func(s *storedData) {
-		s.cases, s.log, s.summaries, s.summarised.Log = nil, nil, 0, 0
-		s.district.Log, s.district.Last = 0, s.configLog[len(s.configLog)-1].At
-	}, "/0: there are no cases, so nothing was audited"},
 }
 
 var districtFaults = []fault{

@@ -18,7 +18,8 @@ import (
 // the stored data. An audit can also compare the history with checkpoints: signed hashes of a district's logs that the
 // auditor saved earlier, which reveal any later rewriting.
 type Audit struct {
-	// OK reports whether the audit passed: it found no discrepancy, and no attachment is missing.
+	// OK reports whether the audit passed: there were cases to audit, it found no discrepancy, and no attachment is
+	// missing.
 	OK bool `json:"ok"`
 	// Verdict summarises the result in a sentence or two: what was and was not proved, or the first discrepancy.
 	Verdict i18n.Text `json:"verdict"`
@@ -202,7 +203,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 		}
 	}
 
-	v.OK = v.FirstDiscrepancy == nil && v.MissingAttachments == 0
+	v.OK = v.FirstDiscrepancy == nil && v.MissingAttachments == 0 && !v.IsEmpty()
 	v.Verdict = v.Claim()
 	return v, unknown
 }
@@ -440,6 +441,11 @@ func (v Audit) outcome() i18n.Text {
 	return i18n.Join([]i18n.Text{proved, caveats}, ". ")
 }
 
+// IsEmpty reports whether there was nothing to audit: the database has no cases, and nothing shows that it had any.
+func (v Audit) IsEmpty() bool {
+	return v.Entries == 0 && v.FirstDiscrepancy == nil && len(v.Losses) == 0
+}
+
 // Assurance returns the verdict to display for an audit that found no discrepancy. The first result is the headline,
 // without a trailing full stop. The second describes the limits of the audit. For example, tampering cannot be ruled
 // out unless the auditor has checkpoints, which are signed hashes of the logs that were saved earlier.
@@ -449,6 +455,9 @@ func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	if v.Checkpoints != nil {
 		proved = v.Checkpoints.proved()
 		caveats = v.Checkpoints.caveats()
+	}
+	if v.IsEmpty() {
+		proved = i18n.T("There are no cases, so there is nothing to audit")
 	}
 
 	// Missing attachments fail the audit, so the headline must not read like a pass.

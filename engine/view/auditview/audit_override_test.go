@@ -9,7 +9,7 @@ import (
 )
 
 func TestTranslationOverrideChangesDisplayedAuditVerdictButNotItsUnderlyingText(t *testing.T) {
-	audit := auditview.Audit{Checkpoints: &auditview.CheckpointCover{Count: 2}}
+	audit := auditview.Audit{Entries: 1, Checkpoints: &auditview.CheckpointCover{Count: 2}}
 	want := audit.Claim()
 	catalogue, err := i18n.ParseCatalogue([]byte(`msgid ""
 msgstr "Language: en\n"

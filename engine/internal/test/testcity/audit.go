@@ -3,7 +3,6 @@ package testcity
 import (
 	"context"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
@@ -32,7 +31,7 @@ func (c *City) CheckAuditWith(config replay.Config) {
 			c.T.Fatal(err)
 		}
 		// The audit of a store without cases is not OK, but its configuration logs have passed.
-		if v.OK || strings.HasPrefix(v.FirstDiscrepancy.English, "there are no cases") {
+		if v.OK || v.IsEmpty() {
 			return
 		}
 		if try == 5 {
