@@ -1,11 +1,16 @@
 package auditui
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
@@ -38,6 +43,9 @@ func addDocument(req *ui.Request, page *auditPage) (err error) {
 		page.Periods = periodMenu(req, period)
 	}
 
+	if err := nameOfficers(req, result); err != nil {
+		return err
+	}
 	page.Document = new(render.NewAuditDocument(result, period, req.Lang))
 	page.MismatchURL = mismatchURL(result)
 	if !query.Has("all") {
@@ -47,6 +55,56 @@ func addDocument(req *ui.Request, page *auditPage) (err error) {
 		}
 	}
 	return nil
+}
+
+// nameOfficers replaces officers' ids in result with their names. A stored result has only ids, so that names can be
+// erased. An officer without a name, or of a district that was not audited, keeps the id.
+func nameOfficers(req *ui.Request, result *auditview.Audit) error {
+	for _, district := range result.Figures {
+		if district.IsUnaudited {
+			continue
+		}
+		rosters, err := signin.ReadOfficers(req.Ctx(), req.Engine, district.District)
+		if err != nil {
+			return err
+		}
+		names := officerNames(rosters[district.District].People)
+
+		names.inRows(district.Rows)
+		for i := range result.Findings {
+			// A finding about a service quotes the service's name, which may equal an officer's id.
+			if found := &result.Findings[i]; found.District == district.District && found.Check != auditview.CheckService {
+				found.Message = names.replace(quotedID, found.Message)
+				names.inRows(found.Rows)
+			}
+		}
+	}
+	return nil
+}
+
+// These patterns match an officer's id in the texts of an audit, as the second of three groups. A party looks like
+// "an (Desk)". One of another district, such as "an (Desk (east))", does not match.
+var (
+	quotedID = regexp.MustCompile(`(“)([^\s”]+)(”)`)
+	partyID  = regexp.MustCompile(`(^|; )(\S+)( \([^()]*\))`)
+)
+
+// officerNames holds a district's officers by id.
+type officerNames map[string]organisation.Person
+
+func (n officerNames) inRows(rows []auditview.AuditRow) {
+	for i := range rows {
+		rows[i].What = n.replace(quotedID, rows[i].What)
+		rows[i].Who = n.replace(partyID, rows[i].Who)
+	}
+}
+
+func (n officerNames) replace(pattern *regexp.Regexp, text i18n.Text) i18n.Text {
+	name := func(match string) string {
+		parts := pattern.FindStringSubmatch(match)
+		return parts[1] + cmp.Or(n[parts[2]].Name, parts[2]) + parts[3]
+	}
+	return i18n.Text{VI: pattern.ReplaceAllStringFunc(text.VI, name), EN: pattern.ReplaceAllStringFunc(text.EN, name)}
 }
 
 func periodMenu(req *ui.Request, period view.Period) ui.PeriodMenu {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/view"
@@ -70,6 +71,26 @@ func TestAuditPageSelectsPeriodAndSaysHowToGetRestOfLongList(t *testing.T) {
 	p.expect(p.get("an", "/audit?period=2026-11&all"), 200, link(200), `class="due-late">201<`)
 	p.expectNone(p.get("an", "/audit?period=2026-12"), link(0), "due-late")
 	p.expect(p.get("an", "/audit?period=soon"), http.StatusUnprocessableEntity)
+}
+
+func TestAuditPageShowsOfficersNamesUntilTheyAreErased(t *testing.T) {
+	p := newFixture(t)
+	p.expect(p.audit("an", "/audit"), 200, "Chưa có hồ sơ nào")
+	p.expectNone(p.get("an", "/audit"), "KHÔNG KHỚP")
+
+	number := p.fileForSignature(1)[0]
+	p.transition(number, "chi", engine.Claim)
+	erasure := engine.Command{Event: engine.Erase, Input: map[string]any{"field": "owner", "reason": "Theo yêu cầu"}}
+	_, err := p.As(view.Identity{District: "xa-a", Officer: "chi"}).Do(t.Context(), number, erasure)
+	p.check(err)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
+
+	page := p.audit("an", "/audit")
+	p.expect(page, 200, "Phạm Chi (Lãnh đạo)", "“Phạm Chi”")
+	p.expectNone(page, "chi (Lãnh đạo)", "“chi”")
+
+	p.check(admin.For(p.Operator().InDistrict("xa-a")).EraseOfficer(t.Context(), "chi"))
+	p.expectNone(p.get("an", "/audit"), "Phạm Chi")
 }
 
 func TestAuditPageShowsRefilingToHeadUnlessItIsConfidential(t *testing.T) {
