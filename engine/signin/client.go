@@ -51,7 +51,7 @@ const idLength = 12
 // is for the caller. The result contains the token's secret, which cannot be retrieved later. The lifetime must be
 // positive and at most [MaxTokenLifetime].
 //
-// The token stops working early if it is revoked or if the officer leaves.
+// The token stops working early if it is revoked, if the officer leaves, or if their login changes.
 //
 // Some posts, such as head of a unit, require two-factor authentication. If an ordinary officer creates a token and is
 // later promoted to such a post, the token is rejected for as long as the officer holds the post.

@@ -24,6 +24,8 @@
 //   - Revoking a token, signing out, setting a new password and ending a post all take effect with the next request, on
 //     every node. An officer who leaves and later returns needs a new password and new tokens. A token lasts at most a
 //     year.
+//   - Setting, changing or removing an officer's login ends that officer's sessions, tokens and invitations in the same
+//     way. It also ends the invitations and the services' tokens that the officer issued.
 //   - A session that was started with only a password is rejected while its officer has a post that requires a second
 //     factor. So is a token that was created in such a session.
 //   - Restoring a backup revives no session or invitation. It does revive the passwords and posts that the backup
@@ -47,7 +49,8 @@
 //     before.
 //   - After three wrong codes with the right password, each further wrong code doubles a delay, from 30 seconds up to a
 //     day. Common passwords are rejected.
-//   - An administrator cannot assign a login that is in use in a district that they do not administer.
+//   - An administrator cannot assign a login that is in use in a district that they do not administer. The ID of an
+//     officer without a login counts as a login if it is an e-mail address.
 //   - A district file cannot remove its own author as administrator, so at least one administrator can always sign in.
 //   - An officer's ID has no meaning in another district, so the officer cannot act on a case there. The exception is a
 //     case that the officer's front desk received on behalf of that district, while both districts are in the same
@@ -69,6 +72,8 @@
 //   - A signed-in administrator can take over an officer's login by redeeming an invitation. The officer is then signed
 //     out, and loses their password and tokens. The configuration log names both people, and the page for changing a
 //     password shows whose invitation set the password.
+//   - With single sign-on, an administrator can give an officer's login to another account. Correcting the login does
+//     not undo what that account did, such as adding a webhook or setting a password through an invitation.
 //   - Whoever has an unused invitation can redeem it. Somebody who opens the link in the officer's own browser, up to
 //     15 minutes before the officer does, sees the same second factor.
 //   - An administrator can give anybody a post, including themselves. The configuration log records who did so, and
@@ -86,7 +91,7 @@
 //   - A token can load a district file, without a second factor.
 //   - Passwords do not carry over when districts merge, because the old district's administrator could have set a
 //     password for any officer ID. Officers need an invitation to the merged district. Their sessions and tokens stay
-//     valid until they redeem that invitation.
+//     valid until they redeem that invitation or their login changes.
 //   - Each node counts failed attempts separately, in memory.
 //   - Two nodes that get the same password and code at the same moment may both accept the code.
 //   - Somebody who keeps guessing can stop an officer from signing in on a new browser. An invitation lets the officer

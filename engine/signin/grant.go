@@ -37,6 +37,10 @@ type grant struct {
 	// Epoch identifies the generation of the database in which the credential was issued. Each restore begins a new
 	// epoch, which invalidates sessions and invitations, but not API tokens.
 	Epoch string `json:"epoch,omitempty"`
+	// LoginRecord and IssuerLoginRecord are the positions of the configuration records that had last changed the logins
+	// of Officer and By, or 0; see [Access.checkLogins].
+	LoginRecord       int64 `json:"login_record,omitempty"`
+	IssuerLoginRecord int64 `json:"issuer_login_record,omitempty"`
 	// Service is set instead of Officer if the token belongs to an external program, such as a portal.
 	Service *view.Service `json:"service,omitempty"`
 
@@ -151,6 +155,13 @@ func (a *Access) issueWith(
 		}
 	}
 
+	issuerRoster, err := a.roster(ctx, issued.By.District)
+	if err != nil {
+		return "", grant{}, err
+	}
+	issued.LoginRecord = roster.pinLogin(ctx, issued.Officer)
+	issued.IssuerLoginRecord = issuerRoster.pinLogin(ctx, issued.By.Officer)
+
 	secret = secretOf(table, district, random)
 	issued.name = hash(secret)
 	issued.Epoch = roster.Epoch
@@ -263,7 +274,8 @@ var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_
 //   - the secret is malformed, unknown or expired;
 //   - the credential's owner has left since it was issued, even if the same officer ID is now in use again (see
 //     hasHolder);
-//   - the credential is a session or an invitation, and the database has been restored since it was issued.
+//   - the credential is a session or an invitation, and since it was issued, the database has been restored or the
+//     login of its owner or issuer has changed.
 //
 // For a token, the caller must also call checkToken.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
@@ -295,7 +307,10 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()
 	}
-	return g, nil
+	if table == kv.Token { // checkToken checks the logins
+		return g, nil
+	}
+	return g, a.checkLogins(ctx, &g)
 }
 
 // loadGrant reads the credential that is stored under the given district and name. It returns ErrUnauthenticated if the
@@ -517,6 +532,9 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	// district was relocated to another database.
 	if !state.KeepsTokens(token.Epoch) {
 		return errUnauthenticated()
+	}
+	if err := a.checkLogins(ctx, token); err != nil {
+		return err
 	}
 
 	// An officer's token depends on whether the officer now needs a second factor. A service has no second factor. Its

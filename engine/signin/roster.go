@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -34,6 +35,8 @@ type Roster struct {
 	Epoch string
 	// Zone is the district's time zone.
 	Zone calendar.Zone
+
+	configLog *configlog.State
 }
 
 // HasServedSince reports whether an officer has been on the district's staff continuously from the given time until
@@ -86,6 +89,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 			Timeline:     state.Timeline,
 			Epoch:        state.LastSignOut().ID,
 			Zone:         state.Zone(),
+			configLog:    state,
 		}
 	}
 	return all, nil

@@ -190,6 +190,7 @@ func (a *Access) findOfficer(
 				return view.Identity{}, errUnauthenticated()
 			}
 			found = view.Identity{District: district, Officer: id}
+			roster.pinLogin(ctx, id)
 		}
 	}
 
@@ -204,5 +205,7 @@ func (a *Access) findOfficer(
 // read at most once a second and not once per call.
 //
 // If a restore or a failover ends all sessions after the caller was authenticated, the request's commands fail with
-// [errs.ErrUnavailable].
-func BeginRequest(ctx context.Context) context.Context { return directory.WithConfigLogCache(ctx) }
+// [errs.ErrUnavailable]. If the caller's login changes after that, no session or token that the request creates works.
+func BeginRequest(ctx context.Context) context.Context {
+	return directory.WithConfigLogCache(withPinnedLogins(ctx))
+}

@@ -68,8 +68,8 @@ type Omission struct {
 // Evidence returns a record of an administrative act, such as issuing a token, with body encoded as JSON. Pass the
 // record to [State.RecordsForEvidence] to prepare it for the configuration log.
 //
-// The body must suit the kind: a Credential, Webhook, Omission, Schedule, Withdrawal or Copy, a slice of Adoption, a
-// title, or an empty struct for an approval.
+// The body must suit the kind: a Credential, Webhook, Omission, Schedule, Withdrawal, Copy or Names, a slice of
+// Adoption, a title, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
 	text, _ := json.Marshal(body) // marshalling these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}

@@ -11,6 +11,8 @@ import (
 type naming struct {
 	at         time.Time
 	commitment string // the salted hash of the name, or "" if the name was erased
+	// loginRecord is the position of the record if it is of LoginsKind, and otherwise 0.
+	loginRecord int64
 }
 
 // NameHistory holds one officer's current and earlier names, indexed by their commitments. It has no dates; pass it to

@@ -33,10 +33,10 @@ func (c *career) step(what string) {
 		c.stored.Name = "Forged"
 	case "erase":
 		c.stored = Name{}
-		records, err = c.state.WithNames(nil, Names{"binh": ""}, CommandLine, at)
+		records, err = c.state.WithNames(nil, Names{"binh": ""}, nil, CommandLine, at)
 	default:
 		c.stored = Name{Person: organisation.Person{Name: what}, Earlier: c.state.EarlierNames("binh", c.stored)}
-		records, err = c.state.WithNames(nil, Names{"binh": c.stored.Commitment()}, CommandLine, at)
+		records, err = c.state.WithNames(nil, Names{"binh": c.stored.Commitment()}, nil, CommandLine, at)
 	}
 	if err != nil {
 		c.t.Fatal(err)

@@ -13,9 +13,16 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// NamesKind is the kind of a record that sets or erases officers' names. Its body is a [Names] that holds only the
-// changes.
-const NamesKind = "names"
+// Kinds of records about officers' names, logins and e-mail addresses. Their body is a [Names] that holds only the
+// changes. If an officer's login changes along with something else, the officer is in a record of each kind.
+const (
+	NamesKind  = "names"  // officers' names or e-mail addresses were set or erased
+	LoginsKind = "logins" // officers' logins changed, which ended their sessions and tokens
+)
+
+// withoutLogins is the key of a record of NamesKind that leaves changes of login to a record of LoginsKind. In the
+// records of release 0.9.0 and earlier, the key is "" and any detail may have changed.
+const withoutLogins = "without logins"
 
 // Names maps officer ids to commitments (salted hashes) of their names and logins. The names themselves are stored
 // outside the configuration log, so that they can be erased. In a record of changes, "" means that the officer's name
@@ -68,19 +75,33 @@ func withoutSeparator(field string) string { return strings.ReplaceAll(field, "\
 // Names returns the commitments of the officers' current names, by officer id. The caller must not modify the result.
 func (s *State) Names() Names { return s.names }
 
-// WithNames extends a list of unwritten records with one more, which holds changes to officers' names. The list must
-// continue the configuration log of s, as the result of [State.RecordsForFile] does. WithNames recomputes the positions
-// and hashes of the whole list. If there are no changes, it returns the list unchanged.
-func (s *State) WithNames(records []Record, changes Names, by string, at time.Time) ([]Record, error) {
-	if len(changes) == 0 {
-		return records, nil
+// LoginChange returns the position and time of the last record that changed an officer's login, or zero values if there
+// is none.
+func (s *State) LoginChange(officer string) (position int64, at time.Time) {
+	for _, change := range slices.Backward(s.namings[officer]) {
+		if change.loginRecord != 0 {
+			return change.loginRecord, change.at
+		}
 	}
+	return 0, time.Time{}
+}
 
-	body, err := json.Marshal(changes)
-	if err != nil {
-		return nil, err
+// WithNames extends a list of unwritten records with a record of NamesKind for names and one of LoginsKind for logins,
+// unless those are empty. The list must continue the configuration log of s, as the result of [State.RecordsForFile]
+// does. WithNames recomputes the positions and hashes of the whole list.
+func (s *State) WithNames(records []Record, names, logins Names, by string, at time.Time) ([]Record, error) {
+	records = slices.Clip(records)
+	if len(names) > 0 {
+		key := ""
+		if slices.ContainsFunc(slices.Sorted(maps.Keys(names)), s.WasNamed) { // first names need no distinction
+			key = withoutLogins
+		}
+		records = append(records, Evidence(NamesKind, key, names))
 	}
-	return s.chain(append(slices.Clip(records), Record{Kind: NamesKind, Body: string(body)}), by, at)
+	if len(logins) > 0 {
+		records = append(records, Evidence(LoginsKind, "", logins))
+	}
+	return s.chain(records, by, at)
 }
 
 // addNames applies a record that sets or erases officers' names, which the log holds only as commitments. It returns
@@ -100,7 +121,11 @@ func (s *State) addNames(r *Record) (reason i18n.Text) {
 	// The order does not matter here, but deterministic packages are not allowed to range over a map.
 	for _, id := range slices.Sorted(maps.Keys(changes)) {
 		commitment := changes[id]
-		namings[id] = append(slices.Clip(namings[id]), naming{at: r.At, commitment: commitment})
+		change := naming{at: r.At, commitment: commitment}
+		if r.Kind == LoginsKind {
+			change.loginRecord = r.Position
+		}
+		namings[id] = append(slices.Clip(namings[id]), change)
 		if commitment == "" {
 			delete(names, id)
 		} else {
@@ -113,8 +138,13 @@ func (s *State) addNames(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// NameChange lists the officers whose names one record added, replaced or erased. Each list holds sorted officer ids.
-type NameChange struct{ Added, Replaced, Erased []string }
+// NameChange lists the officers whose names one record added, replaced or erased, or whose logins it changed. Each list
+// holds sorted officer ids.
+type NameChange struct {
+	Added, Replaced, Erased, Logins []string
+
+	mayHideLogins bool // the record is too old to say whether the logins of Replaced changed
+}
 
 // Text describes the change for a reader of the configuration log, as in "name recorded for lan; name erased for minh".
 // It refers to officers by id, because their names are what changed.
@@ -126,18 +156,23 @@ func (ch NameChange) Text() i18n.Text {
 		}
 	}
 	add(ch.Added, "name recorded for %s")
-	add(ch.Replaced, "name, login or e-mail changed for %s")
+	if ch.mayHideLogins {
+		add(ch.Replaced, "name, login or e-mail changed for %s")
+	} else {
+		add(ch.Replaced, "name or e-mail changed for %s")
+	}
 	add(ch.Erased, "name erased for %s")
+	add(ch.Logins, "login changed for %s")
 	return i18n.Join(parts, "; ")
 }
 
-// NameChanges works out which officers' names were added, replaced or erased by each record of NamesKind. The result is
-// keyed by the record's position. The records must be a complete configuration log that [Fold] accepts.
+// NameChanges works out what each record of NamesKind or LoginsKind changed. The result is keyed by the record's
+// position. The records must be a complete configuration log that [Fold] accepts.
 func NameChanges(records []Record) map[int64]NameChange {
 	byPosition := map[int64]NameChange{}
 	known := Names{}
 	for _, rec := range records {
-		if rec.Kind != NamesKind {
+		if rec.Kind != NamesKind && rec.Kind != LoginsKind {
 			continue
 		}
 		var changes Names
@@ -145,10 +180,12 @@ func NameChanges(records []Record) map[int64]NameChange {
 			continue // unreachable: Fold rejects such a record
 		}
 
-		var change NameChange
+		change := NameChange{mayHideLogins: rec.Key != withoutLogins}
 		for _, id := range slices.Sorted(maps.Keys(changes)) {
 			_, isKnown := known[id]
 			switch {
+			case rec.Kind == LoginsKind:
+				change.Logins = append(change.Logins, id)
 			case changes[id] == "":
 				change.Erased = append(change.Erased, id)
 			case isKnown:

@@ -162,6 +162,9 @@ func Changes(records []Record) []Change {
 		if rec.Kind == CalendarKind || rec.Kind == IndicatorSetKind {
 			about.key = "" // ignore the version, because only one is in force at a time
 		}
+		if rec.Kind == NamesKind {
+			about.key = "" // the key identifies no item; see withoutLogins
+		}
 		changes[i] = Change{Record: rec, Before: bodies[about]}
 		bodies[about] = rec.Body
 		if rec.Title != "" { // the initial title has no record of TitleKind

@@ -205,7 +205,7 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 		return false, s.addCalendar(rec)
 	case IndicatorSetKind:
 		return false, s.addIndicatorSet(rec)
-	case NamesKind:
+	case NamesKind, LoginsKind:
 		return false, s.addNames(rec)
 	case TitleKind:
 		return false, s.setTitle(rec.Body)

@@ -315,7 +315,7 @@ var attacks = []attack{
 	{"two officers' names are swapped", func(s *scene) {
 		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)
 		s.play(load(thursday.Add(time.Hour), "chi", married))
-		s.passes("by “chi”", "name, login or e-mail changed for binh")
+		s.passes("by “chi”", "name or e-mail changed for binh")
 		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
 			transition(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
 		s.passes("according to 5 checkpoints") // a merger

@@ -189,7 +189,7 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 	r.addition = "" // otherwise the lines method would show the previous change's text
 
 	switch change.Kind {
-	case configlog.NamesKind:
+	case configlog.NamesKind, configlog.LoginsKind:
 		return r.names[change.Position].Text().In(r.Lang), nil
 	case configlog.CalendarKind:
 		return describeAs(change, r.calendar)
@@ -360,12 +360,15 @@ func (r *changeDescriber) lines(ch *configlog.Change, message string) (lines []s
 		return r.calendarParts
 	case ch.Kind == configlog.CopyKind: // this only marks a synchronisation, and the preceding records say what changed
 		return nil
-	case ch.Kind == configlog.NamesKind:
+	case ch.Kind == configlog.NamesKind, ch.Kind == configlog.LoginsKind:
 		named := func(ids []string) []string { // add the id, because the name itself is what changed
 			return mapSlice(ids, func(id string) string { return r.officer(id) + textIf(r.officer(id) != id, " ("+id+")") })
 		}
 		names := r.names[ch.Position]
-		message = configlog.NameChange{Replaced: named(names.Replaced), Erased: names.Erased}.Text().In(r.Lang)
+		names.Added = nil
+		names.Replaced = named(names.Replaced)
+		names.Logins = named(names.Logins)
+		message = names.Text().In(r.Lang)
 	}
 
 	if message != "" {

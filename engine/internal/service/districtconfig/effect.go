@@ -216,7 +216,7 @@ func (r *Rehearsed) historyLines(ctx context.Context, effect *Effect, lang i18n.
 
 // bookkeepingKinds lists the kinds of configuration record that a preview omits, because they only accompany another
 // change.
-var bookkeepingKinds = []string{configlog.NamesKind, configlog.OverridesKind, configlog.CopyKind}
+var bookkeepingKinds = []string{configlog.NamesKind, configlog.LoginsKind, configlog.OverridesKind, configlog.CopyKind}
 
 // versionKinds lists the kinds of configuration record that adopt, start or withdraw a procedure version.
 var versionKinds = []string{configlog.AdoptionsKind, string(organisation.ProcedureFact), configlog.WithdrawalKind}

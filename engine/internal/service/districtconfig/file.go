@@ -104,7 +104,7 @@ func (svc *Service) checkNamesAreRecorded(
 // only salted hashes of names, and the commitment parameter is the hash to look for.
 func everCommitted(records []configlog.Record, officer, commitment string) bool {
 	return slices.ContainsFunc(records, func(rec configlog.Record) bool {
-		if rec.Kind != configlog.NamesKind {
+		if rec.Kind != configlog.NamesKind && rec.Kind != configlog.LoginsKind {
 			return false
 		}
 		var names configlog.Names

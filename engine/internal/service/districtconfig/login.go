@@ -3,8 +3,10 @@ package districtconfig
 import (
 	"cmp"
 	"context"
+	"iter"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -35,85 +37,150 @@ func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin
 // checkLogins returns ErrInvalid if a validated district file gives the same login to two officers.
 //
 // It also refuses a new login that is in use in another district, unless the file's author administers that district
-// too. The duplicate would force the existing officer to name their district when signing in.
-func (o *organisations) checkLogins(file *organisation.File, author string) error {
-	owners, err := loginOwners(file.People())
-	if err != nil {
+// too. With a duplicate, single sign-on would admit nobody, or the wrong officer. An id can count as a login; see
+// [signOnLogin]. If the file is accepted, checkLogins adds a warning for each e-mail address that is in use elsewhere.
+func (o *organisations) checkLogins(file *checkedFile) error {
+	people := file.People()
+	if err := checkDistinctLogins(people); err != nil {
 		return err
 	}
-	if author == configlog.CommandLine { // the operator administers every district
-		return nil
-	}
 
-	// Only newly added logins need to be checked against other districts.
-	for _, district := range append(o.allContinued(file), file.District) {
-		for _, login := range o.logins(district) {
-			delete(owners, login)
+	owners := map[string]string{}
+	for _, unit := range file.Units {
+		for id, person := range people {
+			if login := signOnLogin(id, person); login != "" && unit.HasMember(id) {
+				owners[login] = id
+			}
 		}
 	}
+	lineage := append(o.allContinued(file.File), file.District)
+
+	if file.opts.By != configlog.CommandLine { // the operator administers every district
+		added := maps.Clone(owners)
+		for _, district := range lineage {
+			current := o.logins(district)
+			maps.DeleteFunc(added, func(login, id string) bool { return current[login] == id })
+		}
+		home, author := o.author(file.File, file.opts.By)
+		if err := o.checkLoginsAreFree(added, lineage, home, author); err != nil {
+			return err
+		}
+	}
+
+	maps.DeleteFunc(owners, func(login, _ string) bool { return !strings.Contains(login, "@") })
 	if len(owners) == 0 {
+		return nil
+	}
+	// Ignore errors, because trouble in another district must not stop a change that adds no login.
+	others, _ := o.service.ReachableMetadata(o.ctx)
+	lenient := &organisations{service: o.service, ctx: o.ctx}
+	for login, district := range lenient.loginsInUse(owners, others, lineage) {
+		message := i18n.T("an officer of %v also signs in as “%s”, so single sign-on fails for at least one of the two; give one of them another login",
+			o.service.DistrictTitle(o.ctx, district), login)
+		file.warnings = append(file.warnings, file.Warning("units", message))
+	}
+	return nil
+}
+
+// checkErasedLogin makes the check of checkLogins before author erases an officer of district, because the officer's id
+// may then count as their login. lineage lists the district and those that were merged with it.
+func (o *organisations) checkErasedLogin(lineage []string, district, officer, author string) error {
+	login := signOnLogin(officer, organisation.Person{})
+	if login == "" || author == configlog.CommandLine {
+		return nil
+	}
+	if !o.serves(district, officer) || o.logins(district)[login] == officer {
 		return errmap.Wrap(o.err)
 	}
 
-	lineages, err := o.service.AllMetadata(o.ctx)
+	home, id := o.author(&organisation.File{District: district}, author)
+	return o.checkLoginsAreFree(map[string]string{login: officer}, lineage, home, id)
+}
+
+// checkLoginsAreFree returns ErrInvalid if one of the logins in owners is in use in a district outside lineage that
+// author, an officer of home, does not administer. owners maps each login to the officer who is to get it.
+func (o *organisations) checkLoginsAreFree(owners map[string]string, lineage []string, home, author string) error {
+	if len(owners) == 0 {
+		return errmap.Wrap(o.err)
+	}
+	others, err := o.service.AllMetadata(o.ctx)
 	if err != nil {
 		return err
 	}
-	home, officer := o.author(file, author)
-	newLogins := slices.Sorted(maps.Keys(owners))
-	for _, lineage := range lineages {
-		// Use the metadata to skip most districts without reading their officers.
-		//
-		// An officer who has no login signs in with their id, but a clash with such an id is allowed. Ids are not
-		// unique across districts anyway, and a login takes precedence at sign-in.
-		mayHave := func(login string) bool { return lineage.MayHaveLogin(login, false) }
-		if !slices.ContainsFunc(newLogins, mayHave) {
-			continue
-		}
 
-		for _, login := range o.logins(lineage.District) {
-			id, isCopied := owners[login]
-			if !isCopied || o.administers(home, officer, lineage.District) {
-				continue
-			}
-			if o.err == nil { // a store error must not be reported as a missing right
-				return errLoginTaken(i18n.T("the login “%s” of “%s” is in use in another district", login, id))
-			}
+	for login, district := range o.loginsInUse(owners, others, lineage) {
+		// Test o.err, because a store error must not be reported as a missing right.
+		if !o.administers(home, author, district) && o.err == nil {
+			return errLoginTaken(i18n.T("the login “%s” of “%s” is in use in another district", login, owners[login]))
 		}
 	}
 	return errmap.Wrap(o.err)
 }
 
-// loginOwners returns a map from login to officer id, given a map from officer id to person. People without a login are
-// omitted; they sign in with their id. It returns ErrInvalid if two people would sign in under the same name.
-func loginOwners(people map[string]organisation.Person) (map[string]string, error) {
+// loginsInUse yields each key of owners that is a login in one of districts, together with that district. It skips the
+// districts in lineage. Store errors are saved in o.err.
+func (o *organisations) loginsInUse(
+	owners map[string]string, districts []*configlog.Metadata, lineage []string,
+) iter.Seq2[string, string] {
+	logins := slices.Sorted(maps.Keys(owners))
+	return func(yield func(login, district string) bool) {
+		for _, other := range districts {
+			// Use the metadata to skip most districts without reading their officers.
+			mayHave := func(login string) bool {
+				return other.MayHaveLogin(login, false) || other.MayHaveLogin(login, true)
+			}
+			if slices.Contains(lineage, other.District) || !slices.ContainsFunc(logins, mayHave) {
+				continue
+			}
+
+			theirs := o.logins(other.District)
+			for _, login := range logins {
+				if theirs[login] != "" && !yield(login, other.District) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// signOnLogin returns the name by which single sign-on finds an officer, or "" if there is none. That is the officer's
+// login or, failing that, an id that is an e-mail address. Other ids are not unique across districts.
+func signOnLogin(id string, person organisation.Person) string {
+	if person.Login == "" && strings.Contains(id, "@") {
+		return id
+	}
+	return person.Login
+}
+
+// checkDistinctLogins returns ErrInvalid if two of the people, who are keyed by officer id, would sign in under the same
+// name. People without a login sign in with their id.
+func checkDistinctLogins(people map[string]organisation.Person) error {
 	owners := map[string]string{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		login := people[id].Login
 		if owner, isTaken := owners[login]; isTaken {
-			return nil, errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", owner, id, login))
+			return errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", owner, id, login))
 		}
 		if other, isID := people[login]; isID && other.Login == "" { // the other officer signs in with their id
-			return nil, errLoginTaken(i18n.T("the officer “%s” already uses the login “%s”", cmp.Or(other.Name, login), login))
+			return errLoginTaken(i18n.T("the officer “%s” already uses the login “%s”", cmp.Or(other.Name, login), login))
 		}
 
 		if login != "" {
 			owners[login] = id
 		}
 	}
-	return owners, nil
+	return nil
 }
 
-// logins returns the logins of a district's current staff, with "" for each officer who has none. Store errors are
-// saved in o.err.
-func (o *organisations) logins(district string) (logins []string) {
-	o.service.names.Delete(district) // bypass the cache, because another engine may have changed a login
+// logins returns the ids of a district's current staff, keyed by [signOnLogin]. Store errors are saved in o.err.
+func (o *organisations) logins(district string) map[string]string {
+	owners := map[string]string{}
 	if org, people := o.withNames(district); org != nil {
 		for _, id := range org.People() {
-			logins = append(logins, people[id].Login)
+			owners[signOnLogin(id, people[id])] = id
 		}
 	}
-	return logins
+	return owners
 }
 
 func errLoginTaken(message i18n.Text) error {

@@ -24,15 +24,20 @@ import (
 )
 
 // namesTTL is how long officers' names and districts' titles are cached. A change or erasure made by another engine
-// becomes visible within this time.
+// becomes visible within this time, or as soon as this engine reads its record in the configuration log.
 const namesTTL = 10 * time.Second
 
-// DisplayNames returns a district's title and the names of its officers. The result is cached, so a change made by
-// another engine can take ten seconds to appear. It is shared and must not be modified.
+// DisplayNames returns a district's title and the names of its officers. The result is cached, but is never
+// older than the last state of the district's configuration log that this engine has read. Sign-in relies on that. The
+// result is shared and must not be modified.
 func (svc *Service) DisplayNames(ctx context.Context, district string) (*presenter.Names, error) {
 	// Use this machine's clock, so that the cache expires even if a virtual clock stands still.
 	now := svc.Node.LocalNow()
-	if cached, ok := svc.names.Get(district); ok && now.Sub(cached.readAt) < namesTTL {
+	var changed int64
+	if state := svc.Node.ConfigLogs.Cached(district); state != nil {
+		changed = state.Changed
+	}
+	if cached, ok := svc.names.Get(district); ok && cached.changed == changed && now.Sub(cached.readAt) < namesTTL {
 		return &cached.Names, nil
 	}
 
@@ -46,7 +51,7 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 	}
 
 	// A district without a configuration log has no title, so show its id.
-	fresh := &cachedNames{readAt: now, Names: presenter.Names{
+	fresh := &cachedNames{readAt: now, changed: changed, Names: presenter.Names{
 		District:  cmp.Or(title, i18n.Verbatim(district)),
 		Officers:  map[string]organisation.Person{},
 		Histories: map[string]configlog.NameHistory{},
@@ -90,16 +95,19 @@ func (svc *Service) appendWithNames(
 			return nil, nil, err
 		}
 
-		commitments, names, err := svc.nameChanges(ctx, state, people)
+		update, err := svc.nameChanges(ctx, state, people)
 		if err != nil {
 			return nil, nil, err
 		}
-		alerts, err := hooks.Renaming(ctx, state, names, author, now)
+		if err := svc.addMergedLogins(ctx, update, state, records, people); err != nil {
+			return nil, nil, err
+		}
+		alerts, err := hooks.Renaming(ctx, state, update.items, author, now)
 		if err != nil {
 			return nil, nil, err
 		}
-		records, err = state.WithNames(records, commitments, author, now)
-		return records, append(names, alerts...), err
+		records, err = state.WithNames(records, update.names, update.logins, author, now)
+		return records, append(update.items, alerts...), err
 	}
 	return svc.appendChange(ctx, district, withNames)
 }
@@ -120,6 +128,10 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, author 
 
 	logs, err := svc.Logs(ctx, district)
 	if err != nil {
+		return err
+	}
+	orgs := &organisations{service: svc, ctx: ctx}
+	if err := orgs.checkErasedLogin(logs, district, officer, author); err != nil {
 		return err
 	}
 	if err := svc.config.Hooks.BeforeEraseOfficer(ctx, district, officer, author); err != nil {
@@ -177,53 +189,95 @@ func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer str
 // cachedNames is a cache entry for [Service.DisplayNames].
 type cachedNames struct {
 	presenter.Names
-	readAt time.Time
+	readAt  time.Time
+	changed int64 // [configlog.State.Changed], as known before the names were read
+}
+
+// nameUpdate holds the writes that change officers' names and logins.
+type nameUpdate struct {
+	names, logins configlog.Names // the salted hashes to record; see [configlog.State.WithNames]
+	items         []store.Item    // the names to store or delete
 }
 
 // nameChanges computes the writes that would set officers' names, without performing them. The given map holds the new
 // names by officer id, and a zero Person erases a name. Unchanged names are skipped.
-//
-// Names are stored outside the configuration log so that they can be erased. The first result holds their salted
-// hashes, to record in the log. The second holds the names to store or delete.
 func (svc *Service) nameChanges(
 	ctx context.Context, state *configlog.State, people map[string]organisation.Person,
-) (commitments configlog.Names, items []store.Item, err error) {
+) (nameUpdate, error) {
 	storedItems, err := kv.Name.Items(ctx, svc.Store, state.District)
 	if err != nil {
-		return nil, nil, err
+		return nameUpdate{}, err
 	}
 	stored := kv.Values(storedItems)
 
-	commitments = configlog.Names{}
+	update := nameUpdate{names: configlog.Names{}, logins: configlog.Names{}}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		person := people[id]
-		recorded := state.Names()[id]
 		var old configlog.Name
 		_ = json.Unmarshal(stored[id], &old) // an unreadable name is simply replaced
 
-		var item store.Item
-		switch {
-		case person == organisation.Person{}: // an erasure
-			if recorded != "" { // otherwise the log has no name to erase, and needs no record
-				commitments[id] = ""
+		commitment := ""
+		item := kv.Name.Deletion(id)
+		if isErasure := person == (organisation.Person{}); !isErasure {
+			if old.Person == person && old.Commitment() == state.Names()[id] {
+				continue
 			}
-			item = kv.Name.Deletion(id)
-		case old.Person == person && old.Commitment() == recorded: // the name is stored and recorded already
-			continue
-		default: // the name is new or changed, or the stored name does not match the log
 			name := configlog.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
 			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
-				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
+				return nameUpdate{}, fmt.Errorf("cannot generate a salt: %w", err)
 			}
-			commitments[id] = name.Commitment()
+			commitment = name.Commitment()
 			item = kv.Name.JSON(id, name)
 		}
 
+		if commitment != state.Names()[id] { // an erasure needs no record if the log has no name
+			update.record(state, id, old, person, commitment)
+		}
 		if !bytes.Equal(item.Value, stored[id]) { // deleting a name that is not stored needs no write
-			items = append(items, item)
+			update.items = append(update.items, item)
 		}
 	}
-	return commitments, items, nil
+	return update, nil
+}
+
+// record adds an officer's new commitment to u.names, to u.logins or to both, according to how person differs from old.
+func (u nameUpdate) record(
+	state *configlog.State, id string, old configlog.Name, person organisation.Person, commitment string,
+) {
+	// A newcomer's first login is no change, and erasing a former officer ends no access.
+	hadAccess := state.Timeline.Latest().IsServing(id) || (state.WasNamed(id) && commitment != "")
+	changesLogin := hadAccess && old.Login != person.Login
+	if changesLogin {
+		u.logins[id] = commitment
+	}
+
+	isIntact := old.Commitment() == state.Names()[id]
+	changesOnlyLogin := changesLogin && isIntact && old.Name == person.Name && old.Email == person.Email
+	if !changesOnlyLogin {
+		u.names[id] = commitment
+	}
+}
+
+// addMergedLogins adds to update.logins the people whose login changes as records merge their district into that of
+// state. The merged district's log records the change too, but readers look in the history of the successor.
+func (svc *Service) addMergedLogins(
+	ctx context.Context, update nameUpdate, state *configlog.State, records []configlog.Record,
+	people map[string]organisation.Person,
+) error {
+	orgs := &organisations{service: svc, ctx: ctx}
+	for _, rec := range records {
+		if rec.Kind != string(organisation.ContinuesFact) {
+			continue
+		}
+		org, former := orgs.withNames(rec.Key)
+		for id, person := range people {
+			isNewcomer := !state.Timeline.Latest().IsServing(id) && !state.WasNamed(id)
+			if org != nil && org.IsServing(id) && isNewcomer && former[id].Login != person.Login {
+				update.logins[id] = update.names[id]
+			}
+		}
+	}
+	return orgs.err
 }
 
 func (svc *Service) errNoName(ctx context.Context, district, officer string) error {
