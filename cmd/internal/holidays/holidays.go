@@ -44,7 +44,8 @@ type File struct {
 	Years   []int
 	LeftOut []LeftOut // in the order of the file
 
-	single []calendar.Date // the days closed by the holidays that do not repeat, sorted
+	single     []calendar.Date // the days closed by the holidays that do not repeat, sorted
+	hasEarlier bool            // whether such a holiday was left out because it is before the calendar's first year
 }
 
 // Partial returns the years of which f seems to list only a part, because it begins or ends within them. Yearly
@@ -53,9 +54,18 @@ type File struct {
 // The last year is partial if its holidays end in January, or at least two months earlier than those of the year
 // before. For example, a file that has 25 December 2026, and ends on 1 May 2027, has only a part of 2027. The first
 // year is judged likewise. One month proves nothing, because lunar holidays move.
+//
+// If only yearly holidays remain, a year is partial if it has none of them, or if the file's other holidays end before
+// the calendar begins.
 func (f *File) Partial() (years []int) {
 	if len(f.single) == 0 {
-		return nil
+		for _, year := range f.Years {
+			isInYear := func(closure calendar.Closure) bool { return closure.Date.Year() == year }
+			if f.hasEarlier || !slices.ContainsFunc(f.Closures, isInYear) {
+				years = append(years, year)
+			}
+		}
+		return years
 	}
 
 	earliest, latest := map[int]time.Month{}, map[int]time.Month{}
@@ -98,6 +108,8 @@ type holiday struct {
 	days   int
 	yearly *yearlyRule     // nil if the holiday does not repeat
 	except []calendar.Date // the dates of yearly on which the holiday does not begin
+	// isSingle is true if the holiday neither repeats nor replaces one date of a yearly holiday.
+	isSingle bool
 }
 
 // Read returns the days that the all-day events in text close. An event ends on the day before its DTEND, and lasts
@@ -156,6 +168,7 @@ func (f *File) sortOut(events []*ics.VEvent, first int) (holidays []holiday, err
 		}
 		if reason.IsZero() && h.yearly == nil && h.start.Year() < first {
 			reason = i18n.T("it begins before the calendar's first year")
+			f.hasEarlier = true
 		}
 
 		switch {
@@ -172,6 +185,7 @@ func (f *File) sortOut(events []*ics.VEvent, first int) (holidays []holiday, err
 			uid := valueOf(event, ics.ComponentPropertyUniqueId)
 			h.except = slices.Concat(listedDates(event, ics.ComponentPropertyExdate), replaced[uid])
 		case !event.HasProperty(ics.ComponentPropertyRecurrenceId):
+			h.isSingle = true
 			f.Years = append(f.Years, h.start.Year())
 		}
 		holidays = append(holidays, h)
@@ -201,7 +215,7 @@ func (f *File) addClosures(holidays []holiday, first, last int) error {
 				if !slices.Contains(titles[date], h.title) {
 					titles[date] = append(titles[date], h.title)
 				}
-				if h.yearly == nil {
+				if h.isSingle {
 					f.single = append(f.single, date)
 				}
 			}

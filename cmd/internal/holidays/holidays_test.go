@@ -113,6 +113,23 @@ func TestYearlyHolidayDoesNotMakePartialYearComplete(t *testing.T) {
 	}
 }
 
+func TestYearThatHasOnlyYearlyHolidaysIsPartialIfFileEndsBeforeIt(t *testing.T) {
+	const yearly = "DTSTART:20000430\nRRULE:FREQ=YEARLY"
+	for _, test := range []struct{ name, text, want string }{
+		{"only a yearly holiday", published(yearly), "[]"},
+		{"other holidays until 2026", published(yearly, "DTSTART:20260217", "DTSTART:20260925"), "[2027 2028]"},
+		{"a rule until 2027", published(yearly + ";UNTIL=20271231"), "[2028]"},
+	} {
+		file, err := Read([]byte(test.text), 2027, 2026)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(file.Partial()); got != test.want {
+			t.Errorf("%s: the partial years are %s, want %s", test.name, got, test.want)
+		}
+	}
+}
+
 func TestLeftOutEventConcernsEveryYearInWhichItMayFall(t *testing.T) {
 	for event, want := range map[string]string{
 		"DTSTART:20270305T140000":              "[2027]",
