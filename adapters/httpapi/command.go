@@ -122,6 +122,7 @@ func (c *call) migrate(in *struct{ Body wire.VersionMove }) (doc view.Migration,
 		To:               body.To,
 		States:           body.States,
 		WaivedConditions: body.WaivedConditions,
+		ReceivedFrom:     body.ReceivedFrom,
 		Reason:           body.Reason,
 		DryRun:           !body.Apply,
 	})

@@ -138,6 +138,11 @@ func TestMigrateEndpointMovesCaseToRenamedStateAndIndexesNewlySearchableField(t 
 	}
 	migrate(`{"examine": "nowhere"}`).expect(http.StatusUnprocessableEntity)
 	var migration view.Migration
+	migrate(`{"examine": "check"}, "received_from": "April"`).expect(http.StatusUnprocessableEntity)
+	migrate(`{"examine": "check"}, "received_from": "2100-01-01"`).expect(http.StatusOK, &migration)
+	if migration.Migrated != 0 {
+		t.Errorf("a case that was received before received_from was migrated: %+v", migration)
+	}
 	if migrate(`{"examine": "check"}`).expect(http.StatusOK, &migration); migration.Migrated != 1 {
 		t.Errorf("the migration is %+v", migration)
 	}

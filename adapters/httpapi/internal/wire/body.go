@@ -3,6 +3,8 @@ package wire
 import (
 	"bytes"
 	"encoding/json"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // Input holds the form values of a command, keyed by name.
@@ -66,5 +68,6 @@ type VersionMove struct {
 	District  string            `json:"district,omitempty" maxLength:"64" doc:"Only this district; defaults to all that the caller administers"`
 	Apply     bool              `json:"apply,omitempty" doc:"Record the migration; without it nothing changes"`
 
-	WaivedConditions []string `json:"waived_conditions,omitempty" maxItems:"64" doc:"Steps of the old version in which the new version may change a condition. The audit lists each case that needs this"`
+	WaivedConditions []string      `json:"waived_conditions,omitempty" maxItems:"64" doc:"Steps of the old version in which the new version may change a condition. The audit lists each case that needs this"`
+	ReceivedFrom     calendar.Date `json:"received_from,omitzero" doc:"Only the applications that were received on this date or later"`
 }
