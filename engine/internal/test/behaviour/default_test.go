@@ -80,4 +80,10 @@ func TestEngineWithoutLanguageRespondsInEnglish(t *testing.T) {
 	if got, want := opened.History[0].Message, english.History[0].Message; got != want {
 		t.Errorf("the first entry reads %q, want %q", got, want)
 	}
+
+	unspecified, err := alice.InLanguage("").Case(t.Context(), "PP-1")
+	testcity.Must(t, err)
+	if got, want := unspecified.History[0].Message, english.History[0].Message; got != want {
+		t.Errorf(`after InLanguage(""), the first entry reads %q, want %q`, got, want)
+	}
 }
