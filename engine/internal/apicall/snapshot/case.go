@@ -115,6 +115,9 @@ func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, er
 	if err != nil {
 		return "", err
 	}
+	if parent.Machine.Confidential { // the reader may have no right to know of a case that the parent replaces
+		return parent.Case.Key, nil
+	}
 	return parent.Application(parent.Number).Key, nil
 }
 

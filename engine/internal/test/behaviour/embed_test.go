@@ -54,7 +54,7 @@ func TestRequestShowsApplicationsKeyOnlyToThoseWhoMaySeeTheApplication(t *testin
 		client *engine.Client
 		want   string
 	}{
-		"the operator":                {c.Operator().InDistrict("police"), "PP-4410"},
+		"the operator":                   {c.Operator().InDistrict("police"), "PP-4410"},
 		"an officer of another district": {c.AsOfficer("police", "dung"), ""},
 	} {
 		list, err := test.client.Cases(ctx, view.Query{Unit: "hq"})
