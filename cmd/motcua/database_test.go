@@ -64,8 +64,8 @@ func TestMissingDatabasePrivilegesErrorExplainsHowToGrantThem(t *testing.T) {
 	// A server starts before the owner has migrated, with or without an empty schema.
 	for status, statement := range map[int]string{cli.StatusBadInput: "", cli.StatusFailed: "create schema motcua authorization clerk"} {
 		must(t, pgtest.Exec(own, "drop schema if exists motcua cascade; "+statement))
-		told(status, "run motcua migrate with the owner's URL", "migrate", "--db", node.String())
-		told(status, "run motcua migrate with the owner's URL", "serve", "--listen", "127.0.0.1:0", "--db", node.String())
+		told(status, "run motcua migrate --db URL with the owner's URL", "migrate", "--db", node.String())
+		told(status, "run motcua migrate --db URL with the owner's URL", "serve", "--listen", "127.0.0.1:0", "--db", node.String())
 	}
 }
 

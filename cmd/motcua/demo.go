@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"regexp"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -158,7 +156,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 	case cli.IsPostgres(d.DB): // do not print the URL, which may contain a password
 		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Set MOTCUA_DB to the URL that you gave with --db, and then try:"))
 	default:
-		dbFlag = " --db " + shellQuote(d.DB)
+		dbFlag = " --db " + cli.ShellQuote(d.DB)
 		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next:"))
 	}
 
@@ -172,12 +170,4 @@ func (d *demo) printNextSteps(story *render.Story) {
 	}
 	fmt.Fprintf(d.Err, "  motcua catalogue coverage%s\n", dbFlag)
 	fmt.Fprintf(d.Err, "  motcua audit replay%s\n", dbFlag)
-}
-
-// shellQuote quotes s for a POSIX shell, unless it contains only safe characters.
-func shellQuote(s string) string {
-	if regexp.MustCompile(`[^\w./-]`).MatchString(s) {
-		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-	}
-	return s
 }

@@ -260,11 +260,3 @@ func TestDemoRejectsInvalidArguments(t *testing.T) {
 		}
 	}
 }
-
-func TestShellQuoteQuotesOnlyArgumentsWithSpecialCharacters(t *testing.T) {
-	for in, want := range map[string]string{"a/b-1.db": "a/b-1.db", "my city.db": "'my city.db'", "o'clock": `'o'\''clock'`} {
-		if got := shellQuote(in); got != want {
-			t.Errorf("shellWord(%q) = %s, want %s", in, got, want)
-		}
-	}
-}

@@ -83,7 +83,7 @@ func (a *app) newProcedure(ctx context.Context, arg, calendarName string) error 
 
 	demo := "motcua serve --demo " + file
 	if calendarName != "" {
-		demo += " --calendar " + shellQuote(calendarName)
+		demo += " --calendar " + cli.ShellQuote(calendarName)
 	}
 	return a.PrintEither(written, message+a.Tr("to try it in a browser: %s", demo)+"\n")
 }

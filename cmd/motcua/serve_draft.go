@@ -36,7 +36,7 @@ type draft struct {
 func suggestDemo(arg string) error {
 	file := "FILE"
 	if isYAML(arg) {
-		file = shellQuote(arg)
+		file = cli.ShellQuote(arg)
 	}
 	return cli.BadInput("unexpected argument %q; to try a procedure, run motcua serve --demo %s", arg, file)
 }

@@ -130,7 +130,7 @@ func stringsIn(t *testing.T, name string) (found []string) {
 var (
 	// afterProgram matches the program's name, up to the end of the line or of the clause.
 	afterProgram = regexp.MustCompile(`motcua[ \n]((?: \.|[^\n,;:”)#` + "`" + `.]|[.:][^\s"])*)`)
-	// trailingFlag matches a verb that is attached to a command's last word. It stands for the result of dbFlag.
+	// trailingFlag matches a verb that is attached to a command's last word. It stands for --db, as in demo.go.
 	trailingFlag = regexp.MustCompile(`([a-z])%(\[\d\])?s(\s|$)`)
 	// placeholder matches what the user or the program fills in: a word in capitals, or a formatting verb.
 	placeholder = regexp.MustCompile(`\p{Lu}[\p{Lu}-]+|%(\[\d\])?[sdv]`)

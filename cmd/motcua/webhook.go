@@ -113,12 +113,12 @@ func webhookChangeCmd(app *app) *cobra.Command {
 		// There is no new secret to print, so just confirm the change. The user may be taking the webhook over from
 		// somebody who has left, so point out that this person may still know the secret.
 		if !change.NewSecret {
-			defer s.advise("The secret is unchanged. If a former member of staff knows the secret, run motcua webhook change %s --new-secret%s.", id, app.dbFlag())
+			defer s.advise("The secret is unchanged. If a former member of staff knows the secret, run motcua webhook change %s --new-secret.", id)
 			return app.PrintEither(doc, app.Tr("Webhook %s is changed.\n", id))
 		}
 		// Change retries undelivered events at once, but the receiver rejects their signatures until it has the new
 		// secret. Tell the user to retry after handing the secret over.
-		s.advise("Webhook %s is changed. Give this secret to the receiver, and then run motcua webhook retry %[1]s%[2]s. The secret is never shown again.", id, app.dbFlag())
+		s.advise("Webhook %s is changed. Give this secret to the receiver, and then run motcua webhook retry %[1]s. The secret is never shown again.", id)
 		return app.Print(doc)
 	})
 

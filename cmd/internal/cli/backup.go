@@ -64,7 +64,7 @@ func (a *App) backup(
 ) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
-		return backup.Result{}, BadInput("a backup can be written only to a file; to load a backup into PostgreSQL, use motcua restore FILE")
+		return backup.Result{}, BadInput("a backup can be written only to a file; to load a backup into PostgreSQL, use motcua restore FILE --db URL")
 	case isMalformedAddress(to): // a mistyped database URL may contain a password, and must not become a file name
 		return backup.Result{}, openError(to, Create, store.ErrInvalid)
 	}
