@@ -12,7 +12,9 @@ const (
 
 	// Edition8 is the edition of release 0.9.0. It gave each turn in a step its own due date, and changed these rules:
 	//
-	//   - A restarted inner timer no longer gives the date of the result, or makes the case late.
+	//   - Missing a timer that runs within another no longer makes the case late.
+	//   - Of timers that started together, the original due dates decide which gives the date of the result.
+	//   - A case that is assigned while it waits for the applicant goes back to the new officer.
 	//   - A timer has not expired if the same transition moves its date ahead.
 	//   - A case does not go back by default to a unit that has disowned it.
 	//   - A case can be reopened until it would have been due.
