@@ -322,7 +322,7 @@ func (w *town) valueFor(f *view.FormField) string {
 	case f.Name == casefile.RulingHeldBy: // it has no choices, so nobody has held the case
 		return ""
 	case f.Name == engine.KeyDue:
-		return max(w.now().AddDate(0, 0, 7).Format(time.DateOnly), f.Min) // ISO dates sort as text
+		return w.now().AddDate(0, 0, 14).Format(time.DateOnly)
 	case f.Name == "floors":
 		w.secrets++
 		return strconv.Itoa(3 + w.secrets)

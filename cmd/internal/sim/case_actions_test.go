@@ -216,8 +216,8 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 	case f.Name == casefile.RulingTo:
 		return w.now.Add(-wr.step.duration(f.Name)).Format(time.RFC3339)
 	case f.Name == engine.KeyDue: // it is given as days from today
-		if wr.step.get("event") == engine.AskRequest { // ISO dates sort as text
-			return max(w.day(wr.step.number(f.Name)), f.Min)
+		if wr.step.get("event") == engine.AskRequest && wr.step.number(f.Name) < 7 {
+			return "" // so early a date would be refused, so let the unit have its five working days
 		}
 		return w.day(wr.step.number(f.Name))
 	case f.Name == casefile.RulingHeldBy, f.Name == casefile.RulingCharge, f.Name == engine.KeyRequest: // they are not personal
