@@ -25,7 +25,8 @@ func (s schedule) versionAt(procedure string, at time.Time) int {
 	return s.standardOwner.VersionFor(s.district, procedure, at)
 }
 
-// scheduleChange holds a district's schedule without and with a configuration change.
+// scheduleChange holds a district's schedule without and with a configuration change. If the change merges the district
+// into another, after is the successor's schedule.
 type scheduleChange struct {
 	before, after schedule
 	now           time.Time
@@ -87,7 +88,7 @@ type forecaster struct {
 // run adds the forecasts of the named procedures to the response.
 func (f *forecaster) run(ctx context.Context, procedures []string) error {
 	slices.SortFunc(f.changes, func(a, b scheduleChange) int {
-		return cmp.Compare(a.after.district.District, b.after.district.District)
+		return cmp.Compare(a.before.district.District, b.before.district.District)
 	})
 	for _, name := range procedures {
 		if err := f.add(ctx, name); err != nil {
@@ -126,7 +127,7 @@ func (f *forecaster) add(ctx context.Context, procedure string) error {
 		for _, period := range periods {
 			key += fmt.Sprintln(int(period.From), period.Terms.Version, period.Otherwise.Version)
 		}
-		district := change.after.district
+		district := change.before.district
 		if _, isKnown := indexOf[key]; !isKnown {
 			indexOf[key] = len(forecasts)
 			forecasts = append(forecasts, Forecast{Procedure: procedure, Periods: periods, Zone: district.Zone()})
@@ -301,8 +302,8 @@ func (x *adopter) forecast(ctx context.Context, machines *catalogue.Machines) er
 	return f.run(ctx, procedures)
 }
 
-// forecast describes the versions of the procedures that l's files change in existing districts. Call it after
-// addRehearsal, with the same simulation.
+// forecast describes the versions of the procedures that l's files change in existing districts. A district that the
+// files merge into another is compared with its successor. Call forecast after addRehearsal, with the same simulation.
 func (l *loader) forecast(ctx context.Context, rehearsed *districtconfig.Rehearsed) error {
 	now, err := rehearsed.Stage.Now(ctx)
 	if err != nil {
@@ -312,52 +313,53 @@ func (l *loader) forecast(ctx context.Context, rehearsed *districtconfig.Rehears
 	f := &forecaster{effectBuilder: l.effectBuilder, machines: rehearsed.Stage.Node.Machines}
 	var procedures []string
 	for _, effect := range l.described {
-		before, after, err := l.standardOwners(ctx, rehearsed, effect)
-		if err != nil {
-			return err
-		}
-		if before == nil {
-			continue
-		}
+		for _, former := range l.formerDistricts(effect) {
+			before := schedule{former, former} // a member can leave an unavailable province, so fall back on its copy
+			if owner, err := l.effectIn(ctx, rehearsed, former.StandardOwner()); err == nil {
+				before.standardOwner = owner.Before
+			} else if !errors.Is(err, errs.ErrUnavailable) {
+				return err
+			}
+			after, err := l.effectIn(ctx, rehearsed, effect.After.StandardOwner())
+			if err != nil {
+				return err
+			}
 
-		change := scheduleChange{before: schedule{before, effect.Before}, after: schedule{after, effect.After}}
-		change.now = calendar.Later(now, after.At)
-		if l.opts.On != 0 {
-			change.recordedAt = effect.After.LatestCalendar().Midnight(l.opts.On)
+			change := scheduleChange{before: before, after: schedule{after.After, effect.After}}
+			change.now = calendar.Later(now, after.After.At)
+			if l.opts.On != 0 {
+				change.recordedAt = effect.After.LatestCalendar().Midnight(l.opts.On)
+			}
+			f.changes = append(f.changes, change)
+			procedures = append(procedures, change.changedProcedures()...)
 		}
-		f.changes = append(f.changes, change)
-		procedures = append(procedures, change.changedProcedures()...)
 	}
 	slices.Sort(procedures)
 	return f.run(ctx, slices.Compact(procedures))
 }
 
-// standardOwners returns the configurations that choose the procedure versions of the district in effect, without and
-// with the simulated change. Both are nil if the district is new, or if it is a member whose versions cannot change.
-// The province is then not read, because a member's file must load even if the province is unavailable.
-func (l *loader) standardOwners(
-	ctx context.Context, rehearsed *districtconfig.Rehearsed, effect *districtconfig.Effect,
-) (before, after *configlog.State, err error) {
+// formerDistricts returns the districts whose applicants effect may give another version, as they are without the
+// change. These are the district itself, unless it is new, and the districts that it absorbs.
+//
+// It omits a member whose versions cannot change, because its file must load even if the province is unavailable.
+func (l *loader) formerDistricts(effect *districtconfig.Effect) []*configlog.State {
+	absorbed := effect.Absorbed()
 	if effect.Before.Position == 0 {
-		return nil, nil, nil
+		return absorbed
 	}
-	province := effect.After.StandardOwner()
-	if province == effect.After.District {
-		return effect.Before, effect.After, nil
+	owner := effect.After.StandardOwner()
+	if absorbed == nil && owner == effect.Before.StandardOwner() && l.described[owner] == nil {
+		return nil
 	}
+	return append(absorbed, effect.Before)
+}
 
-	joins := effect.Before.StandardOwner() != province
-	if l.described[province] == nil && !joins && effect.Absorbed() == nil {
-		return nil, nil, nil
+// effectIn is like [districtconfig.Rehearsed.EffectIn], but reuses the effects that the response describes.
+func (l *loader) effectIn(
+	ctx context.Context, rehearsed *districtconfig.Rehearsed, district string,
+) (*districtconfig.Effect, error) {
+	if effect := l.described[district]; effect != nil {
+		return effect, nil
 	}
-	standard := l.described[province]
-	if standard == nil {
-		if standard, err = rehearsed.EffectIn(ctx, province); err != nil {
-			return nil, nil, err
-		}
-	}
-	if joins {
-		return effect.Before, standard.After, nil
-	}
-	return standard.Before, standard.After, nil
+	return rehearsed.EffectIn(ctx, district)
 }

@@ -139,6 +139,44 @@ func TestDistrictFileSaysThatItChangesFee(t *testing.T) {
 	}
 }
 
+func TestDistrictFileSaysThatItSchedulesFeeAfterAnotherScheduledChange(t *testing.T) {
+	p, _ := newStandard(t)
+	p.Client = p.InLanguage(i18n.EN)
+	p.wantAdopted(adoptionOf(permitFile(1, cheapAndSlow, "")))
+	p.adopt(admin.Adoption{Version: 2, On: dayAfter(2)})
+	p.publish(permitFile(2, dearAndSlow, "2026-07-01"))
+
+	effect := p.loadAll(admin.LoadOptions{}, standardOwner+"  procedures: {letter: {}, permit: {version: 2}}\n")
+	wantText(t, render.Text(effect, i18n.EN), "New cases in a, b:\n",
+		"Permit, in force from 01/07/2026: version 2 instead of version 1\n    fee: 80 dollars instead of 50 dollars\n")
+}
+
+func TestMergerSaysThatItChangesFeeInFormerWard(t *testing.T) {
+	for successor, merged := range map[string]string{"a": "d", "m": "a, d"} {
+		forEachStandard(t, func(t *testing.T, p testProvince) {
+			p.Client = p.InLanguage(i18n.EN)
+			fileOf := followingWard
+			if strings.Contains(t.Name(), "independent") {
+				fileOf = func(ward string) string { return edited(commune(ward), "[letter]", "[letter, permit]") }
+			}
+			p.wantAdopted(adoptionOf(permitFile(1, cheapAndSlow, "")))
+			p.Load(edited(fileOf("d"), "head: an", "head: ba", "an: [desk], chi: [boss], quan:", "ba: [desk], dao: [boss], em:"))
+			p.wantAdopted(inDistricts(adoptionOf(permitFile(2, dearAndSlow, "")), "a"))
+
+			merger := fileOf(successor) + "continues: [" + merged + "]\n"
+			for _, isDryRun := range []bool{true, false} {
+				wantText(t, render.Text(p.loadAll(admin.LoadOptions{DryRun: isDryRun}, merger), i18n.EN), `New cases in d:
+  Permit, in force from now: version 2 instead of version 1
+    fee: 80 dollars instead of 50 dollars
+`)
+			}
+			if got := p.openPermit(successor); got != 2 {
+				t.Errorf("a case in %s gets version %d, want 2", successor, got)
+			}
+		})
+	}
+}
+
 func TestForecastWarnsOfScheduledDistrictFileThatItCannotInclude(t *testing.T) {
 	p := virtualProvince(t)
 	p.loadAll(admin.LoadOptions{On: dayAfter(7)}, edited(commune("a"), "[letter]", "{letter: {version: 3}}"))
