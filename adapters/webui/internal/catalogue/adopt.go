@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -397,9 +398,24 @@ func addOutcome(req *ui.Request, part *RolloutPart, adoption *admin.Adoption, ef
 		if isReplaced && left.OpenCases > 0 {
 			link := migrationLink(req, left.Procedure, left.From, left.To)
 			link.Title += ": " + left.Title
+			if date := passedLegalDate(effect, left); date != 0 { // earlier applicants owe the old fee
+				link.Value += "&received_from=" + date.String()
+			}
 			part.Migrations = append(part.Migrations, link)
 		}
 	}
+}
+
+// passedLegalDate returns the legal date of the version that change starts, if effect reports that the date has passed.
+// Otherwise it returns zero.
+func passedLegalDate(effect admin.Effect, change admin.VersionChange) calendar.Date {
+	for _, forecast := range effect.Forecasts {
+		now := forecast.Periods[0]
+		if forecast.Procedure == change.Procedure && now.Terms.Version == change.To && now.PassedLegalDate != 0 {
+			return now.PassedLegalDate
+		}
+	}
+	return 0
 }
 
 type versionLink struct{ Title, URL string }

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -22,12 +23,13 @@ type migratePage struct {
 	Why    *forms.Input
 	Waive  *forms.Input // check boxes for skipping the steps that the target version lacks
 	// Conditions has a check box for each step in which the target version changes a condition.
-	Conditions *forms.Input
+	Conditions   *forms.Input
+	ReceivedFrom string // the formatted date before which cases are left out, or ""
 }
 
 // Migrate serves the page that moves a procedure's open cases to another version, in all districts that the user
-// administers. The URL parameters "from" and "to" give the version numbers. The page shows a preview until the user
-// confirms it with a reason.
+// administers. The URL parameters "from" and "to" give the version numbers, and "received_from" may leave out the cases
+// that were received before a date. The page shows a preview until the user confirms it with a reason.
 func Migrate(req *ui.Request) error {
 	form, err := forms.NewInputs(req)
 	if err != nil {
@@ -39,6 +41,10 @@ func Migrate(req *ui.Request) error {
 	query := req.R.URL.Query()
 	migration.From, _ = strconv.Atoi(query.Get("from")) // an invalid number gives 0, which Client.Migrate rejects
 	migration.To, _ = strconv.Atoi(query.Get("to"))
+	if date, ok := calendar.ParseDate(query.Get("received_from")); ok {
+		migration.ReceivedFrom = date
+		page.ReceivedFrom = req.Cal.Zone().FormatDate(date)
+	}
 
 	dropped, err := droppedSteps(req, &migration)
 	if err != nil {

@@ -271,3 +271,21 @@ func TestRolloutPreviewSaysThatFeeChanges(t *testing.T) {
 	p.expect(p.get(jurist, "/procedures/permit/adopt?version=3"), http.StatusOK,
 		"có hiệu lực ngay: phiên bản 3 thay vì phiên bản 2", "<li>phí: 8.000 đồng thay vì 12.000 đồng</li>")
 }
+
+func TestRolloutAfterLegalDateOffersToMigrateOnlyCasesReceivedSince(t *testing.T) {
+	p := newProvince(t, 1)
+	p.workIn("xa-a") // on 16 November
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
+	p.workIn("xa-a")
+	text := strings.NewReplacer("version: 1", "version: 2", "legal: {basis:", `legal: {from: "2026-11-17", basis:`).Replace(permit)
+	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(text)})
+	p.check(err)
+
+	const page = "/procedures/permit/adopt?version=2"
+	form := url.Values{"sure": {confirmation.FindStringSubmatch(p.post(jurist, page, url.Values{}).text)[1]}}
+	p.expect(p.post(jurist, page, form), http.StatusOK, "received_from=2026-11-17")
+
+	const link = "/procedures/permit/migrate?from=1&to=2&received_from=2026-11-17"
+	p.expect(p.post(jurist, link, url.Values{"reason": {"Phí mới"}, "sure": {"1"}}), http.StatusOK,
+		"Đã chuyển <b>1 hồ sơ</b>", "trước ngày 17/11/2026 giữ nguyên phiên bản")
+}
