@@ -51,7 +51,7 @@ func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 
 		own := EffectGroup{Status: p.effectStatus(&district)}
 		if !district.IsNew || describesNew {
-			own.Lines = p.changeLines(&district)
+			own.Lines = slices.Clone(district.Changes)
 		}
 		for _, continued := range district.Continued {
 			count := p.Tr("%d {change|changes}", continued.Records)
@@ -95,18 +95,6 @@ func (p *Printer) effectStatus(d *admin.DistrictEffect) string {
 		return when
 	}
 	return count + ", " + when
-}
-
-// changeLines returns a sentence for each thing that a configuration change alters in a district. If the change selects
-// a procedure version that the district already uses, it adds a sentence such as "TITLE stays on version 3".
-func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
-	lines := slices.Clone(d.Changes)
-	for _, version := range d.Versions {
-		if version.From == version.To && version.To != 0 {
-			lines = append(lines, p.Tr("%s stays on version %d", version.Title, version.To))
-		}
-	}
-	return lines
 }
 
 // EffectVersions summarises, across all districts, how a configuration change affects the versions of procedures. For
