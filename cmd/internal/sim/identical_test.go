@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -78,13 +80,17 @@ func (p *province) read(got *letter) view.CaseDetail {
 	return c
 }
 
-// exceptions returns the kinds of exception that coverage lists for each district.
-func (p *province) exceptions() map[string]map[admin.ExceptionKind]bool {
+// coverage returns the exceptions in the coverage report, except those that a planted bug hides.
+func (p *province) coverage() []admin.Exception {
 	doc, err := admin.For(p.engine.Operator()).Coverage(p.ctx)
 	p.check(err)
+	return filter(doc.Exceptions, func(e admin.Exception) bool { return e.Kind != p.hidden })
+}
 
+// exceptions returns the kinds of exception that coverage lists for each district today.
+func (p *province) exceptions() map[string]map[admin.ExceptionKind]bool {
 	listed := map[string]map[admin.ExceptionKind]bool{}
-	for _, exception := range doc.Exceptions {
+	for _, exception := range p.coverage() {
 		if exception.From != 0 { // a difference that is only scheduled explains no letter yet
 			continue
 		}
@@ -92,7 +98,7 @@ func (p *province) exceptions() map[string]map[admin.ExceptionKind]bool {
 			if listed[district] == nil {
 				listed[district] = map[admin.ExceptionKind]bool{}
 			}
-			listed[district][exception.Kind] = exception.Kind != p.hidden
+			listed[district][exception.Kind] = true
 		}
 	}
 	return listed
@@ -156,6 +162,8 @@ func (p *province) checkSettled(step) {
 		}
 	}
 
+	p.checkScheduledExceptions()
+
 	// The cases of a merged ward mix its past with its successor's future, which is modelled only if neither differs.
 	for _, name := range filter(p.model.liveWards(), p.model.isMember) {
 		lineage := sortedKeys(p.model.wards[name].lineage)
@@ -165,6 +173,34 @@ func (p *province) checkSettled(step) {
 			if isOwn || (isPlain && slices.Contains(lineage, got.ward)) {
 				p.read(&got)
 				p.checkDue(got)
+			}
+		}
+	}
+}
+
+// checkScheduledExceptions checks that coverage lists each version that a member will run when the other wards do not,
+// and that it lists a later date only if the member will then differ.
+func (p *province) checkScheduledExceptions() {
+	var changes []time.Time
+	for _, a := range p.model.adoptions {
+		changes = append(changes, filter([]time.Time{a.from, a.until}, p.now.Before)...)
+	}
+
+	exceptions := p.coverage()
+	for _, name := range filter(p.model.liveWards(), p.model.isMember) {
+		listed := filter(exceptions, func(e admin.Exception) bool { return slices.Contains(e.Districts, name) })
+		ward := p.model.wards[name]
+		pilots := map[calendar.Date]string{}
+		for _, at := range filter(changes, func(at time.Time) bool { return p.model.isPilot(ward, at) }) {
+			date := calendar.DateOf(at.In(p.now.Location()).Date())
+			pilots[date] = fmt.Sprint("letter@", p.model.running(ward, at))
+			if !slices.ContainsFunc(listed, func(e admin.Exception) bool { return e.Subject == pilots[date] && e.From <= date }) {
+				p.fail("ward %s will run %s on %v, and coverage lists no exception", name, pilots[date], date)
+			}
+		}
+		for _, e := range listed {
+			if e.From != 0 && pilots[e.From] != e.Subject {
+				p.fail("coverage lists ward %s with %s from %v, but no such pilot is scheduled", name, e.Subject, e.From)
 			}
 		}
 	}
@@ -215,10 +251,11 @@ func TestProvinceSimulationDetectsInjectedBugs(t *testing.T) {
 		{"holiday day=1", deafen, "ward b is due at 2026-11-30 17:00"},
 		{"hours days=5 until=16", deafen, "ward b is due at 2026-11-30 17:00"},
 		{"adopt version=2 wards=c", hide(admin.ExceptionVersion), "ward c gives version 2 instead of 1"},
+		{"adopt version=2 wards=c on=3", hide(admin.ExceptionVersion), "ward c will run letter@2 on 2026-11-26"},
 		{"storm wards=a day=1", hide(admin.ExceptionCalendar), "ward a gives the due date 2026-12-01 17:00"},
 	} {
 		t.Run(string(c.change), func(t *testing.T) {
-			steps := script{c.change, "apply"}
+			steps := script{c.change, "apply", "work", "settled"}
 			if found := replayProvince(t, steps, nil); found != nil {
 				t.Fatal("the honest run fails: ", found)
 			}
