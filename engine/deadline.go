@@ -28,8 +28,8 @@ import (
 //     timer counts only if it gave the applicant's due date when it expired.
 //   - Step.Overdue means that the assignee's turn in the current step is late.
 //   - AnyOverdue means that the case is open, and an office has missed the due date of at least one timer. If
-//     Result.Overdue is false, messages describe such a case as "step late". A late step stays late until it is done,
-//     even if somebody takes the case over and gets a new due date.
+//     Result.Overdue is false, messages describe such a case as "step late". A step stays late until the case leaves
+//     it, even if somebody takes the case over and gets a new due date.
 //
 // These fields are correct whether or not [Engine.Run] has fired the timer yet.
 func (c *Client) Deadlines(ctx context.Context, ref, timer string) (doc view.CaseDues, err error) {

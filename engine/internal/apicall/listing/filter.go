@@ -129,7 +129,7 @@ func matchesFlags(q *view.Query, c *view.Case) bool {
 		return false
 	case q.ResultOverdue && !c.Result.Overdue:
 		return false
-	case q.Report.StepLate && !c.IsStepLate():
+	case q.Report.StepLate && (!c.IsStepLate() || (q.Officer != "" && c.LateInEarlierTurn)):
 		return false
 	case q.Report.OtherWaits && !isOtherWait:
 		return false
