@@ -178,6 +178,21 @@ func (s *search) add(at time.Time, f Finding) {
 	s.found = append(s.found, f)
 }
 
+// noteUnrecordedLeave sets AwayUnrecorded in s.found. Call it after the detectors, which may still change a finding.
+func (s *search) noteUnrecordedLeave() {
+	for i := range s.found {
+		f := &s.found[i]
+		if s.isObserved() || (f.Family != Delay && f.Family != BuckPassing) {
+			continue
+		}
+		for _, party := range f.Parties {
+			if party.Officer != "" && s.breakdown().WasAwayUnrecorded(party.Officer) {
+				f.AwayUnrecorded = append(f.AwayUnrecorded, party)
+			}
+		}
+	}
+}
+
 // isWorkOwed reports whether an office should be working on c: the case is open, not suspended, and not waiting for
 // anybody else.
 func isWorkOwed(c *casefile.Case) bool {

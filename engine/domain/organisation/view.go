@@ -448,6 +448,11 @@ func (t *Timeline) Absences(officer string, from, to time.Time) []calendar.Pause
 	return t.periodsWithout(from, to, (*View).isPresent, func(*View) []string { return []string{officer} })
 }
 
+// Absences is like [Timeline.Absences], but counts all the leave in v, whenever it was recorded.
+func (v *View) Absences(officer string, from, to time.Time) []calendar.Pause {
+	return (&Timeline{moments: []moment{{view: v}}}).Absences(officer, from, to)
+}
+
 // WithFirstDayLeave returns a timeline for the period [from, to) in which leave that was entered on its first day
 // applies from the start of that day, as suits sick leave that is reported at noon. It ignores leave that was entered
 // at or after known. The organisation must not change during the period. The result is t if there is no such leave.

@@ -70,6 +70,40 @@ func TestOfficerPageShowsCurrentlyAssignedCasesSeparatelyFromDelaysInSelectedPer
 	p.expect(p.get("an", "/officers/an"), http.StatusOK, "Làm thay Lê Thị Bình 2 ngày.")
 }
 
+func TestOfficerPageNotesLeaveThatWasEnteredAfterwards(t *testing.T) {
+	p := newSlowSigner(t)
+	p.load(strings.Replace(wardFile, "vietnam", "weekdays", 1) + `leave:
+  - {officer: binh, from: "2026-11-24", to: "2026-11-25", substitute: an}
+  - {officer: chi, from: "2026-11-18", to: "2026-11-18"}
+`)
+	p.check(p.Advance(t.Context(), monday.Add(11*24*time.Hour)))
+
+	// Of the seven cases that charge Chi, she had only one on that day.
+	page := p.getInEnglish("chi", "/officers/chi?period=2026-W48")
+	if n := strings.Count(page.text, "Phạm Chi (Leaders) was on leave for some of this time"); n != 1 {
+		t.Errorf("the page has %d notes on leave, want 1", n)
+	}
+}
+
+// Two cases reach the desk on 16 November, and are due on the 18th. Bình claims one at once, and one a week later.
+func TestOfficerPageDoesNotCountStepThatWasLateBeforeOfficerClaimedIt(t *testing.T) {
+	p := newFixture(t)
+	early, late := p.fileCase("Hà Minh Châu"), p.fileCase("Đỗ Thanh Hải")
+	p.transition(early, "binh", "claim")
+	p.check(p.Advance(t.Context(), monday.Add(7*24*time.Hour)))
+	p.transition(late, "binh", "claim")
+
+	page := p.getInEnglish("an", "/officers/binh")
+	p.expect(page, http.StatusOK, "2 pending cases")
+	address := regexp.MustCompile(`href="(/cases\?[^"]*)"[^>]*>1 step late`).FindStringSubmatch(page.text)
+	if address == nil {
+		t.Fatal(`no link says "1 step late"`)
+	}
+	if list := p.get("an", address[1]).text; !strings.Contains(list, early) || strings.Contains(list, late) {
+		t.Errorf("the link does not list %s alone", early)
+	}
+}
+
 func TestOfficerPageRequiresPermissionToReadWorkLog(t *testing.T) {
 	p := newFixture(t)
 	p.expect(p.get("binh", "/officers/binh"), http.StatusOK)

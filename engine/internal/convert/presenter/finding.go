@@ -106,20 +106,7 @@ func (c *Case) foundAt(found []finding.Finding, i int) view.Finding {
 // explanations that officers gave. [Case.Findings] includes both.
 func (c *Case) OwnFinding(f *finding.Finding) view.Finding {
 	foundBy := c.ConfigLog.IndicatorSetVersion(f.IndicatorSet).Indicator(f.Indicator)
-	doc := c.describeFinding(f, foundBy, c.Machine, c.History)
-	if f.Family != finding.Delay && f.Family != finding.BuckPassing { // only these findings are about charged time
-		return doc
-	}
-
-	for _, party := range f.Parties {
-		if party.Officer == "" {
-			continue
-		}
-		if note := c.LeaveNote(party.Officer); note != "" {
-			doc.Message += ". " + strings.TrimSuffix(note, ".") // a message has no final full stop
-		}
-	}
-	return doc
+	return c.describeFinding(f, foundBy, c.Machine, c.History)
 }
 
 // questionEvidence returns the sequence numbers of the journal entries that an officer's explanation is about, sorted
@@ -157,6 +144,10 @@ func (d *District) describeFinding(
 	doc.Title = f.Title(ind).In(d.Lang)
 	doc.Severity = f.Severity(ind)
 	doc.Message = f.Explain(ind, namer, d.Lang)
+	for _, party := range f.AwayUnrecorded {
+		note := d.leaveNoteOn(namer.Party(party).In(d.Lang))
+		doc.Message += ". " + strings.TrimSuffix(note, ".") // a message has no final full stop
+	}
 	if d.overlapsLostWork(f) {
 		doc.Message = i18n.T("%s. The database was restored from a backup during the period of this finding, so some work may be missing from the case's history", doc.Message).In(d.Lang)
 	}
