@@ -139,6 +139,7 @@ func (m *randomMonth) compare(log *report.WorkLog, c *randomCase) {
 	detail := m.CaseOf("town", c.id)
 	shown := hoursInBreakdown(detail.Breakdown, log.Officer)
 	logged := ownHours{limits: map[int64]bool{}}
+	var used float64 // the seconds since the officer last finished a step, because a turn can span several items
 	for _, item := range log.Items {
 		if item.Case != c.id || item.Step == nil {
 			continue
@@ -148,7 +149,26 @@ func (m *randomMonth) compare(log *report.WorkLog, c *randomCase) {
 		if item.Held > 0 {
 			logged.limits[int64(Deref(item.Allowed))] = true
 		}
-		looksLate := item.Finished && item.Due != nil && detail.Calendar.Between(*item.Due, *item.Done) > 0
+		used += item.Held
+		if !item.Finished {
+			continue
+		}
+		unused := Deref(item.Allowed) - used
+		used = 0
+		if item.Due == nil {
+			continue
+		}
+
+		days := m.leave[log.Officer]
+		if unused > 0 && item.Received.Before(on(3, days[0], 8)) && item.Done.After(on(3, days[1], 17)) {
+			m.seen["step finished after leave"]++
+		}
+		// Leave and waits move the due date, so it leaves the officer the time that they did not use.
+		if left := detail.Calendar.Between(*item.Done, *item.Due).Seconds(); left < unused {
+			m.T.Errorf("%s finished %s with %v seconds unused, but the due date %v leaves %v",
+				log.Officer, item.Number, unused, item.Due, left)
+		}
+		looksLate := detail.Calendar.Between(*item.Due, *item.Done) > 0
 		if looksLate && item.Overrun == 0 {
 			m.T.Errorf("%s is not charged in %s, but finished at %v what was due at %v",
 				log.Officer, item.Number, item.Done, item.Due)
@@ -171,15 +191,15 @@ func TestWorkLogAgreesWithBreakdownsOnRandomHistories(t *testing.T) {
 			m := randomMonth{market: newKioskMarket(t), rnd: rand.New(rand.NewPCG(seed, 1)), seen: seen}
 			m.leave = map[string][2]int{}
 			ward := strings.Replace(marketWard, "stall", "kiosk", 1) + "leave:\n"
-			for _, officer := range drafters[:2] {
-				first := 10 + m.rnd.IntN(3)
+			for _, officer := range drafters[:3] {
+				first := 10 + m.rnd.IntN(2)
 				m.leave[officer] = [2]int{first, first + m.rnd.IntN(3)}
 				ward += fmt.Sprintf("  - {officer: %s, from: \"2026-03-%d\", to: \"2026-03-%d\"}\n",
 					officer, first, m.leave[officer][1])
 			}
 			m.Load(ward)
 
-			for _, id := range m.fileKiosks(9, 4) {
+			for _, id := range m.fileKiosks(9, 6) {
 				m.cases = append(m.cases, &randomCase{id: id, state: "draft", held: map[string]int64{}})
 			}
 			m.run()
@@ -194,6 +214,9 @@ func TestWorkLogAgreesWithBreakdownsOnRandomHistories(t *testing.T) {
 		})
 	}
 
+	if seen["step finished after leave"] == 0 {
+		t.Error("no step was interrupted by leave and then finished in time, so such a due date is not tested")
+	}
 	for _, kind := range []string{"queue", "leave", "opinion", "overrun"} {
 		if seen[kind] < 20 {
 			t.Errorf("the histories have only %d hours of %s, which is too few to test it", seen[kind], kind)
