@@ -115,7 +115,7 @@ func (c *Case) applyReceipt(e *journal.Entry) {
 	}
 
 	if before := c.BeforeEnding(); before != nil {
-		before.applyTimerChanges(e) // cannot fail, because an ending starts no timer
+		before.correctTimersOfSnapshot(e)
 		before.Arrived = c.Arrived
 		before.Fold.IsBacklog = c.Fold.IsBacklog
 		before.Fold.Supplies = c.Fold.Supplies

@@ -16,12 +16,14 @@ import (
 // of its receipt.
 var paperLicence = strings.NewReplacer(
 	"within: [{when: data.size > 5,", "within: [{when: data.size < 2, within: same day}, {when: data.size > 5,",
+	"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
 	"      sign: {title: Ký | Sign, to: collect}\n", `      sign: {title: Ký | Sign, to: collect}
       grant: {title: Cấp ngay | Grant at once, issues: result, to: done}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
       submit: {title: Trình | Submit, to: review}
       charge: {title: Thu phí | Charge, at_most: 1, to: pay}
       extend: {title: Gia hạn | Extend, needs: [reason], at_most: 1, extends: {visit: 1 working day}}
+      apologise: {title: Xin lỗi | Apologise, needs: [reason, promised], at_most: 1, issues: apology}
   review:
     owner: boss
     duty: Duyệt | Review
@@ -52,14 +54,18 @@ type paperCase struct {
 // newPaperCase opens a case at the given time. received is an earlier time of receipt, or zero.
 func newPaperCase(t *testing.T, opened, received time.Time) paperCase {
 	t.Helper()
-	c := cityWithLicence(t, paperLicence)
+	return openPaperCase(cityWithLicence(t, paperLicence), opened, received)
+}
+
+func openPaperCase(c *City, opened, received time.Time) paperCase {
+	c.T.Helper()
 	opening := openLicence(1, opened)
 	if !received.IsZero() {
 		opening.Received = received.Format(time.RFC3339)
 		opening.Input[engine.KeyReason] = "mất điện"
 	}
-	result, err := c.OpenCase(t.Context(), opening)
-	Must(t, err)
+	result, err := c.OpenCase(c.T.Context(), opening)
+	Must(c.T, err)
 	return paperCase{c, result.Case}
 }
 
@@ -153,6 +159,14 @@ func TestResultCannotHaveBeenReadyWhileJournalShowsCaseUnfinished(t *testing.T) 
 			p.doBecause("send_back", "em", march(6, 14))
 		},
 		"an extension": func(p paperCase) { p.doBecause("extend", "em", march(6, 14)) },
+		"an apology": func(p paperCase) {
+			expect(p.City, "", p.id, because("apologise", "em", march(6, 14), "promised", "2026-03-09"))
+		},
+		"a forward": func(p paperCase) {
+			p.Load(Replaced(licenceWard("office", ", em: [boss]", nil), "boss: [office]", "boss: [office, board]"))
+			expect(p.City, "", p.id, because(engine.Forward, "chi", march(6, 10), engine.KeyUnit, "board"))
+			expect(p.City, "", p.id, because(engine.Forward, "tam", march(6, 14), engine.KeyUnit, "office"))
+		},
 		"the end of a wait": func(p paperCase) {
 			p.do("charge", "em", march(6, 10))
 			p.do("paid", "binh", march(6, 14))
@@ -315,6 +329,30 @@ func TestReopeningCancelsCorrectedTimeOnlyIfItCancelsResult(t *testing.T) {
 
 			p.do("grant", "em", march(9, 11))
 			p.refuses(statingReady("binh", march(9, 12), march(6, 14)), "still unfinished at 10:00 09/03/2026")
+		})
+	}
+}
+
+func TestReopeningRestoresLatenessOfTimerThatStoppedBeforeResult(t *testing.T) {
+	t.Parallel()
+	text := Replaced(paperLicence, "stops: [collect]", "stops: [review, collect]")
+	text = Replaced(text, "Approve, to: collect}", "Approve, issues: result, to: done}")
+	for name, received := range map[string]time.Time{"a forgotten click": {}, "a power cut": march(6, 9)} {
+		t.Run(name, func(t *testing.T) {
+			opened := march(6, 9)
+			if !received.IsZero() {
+				opened = march(9, 8)
+			}
+			p := openPaperCase(cityWithLicence(t, text), opened, received)
+			p.do("submit", "em", march(9, 8))
+			p.do("approve", "em", march(9, 8))
+			p.correct("chi", march(9, 9), march(6, 14))
+			p.expectCounts(1, 1, 0)
+
+			p.doBecause(engine.Reopen, "binh", march(9, 10))
+			p.do(engine.Confirm, "chi", march(9, 10))
+			p.do("approve", "em", march(9, 11))
+			p.expectCounts(0, 0, 1)
 		})
 	}
 }
