@@ -124,7 +124,9 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 	forms.ReadFields(&cmd, signature)
 	ended, err := req.Client.Do(req.Ctx(), opened.Case, cmd)
 	if forms.IsRefusal(err) {
-		req.R.PostForm = url.Values{"do": {transition.Event}, "from": {"/reception"}}
+		req.R.PostForm = url.Values{
+			"do": {transition.Event}, "from": {"/reception"}, readyAtReceiptBox: req.R.PostForm[readyAtReceiptBox],
+		}
 		maps.Copy(req.R.PostForm, signature)
 		return renderRefusal(req, opened.Case, err)
 	}

@@ -75,7 +75,7 @@ func TestTenCopiesFromPowerCutTakeOneFormEachAndOneConfirmation(t *testing.T) {
 	act.expect(review, http.StatusOK, "10 hồ sơ", "Phạm Thị Em", "có kết quả trên giấy lúc 02/12/2026 14:45", "Mất điện")
 	act.expectNone(act.get("diep", "/"), "xác nhận một lần")
 
-	const beside = "trong đó 10 hồ sơ làm xong trên giấy, nhập máy muộn"
+	const beside = "số đúng hạn gồm cả 10 hồ sơ làm xong trên giấy, nhập máy muộn"
 	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", beside)
 	names := act.listed("anh", act.linkTo("anh", "/city?period=2026-12", ">"+beside))
 	if len(names) != 10 {
@@ -147,7 +147,7 @@ func TestCopyFromPowerCutThatIsOnTimeAnywayIsConfirmedWithTheOthers(t *testing.T
 
 	act.confirmTogether("diep")
 	act.expectNone(act.get("diep", "/"), "Chờ tôi xác nhận")
-	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", "trong đó 1 hồ sơ làm xong trên giấy")
+	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", "gồm cả 1 hồ sơ làm xong trên giấy")
 }
 
 func TestCounterSaysWhyCopyCannotCountFromItsReceipt(t *testing.T) {
@@ -173,4 +173,17 @@ func TestCounterSaysWhyCopyCannotCountFromItsReceipt(t *testing.T) {
 	if n := count(); n != 1 {
 		t.Errorf("a copy from two days ago opened %d cases, want 1", n)
 	}
+}
+
+func TestCounterSaysThatTimeOfResultIsLostWithRefusedSignature(t *testing.T) {
+	act := wardOnThursday(t)
+	numbered := func(form url.Values) response {
+		form.Set("signature.value.result_number", "7/SCT")
+		return act.post("em", "/reception", form)
+	}
+	act.expect(numbered(paperCopyForm("a", "2026-12-02T14:00")), http.StatusSeeOther)
+
+	const advice = "để ghi thời điểm có kết quả trên giấy"
+	act.expect(numbered(paperCopyForm("b", "2026-12-02T14:05")), http.StatusConflict, advice)
+	act.expectNone(numbered(signedCopyForm("c", "value.signed_by", "Trần Xuân Bách")), advice)
 }
