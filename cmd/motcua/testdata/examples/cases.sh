@@ -185,3 +185,14 @@ motcua audit verify proof.json --checkpoints checkpoints
 motcua backup audit.db --for-audit
 motcua audit replay --db audit.db
 motcua audit replay --db audit.db --checkpoints checkpoints
+
+# The example about a result on paper needs a case that is due on Monday, and whose result is entered on Tuesday.
+restore filed
+rm motcua.db*
+sed 's/within: 5 working days/within: same day/' ../filed/tree-felling.yaml >tree-felling.yaml
+motcua migrate --virtual-clock
+motcua district load ward.yaml --at 2026-03-02T07:00
+motcua case open tree-felling --as diep --set requester=Mary --set applicant=Mary --on-paper declaration --at 2026-03-02T10:00
+motcua case do 0001 accept --as diep
+motcua case do 0001 grant --as nga --at 2026-03-03T08:15
+motcua case correct 0001 --as diep --ready 2026-03-02T14:20 --reason "Signed on paper in a power cut"
