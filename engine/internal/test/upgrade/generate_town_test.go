@@ -256,6 +256,7 @@ func (g generator) fillTown() {
 	g.supervise()
 	g.handOn()
 	g.changeLimits()
+	g.finishOnPaper()
 	g.supplement()
 	g.useOtherOffice()
 	g.changeRequests()
@@ -351,6 +352,17 @@ func (g generator) changeLimits() {
 	g.openCase("town/postponed", "my", engine.Opening{Procedure: "signboard"}, nil)
 	g.do("town/postponed", "my", "visit", values{"visit_on": "2026-11-16"})
 	g.do("town/postponed", "my", "postpone", values{"visit_on": "2026-11-17"})
+}
+
+// finishOnPaper enters a permit that was granted on its last day, 9 November, and corrects the time of its result.
+func (g generator) finishOnPaper() {
+	const name = "town/on-paper"
+	opening := engine.Opening{Procedure: "signboard", Received: "2026-10-26T09:00"}
+	g.openCase(name, "my", opening, because("It was filed before the town used motcua"))
+	g.do(name, "my", "pass", values{engine.KeyUnit: "land"})
+	g.do(name, "hung", "grant", nil)
+	g.do(name, "hung", engine.ReadyEarlier, values{engine.KeyStated: "2026-11-09T16:00", "reason": "A power cut"})
+	g.do(name, "ha", engine.Confirm, nil)
 }
 
 // supplement asks for a drawing, hands the first one back, and gets another.
@@ -469,6 +481,7 @@ func (g generator) deferChild() {
 func (g generator) changeTown() {
 	// The officer who is assigned the case town/passed leaves.
 	text := replace(town, ", khoa: [examiner]", "")
+	text = replace(text, "{long: [examiner]}", "{long: {login: long@town.example, roles: [examiner]}}")
 	text = replace(text, "Xã Mới | New commune", "Phường Mới | New ward")
 	text = replace(text, "    head: son\n", "    head: son\n    succeeds: [\"hamlet:hall\"]\n")
 	text += "continues: [hamlet]\n"
