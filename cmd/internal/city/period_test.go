@@ -68,6 +68,7 @@ func TestReportFromCasesOfPeriodEqualsReportFromWholeLog(t *testing.T) {
 		Procedures: city.World,
 		Calendars:  procedures.Calendar,
 		Builtins:   engine.AllBuiltins(),
+		Language:   town.Engine.Language(),
 	})
 	must(t, err)
 	compare := func(query report.ReportQuery) {
