@@ -16,7 +16,8 @@
 // backups. If all users have access to a database, its mode is reset to 0600 when its owner opens it for writing. A
 // mode that only adds group access, such as 0660, is kept. On Windows, a file has the permissions of its folder.
 //
-// Version 1 will keep [Open] and [Config]. The rest of this package may change in any release.
+// Version 1 will keep [Open], [Config], the values of [Mode], and [Store.Close]. The rest of this package may change in
+// any release.
 package sqlite
 
 import (

@@ -12,7 +12,8 @@
 // procedures/calendars. Times are time.Time values in UTC, truncated to microseconds, and the zero time means "no
 // time". All arithmetic is on integers.
 //
-// Apart from [Date] and [Zone], the API of this package may change in any release.
+// Version 1 will keep [Date], [Offset] and [Zone] with their methods, and [DateOf] and [ParseDate]. The rest of this
+// package may change in any release.
 //
 // # The rules of counting
 //
