@@ -31,10 +31,10 @@ type ProtectedReason struct {
 	Unit string             // the unit that gave the reason, or "" if that is no known unit of the case's district
 }
 
-// ProtectedReasons returns the reasons in entries, the journal of c, that the head who holds c, or held it last, may not
-// erase while c is open or can be reopened. Those are the reasons of all units that this head does not lead, because
-// they may be the other side's evidence in a dispute. For example, a drafter who heads his unit cannot erase why the
-// signer sent his draft back.
+// ProtectedReasons returns the reasons in entries, the journal of c, that the head who holds c, or held it last, may
+// not erase while c is open or can be reopened. Those are the reasons of all units that this head does not lead,
+// because they may be the other side's evidence in a dispute. For example, a drafter who heads his unit cannot erase
+// why the signer sent his draft back.
 //
 // Notes, the head's own words and those of the applicant or a program are never protected. The caller must check
 // whether an ended case can still be reopened; see [ReasonsKeptUntil].

@@ -122,6 +122,9 @@ type Command struct {
 	Recipient *Recipient
 	// IsFollowed means that a later case continues this case's application, so this case cannot be reopened.
 	IsFollowed bool
+	// HasLostReasons means that reasons were erased after the period for reopening the case had passed. The case then
+	// stays ended, even if a day off that is declared afterwards lengthens the period.
+	HasLostReasons bool
 	// IsInTransit means that the case was transferred and the other district has not yet opened the case that continues
 	// it, so nothing can be erased yet.
 	IsInTransit bool

@@ -137,6 +137,8 @@ func (d *decider) reopen(e *journal.Entry) error {
 		return withUntil(d.refuse(casefile.CodeFinal, textReopenTooLate(d.minute(until))), until)
 	case d.cmd.IsFollowed: // a later case continues the application, so reopening would leave two cases for it
 		return d.refuse(casefile.CodeFinal, textFollowed)
+	case d.cmd.HasLostReasons:
+		return d.refuse(casefile.CodeFinal, textLostReasons)
 	}
 	if err := d.checkSupply(e, before); err != nil {
 		return err
@@ -385,6 +387,7 @@ var (
 	textNotEnded         = i18n.T("the case has not ended, so there is nothing to reopen")
 	textNothingToRestore = i18n.T("the case was voided, or ended as soon as it was received, so it cannot be reopened%s", openAnew)
 	textFollowed         = i18n.T("a later case already continues this case; record the earlier time of receipt in the later case")
+	textLostReasons      = i18n.T("reasons were erased after the period for reopening had passed, so the case cannot be reopened%s", openAnew)
 	textWaitRanOut       = i18n.T("the applicant's time to respond has expired; if the applicant came before it expired, enter when they came, and submit the requested documents")
 	openAnew             = i18n.T("; open a new case and record the earlier time of receipt there")
 )

@@ -73,6 +73,34 @@ func (cs *Cases) KeepsReasons(ctx context.Context, c *casefile.Case, at time.Tim
 	return cs.KeepsReasons(ctx, parent.Case, at)
 }
 
+// HasLostReasons reports whether reasons were erased from the ended case c after its period for reopening, as that
+// period stood at the erasure. Such an erasure may include other units' reasons, so c must not be reopened.
+func (cs *Cases) HasLostReasons(ctx context.Context, c *casefile.Case) (bool, error) {
+	if c.EndingSeq() == 0 || c.EndingSeq() == c.Seq {
+		return false, nil
+	}
+	state, err := cs.configLogs.Get(ctx, c.District)
+	if err != nil {
+		return false, err
+	}
+	own := cmp.Or(state.Calendar(c.Calendar), state.LatestCalendar())
+	if !c.At.After(c.ReopenUntil(own, own)) { // no entry is late enough, so the journal need not be read
+		return false, nil
+	}
+
+	caseJournal, err := cs.ReadJournal(ctx, record.CaseKey(c.District, c.ID))
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(caseJournal.Entries, func(e journal.Entry) bool {
+		listsReasons := record.ErasesEntryTexts(&e) || journal.FindDocument(e.Documents, procedure.NeedReason) != nil
+		if e.Kind != journal.Erased || !listsReasons {
+			return false
+		}
+		return e.At.After(c.ReopenUntil(own, cmp.Or(state.CalendarAt(e.At), own)))
+	}), nil
+}
+
 // eraseInCase carries out an erasure of personal data in one case, without its children. It deletes the personal values
 // and attachments that the given entry lists. It also deletes the drafts that officers have saved for the case, unless
 // the entry is the engine's.

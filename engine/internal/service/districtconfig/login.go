@@ -152,8 +152,8 @@ func signOnLogin(id string, person organisation.Person) string {
 	return person.Login
 }
 
-// checkDistinctLogins returns ErrInvalid if two of the people, who are keyed by officer id, would sign in under the same
-// name. People without a login sign in with their id.
+// checkDistinctLogins returns ErrInvalid if two of the people, who are keyed by officer id, would sign in under the
+// same name. People without a login sign in with their id.
 func checkDistinctLogins(people map[string]organisation.Person) error {
 	owners := map[string]string{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {

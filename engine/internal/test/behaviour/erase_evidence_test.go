@@ -11,9 +11,12 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -94,6 +97,44 @@ func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseCanBeReopened(t *testing.T)
 	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
 	wantReasons(c, "ward", id)
 	c.CheckAudit()
+}
+
+func TestDayOffDeclaredAfterErasureOfReasonsDoesNotLetCaseBeReopened(t *testing.T) {
+	for name, test := range map[string]struct {
+		erases    any // on the day after the period
+		canReopen bool
+	}{
+		"all reasons":       {engine.KeyReason, false},
+		"the reason of one": {3, false},
+		"the applicant":     {engine.ActorApplicant, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := VirtualCity(t)
+			id := c.Open("").Case
+			c.Act(id, "pass", "an")
+			say(c, "ward", "chi", id, "back", "Wrong date of birth")
+			say(c, "ward", "an", id, engine.Note, "Ask again")
+			c.Act(id, "withdraw", "an")
+			Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason))) // erases only the note, within the period
+
+			// The period ends on Monday 16 March, and with the storm on Tuesday 17 March.
+			Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
+			Must(t, ErrOf(eraseAs(c, "ward", "an", id, test.erases)))
+			storm := admin.Closure{
+				Districts: []string{"ward"}, From: calendar.DateOf(2026, time.March, 10), Reason: i18n.Verbatim("Storm"),
+			}
+			Must(t, ErrOf(admin.For(c.Client).CloseDays(t.Context(), storm)))
+
+			reopen := engine.Command{Event: engine.Reopen, Input: map[string]any{engine.KeyReason: "A mistake"}}
+			_, err := c.AsOfficer("ward", "an").Do(t.Context(), id, reopen)
+			if test.canReopen {
+				Must(t, err)
+			} else if !isRefusedWith(err, errs.CodeFinal) || !strings.Contains(err.Error(), "reasons were erased") {
+				t.Errorf("reopening: got %v, want a refusal because of the erasure", err)
+			}
+			c.CheckAudit()
+		})
+	}
 }
 
 func TestTransferDoesNotUnlockReasonsOfAnotherUnit(t *testing.T) {

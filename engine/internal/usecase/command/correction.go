@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
 )
 
 // findOriginal handles a command that voids a case as a duplicate of another case, the original. It looks up the
@@ -83,6 +84,10 @@ func (x executor) loadCorrectionInputs(ctx context.Context, sub *submission, cur
 		sub.isInTransit, err = x.isInTransit(ctx, current)
 		if err != nil {
 			return err
+		}
+		sub.hasLostReasons, err = x.Node.Cases.HasLostReasons(ctx, current)
+		if err != nil {
+			return errmap.Wrap(err)
 		}
 		sub.isFollowed, err = x.IsFollowed(ctx, sub.key)
 		return err

@@ -96,10 +96,11 @@ type submission struct {
 	// These fields are looked up only if a correction may need them; see [executor.loadCorrectionInputs].
 	//
 	//   - isFollowed is true if a later case continues this one.
+	//   - hasLostReasons is true if reasons were erased after the period for reopening the case.
 	//   - isOriginalVoided is true if this case is to be voided as a duplicate of a case that is now voided itself.
 	//   - versions holds the procedure versions to which backdating may migrate the case.
-	isFollowed, isOriginalVoided bool
-	versions                     decider.ReceiptVersions
+	isFollowed, hasLostReasons, isOriginalVoided bool
+	versions                                     decider.ReceiptVersions
 }
 
 // timeAfterPlans returns the timestamp for a command. It first applies any plans that are due by then, so that the
@@ -336,6 +337,7 @@ func (s *submission) prepare(
 		Recipient:         s.recipient,
 		IsInTransit:       s.isInTransit,
 		IsFollowed:        s.isFollowed,
+		HasLostReasons:    s.hasLostReasons,
 		IsOriginalVoided:  s.isOriginalVoided,
 		Classes:           s.classes,
 		Migration:         s.migration,
