@@ -157,7 +157,7 @@ func TestRequestThatItsParentClosedKeepsReasonsWhileParentCanBeReopened(t *testi
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})},
 		Replaced(ProcedureTexts["permit"], "within: 5 working days", "within: 30 working days"))
 	id := c.Open("").Case
-	question := map[string]any{"request": "office", "due": "2026-03-03", engine.KeyReason: "Is it sound?"}
+	question := map[string]any{"request": "office", "due": "2026-03-09", engine.KeyReason: "Is it sound?"}
 	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: engine.AskRequest, Input: question})))
 	Must(t, c.RunOnce(t.Context()))
 	c.Act(id, "withdraw", "an")
