@@ -148,7 +148,7 @@ func TestProcedureShowPrintsStatesTimersAndTransitions(t *testing.T) {
 		}
 	}
 	must(t, json.Unmarshal([]byte(named), &got))
-	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 3 || got.Timers[0].Name != "legal" {
+	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 4 || got.Timers[0].Name != "legal" {
 		t.Errorf("procedure show = %+v; want certified-copy version 4, with both hashes and the legal timer first", got)
 	}
 	for _, s := range got.States {
