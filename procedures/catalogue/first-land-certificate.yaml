@@ -2,7 +2,7 @@
 # First land certificate. The timer pauses for the fifteen days of public posting, for the tax office, and for the owner's payment.
 language: 1
 procedure: first-land-certificate
-version: 5
+version: 6
 code: "1.013978"
 title: "Đăng ký, cấp Giấy chứng nhận đất lần đầu | First registration and certificate of land"
 sector: Đất đai | Land
@@ -138,7 +138,7 @@ states:
     within: 3 working days
     transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: record}
-      send_back: {needs: [reason], sends_back: true, at_most: 1, to: print}
+      send_back: {needs: [reason], sends_back: true, to: print}
   record:
     national_status: 4
     owner: clerk

@@ -2,7 +2,7 @@
 # Closing a household business. Its taxes must be paid first. The office checks that with the tax office, not with the owner.
 language: 1
 procedure: household-business-closing
-version: 4
+version: 5
 code: "1.001266"
 title: Chấm dứt hoạt động hộ kinh doanh | Closing of a household business
 sector: Hộ kinh doanh | Household businesses
@@ -96,7 +96,7 @@ states:
     within: 4 working hours
     transitions:
       sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
-      send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: examine}
+      send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: examine}
   collect:
     national_status: 9
     owner: one_stop

@@ -314,3 +314,18 @@ func TestRoleNamesUseOnlyKnownDepartmentSuffixes(t *testing.T) {
 		}
 	}
 }
+
+// A limit on returns would leave a signer who has used them up with no choice but to sign.
+func TestSignerCanAlwaysDoSomethingOtherThanSign(t *testing.T) {
+	isWayOut := func(trans *procedure.Transition) bool {
+		return trans.AtMost == 0 && (trans.Event == "send_back" || strings.Contains(trans.Event, "refus"))
+	}
+	for _, m := range machines(t) {
+		for _, s := range m.States {
+			canSignOrReturn := s.Transition("sign") != nil && s.Transition("send_back") != nil
+			if canSignOrReturn && !slices.ContainsFunc(s.Transitions, isWayOut) {
+				t.Errorf("%s: after the last return from %s, the signer can only sign", m.Name, s.Name)
+			}
+		}
+	}
+}
