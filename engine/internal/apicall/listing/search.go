@@ -113,21 +113,42 @@ func (b *builder) findExactMatches(ctx context.Context, district string) (exact 
 // markExactMatches marks the cases in b.loaded that have the whole name in Query.Text, so that they sort first. It
 // compares only the values that the caller may read, because the order would otherwise reveal the others.
 func (b *builder) markExactMatches(ctx context.Context) error {
-	if err := b.read.AddPrivateToEach(ctx, LoadedCases(b.loaded)); err != nil {
+	if err := b.read.LoadPrivate(ctx, LoadedCases(b.loaded)); err != nil {
 		return err
 	}
 
 	for i := range b.loaded {
 		item := &b.loaded[i]
 		m, file := item.Case.Machine, item.Case.File
-		values := append(record.FieldSearchValues(m, file.Data), item.Case.Private...)
-		if m.Confidential {
-			values = record.ConfidentialSearchValues(m, file, item.Case.Private)
+		values := record.FieldSearchValues(m, file.Data)
+		mayRead, err := b.rights.MayRead(ctx, m, file)
+		if err != nil {
+			return err
+		}
+		if mayRead {
+			personal, err := b.personalSearchValues(ctx, item)
+			if err != nil {
+				return err
+			}
+			values = append(values, personal...)
 		}
 		item.isExact = record.HasName(values, b.query.Text)
 		item.View.IsExactMatch = item.isExact
 	}
 	return nil
+}
+
+// personalSearchValues returns the personal values of a case with their search index records. The read is not recorded
+// in the access log, so the values may be compared with a search, but never shown.
+func (b *builder) personalSearchValues(ctx context.Context, item *Item) ([]store.PrivateValue, error) {
+	private, err := store.PrivateOf(ctx, b.Store, item.log, uuid.MustParse(item.id))
+	if err != nil {
+		return nil, errmap.Wrap(err)
+	}
+	if m := item.Case.Machine; m.Confidential {
+		private = record.ConfidentialSearchValues(m, item.Case.File, private)
+	}
+	return slices.DeleteFunc(slices.Clone(private), record.IsFieldSearchValue), nil
 }
 
 // withRespelled appends to ids the cases of a district that have the name in Query.Text with an apostrophe or a hyphen
@@ -412,16 +433,9 @@ func (b *builder) matchesText(ctx context.Context, item *Item) (bool, error) {
 		return true, nil
 	}
 
-	private, err := store.PrivateOf(ctx, b.Store, item.log, uuid.MustParse(item.id))
-	if err != nil {
-		return false, errmap.Wrap(err)
-	}
-	if m.Confidential {
-		private = record.ConfidentialSearchValues(m, file, private)
-	}
 	// The current values of the searchable fields were compared above, so only a personal value can still count.
-	personal := slices.DeleteFunc(private, record.IsFieldSearchValue)
-	return b.matchesAny(personal), nil
+	personal, err := b.personalSearchValues(ctx, item)
+	return b.matchesAny(personal), err
 }
 
 // matchesValues reports whether the case currently has every field value that Query.Values asks for.

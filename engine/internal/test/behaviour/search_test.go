@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"errors"
+	"log/slog"
 	"math"
 	"slices"
 	"strings"
@@ -191,5 +192,24 @@ func TestSearchListsExactNameBeforeNewerCasesWithNearNames(t *testing.T) {
 		if !slices.Equal(newest, slices.Concat(others, exact)) {
 			t.Errorf("among %d near names, a search ignores the order that was asked for", near)
 		}
+	}
+}
+
+func TestSearchRecordsOnlyTheCasesOfItsPageInAccessLog(t *testing.T) {
+	var reads strings.Builder
+	c := CityWith(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), AccessLog: slog.New(slog.NewTextHandler(&reads, nil)),
+	}, ProcedureTexts["permit"])
+	for _, name := range []string{"Lê Thị Hà", "Lê Thị Hải", "Lê Thị Hằng"} {
+		o := PermitOpening("")
+		o.Applicant, o.Input["name"] = "", name
+		Must(t, ErrOf(c.OpenCase(t.Context(), o)))
+	}
+
+	reads.Reset()
+	query := view.Query{Text: "Lê Thị Hà", Limit: 1, Applicants: true}
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Cases(t.Context(), query)))
+	if n := strings.Count(reads.String(), "who=ward/an"); n != 1 {
+		t.Errorf("a page of one case was recorded as %d reads of personal data:\n%s", n, reads.String())
 	}
 }
