@@ -3,6 +3,7 @@ package record
 import (
 	"iter"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -91,15 +92,25 @@ func HasName(private []store.PrivateValue, name string) bool {
 	return false
 }
 
-// marksOf returns the diacritical marks of name, in order.
+// marksOf returns the diacritical marks of name, or "" if it has none. Each mark is followed by the number of runs of
+// vowels up to it. That tells "Thanh Hòa" from "Thành Hoa", but not "Hòa" from "Hoà", and does not depend on spaces.
 func marksOf(name string) string {
-	return strings.Map(func(r rune) rune {
+	var marks strings.Builder
+	syllable, inVowels := 0, false
+	for _, r := range norm.NFD.String(strings.ToLower(i18n.Plain(name))) {
 		//i18n:keep vocabulary
 		if r == 'đ' || unicode.Is(unicode.Mn, r) { // Unicode does not decompose this letter
-			return r
+			marks.WriteString(string(r) + strconv.Itoa(syllable))
 		}
-		return -1
-	}, norm.NFD.String(strings.ToLower(i18n.Plain(name))))
+		if unicode.IsLetter(r) {
+			isVowel := strings.ContainsRune("aeiouy", r)
+			if isVowel && !inVowels {
+				syllable++
+			}
+			inVowels = isVowel
+		}
+	}
+	return marks.String()
 }
 
 // indexedTexts yields the name and the original text of each value of a case that is in the search index.

@@ -83,6 +83,7 @@ func TestNamesThatDifferInTheirMarksAreNotSimilar(t *testing.T) {
 	}{
 		{"Nguyễn Văn Hùng", "Nguyễn Văn Hưng", false},
 		{"Lê Đức", "Lê Dức", false},
+		{"Lê Thanh Hòa", "Lê Thành Hoa", false},
 		{"Nguyễn Văn Hùng", "NGUYỄN VĂN HÙNG", true},
 		{"Nguyen Van Hung", "Nguyễn Văn Hưng", true},
 		{"Trần Thúy Hòa", "Trần Thuý Hoà", true},
