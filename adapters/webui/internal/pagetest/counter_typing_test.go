@@ -115,3 +115,21 @@ func TestTaskIsAssignedAndShownWithoutTheWordsOfTheCounter(t *testing.T) {
 		act.expectNone(page, "Hạn trả người nộp", "Hạn trả 18")
 	}
 }
+
+func TestFormThatGrantsANewDateDoesNotOfferTheOldOne(t *testing.T) {
+	act := newEmptyWard(t)
+	opened, err := act.in("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{
+		Procedure: "assigned-task",
+		Command: engine.Command{Actor: "anh", Input: map[string]any{
+			"subject": "Nạo vét mương", "due": "2026-12-18", "assignment": engine.OnPaper,
+		}},
+	})
+	act.check(err)
+	act.mustDo(opened.Number, "hanh", "place", map[string]any{engine.KeyUnit: "kinh-te"})
+	act.mustDo(opened.Number, "phong", "take", nil)
+	act.mustDo(opened.Number, "quynh", "ask_date", map[string]any{engine.KeyReason: "Mưa", "wanted_due": "2026-12-25"})
+
+	form := act.get("anh", "/cases/"+opened.Number+"?do=grant")
+	act.expect(form, http.StatusOK, `.due" type="date"`)
+	act.expectNone(form, `value="2026-12-18"`)
+}

@@ -71,10 +71,10 @@ var fieldsOfOneAction = []string{
 }
 
 // reusableValue returns the value that the case already has for a field of a transition's form. It returns "" if there
-// is none, if the value is personal and not loaded, or if the transition needs a new value, as an apology does.
+// is none, if the value is personal and not loaded, or if the transition needs a new value, such as a later due date.
 func (c *Case) reusableValue(asked *decider.Field, transition *procedure.Transition) string {
 	isTime := asked.Type == procedure.Date || asked.Type == procedure.Instant
-	setsNewDate := isTime && (transition.Suspends != nil || transition.MayIssue(procedure.Apology))
+	setsNewDate := isTime && (c.Machine.Reads(asked.Name) || transition.MayIssue(procedure.Apology))
 	if asked.Declared == nil || setsNewDate || slices.Contains(fieldsOfOneAction, asked.Name) {
 		return ""
 	}
