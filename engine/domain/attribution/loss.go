@@ -19,7 +19,7 @@ const (
 	Unfinished               // the step was left to somebody else
 	SentBack                 // the holder sent the case back for nothing
 	Corrected                // the unit had to correct its work, as a new file or a changed value shows
-	Consulted                // the unit waited for an opinion, and then cancelled its request
+	Consulted                // the unit waited for an opinion, and cancelled its request before it was overdue
 	Unattended               // no officer was working on the case, or a head has ruled on the time; see Span.Reason
 )
 

@@ -259,11 +259,16 @@ func TestWaitForOptionalOpinionIsLossOnlyIfAskerCancelsOrOfficeIsLate(t *testing
 			41 an assign officer=cuc
 			51`, `
 			examine 47/32: procedure 15`},
-		{"ends with a recall", asksWorks + `
+		{"stays nobody's if the unit cancels an overdue request", asksWorks + `
 			60 binh request.recall request=works reason
 			70`, `
-			examine 62/32: land 30
+			examine 62/32: procedure 30
 			examine 4: works 4`},
+		{"is the unit's if it cancels before an extended date", asksWorks + `
+			50 binh request.extend request=works due=2026-03-13 reason
+			60 binh request.recall request=works reason
+			70`, `
+			examine 66/32: land 34`},
 		{"excuses no later step", asksWorks + `
 			12 binh submit
 			70`, `
