@@ -18,7 +18,7 @@ import (
 // the rest of the total, or a limit in days. In others, a supplement only pauses the total.
 type turnGenerator struct {
 	*generator
-	isRest, isInDays bool
+	isRest, isInDays, isSameDay bool
 }
 
 func newTurnGenerator(t *rapid.T) turnGenerator {
@@ -27,9 +27,10 @@ func newTurnGenerator(t *rapid.T) turnGenerator {
 		edited(licenceWithSurvey, "stops: [lacking, ", "paused_in: [lacking]\n    stops: ["),
 		edited(licenceWithSurvey, "32 working hours", "rest of the total"),
 		edited(licenceWithSurvey, "32 working hours", "4 working days"),
+		edited(licenceWithSurvey, "32 working hours", "same day"),
 	}
 	i := rapid.IntRange(0, len(variants)-1).Draw(t, "variant")
-	return turnGenerator{newGenerator(t, variants[i]), i == 2, i == 3}
+	return turnGenerator{newGenerator(t, variants[i]), i == 2, i >= 3, i == 4}
 }
 
 func (g turnGenerator) act() {
@@ -99,6 +100,11 @@ func (g turnGenerator) compareDates() {
 	case !g.isInDays || g.visit.step != "examine":
 		if last.Turn.Allowed != limit {
 			g.fail(a, "the turn is allowed %v, want the step's limit of %v", last.Turn.Allowed, limit)
+		}
+	case g.isSameDay:
+		isLaterTurn := !timer.Balance.IsZero() && timer.Balance.Used == 0
+		if left := h.Calendar.Between(timer.Started, timer.Due); isLaterTurn && left < 2*time.Hour-time.Minute {
+			g.fail(a, "a later turn from %v has only %v, want at least 2 hours", timer.Started, left)
 		}
 	case timer.Balance.Used == 0 && len(timer.Pauses) == 0:
 		if left := h.Calendar.Between(timer.Started, timer.Due); left < limit || timer.Due.UTC().Hour() != 17-7 {

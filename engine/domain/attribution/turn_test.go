@@ -168,6 +168,10 @@ func TestNewTurnInSameDayStepIsDueAtClosingTime(t *testing.T) {
 		{"a claim on Tuesday morning", "9 binh claim\n11", 16, "land 1.5/0.5\nbinh 2/7"},
 		{"a colleague on Tuesday", "7.5 binh claim\n10 an assign officer=cuc\n11", 16, "binh 2.5/0.5\ncuc 1/6"},
 		{"a return on Wednesday", "7.5 binh claim\n7.75 binh submit\n17 chair back reason\n18", 24, "binh 0.25/0.5\nbinh 1/7"},
+		{
+			"a colleague after a short turn", "7.5 binh claim\n7.75 an assign officer=cuc\n9 an assign officer=an\n10",
+			16, "binh 0.25/0.5\ncuc 1.25/2\nan 1/7",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, edited(licence, "32 working hours", "same day"), wardFile)
@@ -175,6 +179,17 @@ func TestNewTurnInSameDayStepIsDueAtClosingTime(t *testing.T) {
 			w.wantDue(c.due)
 			wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), c.turns)
 		})
+	}
+}
+
+// Binh keeps the case for all of Monday but its last hour. Cuc then has until an hour into Tuesday.
+func TestNewTurnInSameDayStepLastsAtLeastTwoHours(t *testing.T) {
+	w := newWard(t, edited(licence, "32 working hours", "same day"), wardFile)
+	w.play("0 em open\n0 em pass unit=land\n0 binh claim\n7 an assign officer=cuc\n9")
+	w.wantDue(9)
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 7/8\ncuc 2/2")
+	if got := resultOf(attribution.Of(w.history())).Charges; len(got) != 1 || got["land"] != 60 {
+		t.Errorf("the charges in minutes are %v, want 60 for Land alone", got)
 	}
 }
 

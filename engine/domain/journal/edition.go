@@ -26,7 +26,8 @@ const (
 	//
 	//   - A migration can waive the check of a changed condition, and cannot make an application an internal task.
 	//   - The time of a result can be corrected; see [EventReadyEarlier].
-	//   - Each new turn in a "same day" step is due at closing time, and no longer gets the first turn's minutes.
+	//   - Each new turn in a "same day" step is due at closing time, or after 2 working hours if that is later. It no
+	//     longer gets the first turn's minutes.
 	//   - A case that a person ended can be reopened although its step has timed out since. If its officer is on leave,
 	//     a reopened case goes to the unit's queue.
 	Edition9 = 9

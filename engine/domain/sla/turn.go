@@ -47,6 +47,10 @@ func IsInDays(limit calendar.Limit) bool {
 	}
 }
 
+// shortestSameDayTurn is the fewest working minutes that a later turn in a "same day" step gets. It is a quarter of a
+// working day, which is also what the usual cut-off at 15:00 leaves.
+const shortestSameDayTurn = 120
+
 // OfTurn returns the limit and the balance with which the step timer starts for holder. The balance b comes from
 // [Counter.Balance] for visits, but its Used must be only the holder's own time.
 //
@@ -54,12 +58,20 @@ func IsInDays(limit calendar.Limit) bool {
 // at 8:30 is due at closing time on Wednesday, whenever the first turn began. A resumed turn keeps its hours, or gets
 // more if the step's limit has grown since it began. If the step timer was extended, a turn instead gets the most hours
 // that any turn has had, so that the extension is not lost.
+//
+// A new turn of "same day" lasts at least 2 working hours. If the office is open from 8:00 to 17:00, a turn that begins
+// at 16:30 is thus due at 9:30 on the next working day.
 func (c Counter) OfTurn(b Balance, holder Holder, start time.Time, visits []StateVisit) (Limit, Balance) {
 	if !IsInDays(b.Whole.Limit) {
 		return b.Left(), b
 	}
 
-	var longest int64     // the most minutes that the limit gives any turn
+	var shortest int64
+	if b.Whole.Unit == calendar.SameDay {
+		shortest = shortestSameDayTurn
+	}
+
+	longest := shortest   // the most minutes that the limit gives any turn
 	var own, queued int64 // the minutes of the holder's turn, and of the queue's turn, which the holder may take over
 	for _, visit := range visits {
 		if visit.Step != visits[0].Step {
@@ -80,6 +92,8 @@ func (c Counter) OfTurn(b Balance, holder Holder, start time.Time, visits []Stat
 
 	switch {
 	case b.Allowed > longest+1: // extended by more than the minute that Left gives a turn which is used up
+	case b.Used == 0 && c.minutesOf(b.Whole.Limit, start, nil) < shortest:
+		b.Since, b.Allowed = start, shortest
 	case b.Used == 0:
 		return b.Whole, Balance{Since: start, Whole: b.Whole}
 	default:
