@@ -46,10 +46,17 @@ func Migrate(req *ui.Request) error {
 		page.ReceivedFrom = req.Cal.Zone().FormatDate(date)
 	}
 
-	dropped, err := droppedSteps(req, &migration)
+	from, err := req.Client.Procedure(req.Ctx(), migration.Procedure, migration.From)
 	if err != nil {
 		return err
 	}
+	to, err := req.Client.Procedure(req.Ctx(), migration.Procedure, migration.To)
+	if err != nil {
+		return err
+	}
+
+	// The user can choose to waive (skip) the steps that the target version lacks.
+	dropped := stepChoices(req, &from, func(step string) bool { return to.Machine.State(step) == nil })
 	page.Waive = form.Tick("waive", req.Tr("Waive the steps that the target version lacks"), nil, dropped)
 	page.Waive.WithHint(req.Tr("for the audit, your name is recorded in each case in which a step is waived"))
 	migration.States = map[string]string{}
@@ -77,11 +84,12 @@ func Migrate(req *ui.Request) error {
 		return err
 	}
 
-	// Only the preview knows which of the changed conditions the open cases can still reach.
-	var changed []view.Choice
-	for _, step := range slices.Concat(page.Result.WaivedConditions, page.Result.ChangedConditions) {
-		changed = append(changed, view.Choice{Value: step.State, Title: step.Title})
-	}
+	// Only the preview knows which of the changed conditions the open cases can still reach. Keep the ticked steps too,
+	// because the preview does not report them while another step holds the cases back.
+	changed := stepChoices(req, &from, func(step string) bool {
+		isStep := func(s view.WaivedStep) bool { return s.State == step }
+		return slices.Contains(migration.WaivedConditions, step) || slices.ContainsFunc(page.Result.ChangedConditions, isStep)
+	})
 	page.Conditions = form.Tick("conditions", req.Tr("Accept the changed condition in these steps"), nil, changed)
 	page.Conditions.WithHint(req.Tr("for the audit, your name is recorded in each case whose condition changes"))
 
@@ -89,24 +97,14 @@ func Migrate(req *ui.Request) error {
 	return req.Render(status, "catalogue/migrate.html", page)
 }
 
-// droppedSteps returns the non-final states that exist in version m.From of a procedure, but not in version m.To. The
-// user can choose to waive (skip) these steps when migrating cases between the two versions.
-func droppedSteps(req *ui.Request, m *engine.Migration) (steps []view.Choice, err error) {
-	from, err := req.Client.Procedure(req.Ctx(), m.Procedure, m.From)
-	if err != nil {
-		return nil, err
-	}
-	to, err := req.Client.Procedure(req.Ctx(), m.Procedure, m.To)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, state := range from.Machine.States {
-		if !state.Final() && to.Machine.State(state.Name) == nil {
+// stepChoices returns a choice for each non-final state of version whose name satisfies isOffered.
+func stepChoices(req *ui.Request, version *view.Procedure, isOffered func(step string) bool) (steps []view.Choice) {
+	for _, state := range version.Machine.States {
+		if !state.Final() && isOffered(state.Name) {
 			steps = append(steps, view.Choice{Value: state.Name, Title: state.Title.In(req.Lang)})
 		}
 	}
-	return steps, nil
+	return steps
 }
 
 // migrationLink returns a link to the page that moves a procedure's open cases from one version to another. The link's

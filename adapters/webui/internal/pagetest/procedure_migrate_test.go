@@ -48,7 +48,8 @@ func TestCaseMigrationPageLetsAdministratorAcceptChangedCondition(t *testing.T) 
 	act, _ := newAdministered(t)
 	adopt := func(version, condition string) {
 		text := strings.NewReplacer("version: 1", "version: "+version,
-			"needs: [floors]}", "needs: [floors], when: "+condition+"}").Replace(permit)
+			"needs: [floors]}", "needs: [floors], when: "+condition+"}",
+			"to: examine}\n  done:", "to: examine, when: has(data.floors) && "+condition+"}\n  done:").Replace(permit)
 		files := []source.File{{Name: "permit.yaml", Text: []byte(text)}}
 		_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: files})
 		act.check(err)
@@ -59,6 +60,9 @@ func TestCaseMigrationPageLetsAdministratorAcceptChangedCondition(t *testing.T) 
 
 	const address = "/procedures/permit/migrate?from=2&to=3"
 	act.expect(act.get("khoa", address), http.StatusOK, "Không chuyển (1)", `name="conditions" value="examine"`)
-	form := url.Values{"conditions": {"examine"}, "reason": {"Ghi nhầm"}, "sure": {"1"}}
+	// One tick is not enough for two changed steps, but the next preview keeps it.
+	act.expect(act.post("khoa", address, url.Values{"conditions": {"examine"}}), http.StatusOK,
+		"Không chuyển (1)", `value="examine" checked`, `name="conditions" value="sign"`)
+	form := url.Values{"conditions": {"examine", "sign"}, "reason": {"Ghi nhầm"}, "sure": {"1"}}
 	act.expect(act.post("khoa", address, form), http.StatusOK, "Đã chuyển", "Đổi điều kiện ở bước")
 }
