@@ -143,8 +143,8 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 }
 
 // openCaseLines says what happens to open cases when a configuration change replaces or withdraws procedures. For each
-// replaced procedure, a line counts the open cases that keep their old version. For each withdrawn procedure, a line
-// counts the open cases that must still be finished. Counts of zero are omitted.
+// version that takes over, a line counts the open cases that stay on other versions. For each procedure that ends, a
+// line counts the open cases that must still be finished. Counts of zero are omitted.
 func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
 	var totals []admin.VersionChange
 	for _, version := range EffectVersions(effect) {
@@ -152,7 +152,7 @@ func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
 			continue
 		}
 		i := slices.IndexFunc(totals, func(total admin.VersionChange) bool {
-			return total.Procedure == version.Procedure && (total.To == 0) == (version.To == 0)
+			return total.Procedure == version.Procedure && total.To == version.To
 		})
 		if i < 0 {
 			totals = append(totals, version)
@@ -166,7 +166,7 @@ func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
 		if total.To == 0 {
 			lines = append(lines, p.Tr("Open cases of %s that must still be finished: %s", total.Title, count))
 		} else {
-			lines = append(lines, p.Tr("Open cases of %s that keep their version: %s", total.Title, count))
+			lines = append(lines, p.Tr("Open cases of %s that stay on a version other than %d: %s", total.Title, total.To, count))
 		}
 	}
 	return lines

@@ -33,7 +33,7 @@ func TestConfigChangePreviewGroupsDistrictsWithIdenticalChangesIntoOneSummary(t 
 		"the JSON output lists all cases\nWard 7: 1 change, in force from now\n  closed on Tuesday\n",
 		"Far: not updated yet",
 		"Foreign: also affected",
-		"Open cases of Permit that keep their version: 256\nThis was only a check",
+		"Open cases of Permit that stay on a version other than 2: 256\nThis was only a check",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing from\n%s", want, text)

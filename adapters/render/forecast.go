@@ -174,6 +174,9 @@ func (p *Printer) otherDifferenceLines(differences []Difference, isBrief bool) [
 	}
 
 	listed := slices.Concat(ofTimers, firstN(ofWork, maxOtherDifferences))
+	if !isBrief && len(differences) == len(listed)+1 { // counting the last one would not save a line
+		listed = differences
+	}
 	lines := mapSlice(listed, func(d Difference) string { return DifferenceLine(d, p.Lang) })
 	if unlisted := len(differences) - len(listed); unlisted > 0 {
 		lines = append(lines, p.Tr("%d other {difference|differences}", unlisted))

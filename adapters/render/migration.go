@@ -13,8 +13,14 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeMigrationTotals(&migration)
 	p.writeMigratedCases(&migration, "")
-	if migration.Later > 0 { // say that the applicant's original due date still counts
-		p.Line("%s", p.Tr("The new version gives more time to %s. The original due dates do not change.", p.Cases(migration.Later)))
+	if migration.Later > 0 {
+		p.Line("%s", p.Tr("More time is given to %d {case|cases}.", migration.Later))
+	}
+	if migration.Earlier > 0 {
+		p.Line("%s", p.Tr("Less time is left for %d {case|cases}.", migration.Earlier))
+	}
+	if migration.Later+migration.Earlier > 0 {
+		p.Line("%s", p.Tr("Each applicant's receipt still shows the date that was first promised."))
 	}
 	for _, waived := range migration.Waived {
 		p.Line("%s", p.Tr("The step “%s” is waived for %s. Each such case gets a finding that names the person who migrated it.", waived.Title, p.Cases(waived.Cases)))

@@ -198,6 +198,11 @@ func (p *Printer) differenceSentence(change *Difference) string {
 
 	// Name the part (change.Of) and its property (change.What). Either may be empty.
 	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
+	// If only the default of a conditional time limit changes, say so once, and not before each of the two limits.
+	if otherwise := p.Tr("otherwise: %s", ""); strings.HasPrefix(was, otherwise) && strings.HasPrefix(is, otherwise) {
+		subject = p.Tr("%s, except in special cases", subject)
+		was, is = strings.TrimPrefix(was, otherwise), strings.TrimPrefix(is, otherwise)
+	}
 	switch {
 	case was == "" && change.Was == "":
 		return subject + ": " + p.Tr("%s (newly set)", is)

@@ -191,7 +191,7 @@ func TestProcedureDiffShowsOnlyChangedBranchOfConditionalTimeLimit(t *testing.T)
 	diff := render.NewProcedureDiff(before, after, i18n.EN)
 
 	told := render.Text(diff, i18n.EN)
-	if !strings.Contains(told, ": otherwise: 4 days instead of otherwise: 5 days\n") {
+	if !strings.Contains(told, ", except in special cases: 4 days instead of 5 days\n") {
 		t.Fatalf("the diff is told as:\n%s\nwant the limit for other cases alone, 4 days instead of 5", told)
 	}
 	if got, want := diff.Differences[0].Is, after.Timers[0].Budget.EN; got != want {

@@ -36,7 +36,7 @@ func (s *session) printEffect(effect admin.Effect) error {
 	for _, v := range render.EffectVersions(effect) {
 		if goesBack := v.To != 0 && v.To < v.From; goesBack && v.OpenCases > 0 {
 			command := fmt.Sprintf("motcua case migrate %s --from %d --to %d", v.Procedure, v.From, v.To)
-			s.advise("To see which open cases can be migrated from the faulty version: %s", command)
+			s.advise("After this change, see which open cases can be migrated from the faulty version: %s", command)
 		}
 	}
 	s.adviseOnPassedDates(effect.Forecasts)

@@ -93,7 +93,9 @@ func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note s
 		return "" // at least one district uses this version for new cases
 	}
 
-	if listed.IsWithdrawn {
+	if listed.IsRepealed {
+		note = s.app.Tr("Version %d is repealed.\n", shown.Version)
+	} else if listed.IsWithdrawn {
 		note = s.app.Tr("Version %d is withdrawn.\n", shown.Version)
 	}
 	// Usual gives the version that most districts run. Its Districts is empty if the procedure is not in force

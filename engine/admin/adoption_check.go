@@ -181,7 +181,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	if err != nil {
 		return err
 	}
-	x.noteLostHolidays(replaced, after.Closures)
+	x.noteLostHolidays(replaced, current.DateOf(start))
 	if day := max(before.From, after.From); !current.Midnight(day).Equal(x.req.Calendar.Midnight(day)) {
 		x.refuse("the new calendar has a different time zone from the calendar in force; give the new calendar the same time zone")
 	}
@@ -205,18 +205,37 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 
 var adviceOnHolidays = i18n.T("a new calendar replaces the holidays of every year; to add one year's holidays instead, list them under “closures” in the file of the province or district, and the year under “announced”")
 
-// noteLostHolidays warns if before has holidays in a year and after has none. That happens if the new calendar was made
-// from the list of a single year.
-func (x *adopter) noteLostHolidays(before, after []calendar.Closure) {
-	var years []string
-	for _, lost := range before {
-		inYear := func(c calendar.Closure) bool { return c.Date.Year() == lost.Date.Year() }
-		if !slices.ContainsFunc(after, inYear) {
-			years = appendNew(years, strconv.Itoa(lost.Date.Year()))
+// maxNamedDaysOff is the number of lost days off that a warning names.
+const maxNamedDaysOff = 5
+
+// noteLostHolidays warns of the days off in before that the requested calendar turns into working days on or after the
+// date start. It also warns of any year, even a past one, that loses all its holidays. Both happen if the new calendar
+// was made from a list of only the additional holidays.
+func (x *adopter) noteLostHolidays(before []calendar.Closure, start calendar.Date) {
+	next := x.req.Calendar
+	var years, days []string
+	for _, old := range before {
+		inYear := func(c calendar.Closure) bool { return c.Date.Year() == old.Date.Year() }
+		if !slices.ContainsFunc(next.Data().Closures, inYear) {
+			years = appendNew(years, strconv.Itoa(old.Date.Year()))
+		}
+		if old.Date >= start && len(old.Hours) == 0 && next.Covers(old.Date) && len(next.Hours(old.Date)) > 0 {
+			days = append(days, next.Zone().FormatDate(old.Date)+" ("+old.Title.In(x.Lang)+")")
 		}
 	}
+
+	if count := len(days); count > 0 {
+		if count > maxNamedDaysOff {
+			days = append(days[:maxNamedDaysOff], "…")
+		}
+		x.note("warning: the new calendar turns %d coming {day off into a working day|days off into working days}: %s",
+			count, strings.Join(days, ", "))
+	}
 	if years != nil {
-		x.note("the new calendar has no holidays in %s, unlike the current one: %v", strings.Join(years, ", "), adviceOnHolidays)
+		x.note("the new calendar has no holidays in %s, unlike the current one", strings.Join(years, ", "))
+	}
+	if days != nil || years != nil {
+		x.note("%v", adviceOnHolidays)
 	}
 }
 

@@ -3,7 +3,6 @@ package admin
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 )
@@ -75,11 +74,6 @@ func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool
 // response.
 func (x *adopter) checkOverrides(std *standard, overrides []districtconfig.Override) {
 	if x.req.Withdraw { // a withdrawal is never refused, because the version may be faulty
-		for _, c := range std.changes {
-			for _, district := range std.followers {
-				x.noteBlocked(std, c, district)
-			}
-		}
 		return
 	}
 
@@ -93,24 +87,5 @@ func (x *adopter) checkOverrides(std *standard, overrides []districtconfig.Overr
 	}
 	for _, note := range std.OverruledFiles(std.after) {
 		x.note("%v", note)
-	}
-}
-
-// noteBlocked warns if the withdrawal c leaves district on a version that keeps a later change from applying there. For
-// example, a ward tries version 3 from June, and version 2 raises the fee for all wards in July. Version 4, which has
-// both changes, is to follow in that ward. If version 4 is withdrawn, the ward keeps version 3 and the old fee.
-func (x *adopter) noteBlocked(std *standard, c change, district *configlog.State) {
-	highestFirst := func(a, b configlog.Adoption) int { return b.Version - a.Version }
-	for _, later := range slices.SortedFunc(slices.Values(std.after.Adoptions(c.Procedure)), highestFirst) {
-		at := calendar.Later(c.at, later.From)
-		running := std.after.AdoptionFor(district, c.Procedure, at)
-		blocks := running.Version > later.Version && running.From.Before(later.From)
-		isNew := running.Version != std.StandardOwner.VersionFor(district, c.Procedure, at)
-		if blocks && isNew && later.IsInForce(at) && later.Covers(district) {
-			zone := district.Zone()
-			x.note("version %[1]d of “%[2]v” started before version %[3]d and may lack its changes, such as a new fee. Wherever version %[1]d stays in force, version %[3]d does not apply from %[4]s. To apply it, withdraw version %[1]d there too",
-				running.Version, c.published.Title, later.Version, zone.FormatDate(zone.DateOf(at)))
-			return
-		}
 	}
 }

@@ -172,7 +172,7 @@ func TestAdoptedProcedureVersionAppliesOnlyToNewCasesAndStaysAfterDistrictFileRe
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN),
 		"New cases in a, b, c:\n  Letter, in force from now: version 2 instead of version 1\n",
-		"Open cases of Letter that keep their version: 1")
+		"Open cases of Letter that stay on a version other than 2: 1")
 	p.file("a")
 	p.file("b")
 	for _, file := range []string{commune("a"), edited(commune("a"), "procedures: [letter]", "")} {
@@ -415,7 +415,7 @@ func TestWithdrawingProcedureVersionRestoresPreviousVersionForNewCases(t *testin
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
 		"New cases in a:\n  Letter, in force from now: version 1 instead of version 3\n",
-		"Open cases of Letter that keep their version: 1")
+		"Open cases of Letter that stay on a version other than 1: 1")
 	p.refuseList(commune("a"), "{letter: {version: 3}}", "withdrawn by hand")
 	p.skipTo(3)
 	p.expect("a1 b1 c1")
@@ -538,6 +538,29 @@ func TestAdoptingCalendarOfOneYearSaysHowToKeepHolidaysOfOtherYears(t *testing.T
 
 	data.From = calendar.DateOf(2027, 1, 1)
 	p.wantRefused(adoption(), "does not cover the date 02/03/2026", "under “announced”")
+}
+
+func TestAdoptingCalendarWarnsOfComingDaysOffThatBecomeWorkingDays(t *testing.T) {
+	p := virtualProvince(t)
+	data := stormCalendar(t).Data()
+	closing := func(edition string, days ...int) admin.Adoption {
+		data.Edition, data.Closures = edition, nil
+		for _, day := range days {
+			data.Closures = append(data.Closures, calendar.Closure{Date: dayAfter(day), Title: i18n.Verbatim("Tết")})
+		}
+		cal, err := calendar.New(data)
+		Must(t, err)
+		return admin.Adoption{Calendar: cal}
+	}
+	// Today is Monday 2 March 2026. Day -3 is past, day 5 is a Saturday, and day 1 stays closed.
+	p.adopt(closing("2", -3, 1, 2, 3, 4, 5, 7, 8, 9))
+	p.wantAdopted(closing("3", 1), "under “announced”",
+		"Warning: the new calendar turns 6 coming days off into working days: 04/03/2026 (Tết), 05/03/2026 (Tết), "+
+			"06/03/2026 (Tết), 09/03/2026 (Tết), 10/03/2026 (Tết), …\n")
+
+	if text, _ := p.tryAdopt(closing("4", 1, 2)); strings.Contains(text, "Warning") {
+		t.Errorf("a calendar that only adds a day off warns:\n%s", text)
+	}
 }
 
 // In any order of adoptions, files with no higher version, planned files and passing days, a ward runs the

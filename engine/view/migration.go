@@ -17,6 +17,8 @@ type Migration struct {
 	Migrated  int    `json:"migrated"`  // how many cases go to the new version
 	Later     int    `json:"later"`     // how many migrated cases get more time
 	Stayed    int    `json:"stayed"`    // how many cases stay on the old version
+	// Earlier counts the migrated cases for which a due date moves earlier. It is omitted if there are none.
+	Earlier int `json:"earlier,omitempty"`
 	// ReceivedFrom is omitted unless the migration covers only the applications that were received from this date on.
 	ReceivedFrom calendar.Date `json:"received_from,omitzero"`
 	// IsUncounted reports whether the totals leave out the cases that the caller may not see. It is true for a

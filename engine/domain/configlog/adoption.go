@@ -161,6 +161,36 @@ func (s *State) IsWithdrawn(procedure string, version int, at time.Time) bool {
 	return isWithdrawn
 }
 
+// IsRepealed reports whether a, an adoption of the named procedure, ends because the whole procedure ends in its
+// districts. It returns false if a has no end, or if only its version is withdrawn.
+func (s *State) IsRepealed(procedure string, a Adoption) bool {
+	takesOver := func(other Adoption) bool {
+		isShared := func(district string) bool { return slices.Contains(a.Districts, district) }
+		overlaps := a.Districts == nil || other.Districts == nil || slices.ContainsFunc(other.Districts, isShared)
+		return overlaps && other.IsInForce(a.Until)
+	}
+	return !a.Until.IsZero() && !a.IsFaulty && !slices.ContainsFunc(s.adoptions[procedure], takesOver)
+}
+
+// RepealedFrom returns when a repeal ended the last of the procedure's adoptions that match. It returns the zero Time
+// if that adoption was withdrawn instead, or if a matching adoption has not ended by the given time.
+func (s *State) RepealedFrom(procedure string, at time.Time, matches func(Adoption) bool) time.Time {
+	var last Adoption
+	for _, a := range s.adoptions[procedure] {
+		switch {
+		case !matches(a):
+		case !a.HasEnded(at):
+			return time.Time{}
+		case !a.Until.Before(last.Until):
+			last = a
+		}
+	}
+	if !s.IsRepealed(procedure, last) {
+		return time.Time{}
+	}
+	return last.Until
+}
+
 // StartsAndEnds returns the times at which any [Adoption] of a procedure version or calendar starts or ends, in
 // ascending order and without duplicates. Times before the given time are left out.
 func (s *State) StartsAndEnds(from time.Time) (instants []time.Time) {

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -83,6 +84,10 @@ func (c *Case) countMigrated(doc *view.Migration, e *journal.Entry) {
 	doc.Migrated++
 	if e.AllowsMoreTime() {
 		doc.Later++
+	}
+	isEarlier := func(change sla.Change) bool { return !change.Due.IsZero() && change.Due.Before(change.OldDue) }
+	if slices.ContainsFunc(e.TimerChanges, isEarlier) {
+		doc.Earlier++
 	}
 
 	doc.Waived = c.countInSteps(doc.Waived, e.Migration.Waived)

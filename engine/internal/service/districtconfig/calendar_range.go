@@ -23,7 +23,7 @@ func IsShorter(next, current calendar.Data) bool {
 // RangeText returns the message for refusing a new calendar that does not cover the whole date range of the current
 // calendar.
 func RangeText(current calendar.Data, zone calendar.Zone) i18n.Text {
-	return i18n.T("the calendar must still cover %s to %s, or cases would lose their due dates; extend it, or enter a year's holidays under “closures” in the district's file",
+	return i18n.T("the calendar must still cover %s to %s, or cases would lose their due dates; to add holidays, list them under “closures” in the district's file instead; to replace the calendar, widen “from” and “to” in its file, and list every holiday of those years there",
 		zone.FormatDate(current.From), zone.FormatDate(current.To))
 }
 

@@ -44,7 +44,7 @@ func (o Override) BlocksRepeal() bool { return o.Starting.Version == 0 }
 // administrators also read it in the browser.
 func (o Override) Refusal() i18n.Text {
 	if o.BlocksRepeal() {
-		return i18n.T("the withdrawal of “%[1]v” on %[2]s applies to only some of the selected districts; put version %[3]d in force in two steps: in the districts with the withdrawal, and then in the rest",
+		return i18n.T("“%[1]v” ends on %[2]s in only some of the selected districts; put version %[3]d in force in two steps: in the districts in which it ends, and then in the rest",
 			o.Title, o.Day, o.Version)
 	}
 	return i18n.T("version %[1]d of “%[2]v” is scheduled for %[3]s, but was written before version %[4]d, and would never start. Make the changes of version %[4]d in a copy of version %[1]d too. Give the copy a number above %[4]d and the legal date %[3]s. Adopt the copy only for the districts that are to get both changes: before version %[4]d, or together with it if the districts are the same. If version %[1]d is no longer wanted, withdraw it",
@@ -55,7 +55,7 @@ func (o Override) Refusal() i18n.Text {
 // change. The message says what happens to the scheduled change.
 func (o Override) Notice() i18n.Text {
 	if o.BlocksRepeal() {
-		return i18n.T("this cancels the withdrawal of “%v” that was scheduled for %s", o.Title, o.Day)
+		return i18n.T("this cancels the end of “%v” that was scheduled for %s", o.Title, o.Day)
 	}
 	return i18n.T("version %d of “%v” was to take effect on %s; version %d now stays in force instead",
 		o.Starting.Version, o.Title, o.Day, o.Version)
@@ -145,7 +145,7 @@ func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Ad
 // InheritedRepealText returns a warning for somebody who puts a new version in force while the whole procedure is
 // scheduled to be withdrawn at the given time. The warning says that the new version will end then too.
 func InheritedRepealText(version catalogue.Published, until time.Time, zone calendar.Zone) i18n.Text {
-	return i18n.T("“%[1]v” will still be withdrawn on %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again after it has started",
+	return i18n.T("“%[1]v” will still end on %[2]s, so version %[3]d ends then too; to keep the procedure, put that version in force again after it has started",
 		version.Title, zone.FormatDate(zone.DateOf(until)), version.Version)
 }
 

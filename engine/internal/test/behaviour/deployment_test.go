@@ -273,7 +273,7 @@ func TestDeploymentOverridesProcedureVersionItScheduledEarlierAndWarns(t *testin
 func TestDeployingNewVersionDoesNotCancelScheduledWithdrawalOfProcedure(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Withdraw: true, On: April}))
-		d.start(d.files(2, 2), 2, "will still be withdrawn on 01/04/2026")
+		d.start(d.files(2, 2), 2, "will still end on 01/04/2026")
 		d.start(d.files(3, 2), 2, "")
 
 		Must(d.T, d.city.Advance(d.Context(), Monday.AddDate(0, 1, 0)))

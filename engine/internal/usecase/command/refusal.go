@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -41,10 +42,37 @@ func (x executor) explainError(ctx context.Context, sub *submission, err error) 
 		return errmap.NoDistrict(sub.key.District)
 	case errors.Is(err, store.ErrNotFound):
 		district := x.Districts.DistrictTitle(ctx, sub.key.District)
+		if date := x.repealDate(ctx, sub.key.District, sub.opening.Procedure); date != "" {
+			return errs.New(errs.ErrNotFound, "procedure “%s” is repealed from %s in %s", sub.opening.Procedure, date, district).
+				WithHint("if the application was received before that date, give its time of receipt")
+		}
 		return errs.New(errs.ErrNotFound, "%s does not run procedure “%s”", district, sub.opening.Procedure).
 			WithHint("ask an administrator to adopt the procedure")
 	}
 	return errmap.Wrap(err)
+}
+
+// repealDate returns the formatted date from which the named procedure is repealed in a district. It returns "" if the
+// procedure is not repealed there. The date only improves a message, so a failed read returns "" too.
+func (x executor) repealDate(ctx context.Context, districtID, name string) string {
+	district, err := x.Districts.ConfigLog(ctx, districtID)
+	if err != nil {
+		return ""
+	}
+	owner, err := x.Districts.ConfigLog(ctx, district.StandardOwner())
+	if err != nil {
+		return ""
+	}
+	now, err := x.Districts.Now(ctx)
+	if err != nil {
+		return ""
+	}
+
+	from := owner.RepealedFrom(name, now, func(a configlog.Adoption) bool { return a.Covers(district) })
+	if from.IsZero() {
+		return ""
+	}
+	return district.Zone().FormatDate(district.Zone().DateOf(from))
 }
 
 // programError returns the error to report when Command.InTx fails. InTx is a callback that the embedding program runs
