@@ -119,6 +119,10 @@ func (p *Printer) workRemark(work *report.CompletedWork) string {
 	if work.For != nil {
 		remarks = append(remarks, p.Tr("on behalf of ")+cmp.Or(work.ForName, *work.For))
 	}
+	if !work.StepDue.IsZero() {
+		remarks = append(remarks, p.Tr("the step was due at %s, but the officer's own date does not count leave or others' time",
+			view.FormatDue(work.StepDue, work.Zone)))
+	}
 	if work.Overrun == 0 && work.StepOverrun > 0 {
 		remarks = append(remarks, p.Tr("the step overran by %s, which is not charged to this officer by name", p.hoursOrDash(&work.StepOverrun)))
 	}

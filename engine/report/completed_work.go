@@ -191,6 +191,9 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 			// The step timer does not stop for leave, but the officer's own clock does.
 			due := calendar.Later(visit.Due, a.TurnDue(work.Received, part.At.Add(calendar.Tick), stopsOwnClock))
 			work.Due = timeOrNull(due)
+			if len(visit.Expiries) > 0 && c.Calendar().Between(visit.Due, due) >= time.Minute {
+				work.StepDue = visit.Due
+			}
 			work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), due)
 			work.Allowed = new((turn.Allowed - row.QueuedIn(turn)).Seconds())
 			work.limit = turn.Allowed
