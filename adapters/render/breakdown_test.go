@@ -23,12 +23,12 @@ func TestTableOfChargesHasOneNumberForEachPartyAndAddsUpAsShown(t *testing.T) {
 	}{
 		{640, []view.Share{land}, "Land 11 min;"},
 		{300, []view.Share{land}, "Land 11 min;" +
-			"These overruns come to 11 min. The case had 6 min to spare, so it is 5 min late."},
+			"These charges come to 11 min. Time to spare made up for 6 min, so the case is 5 min late."},
 		{0, []view.Share{land}, "Land 11 min;" +
-			"These overruns come to 11 min, which is all the time that the case had to spare."},
+			"These charges come to 11 min. Time to spare made up for all of it."},
 		{4240, []view.Share{nobody, land}, "Land 11 min;Nobody in particular 1 h;"},
 		{1280, []view.Share{land, urban}, "Land 11 min;Urban 11 min;" +
-			"These overruns come to 22 min. The case had 1 min to spare, so it is 21 min late."},
+			"These charges come to 22 min. Time to spare made up for 1 min, so the case is 21 min late."},
 		{1920, []view.Share{urban, land, land}, "Land 21 min;Urban 11 min;"}, // Land also delayed a request
 	} {
 		var got string

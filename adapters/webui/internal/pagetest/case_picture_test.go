@@ -88,8 +88,8 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
 		"Sent the case back for nothing (2 h); missed their own due date (25 h).",
-		"<p>These overruns come to 27 h. The case had 25 h to spare, so it is 2 h late.</p>", ">Charged</text>",
-		"These overruns come to 27 h. The case had 25 h to spare, so it is 2 h late.</p></figcaption>")
+		"<p>These charges come to 27 h. Time to spare made up for 25 h, so the case is 2 h late.</p>", ">Charged</text>",
+		"These charges come to 27 h. Time to spare made up for 25 h, so the case is 2 h late.</p></figcaption>")
 
 	act.check(act.Advance(t.Context(), hoursOn(241)))
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
