@@ -100,7 +100,7 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	}
 
 	if b.exactFirst {
-		if err := b.markExactMatches(ctx); err != nil {
+		if err := b.rankMatches(ctx); err != nil {
 			return err
 		}
 	}

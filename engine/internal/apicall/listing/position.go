@@ -20,14 +20,14 @@ type position struct {
 	id  string
 	// isOverdue sorts the case before all cases that are not overdue. It is set only when sorting by urgency.
 	isOverdue bool
-	// isExact sorts the case before all others in a search; see [view.ListedCase.IsExactMatch].
-	isExact bool
+	// rank sorts the case before all those of a lower rank in a search; see [view.ListedCase.SearchRank].
+	rank int
 }
 
-// These prefixes are written before the time in a pagination cursor if position.isOverdue or position.isExact is set.
+// These prefixes are written before the time in a pagination cursor if position.isOverdue or position.rank is set.
 const (
 	overduePrefix = "o"
-	exactPrefix   = "e"
+	rankPrefix    = "e" // repeated position.rank times
 )
 
 func (p position) compare(o position) int {
@@ -50,9 +50,7 @@ func (p position) cursor(o view.Order) string {
 	if p.isOverdue {
 		at = overduePrefix + at
 	}
-	if p.isExact {
-		at = exactPrefix + at
-	}
+	at = strings.Repeat(rankPrefix, p.rank) + at
 	return strings.Join([]string{string(o), at, p.log, p.id}, ":")
 }
 
@@ -64,9 +62,10 @@ func parseCursor(text string, order view.Order) (p position, ok bool) {
 		return position{}, false
 	}
 
-	at, isExact := strings.CutPrefix(parts[1], exactPrefix)
+	at := strings.TrimLeft(parts[1], rankPrefix)
+	rank := len(parts[1]) - len(at)
 	at, isOverdue := strings.CutPrefix(at, overduePrefix)
-	p = position{log: parts[2], id: parts[3], isOverdue: isOverdue, isExact: isExact}
+	p = position{log: parts[2], id: parts[3], isOverdue: isOverdue, rank: rank}
 	if at == "" {
 		return p, true
 	}
@@ -82,10 +81,8 @@ func parseCursor(text string, order view.Order) (p position, ok bool) {
 // compare compares two sort keys, taking into account whether the list is in descending order.
 func (b *builder) compare(x, y position) int {
 	switch {
-	case x.isExact && !y.isExact:
-		return -1
-	case y.isExact && !x.isExact:
-		return 1
+	case x.rank != y.rank:
+		return cmp.Compare(y.rank, x.rank)
 	case b.descending:
 		return y.compare(x)
 	}

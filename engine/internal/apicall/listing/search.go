@@ -110,9 +110,12 @@ func (b *builder) findExactMatches(ctx context.Context, district string) (exact 
 	return exact, nil
 }
 
-// markExactMatches marks the cases in b.loaded that have the whole name in Query.Text, so that they sort first. It
-// compares only the values that the caller may read, because the order would otherwise reveal the others.
-func (b *builder) markExactMatches(ctx context.Context) error {
+// rankMatches sets [view.ListedCase.SearchRank] for the cases in b.loaded. It compares only the values that the caller
+// may read, because the order would otherwise reveal the others.
+//
+// A part of a name counts only if all matches are loaded. The cases in b.streams cannot be ranked, and an arbitrary few
+// must not come before the newest.
+func (b *builder) rankMatches(ctx context.Context) error {
 	if err := b.read.LoadPrivate(ctx, LoadedCases(b.loaded)); err != nil {
 		return err
 	}
@@ -132,8 +135,13 @@ func (b *builder) markExactMatches(ctx context.Context) error {
 			}
 			values = append(values, personal...)
 		}
-		item.isExact = record.HasName(values, b.query.Text)
-		item.View.IsExactMatch = item.isExact
+		switch {
+		case record.HasName(values, b.query.Text):
+			item.rank = 2
+		case len(b.streams) == 0 && record.HasMarkedWords(values, b.query.Text):
+			item.rank = 1
+		}
+		item.View.SearchRank = item.rank
 	}
 	return nil
 }

@@ -148,9 +148,9 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		p.narrow(&filter)
 	}
 
-	// Continue after the last case of the previous page, unless that case was overdue or an exact match. Such cases are
-	// loaded separately and listed first. If the page ended among them, this query must start from the beginning.
-	if b.after != nil && !b.after.isOverdue && !b.after.isExact {
+	// Continue after the last case of the previous page, unless that case was overdue or ranked by a search. Such cases
+	// are loaded separately and listed first. If the page ended among them, this query must start from the beginning.
+	if b.after != nil && !b.after.isOverdue && b.after.rank == 0 {
 		filter.After = b.pageKey(*b.after, district)
 	}
 	return filter

@@ -92,6 +92,30 @@ func HasName(private []store.PrivateValue, name string) bool {
 	return false
 }
 
+// HasMarkedWords reports whether one of a case's indexed texts has every word of part, with the same diacritical marks.
+// It returns false if part has no marks, because people often leave them out. private is as for [SpacedSearchValues].
+func HasMarkedWords(private []store.PrivateValue, part string) bool {
+	if marksOf(part) == "" {
+		return false
+	}
+	wanted := markedWords(part)
+	for _, text := range indexedTexts(private) {
+		words := markedWords(text)
+		if !slices.ContainsFunc(wanted, func(word string) bool { return !slices.Contains(words, word) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// markedWords returns a key for each word of text. Words have the same key if they have the same letters and marks.
+func markedWords(text string) (keys []string) {
+	for word := range strings.FieldsSeq(Spaced(text)) {
+		keys = append(keys, i18n.Fold(word)+" "+marksOf(word))
+	}
+	return keys
+}
+
 // marksOf returns the diacritical marks of name, or "" if it has none. Each mark is followed by the number of runs of
 // vowels up to it. That tells "Thanh Hòa" from "Thành Hoa", but not "Hòa" from "Hoà", and does not depend on spaces.
 func marksOf(name string) string {

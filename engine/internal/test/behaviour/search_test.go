@@ -171,7 +171,7 @@ func TestSearchListsExactNameBeforeNewerCasesWithNearNames(t *testing.T) {
 		exact := []string{open("Lê Thị Hà"), open("LÊ THỊ HÀ"), open("Le Thi Ha")}
 		var others []string
 		for i := range near {
-			others = append(others, open("Lê Thị "+[]string{"Hải", "Hằng", "Hạ", "Hảo", "Hà My"}[i%5]))
+			others = append(others, open("Lê Thị "+[]string{"Hải", "Hằng", "Hạ", "Hảo", "Hạ My"}[i%5]))
 		}
 		Must(t, c.RunOnce(t.Context()))
 		slices.Reverse(exact)
@@ -211,5 +211,31 @@ func TestSearchRecordsOnlyTheCasesOfItsPageInAccessLog(t *testing.T) {
 	Must(t, ErrOf(c.AsOfficer("ward", "an").Cases(t.Context(), query)))
 	if n := strings.Count(reads.String(), "who=ward/an"); n != 1 {
 		t.Errorf("a page of one case was recorded as %d reads of personal data:\n%s", n, reads.String())
+	}
+}
+
+func TestSearchForPartOfNameListsSameMarksFirst(t *testing.T) {
+	c := VirtualCity(t)
+	var ids []string
+	for i, name := range []string{"Hùng", "Nguyễn Văn Hùng", "Trần Văn Hưng", "LÊ VĂN HÙNG", "Phạm Văn Hưng"} {
+		o := PermitOpening("")
+		o.Applicant, o.Input["name"], o.At = "", name, Monday.Add(time.Duration(i+1)*time.Second)
+		result, err := c.OpenCase(t.Context(), o)
+		Must(t, err)
+		ids = append(ids, result.Case)
+	}
+
+	for text, want := range map[string][]int{
+		"Hùng":     {0, 3, 1, 4, 2},
+		"văn hùng": {3, 1, 4, 2},
+		"van hung": {4, 3, 2, 1},
+	} {
+		var got []int
+		for _, id := range paged(c, view.Query{Text: text}, 1) {
+			got = append(got, slices.Index(ids, id))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("a search for %q lists the cases in the order %v, want %v", text, got, want)
+		}
 	}
 }
