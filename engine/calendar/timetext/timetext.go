@@ -41,10 +41,10 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 }
 
 // Overrun describes the [Distance] from a deadline that has passed, as a phrase to follow a word such as "Overdue": "by
-// 3 h" or "by 2 working days". If the office has been closed ever since, Overrun names the deadline instead: "since
-// 17:00" or "since 6 Mar".
+// 3 h" or "by 2 working days". If less than a working minute has passed, as when the office has been closed ever
+// since, Overrun names the deadline instead: "since 17:00" or "since 6 Mar".
 func Overrun(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	if cal.Between(due, now) == 0 {
+	if cal.Between(due, now) < time.Minute {
 		return i18n.T("since %s", describeMoment(cal, due, now))
 	}
 	return i18n.T("countdown::by %s", Distance(cal, due, now))

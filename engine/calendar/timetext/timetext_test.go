@@ -42,6 +42,9 @@ func TestTimeIsFormattedInEverydayWords(t *testing.T) {
 			t.Errorf("%v, want %q", got, want)
 		}
 	}
+	if got := timetext.TimeSaved(cal, at(7, 8, 0).Add(time.Second), at(4, 17, 0)); got.EN != "late since 4 Dec" {
+		t.Errorf("a result as the office opens on Monday is %q, want late since Friday", got.EN)
+	}
 	if got := timetext.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày làm việc" {
 		t.Errorf("TimeSaved = %q, want %q", got.VI, "sớm 2 ngày làm việc")
 	}
