@@ -27,6 +27,10 @@ const signaturePrefix = "signature."
 // stated time of receipt, as during a power cut. The form then also asks a head to confirm that time for the result.
 const readyAtReceiptBox = "ready_at_receipt"
 
+// onTimeAnywayParam is the URL parameter that makes doneBanner say that [readyAtReceiptBox] had no effect, because the
+// case is on time without it, as after a power cut earlier on the same day.
+const onTimeAnywayParam = "on-time-anyway"
+
 // signatureTransition returns the transition with which the desk records who signed the result of a new case, or nil if
 // the procedure's first step has none.
 func signatureTransition(m *procedure.Machine) *procedure.Transition {
@@ -134,22 +138,25 @@ func recordSignature(req *ui.Request, opened engine.Result, signature url.Values
 		return err
 	}
 
+	done := url.Values{"done": {ended.Number}, "seq": {strconv.FormatInt(ended.Seq, 10)}, atCounterParam: {"1"}}
 	if req.R.PostForm.Has(readyAtReceiptBox) {
 		err := requestReadyAtReceipt(req, ended.Case)
-		if forms.IsRefusal(err) {
+		refused, isRefused := errors.AsType[*errs.RefusedError](err)
+		switch {
+		// The result has only just been entered, so the one final refusal is that there is nothing to correct.
+		case isRefused && refused.Detail.Code == casefile.CodeFinal:
+			done.Set(onTimeAnywayParam, "1")
+		case forms.IsRefusal(err):
 			return renderRefusedReady(req, ended.Case, err)
-		}
-		if err != nil {
+		case err != nil:
 			return err
 		}
 	}
-
-	done := url.Values{"done": {ended.Number}, "seq": {strconv.FormatInt(ended.Seq, 10)}, atCounterParam: {"1"}}
 	return req.Redirect(ui.BuildURL("/reception", done))
 }
 
 // requestReadyAtReceipt asks a head to confirm that the result of the case with the given ID was ready at the posted
-// time of receipt. It does nothing if the case is on time without that, as after a power cut earlier on the same day.
+// time of receipt.
 func requestReadyAtReceipt(req *ui.Request, id string) error {
 	_, err := req.Client.Do(req.Ctx(), id, engine.Command{
 		ID:    id + "/" + engine.ReadyEarlier,
@@ -159,10 +166,6 @@ func requestReadyAtReceipt(req *ui.Request, id string) error {
 			engine.KeyReason: strings.TrimSpace(req.R.PostForm.Get(forms.ValuePrefix + engine.KeyReason)),
 		},
 	})
-	// The result has only just been entered, so the one final refusal is that there is nothing to correct.
-	if refused, ok := errors.AsType[*errs.RefusedError](err); ok && refused.Detail.Code == casefile.CodeFinal {
-		return nil
-	}
 	return err
 }
 

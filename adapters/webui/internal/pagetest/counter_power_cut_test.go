@@ -15,6 +15,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -95,7 +96,7 @@ func TestTenCopiesFromPowerCutTakeOneFormEachAndOneConfirmation(t *testing.T) {
 
 	audited := act.audit("anh", "/audit")
 	act.expect(audited, http.StatusOK, "Nhất quán")
-	_, pair, _ := strings.Cut(audited.Body.String(), "“diep” đã xác nhận")
+	_, pair, _ := strings.Cut(audited.Body.String(), "“Trần Thị Diệp” đã xác nhận")
 	pair, _, _ = strings.Cut(pair, "</table>")
 	links := caseAddress.FindAllString(pair, -1)
 	if len(links) != 10 {
@@ -121,6 +122,10 @@ func TestHeadConfirmsCopiesFromPowerCutWithTwoClicks(t *testing.T) {
 	b.Click("Trường hợp đặc biệt")
 	b.Eval(`document.querySelector("[name=received]").value = "2026-12-02T14:30"`)
 	b.Click("Đã ký và trả kết quả ngay lúc đó")
+	top := func(css string) string { return `document.querySelector("` + css + `").getBoundingClientRect().top` }
+	if b.Eval(top(".unusual textarea")+" < "+top("[data-signed]")) != "true" {
+		t.Error("the reason for the late entry is below the button that sends the form")
+	}
 	b.Type("Lý do nhập muộn", "Mất điện")
 	b.Inspect("counter-power-cut")
 	b.Submit("Tiếp nhận và trả kết quả")
@@ -142,10 +147,17 @@ func TestHeadConfirmsCopiesFromPowerCutWithTwoClicks(t *testing.T) {
 // A copy that is received after 15:00 is due on the next day, so only its time of receipt needs a head.
 func TestCopyFromPowerCutThatIsOnTimeAnywayIsConfirmedWithTheOthers(t *testing.T) {
 	act := wardOnThursday(t)
-	act.expect(act.post("em", "/reception", paperCopyForm("a", "2026-12-02T14:00")), http.StatusSeeOther)
-	act.expect(act.post("em", "/reception", paperCopyForm("b", "2026-12-02T16:00")), http.StatusSeeOther)
+	enter := func(form url.Values) response {
+		return act.get("em", act.post("em", "/reception", form).Header().Get("Location"))
+	}
+	const both, notRecorded = "Thời điểm nhận và trả kết quả đã ghi", "Không ghi thời điểm trả kết quả"
+	late, punctual := enter(paperCopyForm("a", "2026-12-02T14:00")), enter(paperCopyForm("b", "2026-12-02T16:00"))
+	act.expect(late, http.StatusOK, both)
+	act.expectNone(late, notRecorded)
+	act.expect(punctual, http.StatusOK, "Thời điểm nhận đã ghi sẽ được tính", notRecorded)
+	act.expectNone(punctual, both)
 
-	act.confirmTogether("diep")
+	act.expectNone(act.confirmTogether("diep"), "sẽ bị tính là trễ hạn", "Các bước nhập máy")
 	act.expectNone(act.get("diep", "/"), "Chờ tôi xác nhận")
 	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", "gồm cả 1 hồ sơ làm xong trên giấy")
 }
@@ -186,4 +198,74 @@ func TestCounterSaysThatTimeOfResultIsLostWithRefusedSignature(t *testing.T) {
 	const advice = "để ghi thời điểm có kết quả trên giấy"
 	act.expect(numbered(paperCopyForm("b", "2026-12-02T14:05")), http.StatusConflict, advice)
 	act.expectNone(numbered(signedCopyForm("c", "value.signed_by", "Trần Xuân Bách")), advice)
+}
+
+func TestHeadIsWarnedThatConfirmingOnlyTheReceiptMakesCopyLate(t *testing.T) {
+	act := wardOnThursday(t)
+	act.post("em", "/reception", paperCopyForm("a", "2026-12-02T14:00"))
+	unticked := paperCopyForm("b", "2026-12-02T14:10")
+	unticked.Del("ready_at_receipt")
+	act.post("em", "/reception", unticked)
+
+	review := act.confirmTogether("diep").Body.String()
+	for row := range strings.SplitSeq(review, "<li") {
+		if warns := strings.Contains(row, "sẽ bị tính là trễ hạn"); warns != strings.Contains(row, "Khách b") {
+			t.Errorf("only the copy without a time of result should have a warning, but a row is:\n%s", row)
+		}
+	}
+}
+
+func TestHeadSeesStepsThatWereEnteredAfterStatedTimeOfResult(t *testing.T) {
+	act := wardOnThursday(t)
+	opened, err := act.in("phuong-hoan-kiem").OpenCase(t.Context(), engine.Opening{
+		Procedure: "certified-copy",
+		Command: engine.Command{Actor: "em", Input: map[string]any{
+			"requester": "Lê Văn An", "copies": 1, "original": engine.OnPaper, "copy": engine.OnPaper,
+		}},
+	})
+	act.check(err)
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 3, 2, 20, 0, 0, time.UTC)))
+	act.mustDo(opened.Number, "em", "submit", nil)
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 4, 1, 10, 0, 0, time.UTC)))
+	act.mustDo(opened.Number, "bach", "sign", nil)
+	act.mustDo(opened.Number, "em", "stamp_and_give", nil)
+	act.mustDo(opened.Number, "em", engine.ReadyEarlier, map[string]any{
+		engine.KeyStated: "2026-12-03T09:05", engine.KeyReason: "Quên bấm",
+	})
+	detail, err := act.in("phuong-hoan-kiem").Case(t.Context(), opened.Number)
+	act.check(err)
+	head := detail.Pending.Confirmers[0].ID
+
+	steps := []string{
+		"Các bước nhập máy sau thời điểm đã nêu",
+		"“Trình ký” (Phạm Thị Em, 03/12/2026 09:20)", "(Trần Xuân Bách, 04/12/2026 08:10)",
+	}
+	act.expect(act.get(head, "/cases/"+opened.Number), http.StatusOK, steps...)
+	selected := url.Values{"do": {engine.Confirm}, "case": {detail.Number + " " + detail.ETag}}
+	act.expect(act.post(head, "/many", selected), http.StatusOK, steps...)
+}
+
+func TestLogbookListsCopiesFromPowerCutInOrderOfReceipt(t *testing.T) {
+	act := wardOnThursday(t)
+	for i, minute := range []string{"30", "10", "20", "20", "20", "00"} {
+		act.post("em", "/reception", paperCopyForm(strconv.Itoa(i), "2026-12-02T14:"+minute))
+	}
+	act.confirmTogether("diep")
+
+	rows := regexp.MustCompile(`Khách \d`).FindAllString(act.get("em", "/register?on=2026-12-02").Body.String(), -1)
+	if want := []string{"Khách 5", "Khách 1", "Khách 2", "Khách 3", "Khách 4", "Khách 0"}; !slices.Equal(rows, want) {
+		t.Errorf("the logbook lists %q, want %q", rows, want)
+	}
+}
+
+func TestCounterFocusesMissingReasonForLateEntry(t *testing.T) {
+	act := wardOnThursday(t)
+	form := paperCopyForm("a", "2026-12-02T14:00")
+	form.Del("value.reason")
+
+	page := act.post("em", "/reception", form).Body.String()
+	focused := regexp.MustCompile(`name="([^"]*)"[^<>]* autofocus`).FindAllStringSubmatch(page, -1)
+	if len(focused) != 1 || focused[0][1] != "value.reason" {
+		t.Errorf("the inputs that ask for the focus are %q, want only the reason", focused)
+	}
 }

@@ -196,6 +196,11 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		isApplication := c.File.Parent.Case == "" && !c.IsTask()
 		return isApplication && !c.Machine.Confidential && days.Contains(c.File.CountsFrom())
 	}
+	// The list is in the order of entry, but a logbook is read in the order of receipt. Only this page can be sorted.
+	slices.SortFunc(page, func(a, b listing.Item) int {
+		byReceipt := a.Case.File.CountsFrom().Compare(b.Case.File.CountsFrom())
+		return cmp.Or(byReceipt, cmp.Compare(a.Case.Number, b.Case.Number))
+	})
 	slip = district.LogbookSlip(query.From)
 	for _, item := range page {
 		if !hasRow(item.Case) {
