@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -188,11 +189,11 @@ func testExportKeysAreDefined(t *testing.T, db string) {
 	for _, k := range append(extension.Trace.Keys, extension.Event.Keys...) {
 		want["<"+k.XMLName.Local+` key="motcua:`+k.Key] = true
 	}
-	// The simulated city's commands have no channel, and it may never state an earlier time of receipt. Add cases that
-	// use these keys.
+	// The simulated city's commands have no channel, and it may never correct a time or file a case again. Add cases
+	// that use these keys.
 	wantOutput(t, 0, "", "case", "open", "certified-copy", "--district", "phuong-hoan-kiem", "--as", "diep", "--db", db,
 		"--set", "requester=A", "--set", "copies=1", "--on-paper", "original", "--on-paper", "copy", "--received", "2026-01-05T09:00", "--reason", "on paper")
-	openThroughAService(t, db)
+	addRareCases(t, db)
 	log := string(export(t, db, "city.xes"))
 	if declared := fmt.Sprintf("<extension name=%q prefix=%q uri=%q/>", extension.Name, extension.Prefix, extension.URI); !strings.Contains(log, declared) {
 		t.Errorf("the log does not declare %s", declared)
@@ -206,19 +207,37 @@ func testExportKeysAreDefined(t *testing.T, db string) {
 	}
 }
 
-// openThroughAService opens a case in the demo's city as a program does for an officer.
-func openThroughAService(t *testing.T, db string) {
-	st, err := sqlite.Open(t.Context(), sqlite.Config{Path: db})
+// addRareCases adds two cases to the demo's city. A program opens the first for an officer, and its result is ready on
+// paper. The second follows the first.
+func addRareCases(t *testing.T, db string) {
+	ctx := t.Context()
+	st, err := sqlite.Open(ctx, sqlite.Config{Path: db})
 	must(t, err)
 	defer st.Close()
-	eng, err := openEngine(t.Context(), engine.Config{Store: st, SystemClock: shiftedNow, Language: "vi"})
+	eng, err := openEngine(ctx, engine.Config{Store: st, SystemClock: shiftedNow})
 	must(t, err)
+
 	portal := &view.Service{Name: "portal", Procedures: []string{"certified-copy"}, ForOfficers: true, ForHeads: true}
-	_, err = eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(t.Context(), engine.Opening{
-		Procedure: "certified-copy",
-		Command: engine.Command{
-			Input: map[string]any{"requester": "B", "copies": "1", "original": engine.OnPaper, "copy": engine.OnPaper},
-		},
-	})
+	opening := engine.Opening{Procedure: "certified-copy", Command: engine.Command{
+		Input: map[string]any{"requester": "B", "copies": "1", "original": engine.OnPaper, "copy": engine.OnPaper},
+	}}
+	first, err := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep", Service: portal}).OpenCase(ctx, opening)
+	must(t, err)
+
+	clerk := eng.As(view.Identity{District: "phuong-hoan-kiem", Officer: "diep"})
+	opened, err := clerk.Case(ctx, first.Case)
+	must(t, err)
+	due := *opened.Result.Due
+	must(t, eng.Advance(ctx, due.Add(time.Minute)))
+	for _, command := range []engine.Command{
+		{Event: "signed_on_paper", Input: map[string]any{"signed_by": "Bách", "result_number": "1/PAPER"}},
+		{Event: engine.ReadyEarlier, Input: map[string]any{engine.KeyStated: due, engine.KeyReason: "A power cut"}},
+	} {
+		_, err = clerk.Do(ctx, first.Case, command)
+		must(t, err)
+	}
+
+	opening.Follows = first.Case
+	_, err = clerk.OpenCase(ctx, opening)
 	must(t, err)
 }
