@@ -16,5 +16,5 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 3
+    version: 4
     roles: {signer: [ubnd]}

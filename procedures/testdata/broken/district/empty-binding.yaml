@@ -16,5 +16,5 @@ roles:
   clerk: []
 procedures:
   certified-copy:
-    version: 3
+    version: 4
     roles: {signer: [ubnd]}

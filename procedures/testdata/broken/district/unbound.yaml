@@ -16,4 +16,4 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 3
+    version: 4

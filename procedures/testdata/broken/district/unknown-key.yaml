@@ -16,6 +16,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 3
+    version: 4
     transitions: {}
     roles: {signer: [ubnd]}
