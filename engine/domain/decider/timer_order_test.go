@@ -395,6 +395,13 @@ func (o *office) enterLate(r *rapid.T, facts []fact, delays delay, closed []stri
 			cmd.End.Case = o.c.Children[f.child].ID
 		}
 		if err := o.enter(&cmd, f.typed); err != nil {
+			// A replacement has not been through the loops, so a condition that counts them can choose another branch,
+			// which the command's unit does not fit.
+			refusal, isRefusal := errors.AsType[*casefile.Refusal](err)
+			isReplaced := void >= 0 && i > void
+			if isReplaced && isRefusal && refusal.Code == casefile.CodeNameTheUnit && len(o.transitionOf(&cmd).Branches) > 1 {
+				return errOtherHistory
+			}
 			return err
 		}
 		if o.c.State != f.state {
