@@ -27,6 +27,27 @@ end
 $$;
 -- +goose StatementEnd
 
+-- +goose StatementBegin
+-- Appends records to a district's configuration log and, if that succeeds, writes the items that belong to them.
+-- Returns the result of append_v7. Citus sends a statement to a worker only if it is a single call.
+create function motcua.configure_v7(
+    a_district bigint, a_name text, a_expect bigint, a_at timestamptz[], a_kind text[], a_hash bytea[], a_bytes bytea[],
+    a_item_kind text[], a_item_name text[], a_item_value bytea[]
+) returns json
+language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
+declare
+    answer json;
+begin
+    answer := append_v7(a_district, a_name, a_expect, a_at, a_kind, a_hash, a_bytes);
+    if (answer->>'kind')::int = 1 and cardinality(a_item_kind) > 0 then
+        perform put_v7(a_district, a_name, a_item_kind, a_item_name, a_item_value);
+    end if;
+    return answer;
+end
+$$;
+-- +goose StatementEnd
+
 revoke all on all functions in schema motcua from public;
 grant execute on all functions in schema motcua to motcua_app;
 
