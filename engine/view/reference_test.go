@@ -185,6 +185,8 @@ var notInJSON = map[string]string{
 	"Progress.Now":             "as_of",
 	"Entry.Brief":              "it is a wording of the entry's other fields",
 	"RefusalDetail.Machine":    "the response of Client.Procedure",
+	"Case.IsTask":              "internal, in the response of Client.Procedure",
+	"Preview.Warnings":         "dues and effects",
 	"Effect.Old":               "text",
 	"Effect.Outcome":           "text",
 	"Effect.Aside":             "text",
