@@ -4,8 +4,10 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // following is a world whose case follows that of another.
@@ -55,5 +57,22 @@ func TestResubmittedCaseKeepsTimeOfReceiptOfFirstApplication(t *testing.T) {
 	}
 	if got := following(t, first, "facts").c.Predecessor; !reflect.DeepEqual(got, journal.Predecessor{}) {
 		t.Errorf("another procedure goes on from %+v", got)
+	}
+}
+
+func TestInheritedLimitIsUnchangedHoweverSameDayIsStored(t *testing.T) {
+	limit := func(n int64, unit calendar.Unit) sla.Limit { return sla.Limit{Limit: calendar.Limit{N: n, Unit: unit}} }
+	for _, tt := range []struct {
+		a, b sla.Limit
+		want bool
+	}{
+		{limit(0, calendar.SameDay), limit(1, calendar.SameDay), true},
+		{sla.Limit{Until: "heard_on"}, sla.Limit{Until: "heard_on"}, true},
+		{limit(1, calendar.SameDay), limit(1, calendar.WorkingDay), false},
+		{limit(1, calendar.WorkingDay), limit(2, calendar.WorkingDay), false},
+	} {
+		if got, reversed := isSameLimit(tt.a, tt.b), isSameLimit(tt.b, tt.a); got != tt.want || reversed != tt.want {
+			t.Errorf("%+v and %+v are the same = %v, and in reverse %v, want %v", tt.a, tt.b, got, reversed, tt.want)
+		}
 	}
 }

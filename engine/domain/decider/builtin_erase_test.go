@@ -1,0 +1,69 @@
+package decider
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+func TestOnlyReasonsOfOtherUnitsAreProtectedFromTheHeadWhoHoldsTheCase(t *testing.T) {
+	org := timeline(t, district)
+	reason := committed("reason")
+	c := &casefile.Case{District: "d1", Assignee: journal.Assignee{Unit: "north"}, Children: []casefile.Child{
+		{ID: "near", District: "d1", Unit: "fire"},
+		{ID: "far", District: "d2", Unit: "north"},
+	}}
+	const erasable = "erasable"
+
+	for _, tt := range []struct {
+		name   string
+		holder string // the unit that had the case when the reason was given
+		entry  journal.Entry
+		want   string // the unit whose reason is protected
+	}{
+		{"an officer of another unit", "leaders", journal.Entry{Actor: "le"}, "leaders"},
+		{"an officer whose unit did not have the case", "north", journal.Entry{Actor: "sinh"}, "south"},
+		{"a substitute", "leaders", journal.Entry{Actor: "duc", For: "le"}, "leaders"},
+		{"an officer of both units, for the other one", "leaders", journal.Entry{Actor: "hoa"}, "leaders"},
+		{"an officer of both units, for the head's", "north", journal.Entry{Actor: "hoa"}, erasable},
+		{"an unknown officer", "north", journal.Entry{Actor: "stranger"}, ""},
+		{"an office that was asked", "north", journal.Entry{Child: journal.RelativeEvent{ID: "near"}}, "fire"},
+		{"an office of another district", "north", journal.Entry{Child: journal.RelativeEvent{ID: "far"}}, ""},
+		{"the head", "leaders", journal.Entry{Actor: "han"}, erasable},
+		{"the applicant", "leaders", journal.Entry{Actor: journal.Applicant}, erasable},
+		{"a program", "leaders", journal.Entry{Actor: journal.Program}, erasable},
+		{"a note", "leaders", journal.Entry{Actor: "le", Kind: journal.Noted}, erasable},
+		{"an erasure", "leaders", journal.Entry{Actor: "le", Kind: journal.Erased}, erasable},
+	} {
+		e := tt.entry
+		e.Seq, e.At, e.Reason = 2, inMarch("02 09:00"), reason
+		entries := []journal.Entry{
+			{Seq: 1, At: e.At, Actor: "duc", Assignee: journal.Assignee{Unit: tt.holder}},
+			e,
+			{Seq: 3, At: e.At, Actor: "le", Reason: reason}, // a repeated reason belongs to its first author
+		}
+
+		var want []ProtectedReason
+		if tt.want != erasable {
+			want = []ProtectedReason{{Seq: 2, Text: reason, Unit: tt.want}}
+		}
+		if got := ProtectedReasons(org, c, entries); !slices.Equal(got, want) {
+			t.Errorf("the reason of %s: ProtectedReasons() = %v, want %v", tt.name, got, want)
+		}
+	}
+}
+
+func TestHeadWhoEndedTheCaseMayEraseTheReasonsOfTheirOwnUnit(t *testing.T) {
+	c := &casefile.Case{Outcome: procedure.Done, Fold: casefile.FoldState{FinalUnit: "north"}}
+	entries := []journal.Entry{
+		{Seq: 1, At: inMarch("02 09:00"), Actor: "sy", Reason: committed("own")},
+		{Seq: 2, At: inMarch("02 10:00"), Actor: "le", Reason: committed("other")},
+	}
+	want := []ProtectedReason{{Seq: 2, Text: committed("other"), Unit: "leaders"}}
+	if got := ProtectedReasons(timeline(t, district), c, entries); !slices.Equal(got, want) {
+		t.Errorf("ProtectedReasons() = %v, want only the other unit's reason, %v", got, want)
+	}
+}

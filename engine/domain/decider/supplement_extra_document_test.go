@@ -1,0 +1,51 @@
+package decider
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestApplicantIsOfferedOnlyATransitionOfTheirOwnThatTakesJustTheRequestedDocuments(t *testing.T) {
+	const bring = `by: [applicant, desk], needs: ["plan?", "deed?"]}`
+	const supplied = `Supplied, by: [applicant, desk], to: work}`
+	suppliedTakesPlan := strings.Replace(supplied, "to:", `needs: ["plan?"], to:`, 1)
+
+	for _, tt := range []struct{ name, bring, supplied, want string }{
+		{"one transition takes the plan", bring, supplied, "bring"},
+		{"one that stays is preferred", bring, suppliedTakesPlan, "bring"},
+		{"only the desk may bring the plan", `by: desk, needs: ["plan?", "deed?"]}`, supplied, ""},
+		{"the other transition is the applicant's", `by: desk, needs: ["plan?", "deed?"]}`, suppliedTakesPlan, "supplied"},
+		{"the plan is required", `by: [applicant, desk], needs: [plan, "deed?"]}`, supplied, "bring"},
+		{"the deed is required too", `by: [applicant, desk], needs: ["plan?", deed]}`, supplied, ""},
+	} {
+		o := newDesk(t, bring, tt.bring, supplied, tt.supplied)
+		o.play("02 09:00", "open")
+		if trans := SupplyTransition(o.m, o.c); trans != nil {
+			t.Errorf("%s: %s is offered before anything is requested", tt.name, trans.Event)
+		}
+
+		o.play("02 10:00", "ask reason=x lacks=plan")
+		var got string
+		if trans := SupplyTransition(o.m, o.c); trans != nil {
+			got = trans.Event
+		}
+		if got != tt.want {
+			t.Errorf("%s: SupplyTransition() = %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestApplicantIsNotOfferedToSupplyDocumentsWhileSuspendedOrWithAUsedUpTransition(t *testing.T) {
+	o := newDesk(t, `needs: ["plan?", "deed?"]}`, `at_most: 1, needs: ["plan?", "deed?"]}`)
+	o.play("02 09:00", "open", "ask reason=x lacks=plan")
+	suspended := o.c.Clone()
+	suspended.Suspension.Event = "suspend"
+	if trans := SupplyTransition(o.m, suspended); trans != nil {
+		t.Errorf("%s is offered in a suspended case", trans.Event)
+	}
+
+	o.play("02 10:00", "bring deed")
+	if trans := SupplyTransition(o.m, o.c); trans != nil {
+		t.Errorf("%s is offered, although it is allowed only once", trans.Event)
+	}
+}
