@@ -34,7 +34,11 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 	transfer := prompt(loop.Transfer, "a")
 	transferBack := transfer
 	transferBack.GoesBack = true
+	transferInNextStep := empty(loop.Transfer, "y", "sign", 1, 40)
 	refusal := back(prompt(loop.Refusal, "x"))
+	insisting := prompt(loop.SendBack, "a")
+	insisting.Insists = true
+	workedInA := loop.Pass{Kind: loop.Advice, By: a.By, Step: "check", Held: 30 * time.Hour}
 
 	// want has the verdict, the unit that is named and the evidence of each judgement.
 	for name, test := range map[string]struct {
@@ -51,6 +55,13 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 		"three with work":    {[]loop.Pass{worked, brief, worked, worked}, "ping-pong d [0 2 3]"},
 		"blocked":            {[]loop.Pass{{Kind: loop.Blocked, By: a.By, CameBack: true}}, "ping-pong a [0]"},
 
+		"a slow unit's refusal is no evidence":    {[]loop.Pass{slow, prompt(loop.Refusal, "a")}, "passed-on a [0]"},
+		"a slow unit's release is no evidence":    {[]loop.Pass{slow, prompt(loop.Release, "a")}, "passed-on a [0]"},
+		"a slow unit's insistence is no evidence": {[]loop.Pass{slow, insisting}, "passed-on a [0]"},
+		"a slow unit's work is no evidence":       {[]loop.Pass{slow, workedInA}, "passed-on a [0]"},
+		"time that led to work is not added":      {[]loop.Pass{brief, workedInA}, ""},
+		"another unit's time is not added":        {[]loop.Pass{brief, empty(loop.Advice, "b", "check", 12, 40)}, ""},
+
 		"advice three times":    {[]loop.Pass{advice, advice, advice}, ""},
 		"documents three times": {[]loop.Pass{supplement, supplement, supplement}, ""},
 		"refused three times":   {[]loop.Pass{refusal, refusal, refusal}, ""},
@@ -61,6 +72,13 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 		"a loop":                  {[]loop.Pass{back(a), b}, "ping-pong [0 1]"},
 		"a loop with a slow unit": {[]loop.Pass{back(slow), b}, "ping-pong a [0]"},
 		"a loop, then a new step": {[]loop.Pass{back(a), b, inNextStep}, "ping-pong [0 1]"},
+
+		"two refusals are a loop":         {[]loop.Pass{refusal, prompt(loop.Refusal, "y")}, "ping-pong [0 1]"},
+		"two transfers are a loop":        {[]loop.Pass{back(transfer), prompt(loop.Transfer, "y")}, "ping-pong [0 1]"},
+		"transfers loop across steps":     {[]loop.Pass{back(transfer), transferInNextStep}, "ping-pong [0 1]"},
+		"two consultations are no loop":   {[]loop.Pass{advice, prompt(loop.Advice, "b")}, ""},
+		"passes of two kinds are no loop": {[]loop.Pass{refusal, b}, ""},
+		"a forward after work is no loop": {[]loop.Pass{worked, b}, ""},
 
 		"two forwards":               {[]loop.Pass{a, b}, ""},
 		"three forwards":             {[]loop.Pass{a, b, c}, "passed-on [0 1 2]"},

@@ -28,5 +28,10 @@ C37 states.sign.within [whole] [sign]`},
 		{"a move that stays", withTask(func(_ *Definition, s *StateDef, _ *TransitionDef) {
 			s.Transitions = append(s.Transitions, TransitionDef{Event: "poll", Title: t2("Poll"), By: []string{ByProgram}})
 		}), `C48 states.sign.transitions.poll`},
+		{"a program that sends the case back", withTask(func(d *Definition, _ *StateDef, _ *TransitionDef) {
+			d.transitionDef("sign", "send_back").By = []string{ByProgram}
+			d.transitionDef("sign", "send_back").Needs = nil
+			d.transitionDef("sign", "sign").By = nil
+		}), `C48 states.sign.transitions.send_back`},
 	})
 }
