@@ -1,6 +1,7 @@
 package attribution_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,6 +41,47 @@ func TestReturnIsChargedOnlyOnEvidence(t *testing.T) {
 			w.play(reachesBinh + "\n34 binh submit " + c.first + "\n49 chair back reason\n59 binh submit " + c.again)
 			w.wantStep("examine 40/32: " + c.want)
 		})
+	}
+}
+
+// The chair asks for the plan after 15 hours, and the applicant brings nothing. Binh had taken 30 hours, and takes 10.
+func TestRequestForDocumentsIsNoReturnForNothingEvenIfItsTransitionSendsBack(t *testing.T) {
+	const ask = "      query: {title: Query, needs: [reason, lacks], at_most: 1, issues: supplement_request, " +
+		"sends_back: true, to: lacking}\n"
+	w := newWard(t, edited(licence,
+		"stops: [lacking, ", "paused_in: [lacking]\n    stops: [", "      back:", ask+"      back:"), wardFile)
+	w.play(reachesBinh + `
+		34 binh submit
+		49 chair query reason lacks=plan
+		50 em supplied
+		60 binh submit`)
+	w.wantStep("examine 40/32: procedure 8")
+}
+
+// Binh ignores the chair's return, and changes the area only after a second return.
+func TestLaterCorrectionJustifiesReturnOnlyIfSameUnitReturnedCaseFromSameStep(t *testing.T) {
+	signersStamp := edited(licenceWithArea, "owner: clerk", "owner: signer",
+		"      issue:", "      undo: {title: Undo, needs: [reason], sends_back: true, to: examine}\n      issue:")
+	const ignored = reachesBinh + "\n5 binh submit area=7\n6 chair back reason\n7 binh submit area=7\n"
+
+	for _, c := range []struct {
+		name, secondReturn string
+		wantEmpty          []bool
+	}{
+		{"from the same step", "8 chair back reason", []bool{false, false}},
+		{"from another step", "8 chair sign\n9 chair undo reason", []bool{true, false}},
+	} {
+		w := newWard(t, signersStamp, wardFile)
+		w.play(ignored + c.secondReturn + "\n10 binh submit area=8\n11 chair sign")
+
+		h := w.history()
+		var got []bool
+		for _, pass := range attribution.PassesOf(h, func() *attribution.Breakdown { return attribution.Of(h) }) {
+			got = append(got, pass.IsEmpty)
+		}
+		if !slices.Equal(got, c.wantEmpty) {
+			t.Errorf("with a second return %s, the returns were for nothing: %v, want %v", c.name, got, c.wantEmpty)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package attribution_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
@@ -224,6 +225,45 @@ func TestCaseLateByZeroWorkingHoursIsBlamedEntirelyOnOfficerHoldingIt(t *testing
 		check 4/8
 		examine 84/84
 		late 0: binh 0 (100%)`)
+}
+
+// licenceForTwelveHours is due on Monday at 20:00 if it is opened at hour 0. Hour 8 begins on Tuesday morning.
+var licenceForTwelveHours = edited(licence, "88 working hours", "12 hours", "legal: 16 working hours", "legal: 1 hour")
+
+func TestCaseLateByZeroWorkingHoursIsNobodysFaultIfItsHolderHadTimeLeft(t *testing.T) {
+	w := newWard(t, licenceForTwelveHours, wardFile)
+	w.play(reachesBinh + "\n8")
+	w.want(`
+		check 4/8
+		examine 4/32
+		late 0: procedure 0 (100%)`)
+}
+
+// Em ends the case by mistake at 17:00, and it is reopened when the office opens again.
+func TestCaseThatFallsDueOvernightWhileEndedByMistakeIsBlamedOnUnitThatEndedIt(t *testing.T) {
+	w := newWard(t, licenceForTwelveHours, wardFile)
+	w.play(reachesBinh)
+	w.must(w.engine.Advance(t.Context(), instant(0).Add(9*time.Hour)))
+	w.must(w.do("em withdraw"))
+	w.play("8 em correction.reopen reason\n8 an correction.confirm")
+	w.want(`
+		check 4/8
+		examine 4/32
+		unrecorded 0/0
+		late 0: desk 0 (100%)`)
+}
+
+func TestCaseThatIsOverdueOnArrivalIsNobodysFault(t *testing.T) {
+	w := newWard(t, edited(licence,
+		"documents:", "data: {hearing: {type: date, title: Hearing}}\ndocuments:",
+		"by: desk, issues: receipt", "by: desk, needs: [hearing], issues: receipt",
+		"88 working hours", "until hearing", ", extends: {legal: 16 working hours}", ""), wardFile)
+	w.must(w.engine.Advance(t.Context(), instant(0).Add(-time.Minute)))
+	w.must(w.do("em open hearing=2026-02-27"))
+	w.play("0")
+	w.want(`
+		check 0/8
+		late 0: procedure 0 (100%)`)
 }
 
 func TestManagersRulingOnPeriodExcusesItsOverrunOrChargesItToAnotherUnit(t *testing.T) {
