@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
@@ -593,4 +594,46 @@ var acts = []attack{
 		o.finds("improper-supplement", "asked")
 		o.lists()
 	}},
+}
+
+// newOfficeInMemory returns an office for a test that does not tamper with the database.
+func newOfficeInMemory(t *testing.T) *office {
+	s := &scene{ward: newWard(t, inMemory())}
+	s.play(week()...)
+	return newOffice(s)
+}
+
+func TestAuditListsLaxCopyOfAProcedureOnlyForCasesThatItSaved(t *testing.T) {
+	o := newOfficeInMemory(t)
+	withCode := []string{"legal: {basis", "code: \"1.000001\"\nlegal: {basis"}
+	o.adopt(march(6, 10), "original", 1, withCode...)
+	o.adopt(march(6, 11), "copy", 1, slices.Concat(withCode, fifteenDays)...)
+	o.adopt(march(6, 12), "uncoded", 1, fifteenDays...)
+	for name, procedure := range map[string]string{"prompt": "copy", "saved": "copy", "unrelated": "uncoded"} {
+		o.open(march(9, 9), name, func(x *engine.Opening) { x.Procedure = procedure })
+	}
+	o.do(march(16, 9), "prompt", "an", "grant")
+	o.do(march(20, 9), "saved", "an", "grant")
+	o.do(march(20, 9), "unrelated", "an", "grant")
+	o.lists("adoption by command line: saved")
+}
+
+func TestAuditListsCaseSavedByACorrectionOnlyOnceAsAnUnconfirmedPromise(t *testing.T) {
+	o := newOfficeInMemory(t)
+	o.open(march(9, 9), "saved")
+	o.correct(march(10, 9), "saved", engine.Correct, "large", "true")
+	o.do(march(20, 9), "saved", "an", "grant")
+	o.lists("promise: saved")
+}
+
+func TestAuditListsVoidOfADuplicateAsACorrectionOnlyIfTheDuplicateWasLate(t *testing.T) {
+	o := newOfficeInMemory(t)
+	for _, name := range []string{"Mai first", "Mai early", "Mai late"} {
+		o.open(march(9, 9), name)
+	}
+	o.correct(march(10, 9), "Mai early", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
+	o.do(march(16, 9), "Mai first", "an", "grant")
+	o.correct(march(18, 9), "Mai late", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
+	o.lists("promise: Mai early", "correction by binh: Mai late")
+	o.countsLate(0)
 }

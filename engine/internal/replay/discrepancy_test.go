@@ -321,6 +321,10 @@ var caseFaults = []fault{
 		"a summary is ahead of its journal", func(s *storedData) { s.cases["good"].Summary.Seq = 4 },
 		"good/3: in case lists, the entry number is 4, not 3",
 	},
+	{"a summary is wrong, and the real clock is a little behind its case", func(s *storedData) {
+		s.now = s.district.Last.Add(-time.Minute)
+		s.cases["again"].Summary.State = "x"
+	}, "again/1: in case lists, the state is x, not check"},
 	{"a summary is dated in the future", func(s *storedData) {
 		summary := &s.cases["moved"].Summary
 		summary.CountedAt = s.now.Add(time.Hour)
@@ -686,5 +690,25 @@ func TestAuditHidesADiscrepancyInAConfidentialCaseFromAReaderWhoIsNoAuditor(t *t
 		if d := v.FirstDiscrepancy; d == nil || !strings.Contains(d.English, want) || (d.Case+d.Number == "") != hides {
 			t.Errorf("with HidesConfidential = %v, the audit finds %+v; want %q", hides, d, want)
 		}
+	}
+}
+
+func TestAuditCopyMayLackACheckpointedDistrictOnlyIfItHasACase(t *testing.T) {
+	s := &scene{ward: newWard(t, inMemory())}
+	s.play(load(monday.Add(-time.Hour), "an", strings.Replace(wardFile, "district: ward", "district: town", 1)))
+	s.play(witness(monday.Add(-time.Hour)))
+	s.start(inMemory())
+	s.play(load(monday.Add(-time.Hour), "an", wardFile))
+
+	const absent = "the district has checkpoints, but is not in this database"
+	v := expect(t, s.auditCopy(), auditview.CheckCheckpointOrigin, absent)
+	if d := v.FirstDiscrepancy; d != nil && d.District != "town" {
+		t.Errorf("the discrepancy names the district %q, want the absent one, town", d.District)
+	}
+
+	s.play(open(monday, "good"), witness(monday))
+	cover := expect(t, s.auditCopy(), "").Checkpoints
+	if cover == nil || !slices.Equal(cover.Absent, []string{"town"}) {
+		t.Errorf("the checkpoints cover %+v, want town to be absent", cover)
 	}
 }
