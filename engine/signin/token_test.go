@@ -122,3 +122,105 @@ func TestOnlyOwnerAndDistrictAdministratorManageTokens(t *testing.T) {
 		}
 	}
 }
+
+// An expired token keeps its service's name until it is deleted, which happens when the next token is issued.
+func TestOperatorCannotUseServiceNameUntilAdministratorsTokenHasExpiredAndBeenDeleted(t *testing.T) {
+	o := newOffice(t)
+	theirs, err := o.issueAsAdministrator("ward", "portal")
+	must(t, err)
+	want := func(when, name string, want error) {
+		t.Helper()
+		_, err := o.operator().NewServiceToken(t.Context(), "ward", view.Service{Name: name, ForApplicants: true}, day)
+		if !errors.Is(err, want) {
+			t.Errorf("%s, the operator's token for %q gives %v, want %v", when, name, err, want)
+		}
+	}
+
+	_, err = o.As(view.Identity{District: "ward", Officer: "binh"}, i18n.EN).NewToken(t.Context(), "ward", "binh", 2*day)
+	must(t, err)
+	must(t, o.engine.Advance(t.Context(), theirs.Until.Add(-time.Second)))
+	want("under a new name", "kiosk", nil)
+	want("a second before the expiry", "portal", errs.ErrConflict)
+
+	must(t, o.engine.Advance(t.Context(), theirs.Until))
+	want("at the expiry", "portal", errs.ErrConflict)
+	want("under the operator's own name", "kiosk", nil)
+	want("after another token was issued at the expiry", "portal", nil)
+}
+
+func TestTokenAlertIsDueForOneWarningPeriodOnEitherSideOfExpiry(t *testing.T) {
+	for _, c := range []struct {
+		lifetime, age time.Duration
+		want          string
+	}{
+		{90 * day, 76 * day, "not due"},
+		{90 * day, 76*day + time.Second, "due"},
+		{90 * day, 104 * day, "due"},
+		{90 * day, 104*day + time.Second, ""},
+		{30 * day, 20 * day, "not due"},
+		{30 * day, 20*day + time.Second, "due"},
+		{30 * day, 40*day + time.Second, ""},
+		{7 * day, 7 * day, "due"},
+		{6 * day, 6 * day, "not due"},
+		{6 * day, 6*day + time.Second, ""},
+	} {
+		o := newOffice(t)
+		start := o.token("ward", "binh", c.lifetime).Until.Add(-c.lifetime)
+		must(t, o.engine.Advance(t.Context(), start.Add(c.age)))
+		if got := o.alerts(); got != c.want {
+			t.Errorf("a token for %v has the alerts %q after %v, want %q", c.lifetime, got, c.age, c.want)
+		}
+	}
+}
+
+// Binh's token lasts 90 days, so its warning begins after 76, and a successor is issued after 62 at the earliest.
+func TestTokenAlertEndsOnlyIfSameHolderGetsRecentLastingTokenThatExpiresLater(t *testing.T) {
+	for _, c := range []struct {
+		name, officer    string
+		issued, lifetime time.Duration
+		want             string
+	}{
+		{"a successor", "binh", 62 * day, 90 * day, "not due"},
+		{"an older token", "binh", 62*day - time.Second, 90 * day, "due, not due"},
+		{"another officer's token", "chi", 62 * day, 90 * day, "due, not due"},
+		{"a temporary token", "binh", 85 * day, 6 * day, "due, not due"},
+		{"a token that expires at the same time", "binh", 80 * day, 10 * day, "due, not due"},
+	} {
+		o := newOffice(t)
+		start := o.token("ward", "binh", 90*day).Until.Add(-90 * day)
+		must(t, o.engine.Advance(t.Context(), start.Add(c.issued)))
+		o.token("ward", c.officer, c.lifetime)
+		must(t, o.engine.Advance(t.Context(), start.Add(86*day)))
+		if got := o.alerts(); got != c.want {
+			t.Errorf("with %s, the alerts are %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestTokenOfOfficerWhoHasLeftRaisesNoAlert(t *testing.T) {
+	o := newOffice(t)
+	o.token("ward", "chi", 90*day)
+	must(t, o.engine.Advance(t.Context(), monday.Add(85*day)))
+	o.load(replaced(ward, "chi: [checker], ", ""))
+	if got := o.alerts(); got != "" {
+		t.Errorf("the alerts are %q, want none", got)
+	}
+}
+
+// alerts says whether each alert about a token is due, as in "due, not due".
+func (o *office) alerts() string {
+	o.Helper()
+	alerts, err := o.Alerts(o.Context())
+	must(o, err)
+
+	var all []string
+	for _, alert := range alerts {
+		if alert.IsDue() {
+			all = append(all, "due")
+		} else {
+			all = append(all, "not due")
+		}
+	}
+	slices.Sort(all)
+	return strings.Join(all, ", ")
+}
