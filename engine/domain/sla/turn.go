@@ -59,8 +59,8 @@ const shortestSameDayTurn = 120
 // more if the step's limit has grown since it began. If the step timer was extended, a turn instead gets the most hours
 // that any turn has had, so that the extension is not lost.
 //
-// A new turn of "same day" lasts at least 2 working hours. If the office is open from 8:00 to 17:00, a turn that begins
-// at 16:30 is thus due at 9:30 on the next working day.
+// A new turn of "same day" lasts at least 2 working hours. If the office is open from 8:00 to 17:00, and the limit has
+// no cut-off, a turn that begins at 16:30 is thus due at 9:30 on the next working day.
 func (c Counter) OfTurn(b Balance, holder Holder, start time.Time, visits []StateVisit) (Limit, Balance) {
 	if !IsInDays(b.Whole.Limit) {
 		return b.Left(), b
