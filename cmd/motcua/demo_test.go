@@ -85,6 +85,7 @@ func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 		"Current assignee: Trần Văn Sang",
 		"Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)",
 		"h so far",
+		"Part of a day overdue counts as a whole day.",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 			t.Errorf("nothing says %q:\n%s", want, out)

@@ -82,10 +82,6 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 		table.Shares = render.ShareLines(breakdown, req.Lang)
 		table.Spare = render.SpareTime(breakdown, req.Lang)
 	}
-	if breakdown.LateSeconds >= 8*60*60 { // the page's headline then counts days
-		table.Notes = append(slices.Clip(table.Notes),
-			req.Tr("Where the delay is given in working days, a day that has begun counts as a whole day."))
-	}
 	return table
 }
 

@@ -53,7 +53,11 @@ func describeLateness(req *ui.Request, breakdown *view.TimeBreakdown) string {
 	if len(ui.Deref(breakdown).Shares) == 0 {
 		return ""
 	}
-	return cmp.Or(render.SpareTime(breakdown, req.Lang), render.Lateness(breakdown, req.Lang)+".")
+	text := cmp.Or(render.SpareTime(breakdown, req.Lang), render.Lateness(breakdown, req.Lang)+".")
+	if note := render.PartDayNote(breakdown, req.Lang); note != "" {
+		text += " " + note
+	}
+	return text
 }
 
 // isLateOrPassedRound reports whether c is late, has gone round in a loop, or shows signs of buck-passing between

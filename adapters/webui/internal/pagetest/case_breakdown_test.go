@@ -38,7 +38,7 @@ func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
 		`id="breakdown">`, "</small> 36 giờ</td>", `<b class="danger">13 giờ</b>`,
-		"</small> 2 ngày làm việc (ở hồ sơ này là 23 giờ)</td>",
+		"</small> 23 giờ (phần còn lại của ngày đầu + 2 ngày làm việc)</td>",
 		"Nguyễn Văn An (Một cửa): <b>13 giờ</b> <small>Trễ hạn trong lượt xử lý của mình (9 giờ); chuyển hồ sơ đi mà chưa xử lý (4 giờ).</small>",
 		`<th scope="row">Lê Thị Bình (Một cửa)</th>`, `<td class="figure danger">9 giờ</td>`,
 		"<span>20/11/2026 09:00 – 20/11/2026 14:00</span> <b>4 giờ</b> <span>Lê Thị Bình (Một cửa)</span>")

@@ -93,7 +93,7 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 
 	act.check(act.Advance(t.Context(), hoursOn(241)))
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
-		"Overdue by 2 working days", "Late by 10 h", "a day that has begun counts as a whole day")
+		"Overdue by 2 working days", "Late by 10 h", "Part of a day overdue counts as a whole day.</p></figcaption>")
 
 	user := "chi"
 	b, site := act.browse(&user)

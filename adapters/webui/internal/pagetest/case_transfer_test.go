@@ -101,10 +101,12 @@ func TestTimelineOfTransferredCaseHasBarForEachPreviousWard(t *testing.T) {
 		t.Errorf("lanes = %+v, want one for each ward", drawn.Lanes)
 	}
 	// From Monday at 09:01 to Tuesday at 11:00, with eight hours in a day.
-	const heading = "Đã chuyển 3 lần: sau 9 giờ 59 phút lại quay về đây"
+	const heading = "Đã chuyển 3 lần: hồ sơ quay về đây sau 9 giờ 59 phút kể từ lần tiếp nhận đầu"
 	if drawn.Heading != heading {
 		t.Errorf("the heading is %q, want %q", drawn.Heading, heading)
 	}
+	act.expect(act.getInEnglish("an", "/cases/"+last), http.StatusOK,
+		"(Ward xa-a) passed the case to Ward near;", "Ward third passed the case to Ward xa-a.")
 
 	act.check(act.Advance(t.Context(), hoursOn(98)))
 	act.expect(act.get("an", "/cases/"+last), http.StatusOK, heading+". Từ đó, ")

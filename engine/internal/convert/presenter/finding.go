@@ -139,6 +139,7 @@ func (d *District) describeFinding(
 	// Use the names that the parties had when the finding arose. A finding about a whole office has no such time, so
 	// use the end of the period that it covers.
 	namer := findingNamer{district: d, machine: m, history: h, passes: f.Passes, at: cmp.Or(f.Since, f.To)}
+	namer.isRoute = !f.NamesPasser()
 	doc := newFinding(f)
 	doc.Parties = nonNil(mapSlice(f.Parties, namer.withOffice))
 	doc.Title = f.Title(ind).In(d.Lang)
@@ -220,6 +221,7 @@ type findingNamer struct {
 	history  *history.History // the case's history, or nil
 	passes   []finding.Pass   // the actions, such as returns, by which the finding's parties sent the case away
 	at       time.Time        // when the finding arose
+	isRoute  bool             // whether passes only show where the case went, and blame nobody
 }
 
 // withOffice adds display details to a party that is named in a finding. If p is an outside office, it sets p.Agency to
@@ -274,7 +276,13 @@ func (n findingNamer) Party(p finding.Party) i18n.Text {
 	title := i18n.Verbatim(n.district.UnitTitleAt(p.Unit, n.at))
 	officer := n.district.OfficerAt(p.Officer, n.at)
 
+	// The receiver of a transfer is a whole district. Name the sender's district too, so that the reader can see when
+	// the case comes back to it.
+	isTransfer := func(pass finding.Pass) bool { return pass.Kind == loop.Transfer && pass.By.Unit == p.Unit }
+
 	switch {
+	case n.isRoute && slices.ContainsFunc(n.passes, isTransfer):
+		return i18n.T("%s (%s)", title, n.district.Title())
 	case p.Officer == "":
 		return title
 	case p.Unit == "":

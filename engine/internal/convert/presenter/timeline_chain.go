@@ -107,7 +107,8 @@ func (b *timelineBuilder) chainHeading() string {
 		return b.c.tr("%d earlier {case|cases} took %s", len(chain), calendar.DurationText(spent))
 	}
 	if b.homeLane != (laneKey{}) {
-		return b.c.tr("Transferred %d times: it was back at this office after %s", len(chain), calendar.DurationText(spent))
+		return b.c.tr("Transferred %d times: it was back at this office %s after it was first received",
+			len(chain), calendar.DurationText(spent))
 	}
 	return b.c.tr("Transferred %d {time|times}: it took %s to reach this office", len(chain), calendar.DurationText(spent))
 }

@@ -78,7 +78,7 @@ func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 	for _, line := range []string{
 		"→ Prevention (brigade): 18 h — Delayed request " + shown.Number + ".1.",
 		"Request " + shown.Number + ".1: Prevention (brigade)",
-		"32 h 1 working day (14 h in this case) 18 h",
+		"32 h 14 h (rest of start day + 1 working day) 18 h",
 		"Late by 2 h of working time so far: Prevention (brigade) 18 h Delayed request",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), line) {
