@@ -167,7 +167,7 @@ func (w auditWriter) checkpoints() string {
 	audit := w.audit
 	_, caveats := audit.Assurance()
 	switch cover := audit.Checkpoints; {
-	case cover != nil:
+	case cover != nil && cover.Count > 0:
 		return w.Tr("%d, the first received on %s and the last on %s. %s", cover.Count,
 			view.FormatTime(cover.First, audit.Zone), view.FormatTime(cover.Last, audit.Zone), caveats.In(w.Lang))
 	case audit.Checkpointed.IsZero() && !hasStopped(audit):

@@ -37,6 +37,21 @@ func TestFailedOrPartialAuditSaysSoFirst(t *testing.T) {
 	}
 }
 
+func TestAuditNamesAbsentDistrictThatAloneHasCheckpoints(t *testing.T) {
+	audit, _ := auditview.Audit{
+		Entries: 1, Figures: []auditview.AuditFigures{{District: "ward"}},
+		Checkpoints: &auditview.CheckpointCover{Absent: []string{"hill"}, Uncheckpointed: []string{"ward"}},
+	}.Accept()
+	for _, text := range []string{Text(audit, i18n.EN), AuditSummary{Audit: audit}.Text(i18n.EN)} {
+		if !strings.HasPrefix(text, "PARTIAL: this copy lacks the districts hill") {
+			t.Errorf("the text does not begin with the absent district:\n%s", text)
+		}
+		if strings.Contains(text, "unchanged since") || strings.Contains(text, "first received") {
+			t.Errorf("the text claims that a checkpoint confirms the copy:\n%s", text)
+		}
+	}
+}
+
 func TestAuditDocumentHasOneLinePerCaseAndKeepsFindingsWithoutRows(t *testing.T) {
 	what := i18n.Verbatim("it")
 	audit := auditview.Audit{Findings: []auditview.AuditFinding{

@@ -706,7 +706,13 @@ func TestAuditCopyMayLackACheckpointedDistrictOnlyIfItHasACase(t *testing.T) {
 		t.Errorf("the discrepancy names the district %q, want the absent one, town", d.District)
 	}
 
-	s.play(open(monday, "good"), witness(monday))
+	s.play(open(monday, "good"))
+	const partial = "PARTIAL: this copy lacks the districts town, for which there are checkpoints. The rest is consistent"
+	if verdict := expect(t, s.auditCopy(), "").Verdict.EN; !strings.HasPrefix(verdict, partial) {
+		t.Errorf("if only the absent district has checkpoints, the verdict is %q, want %q", verdict, partial)
+	}
+
+	s.play(witness(monday))
 	cover := expect(t, s.auditCopy(), "").Checkpoints
 	if cover == nil || !slices.Equal(cover.Absent, []string{"town"}) {
 		t.Errorf("the checkpoints cover %+v, want town to be absent", cover)

@@ -26,7 +26,7 @@ type Audit struct {
 	// Release is the version of the program that ran the audit. It is omitted if the program did not state it.
 	Release string `json:"release,omitempty"`
 	// Checkpoints says how much of the history the checkpoints prove. It is null unless the audit was given checkpoints
-	// and they match the history.
+	// and they match the history, or belong to districts that the audited copy lacks.
 	Checkpoints *CheckpointCover `json:"checkpoints"`
 	// Findings lists actions that the rules allow but that somebody should explain. They do not fail the audit.
 	Findings []AuditFinding `json:"findings"`
@@ -223,8 +223,8 @@ type CheckpointCover struct {
 	// Count is the number of checkpoints that match the history.
 	Count int64 `json:"count"`
 	// Since is when the auditor received the first checkpoint. Changes made before then cannot be detected. With
-	// several districts, Since is the latest of their first checkpoints.
-	Since time.Time `json:"since"`
+	// several districts, Since is the latest of their first checkpoints. It is omitted if no checkpoint matches.
+	Since time.Time `json:"since,omitzero"`
 	// LongestGapSeconds is the longest time between two consecutive checkpoints of a district, in seconds. An entry
 	// that is written and then altered within one gap leaves no trace.
 	LongestGapSeconds int64 `json:"longest_gap_seconds"`
@@ -452,9 +452,12 @@ func (v Audit) IsEmpty() bool {
 func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	proved = i18n.T("Consistent: every entry follows from the rules")
 	caveats = i18n.T("Without checkpoints, a rewritten history cannot be ruled out.")
-	if v.Checkpoints != nil {
-		proved = v.Checkpoints.proved()
-		caveats = v.Checkpoints.caveats()
+	if cover := v.Checkpoints; cover != nil && cover.Count > 0 {
+		proved = cover.proved()
+		caveats = cover.caveats()
+	} else if cover != nil {
+		proved = i18n.T("PARTIAL: this copy lacks the districts %s, for which there are checkpoints. The rest is consistent, but no checkpoint confirms it",
+			strings.Join(cover.Absent, ", "))
 	}
 	if v.IsEmpty() {
 		proved = i18n.T("There are no cases, so there is nothing to audit")
