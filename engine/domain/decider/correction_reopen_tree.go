@@ -99,6 +99,8 @@ func (d *decider) confirmRollback(e *journal.Entry) error {
 		return d.refuse(casefile.CodeFinal, textReopenParent)
 	case d.cmd.IsFollowed: // a later case continues the application, so a rollback would duplicate it
 		return d.refuse(casefile.CodeFinal, textFollowed)
+	case d.cmd.HasLostReasons:
+		return d.refuse(casefile.CodeFinal, textLostReasons)
 	case wait == nil: // the snapshot of the case was discarded, because its due dates no longer hold
 		return d.refuse(casefile.CodeFinal, textRecalculatedSince)
 	}

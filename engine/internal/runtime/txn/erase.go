@@ -97,7 +97,11 @@ func (cs *Cases) HasLostReasons(ctx context.Context, c *casefile.Case) (bool, er
 		if e.Kind != journal.Erased || !listsReasons {
 			return false
 		}
-		return e.At.After(c.ReopenUntil(own, cmp.Or(state.CalendarAt(e.At), own)))
+		latest := cmp.Or(state.CalendarAt(e.At), own)
+		if c.Pending != nil && e.Seq > c.Pending.Request { // a rollback proposed earlier protected the reasons
+			return e.At.After(decider.ReasonsKeptUntil(c, own, latest))
+		}
+		return e.At.After(c.ReopenUntil(own, latest))
 	}), nil
 }
 

@@ -11,8 +11,12 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
@@ -228,6 +232,45 @@ func TestRefusedParentCaseReopensAfterChildChangesAnswerOnlyIfHeadConfirms(t *te
 	if f.want("refused", "correction_declined"); len(f.parent().Data) == 0 {
 		t.Errorf("the refusal has lost its ground: %+v", f.parent().Data)
 	}
+	f.CheckAudit()
+}
+
+func TestParentCaseIsNotRolledBackIfItsReasonsWereErasedWhileUnprotected(t *testing.T) {
+	// The case is refused on Tuesday 3 March, so it can be reopened until Tuesday 17 March.
+	refused := func() caseTree {
+		f := newCaseTree(t)
+		f.do("", because(engine.Note, "chi", march(2, 10)))
+		f.inChild(1, "agree", march(3, 9))
+		f.inChild(0, "object", march(3, 9))
+		return f
+	}
+	eraseReasons := func(f caseTree) {
+		Must(t, f.Advance(t.Context(), march(18, 9)))
+		Must(t, ErrOf(eraseAs(f.City, "ward", "chi", f.id, engine.KeyReason)))
+	}
+
+	// A day off that is declared after the erasure lengthens the period to 18 March.
+	f := refused()
+	eraseReasons(f)
+	storm := admin.Closure{
+		Districts: []string{"ward", "police"}, From: calendar.DateOf(2026, time.March, 10), Reason: i18n.Verbatim("Storm"),
+	}
+	Must(t, ErrOf(admin.For(f.Client).CloseDays(t.Context(), storm)))
+	f.inChild(0, engine.Reopen, march(18, 10))
+	f.want("refused", "child_reopened correction_requested")
+	_, err := f.Do(t.Context(), f.id, confirm("chi", march(18, 11)))
+	if !isRefusedWith(err, errs.CodeFinal) || !strings.Contains(err.Error(), "reasons were erased") {
+		t.Errorf("confirming the rollback: got %v, want a refusal because of the erasure", err)
+	}
+	f.do("", because(engine.Decline, "chi", march(18, 11)))
+	f.CheckAudit()
+
+	// A rollback that is proposed before the erasure protects the other units' reasons, and stays possible.
+	f = refused()
+	f.inChild(0, engine.Reopen, march(16, 10))
+	eraseReasons(f)
+	f.do("", confirm("chi", march(18, 11)))
+	f.want("ask", "erased reopened expired")
 	f.CheckAudit()
 }
 
