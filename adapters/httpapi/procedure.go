@@ -44,18 +44,26 @@ func (c *call) adopt(
 	in *struct {
 		Body struct {
 			Procedure string   `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
-			Version   int      `json:"version,omitempty" minimum:"1" doc:"The procedure's version; defaults to the latest, or to all versions when withdrawing" example:"1"`
+			Version   int      `json:"version,omitempty" minimum:"1" doc:"The procedure's version; defaults to the latest, but is required when withdrawing" example:"1"`
 			Decision  string   `json:"decision,omitempty" maxLength:"200" doc:"In place of a procedure: the number of a decision, for all versions that name it"`
 			Calendar  string   `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
 			Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts, for example to try a version in a few wards first; defaults to all wards of each standard that the caller administers"`
 			On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
 			Variant   bool     `json:"variant,omitempty" doc:"Allow the procedure even if another has the same national code and level"`
-			Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
+			Withdraw  bool     `json:"withdraw,omitempty" doc:"Withdraw the version, decision or calendar; new cases get the highest version that remains"`
+			Repeal    bool     `json:"repeal,omitempty" doc:"End every version of the procedure, or of the decision's procedures, because they have been abolished"`
 			DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Unbound roles and other obstacles are then listed in the response instead of causing an error"`
 		}
 	},
 ) (doc admin.Effect, err error) {
 	body := &in.Body
+	switch {
+	case body.Repeal && (body.Withdraw || body.Version != 0 || body.Calendar != ""):
+		return admin.Effect{}, c.invalid("body.repeal", "a repeal ends every version of a procedure; to withdraw one version or a calendar, send only withdraw")
+	case body.Withdraw && body.Procedure != "" && body.Version == 0: // Adopt would repeal the procedure
+		return admin.Effect{}, c.invalid("body.version", "name the version to withdraw; to end every version of the procedure, send repeal instead of withdraw")
+	}
+
 	adoption := admin.Adoption{
 		Procedure: body.Procedure,
 		Version:   body.Version,
@@ -63,6 +71,7 @@ func (c *call) adopt(
 		Districts: body.Districts,
 		IsVariant: body.Variant,
 		Withdraw:  body.Withdraw,
+		Repeal:    body.Repeal,
 		DryRun:    body.DryRun,
 	}
 	if body.On != "" {

@@ -90,6 +90,30 @@ func TestMalformedInputIsReportedWithItsLocation(t *testing.T) {
 	}
 }
 
+func TestProcedureIsRepealedOnlyByRequestThatSaysSo(t *testing.T) {
+	w := newFixture(t)
+	adopt := func(fields string) response {
+		return w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/adoptions", `{"procedure": "extract", `+fields+`}`)
+	}
+	for fields, place := range map[string]string{
+		`"withdraw": true`:                 "body.version",
+		`"repeal": true, "version": 1`:     "body.repeal",
+		`"repeal": true, "withdraw": true`: "body.repeal",
+	} {
+		var problem wire.Problem
+		adopt(fields).expect(http.StatusUnprocessableEntity, &problem)
+		if problem.Place != place {
+			t.Errorf("%s is refused at %q, want %q: %s", fields, problem.Place, place, problem.Detail)
+		}
+	}
+	adopt(`"withdraw": true, "version": 1, "dry_run": true`).expect(http.StatusOK)
+	w.open(t)
+
+	adopt(`"repeal": true`).expect(http.StatusOK)
+	const application = `{"procedure": "extract", "input": {"requester": "Lê Hà", "copies": 1}}`
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", application).expect(http.StatusNotFound)
+}
+
 // A ward that lists another under "continues" takes over all its cases, so the change needs the other ward's
 // administrator.
 func TestTakingOverAnotherWardsCasesIsForbiddenWithoutBeingItsAdministrator(t *testing.T) {

@@ -290,6 +290,8 @@ func (w *world) adopt(s step) {
 		body["decision"] = s.get("version") + "/QĐ"
 	} else if s.has("version") {
 		body["version"] = s.number("version")
+	} else {
+		body["withdraw"], body["repeal"] = false, s.has("withdraw")
 	}
 	if s.has("on") {
 		body["on"] = w.day(s.number("on"))
