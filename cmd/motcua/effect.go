@@ -25,6 +25,11 @@ func (s *session) changeProgress(isDryRun bool) cli.Progress {
 // printEffect then also suggests the command that migrates those cases.
 func (s *session) printEffect(effect admin.Effect) error {
 	s.warn(effect.Warnings)
+	for _, district := range effect.Districts {
+		for i, warning := range district.Warnings {
+			district.Warnings[i] = s.app.WithDB(warning)
+		}
+	}
 	if err := s.app.Print(effect); err != nil {
 		return err
 	}
