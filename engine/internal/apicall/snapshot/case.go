@@ -102,7 +102,8 @@ func (s *Source) Numbers(ctx context.Context, keys []store.Key) (map[string]stri
 }
 
 // ParentKey returns the client-chosen key (engine.Opening.Key) of the application that a child case was opened for. It
-// returns "" if the case has no parent, or if the parent has no key, is damaged or is in another database.
+// returns "" if the case has no parent, or if the parent has no key, is damaged or is in another database. A
+// confidential case never has a key, not even that of a case which it replaces.
 func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, error) {
 	if file.Parent.Case == "" {
 		return "", nil
@@ -114,9 +115,6 @@ func (s *Source) ParentKey(ctx context.Context, file *casefile.Case) (string, er
 	}
 	if err != nil {
 		return "", err
-	}
-	if parent.Machine.Confidential { // the reader may have no right to know of a case that the parent replaces
-		return parent.Case.Key, nil
 	}
 	return parent.Application(parent.Number).Key, nil
 }

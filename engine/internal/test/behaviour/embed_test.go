@@ -71,6 +71,27 @@ func TestRequestShowsApplicationsKeyOnlyToThoseWhoMaySeeTheApplication(t *testin
 	}
 }
 
+// A request shows the key of its parent's application. That reveals nothing of a confidential case only because such a
+// case can neither have a key nor inherit one.
+func TestConfidentialCaseCannotTakeOverKeyOfVoidedCase(t *testing.T) {
+	ctx, c := t.Context(), CityRunning(t, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
+	opening := PermitOpening("")
+	opening.Key = "PP-4410"
+	voided, err := c.OpenCase(ctx, opening)
+	Must(t, err)
+	Must(t, ErrOf(c.Do(ctx, voided.Case, engine.Command{Event: engine.Void, Actor: "binh", Input: anyReason})))
+	Must(t, ErrOf(c.Do(ctx, voided.Case, engine.Command{Event: engine.Confirm, Actor: "an"})))
+	adoptText(t, c, 2, ConfidentialPermit)
+
+	for _, link := range []struct{ key, follows string }{{"", voided.Case}, {"", "PP-4410"}, {"PP-4410", voided.Case}} {
+		opening.Key, opening.Follows, opening.At = link.key, link.follows, time.Time{}
+		_, err := c.OpenCase(ctx, opening)
+		if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "confidential") {
+			t.Errorf("a replacement with %+v: got %v, want a refusal because it is confidential", link, err)
+		}
+	}
+}
+
 func TestReadsGoToAccessLogNotErrorLog(t *testing.T) {
 	var failures, reads strings.Builder
 	c := CityWith(t, engine.Config{
