@@ -273,7 +273,7 @@ func describeCELError(e *common.Error) string {
 	return i18n.T("column %s: %s", column, problem).String()
 }
 
-func isIdent(e ast.Expr, name string) bool { return e.Kind() == ast.IdentKind && e.AsIdent() == name }
+func isIdent(e ast.Expr, name string) bool { return e.AsIdent() == name }
 
 // selectedField returns the name after the dot if e selects a field of the variable named root. For example, if root is
 // "data", it returns "area" for both data.area and has(data.area).
