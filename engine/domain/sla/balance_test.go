@@ -138,6 +138,22 @@ func TestCorrectedLimitOfAStepKeepsTheUsedTimeAndTheExtensions(t *testing.T) {
 	}
 }
 
+// The office closes at 17:00, so Bob's turn of "same day" gets 2 working hours instead of 30 minutes.
+func TestCorrectedLimitOfAShortSameDayTurnDoesNotAddTheMinimum(t *testing.T) {
+	earlier := visits([]stay{held(ann, "same day", "Mon 2 10:00..Mon 2 14:00")})
+	balance := counter.Balance(earlier, limit("same day"))
+	balance.Used = 0
+	_, balance = counter.OfTurn(balance, bob, at("Mon 2 16:30"), earlier)
+
+	for corrected, want := range map[string]string{
+		"4 working hours": "4 working hours",
+		"1 working day":   "510 working minutes", // until closing time on Tuesday
+		"same day":        "2 working hours",
+	} {
+		checkEqual(t, "LeftOf("+corrected+")", counter.LeftOf(limit(corrected), balance), limit(want))
+	}
+}
+
 func TestVisitEndsThePauseButLeavesTheTimerAlone(t *testing.T) {
 	const paused = dueAtNoon + "; Mon 2 11:00 pause"
 	for _, tt := range []struct{ name, story, end, wantPauses string }{

@@ -93,7 +93,7 @@ func (c Counter) OfTurn(b Balance, holder Holder, start time.Time, visits []Stat
 	switch {
 	case b.Allowed > longest+1: // extended by more than the minute that Left gives a turn which is used up
 	case b.Used == 0 && c.minutesOf(b.Whole.Limit, start, nil) < shortest:
-		b.Since, b.Allowed = start, shortest
+		b = Balance{Since: start, Allowed: shortest}
 	case b.Used == 0:
 		return b.Whole, Balance{Since: start, Whole: b.Whole}
 	default:
