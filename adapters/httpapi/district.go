@@ -90,11 +90,8 @@ func (c *call) cancelPlan(
 		wire.DistrictParam
 		Plan string `path:"plan" maxLength:"64" doc:"The id of a scheduled change in the district's history"`
 	},
-) (doc adminview.ConfigLogHistory, err error) {
-	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {
-		return doc, err
-	}
-	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
+) (admin.Effect, error) {
+	return admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan)
 }
 
 func (c *call) eraseOfficer(

@@ -103,10 +103,7 @@ func districtCancelCmd(app *app) *cobra.Command {
 			if err := s.within(ctx, &args[0]); err != nil {
 				return err
 			}
-			if err := admin.For(s.Client).CancelPlan(ctx, args[1]); err != nil {
-				return err
-			}
-			return app.PrintResult(s.Districts(ctx))
+			return app.PrintResult(admin.For(s.Client).CancelPlan(ctx, args[1]))
 		}),
 	}
 }

@@ -338,6 +338,29 @@ func (l *loader) forecast(ctx context.Context, rehearsed *districtconfig.Rehears
 	return f.run(ctx, slices.Compact(procedures))
 }
 
+// forecastWithout describes the versions that districts keep because plan is cancelled. That is the forecast of loading
+// the plan's file, with the two sides of each period exchanged.
+func (l *loader) forecastWithout(ctx context.Context, plan *districtconfig.Plan) error {
+	rehearsed, err := l.Districts.RehearsePlan(ctx, plan)
+	if err != nil {
+		return err
+	}
+	if err := l.addRehearsal(ctx, rehearsed, l.opts.On); err != nil {
+		return err
+	}
+	l.doc.Notes = nil // they warn of the consequences of loading the file
+	if err := l.forecast(ctx, rehearsed); err != nil {
+		return err
+	}
+
+	for _, forecast := range l.doc.Forecasts {
+		for i, period := range forecast.Periods {
+			forecast.Periods[i] = ForecastPeriod{From: period.From, Terms: period.Otherwise, Otherwise: period.Terms}
+		}
+	}
+	return nil
+}
+
 // formerDistricts returns the districts whose applicants effect may give another version, as they are without the
 // change. These are the district itself, unless it is new, and the districts that it absorbs.
 //

@@ -139,6 +139,39 @@ func TestDistrictFileSaysThatItChangesFee(t *testing.T) {
 	}
 }
 
+func TestCancellingScheduledDistrictFileSaysWhichFeeAndLimitStay(t *testing.T) {
+	forEachStandard(t, func(t *testing.T, p testProvince) {
+		p.Client = p.InLanguage(i18n.EN)
+		p.wantAdopted(adoptionOf(permitFile(1, cheapAndSlow, "")))
+		p.publish(permitFile(2, dearAndFast, ""))
+
+		file := standardOwner + "  procedures: {letter: {}, permit: {version: 2}}\n"
+		if strings.Contains(t.Name(), "independent") {
+			file = edited(commune("a"), "[letter]", "{letter: {}, permit: {version: 2}}")
+		}
+		owner := admin.For(p.InDistrict(p.loadAll(admin.LoadOptions{On: dayAfter(7)}, file).Districts[0].District))
+		history, err := owner.DistrictHistory(t.Context())
+		Must(t, err)
+		effect, err := owner.CancelPlan(t.Context(), history.Plans[0].ID)
+		Must(t, err)
+
+		wantText(t, render.Text(effect, i18n.EN), `  Permit, from now: version 1 stays in force
+    fee: 50 dollars
+    Time limit: 10 working days
+  Permit, in force from 09/03/2026: version 1 instead of version 2
+    fee: 50 dollars instead of 80 dollars
+    Time limit: 10 working days instead of 5 working days
+`)
+		if effect.Notes != nil {
+			t.Errorf("the cancellation has the notes %q", effect.Notes)
+		}
+		p.skipTo(8)
+		if got := p.openPermit("a"); got != 1 {
+			t.Errorf("after the cancelled date, a case gets version %d, want 1", got)
+		}
+	})
+}
+
 func TestDistrictFileSaysThatItSchedulesFeeAfterAnotherScheduledChange(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Client = p.InLanguage(i18n.EN)

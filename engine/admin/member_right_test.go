@@ -166,7 +166,7 @@ func TestWardAdministratorCannotUndoProvincesDaysOffOrCancelItsScheduledFile(t *
 	own := admin.For(c.AsOfficer("reed", "son"))
 	history, err := own.DistrictHistory(t.Context())
 	Must(t, err)
-	if err := own.CancelPlan(t.Context(), history.Plans[0].ID); !errors.Is(err, errs.ErrDenied) {
+	if _, err := own.CancelPlan(t.Context(), history.Plans[0].ID); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("cancelling the province's file: %v", err)
 	}
 

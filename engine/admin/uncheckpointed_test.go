@@ -58,7 +58,7 @@ func TestForgedScheduledFileIsNotAppliedAndFailsAudit(t *testing.T) {
 		"another author":  func(c *City, item store.Item) { alterPlan(c, item, func(p *districtconfig.Plan) { p.By = "an" }) },
 		"deleted":         func(c *City, item store.Item) { Must(c.T, kv.Plan.Delete(c.T.Context(), c.Store, "ward", item.Name)) },
 		"planted": func(c *City, item store.Item) {
-			Must(c.T, admin.For(c.Client).CancelPlan(c.T.Context(), item.Name))
+			Must(c.T, ErrOf(admin.For(c.Client).CancelPlan(c.T.Context(), item.Name)))
 			item.Name += "0"
 			alterPlan(c, item, otherDay)
 		},
@@ -95,7 +95,7 @@ func TestCancelledScheduledDistrictFileIsNotAppliedIfWrittenBackToDatabase(t *te
 	c := VirtualCity(t)
 	c.Open("1")
 	item := scheduleItem(c, editedFile(c, closing(20)))
-	Must(t, admin.For(c.Client).CancelPlan(t.Context(), item.Name))
+	Must(t, ErrOf(admin.For(c.Client).CancelPlan(t.Context(), item.Name)))
 	Must(t, kv.Write(t.Context(), c.Store, "ward", item))
 	Must(t, c.Engine.Advance(t.Context(), Monday.AddDate(0, 0, 3)))
 	if file := exportedFile(c); strings.Contains(file, "Storm") {

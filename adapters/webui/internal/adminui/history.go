@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/adapters/webui/internal/catalogue"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
@@ -123,11 +124,18 @@ func (a *Administration) ShowHistory() error {
 	})
 }
 
-// CancelPlan cancels a configuration change that is scheduled for a later date, and redirects to /admin. The query
-// parameter "plan" identifies the change.
+// CancelPlan cancels a configuration change that is scheduled for a later date, and redirects to /admin. If the
+// change would have given new cases another version of a procedure, it shows what they get instead. The query parameter
+// "plan" identifies the change.
 func (a *Administration) CancelPlan() error {
-	if err := admin.For(a.Client).CancelPlan(a.Ctx(), a.R.URL.Query().Get("plan")); err != nil {
+	effect, err := admin.For(a.Client).CancelPlan(a.Ctx(), a.R.URL.Query().Get("plan"))
+	if err != nil {
 		return err
+	}
+	if len(effect.Forecasts)+len(effect.Notes) > 0 {
+		page := &changePage{adminLayout: a.newAdminLayout(effect.Title), Result: catalogue.NewEffectPart(a.Request, effect)}
+		page.Notice = a.recordedNotice(0)
+		return a.Render(http.StatusOK, "adminui/changed.html", page)
 	}
 	return a.Redirect(a.url("/admin", "recorded", ""))
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/source"
 )
 
 // newAdministered returns a fixture with two administrators (Khoa and Lan), an auditor and a second ward. It also
@@ -237,6 +239,19 @@ func TestScheduledAdminChangeTakesEffectOnItsDate(t *testing.T) {
 	act.expect(act.post("lan", cancel[1], nil), http.StatusSeeOther)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 1, 0)))
 	act.expectFile("no binh", "oanh", "Bão")
+}
+
+func TestCancellingScheduledFileShowsWhichVersionNewCasesGet(t *testing.T) {
+	act, _ := newAdministered(t)
+	file := source.District("", []byte(act.districtFile())).File
+	file.Procedures = nil
+	files := []source.File{{Name: "xa-a.yaml", Text: source.FormatDistrict(file)}}
+	options := admin.LoadOptions{On: calendar.DateOf(2026, 12, 1)}
+	_, err := admin.For(act.in("xa-a")).LoadDistricts(t.Context(), files, options)
+	act.check(err)
+
+	cancel := regexp.MustCompile(`action="(/admin/cancellation[^"]+)"`).FindStringSubmatch(act.get("khoa", "/admin").text)
+	act.expect(act.post("khoa", cancel[1], nil), http.StatusOK, "Hủy thay đổi đã hẹn", "01/12/2026: phiên bản 1")
 }
 
 func TestAdminFormsRejectInvalidInputWithExplanationAndLeaveDistrictUnchanged(t *testing.T) {
