@@ -135,7 +135,7 @@ func breakLoop(p *process) {
 	routine(p)
 }
 
-// clearReviewer turns the case's "ping-pong" labels into controls, once the reviewer's insistence has got the draft
+// clearReviewer turns the case's "ping-pong" labels into controls, as when the reviewer's insistence has got the draft
 // mended.
 func (p *process) clearReviewer() {
 	for i := range p.city.labels {
@@ -170,6 +170,9 @@ func disputeDraft(p *process) {
 	p.claim(dispute.drafter)
 	dispute.requireAssignee(&dispute.drafter)
 	p.labelSince("ping-pong", since, p.latest.Assignee.Unit)
+	if dispute.drafter == dispute.checker { // one officer has both roles, so the case never changed hands
+		p.clearReviewer()
+	}
 
 	p.injected = nil // the dispute is complete, even if the simulation ends before the last resubmission
 	for !isMendedAfterIgnoring(drafts, p.revisions) {

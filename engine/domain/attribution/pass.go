@@ -125,11 +125,18 @@ func (r *passReader) read(e *history.Entry) {
 		r.readAdvice(e)
 	case e.RequestsSupplement():
 		r.readSupplement(e)
-	case e.Route.IsReturn() && !e.Reissues:
+	case e.Route.IsReturn() && !e.Reissues && !r.staysWithSender(e):
 		r.readReturn(e)
 	case r.handsDownElsewhere(e):
 		r.readForward(e)
 	}
+}
+
+// staysWithSender reports whether the officer who sent the case back in e is also the one who received it. This happens
+// in a small office, where one person holds the roles of both steps.
+func (r *passReader) staysWithSender(e *history.Entry) bool {
+	sender := r.passer(e).Officer
+	return sender != "" && sender == e.Assignee.Officer && e.Assignee.Office.IsZero()
 }
 
 // handsDownElsewhere reports whether in e a head gave the work to somebody else's unit, although the head's own unit
