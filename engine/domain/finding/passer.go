@@ -43,6 +43,21 @@ func PassersOf(h *History, found []Finding) (passers []Passer) {
 // f.Parties, and f.Passes lists how it sent the case away.
 func (f *Finding) NamesPasser() bool { return len(f.Passes) > 0 && len(f.Parties) > 0 }
 
+// IsRefutedBy reports whether f, a finding that a case had at the end of a past period, has turned out to be wrong,
+// given the findings that the case has now. For example, a draft that is mended in April clears the reviewer who kept
+// returning it in March.
+//
+// A finding that names somebody for buck-passing stands if that party is still named. Any other stands if the case
+// still has a finding of the same family.
+func (f *Finding) IsRefutedBy(now []Finding) bool {
+	return !slices.ContainsFunc(now, func(current Finding) bool {
+		if f.NamesPasser() {
+			return current.hasPasser(journal.Assignee{Unit: f.Parties[0].Unit, Officer: f.Parties[0].Officer})
+		}
+		return current.Family == f.Family
+	})
+}
+
 // isExplained reports whether a head has accepted an explanation for f, a finding of buck-passing. h is the case's
 // history, and found holds all of its findings. Three conditions must hold:
 //

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -191,6 +192,33 @@ func TestOfficerWhoReturnsCaseToThemselvesIsNotPassingTheBuck(t *testing.T) {
 
 	if found := m.passing(i18n.EN); len(found) > 0 {
 		t.Errorf("found %q, want nothing", found[0].Message)
+	}
+}
+
+// Sam returns an unchanged draft three times on 2 March. Hour 180 is on 1 April.
+func TestPastReportDoesNotNameReviewerWhomLaterDraftClears(t *testing.T) {
+	const march = "2 lea submit draft=2; 3 sam back reason; 4 lea submit; 5 sam back reason; 6 lea submit; " +
+		"7 sam back reason; "
+	for april, want := range map[string]string{
+		"180 lea submit":         "ping-pong board/sam",
+		"180 lea submit draft=3": "",
+		// The case still has a finding of buck-passing, but not about Sam.
+		"180 lea release; 181 lou claim; 182 lou submit draft=3": "",
+	} {
+		m := playMatter(t, march+april)
+		query := report.ReportQuery{From: "2026-03-01", To: "2026-03-31"}
+		doc, err := report.For(m.engine.Operator().InDistrict("north")).Report(t.Context(), query)
+		m.must(err)
+
+		var found []view.Finding
+		for _, f := range doc.Districts[0].Findings {
+			if f.Family == finding.BuckPassing {
+				found = append(found, f.Finding)
+			}
+		}
+		if got := summarise(found); got != want {
+			t.Errorf("after %q, the report on March finds %q, want %q", april, got, want)
+		}
 	}
 }
 

@@ -45,8 +45,8 @@ type Survey struct {
 	// during the period. Examples are a unit head's decision to excuse a delay, and a calendar correction that gives
 	// late work more time.
 	From, To time.Time
-	// Now is the present time. If it is after To, the case counts in Sum also reflect later entries up to Now, such as
-	// a reopening; see [RowOf].
+	// Now is the present time. If it is after To, later entries up to Now can change the case counts in Sum, and can
+	// refute a finding in Cases; see [RowOf] and [Finding.IsRefutedBy].
 	Now time.Time
 	// Procedure, if set, restricts the survey to that procedure's cases. Unit, if set, restricts it to the cases that
 	// the unit has held and the findings that name the unit.
@@ -59,7 +59,7 @@ type Survey struct {
 	Each func(h *history.History)
 
 	// Cases holds the findings about single cases as they stood at the end of the period, sorted by time and then by
-	// case. A finding that no longer held by then is omitted.
+	// case. A finding that no longer held by then, or has been refuted since, is omitted.
 	Cases []CaseFinding
 	// Offices holds the findings about an office's behaviour across cases, in the order in which they became true.
 	Offices []OfficeFinding
@@ -74,6 +74,7 @@ type Survey struct {
 	replaced map[string]bool             // IDs of the voided cases that have a replacement, in all logs so far
 	answers  map[string][]*journal.Entry // responses to findings, by case
 	later    map[string][]*journal.Entry // entries after To that apply retroactively, by case
+	foundNow map[string][]Finding        // the findings as of Now, for the period's cases that have changed after To
 	pending  []pendingFinding            // parallel to the elements added to Cases since the last Finish
 	office   *officeScan                 // the current search for patterns across cases, or nil
 }
@@ -193,6 +194,7 @@ func (s *Survey) addToPresent(id string, e *journal.Entry) error {
 
 	if s.present == nil {
 		now := calendar.Later(s.Now, s.To)
+		s.foundNow = map[string][]Finding{}
 		s.present = &Survey{
 			ConfigLog: withoutIndicators{s.ConfigLog},
 			Link:      s.Link,
@@ -200,10 +202,19 @@ func (s *Survey) addToPresent(id string, e *journal.Entry) error {
 			Machine:   s.Machine,
 			From:      now,
 			To:        now,
-			Each:      s.count,
+			Each:      s.notePresent,
 		}
 	}
 	return s.present.Add(id, e)
+}
+
+// notePresent counts a case whose history h extends to the present. If the case has changed after the period, it also
+// records the case's findings, which may refute those of the period.
+func (s *Survey) notePresent(h *History) {
+	s.count(h)
+	if !h.Case.Opened.After(s.To) && h.Case.At.After(s.To) {
+		s.foundNow[h.Case.ID] = Find(s.ConfigLog, h)
+	}
 }
 
 // withoutIndicators wraps a ConfigLog to disable all detection rules, for a survey that only counts cases.
@@ -413,8 +424,8 @@ func (s *Survey) Finish() error {
 }
 
 // finishCaseFindings completes s.Cases once the whole log has been read. It attaches people's responses to each
-// finding, and sorts the findings. If a voided case was replaced by a new case, it also drops the findings that the new
-// case takes over.
+// finding, and sorts the findings. It drops those that later entries have refuted, and those of a voided case that its
+// replacement takes over.
 func (s *Survey) finishCaseFindings() {
 	ofThisLog := s.Cases[len(s.Cases)-len(s.pending):]
 	for i, pending := range s.pending {
@@ -424,7 +435,10 @@ func (s *Survey) finishCaseFindings() {
 	}
 	s.pending = nil
 
-	s.Cases = slices.DeleteFunc(s.Cases, func(f CaseFinding) bool { return f.UntilReplaced && s.replaced[f.Case] })
+	s.Cases = slices.DeleteFunc(s.Cases, func(f CaseFinding) bool {
+		now, hasChanged := s.foundNow[f.Case]
+		return (hasChanged && f.IsRefutedBy(now)) || (f.UntilReplaced && s.replaced[f.Case])
+	})
 	slices.SortStableFunc(s.Cases, func(a, b CaseFinding) int {
 		return cmp.Or(a.At.Compare(b.At), strings.Compare(a.Case, b.Case))
 	})

@@ -90,10 +90,5 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 		found = finding.Replaced(found)
 	}
 
-	// Later events, such as a reopening, can also refute a finding. Treat a finding as refuted if the case now has no
-	// finding of the same family.
-	isRefuted := func(then finding.Finding) bool {
-		return !slices.ContainsFunc(c.Found(), func(now finding.Finding) bool { return now.Family == then.Family })
-	}
-	return slices.DeleteFunc(found, isRefuted), nil
+	return slices.DeleteFunc(found, func(f finding.Finding) bool { return f.IsRefutedBy(c.Found()) }), nil
 }
