@@ -222,6 +222,30 @@ func TestPastReportDoesNotNameReviewerWhomLaterDraftClears(t *testing.T) {
 	}
 }
 
+// Lea is away from hour 8 to hour 32, but her leave is entered only when she is back.
+func TestFindingNotesUnrecordedLeaveOnlyIfItFallsInFindingsPeriod(t *testing.T) {
+	const releases = "1 lea release; 2 lea claim; 3 lea release; 4 lea claim; 5 lea release; 6 lea claim; "
+	for _, c := range []struct {
+		name, story, finding string
+		wantsNote            bool
+	}{
+		{"passes before the leave", releases + "34 lea leave", "ping-pong land/lea", false},
+		{"a pass after the leave", "34 lea leave; 35 lea release", "passed-on land/lea", true},
+		{"idle after the leave", "33 lea mark plan=2; 34 lea leave; 90 lea submit", "idle land/lea", false},
+		{"idle during the leave", "34 lea leave; 90 lea submit", "idle land/lea", true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			found := playMatter(t, c.story).show(i18n.EN).Findings
+			if got := summarise(found); got != c.finding {
+				t.Fatalf("found %q, want %q", got, c.finding)
+			}
+			if got := strings.Contains(found[0].Message, "was on leave"); got != c.wantsNote {
+				t.Errorf("mentions leave: %t, want %t, in %q", got, c.wantsNote, found[0].Message)
+			}
+		})
+	}
+}
+
 func TestAuditCountsEachCaseOfBuckPassingOnce(t *testing.T) {
 	for story, want := range map[string]int64{
 		loopOfWards:  0,
