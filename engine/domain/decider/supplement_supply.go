@@ -69,7 +69,7 @@ func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) erro
 	}
 
 	if !d.takesStatedSupply(trans) {
-		return d.refuseUnwanted(textTakesNoReceipt(trans), casefile.StatedName)
+		return d.refuseUnwanted(textTakesNoTime(trans), casefile.StatedName)
 	}
 	if from, _ := d.supplyBounds(d.c, now); stated.Before(from) || stated.After(now) {
 		bounds := textOutsideWait(d.minute(from), d.minute(now))
@@ -119,6 +119,6 @@ func (d *env) checkCompletesSupply() error {
 
 var textWaitGoesOn = i18n.T("documents are still missing; enter the time at which the applicant came only when you record the last missing document")
 
-func textTakesNoReceipt(trans *procedure.Transition) i18n.Text {
-	return i18n.T("the action “%s” does not accept a time of receipt; an officer can enter one only with an action that ends a wait for the applicant. If the application itself arrived earlier than recorded, ask for a correction of its time of receipt", trans.Title)
+func textTakesNoTime(trans *procedure.Transition) i18n.Text {
+	return i18n.T("the action “%s” does not accept an earlier time; only an action that ends a wait for the applicant does. If a result was ready on paper earlier, enter it first, and then ask for a correction of the time of the result. If the application arrived earlier, ask for a correction of its time of receipt", trans.Title)
 }
