@@ -415,6 +415,20 @@ var acts = []attack{
 		o.lists("promise: a day late", "closure by binh: a day late", "closure by binh: a day late, large")
 		o.finds("overdue", "hopeless")
 	}},
+	{"a day is closed in advance, together with a day before the case", func(s *scene) {
+		o := newOffice(s)
+		o.open(march(9, 9), "a day late")
+		o.play(load(march(10, 8), "binh", closedOn("2026-02-26", "2026-03-12")))
+		o.do(march(17, 9), "a day late", "an", "grant")
+		s.passes("wholly or in part, on 12/03/2026; cases that would otherwise be late: 1")
+	}},
+	{"a past day and a coming day of a case are closed together", func(s *scene) {
+		o := newOffice(s)
+		o.open(march(9, 9), "two days late")
+		o.play(load(march(11, 8), "binh", closedOn("2026-02-26", "2026-03-10", "2026-03-12")))
+		o.do(march(18, 9), "two days late", "an", "grant")
+		s.passes("in part, on 10/03/2026, retroactively, and also on 12/03/2026; cases that would otherwise be late: 1")
+	}},
 	{"a closure is kept from a case that ended late", func(s *scene) {
 		o := newOffice(s)
 		o.open(march(9, 9), "a day late")

@@ -29,8 +29,8 @@ type calendarChange struct {
 	record        *configlog.Record
 	before, after *calendar.Calendar
 	dates         []calendar.Date // sorted dates that were open, and are now closed or have other hours
-	text          i18n.Text
-	isFirst       bool // this is the first calendar, so before is the auditor's
+	hasSameHours  bool            // the regular office hours are unchanged
+	isFirst       bool            // this is the first calendar, so before is the auditor's
 }
 
 // adoption describes a district's decision to use a version of a procedure. It holds the decision's record in the
@@ -70,14 +70,9 @@ func (a *audit) newLimitChanges() limitChanges {
 			}
 
 			if dates := changedDates(before, after); len(dates) > 0 {
-				// New regular hours affect dates in every week, so list the dates only if the regular hours are
-				// unchanged.
-				text := i18n.T("set a calendar whose regular office hours or closed days differ from those of the previous or shared calendar")
-				if configlog.HasSameHours(before.Data(), after.Data()) {
-					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
-				}
 				changes.calendars = append(changes.calendars, calendarChange{
-					record: rec, before: before, after: after, dates: dates, text: text, isFirst: isFirst,
+					record: rec, before: before, after: after, dates: dates, isFirst: isFirst,
+					hasSameHours: configlog.HasSameHours(before.Data(), after.Data()),
 				})
 			}
 			before = after
@@ -117,7 +112,7 @@ func (a *audit) reportBackdatedHours() {
 	for _, change := range a.limitChanges.calendars {
 		after := change.after.Data()
 		// Skip the first calendar, because the district had no earlier hours to change.
-		if change.isFirst || configlog.HasSameHours(change.before.Data(), after) {
+		if change.isFirst || change.hasSameHours {
 			continue
 		}
 
@@ -180,10 +175,11 @@ func changedDates(before, after *calendar.Calendar) []calendar.Date {
 	return dates
 }
 
-// touches reports whether the calendar change affects any date in the given period, including its first and last days.
-func (c *calendarChange) touches(from, to time.Time) bool {
-	i, _ := slices.BinarySearch(c.dates, c.before.DateOf(from))
-	return i < len(c.dates) && c.dates[i] <= c.before.DateOf(to)
+// datesIn returns the changed dates in the given period, including its first and last days.
+func (c *calendarChange) datesIn(from, to time.Time) []calendar.Date {
+	first, _ := slices.BinarySearch(c.dates, c.before.DateOf(from))
+	count, _ := slices.BinarySearch(c.dates[first:], c.before.DateOf(to)+1)
+	return c.dates[first : first+count]
 }
 
 // calendarWithout returns the calendar that a district would have if changes[0] had never been made. The audit uses it
@@ -234,27 +230,39 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	return configlog.HoursChange{From: configlog.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 
-// describeDates returns the audit message for a calendar change that closed the office, wholly or partly, on the given
-// dates. The dates must be sorted and not empty. today is the day on which the change was recorded. If any closure is
-// earlier than that day, the message adds "retroactively".
+// describe returns the audit message for what the change did to a case that was open in the given period. It names only
+// the closures in that period, because the same record may close other days that made no difference to the case.
 //
-// Set isFirst for a district's first calendar. That word is then omitted, because the district had no cases yet.
-func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zone, isFirst bool) i18n.Text {
-	if i, _ := slices.BinarySearch(dates, today); isFirst && i < len(dates) {
-		dates = dates[i:] // drop past dates, when the district had no cases
+// A closure is called retroactive if it precedes the day of the record. That never applies to a district's first
+// calendar, because the district had no cases yet.
+func (c *calendarChange) describe(from, to time.Time) i18n.Text {
+	dates := c.datesIn(from, to)
+	switch {
+	case !c.hasSameHours: // new regular hours affect dates in every week, so list none
+		return i18n.T("set a calendar whose regular office hours or closed days differ from those of the previous or shared calendar")
+	case len(dates) == 0:
+		return textCorrectedCalendar
 	}
 
+	past, _ := slices.BinarySearch(dates, c.after.DateOf(c.record.At))
+	if c.isFirst || past == 0 {
+		return i18n.T("closed the office, wholly or in part, on %s", c.formatDates(dates))
+	}
+	text := i18n.T("closed the office, wholly or in part, on %s, retroactively", c.formatDates(dates[:past]))
+	if past < len(dates) {
+		return i18n.T("%v, and also on %s", text, c.formatDates(dates[past:]))
+	}
+	return text
+}
+
+// formatDates lists dates, or only the first and the last of a long list.
+func (c *calendarChange) formatDates(dates []calendar.Date) string {
 	var shown []string
 	for _, date := range dates {
-		shown = append(shown, zone.FormatDate(date))
+		shown = append(shown, c.after.Zone().FormatDate(date))
 	}
 	if len(shown) > maxCases {
 		shown = []string{shown[0], "…", shown[len(shown)-1]}
 	}
-
-	text := i18n.T("closed the office, wholly or in part, on %s", strings.Join(shown, ", "))
-	if !isFirst && dates[0] < today {
-		return i18n.T("%v, retroactively", text)
-	}
-	return text
+	return strings.Join(shown, ", ")
 }

@@ -503,6 +503,14 @@ var checkpointFaults = []checkpointFault{
 		auditview.CheckCheckpointOrigin, "/0: the district has checkpoints, but is not in this database",
 	},
 	{
+		"a district is deleted, and its rows remain", func(s *storedData, saved archive) {
+			saved["town"] = saved["ward"]
+			strays := map[string]error{"Check": &store.CorruptError{Why: i18n.Verbatim("a row has no district")}}
+			s.onRead = func(method string) error { return strays[method] }
+		},
+		auditview.CheckCheckpointOrigin, "/0: the district has checkpoints, but is not in this database",
+	},
+	{
 		"the key has changed", func(s *storedData, saved archive) { signAgain(s.t, &saved["ward"][1]) },
 		auditview.CheckCheckpointOrigin,
 		"/0: the checkpoint received at 05/03/2026 11:00 is signed with a different key from the first checkpoint",
