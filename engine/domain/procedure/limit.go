@@ -39,10 +39,19 @@ type GuardedLimit struct {
 }
 
 // Text describes the time budget for display, as in "15 working days if kind is shop; otherwise: 10 working days". If
-// the budget has no limits, Text returns its Reason.
+// the budget has no limits, Text returns its Reason. Conditions are omitted if they all give the default limit.
 func (a Budget) Text() i18n.Text {
+	limits := a.Limits
+	if last := len(limits) - 1; last > 0 && limits[last].When == nil {
+		// Compare the texts, because equal limits may be stored as shares of different totals.
+		differs := func(other GuardedLimit) bool { return other.Limit.Text() != limits[last].Limit.Text() }
+		if !slices.ContainsFunc(limits, differs) {
+			limits = limits[last:]
+		}
+	}
+
 	text := a.Reason
-	for i, guarded := range a.Limits {
+	for i, guarded := range limits {
 		item := guarded.Limit.Text()
 		// For a limit that ends at a date in a field, Limit.Text would show the field's name. Show its title instead.
 		if !guarded.UntilTitle.IsZero() {
