@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -114,7 +115,13 @@ func (c *call) toProblem(err error) *wire.Problem {
 // personal data.
 func (c *call) fileDiagnostics(fileErr *source.Error) (diags []wire.InvalidInput) {
 	for _, diag := range fileErr.Diagnostics {
-		message, _ := c.redact(diag.Text().In(c.lang), nil)
+		message := diag.Text().In(c.lang)
+		// C04 at the top level of a file concerns a key of the schema, such as "units". Remove its quotation marks, so
+		// that it is not hidden. A deeper key may be an officer's id.
+		if diag.Code == "C04" && keyPattern.MatchString(diag.Path) {
+			message = strings.Replace(message, "“"+diag.Path+"”", diag.Path, 1)
+		}
+		message, _ = c.redact(message, nil)
 		diags = append(diags, wire.InvalidInput{
 			Place:  fmt.Sprintf("body:%d:%d", diag.Line, diag.Col),
 			Code:   diag.Code,
