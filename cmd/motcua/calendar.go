@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 
@@ -9,7 +10,10 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/procedures"
 )
 
 func calendarCmd(app *app) *cobra.Command {
@@ -21,7 +25,7 @@ func calendarCmd(app *app) *cobra.Command {
 // flag, or the default calendar if the flag is absent. Call that function after the flags have been parsed.
 func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
 	var name *string
-	app.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in name such as england, a file, or a calendar version that a journal cites (default: vietnam, or the calendar of the district in --db if it is in another country)")
+	app.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in name such as england, a file, the id of a district, or a calendar version that a journal cites (default: vietnam, or the calendar of the district in --db if it is in another country)")
 	return func(ctx context.Context) (cal *calendar.Calendar, err error) {
 		app.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
 		if name == nil {
@@ -32,11 +36,15 @@ func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar
 }
 
 // findCalendar loads the working calendar that the user named with --calendar. The name is normally that of a built-in
-// calendar or a file. If it contains "#" and is not an existing path, it identifies a version of a calendar stored in
+// calendar or a file. Otherwise it is the id of a district or, if it contains "#", a version of a calendar stored in
 // the database. Journals cite calendars in that form.
 func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar, error) {
 	if pathExists(name) || !strings.Contains(name, "#") {
-		return loadCalendar(name)
+		cal, err := loadCalendar(name)
+		if unknown, ok := errors.AsType[*procedures.UnknownError](err); ok && name != "" && !isPath(name) {
+			return a.districtCalendar(ctx, name, unknown)
+		}
+		return cal, err
 	}
 
 	s, err := a.openAsOf(ctx, "")
@@ -47,6 +55,38 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 	return s.Calendar(ctx, name)
 }
 
+// districtCalendar returns the calendar by which a district counts now, including its own days off. unknown is the
+// error that lists the built-in calendars. It is reported if there is no such district, or no readable database.
+func (a *app) districtCalendar(
+	ctx context.Context, district string, unknown *procedures.UnknownError,
+) (*calendar.Calendar, error) {
+	s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return nil, unknown
+	}
+	defer s.close()
+
+	cal, err := s.InDistrict(district).Calendar(ctx, "")
+	if errors.Is(err, errs.ErrNotFound) {
+		return nil, cli.BadInput("%v\nFor the calendar that a district has adopted, give the district's id, which motcua district list shows.", unknown.Text())
+	}
+	return cal, err
+}
+
+// adviseOfDistrictCalendars warns that the national calendar may give other dates than the cases in the database have.
+// It prints nothing if the database is unreadable or empty.
+func (a *app) adviseOfDistrictCalendars(ctx context.Context) {
+	s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return
+	}
+	defer s.close()
+
+	if isEmpty, err := admin.IsEmpty(ctx, s.engine); err == nil && !isEmpty {
+		s.advise("This uses the built-in calendar vietnam, without any district's own days off or hours. To use a district's calendar, add --calendar DISTRICT.")
+	}
+}
+
 // defaultCalendar returns the working calendar to use when --calendar is absent.
 //
 // If the database's first district is in Viet Nam, or there is no readable database, the result is the built-in
@@ -54,6 +94,7 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 // has several districts, defaultCalendar returns an error that asks for --calendar.
 func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	if a.storeZone(ctx).IsVietnam() {
+		a.adviseOfDistrictCalendars(ctx)
 		return loadCalendar("vietnam")
 	}
 

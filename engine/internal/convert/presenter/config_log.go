@@ -257,9 +257,7 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 			return r.nowAndBefore(r.Tr("province within which desks receive cases for each other"), deref(old), deref(now))
 		})
 	case organisation.WardsFact:
-		return describeAs(change, func(_ string, old, now *organisation.Wards) string {
-			return r.nowAndBefore(r.Tr("the wards' standard configuration"), r.wards(old), r.wards(now))
-		})
+		return describeAs(change, r.wardsChange)
 	case organisation.MemberFact:
 		if isRemoved {
 			return r.Tr("no longer follows the standard of the province"), nil

@@ -42,9 +42,34 @@ func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) 
 	})
 }
 
-// wards describes the organisation that a province prescribes for all its wards. The text lists the units that each
-// ward must have, followed by each role and the units that perform it. The result is "" if wards is nil.
-func (r *changeDescriber) wards(wards *organisation.Wards) string {
+// wardsChange describes a change to the organisation that a province prescribes for all its wards. If the standard is
+// amended, the message lists only the units and roles that differ.
+func (r *changeDescriber) wardsChange(_ string, old, now *organisation.Wards) string {
+	what := r.Tr("the wards' standard configuration")
+	was, is := r.wards(old), r.wards(now)
+	if old == nil || now == nil {
+		return r.nowAndBefore(what, strings.Join(was, ", "), strings.Join(is, ", "))
+	}
+
+	except := func(parts, others []string) string {
+		isShared := func(part string) bool { return slices.Contains(others, part) }
+		return strings.Join(slices.DeleteFunc(slices.Clone(parts), isShared), ", ")
+	}
+	added, removed := except(is, was), except(was, is)
+	switch {
+	case added != "" && removed != "":
+		return r.nowAndBefore(what, removed, added)
+	case added != "":
+		return r.Tr("%s now includes: %s", what, added)
+	case removed != "":
+		return r.Tr("%s no longer includes: %s", what, removed)
+	}
+	return r.Tr("%s has changed, but has the same units and roles", what)
+}
+
+// wards lists the units that a province prescribes for all its wards, followed by each role and the units that perform
+// it. The result is nil if wards is nil.
+func (r *changeDescriber) wards(wards *organisation.Wards) []string {
 	var parts []string
 	titles := map[string]string{}
 	for _, unit := range deref(wards).Units {
@@ -54,5 +79,5 @@ func (r *changeDescriber) wards(wards *organisation.Wards) string {
 	for _, binding := range deref(wards).Roles {
 		parts = append(parts, r.role(binding.Role)+" ("+r.titleList(&binding.Units, titles)+")")
 	}
-	return strings.Join(parts, ", ")
+	return parts
 }
