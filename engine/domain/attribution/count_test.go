@@ -47,6 +47,8 @@ type visit struct {
 	// returned work.
 	began                    int
 	isSentBack, isCorrection bool
+	// isInDoubt is set if it ended in a return that a finding cites, but that may have led to work on paper.
+	isInDoubt bool
 	// hasEnded is set if a transition ended the visit, and endedBy is the officer who then had the case, if any.
 	hasEnded bool
 	endedBy  string
@@ -161,6 +163,8 @@ type lostMinute struct {
 	at    int
 	// sender is set if the minute was lost by a return for nothing.
 	sender string
+	// isAhead is set for leave, and for a pass that a finding cites. Those pay before older losses.
+	isAhead bool
 }
 
 // counter applies the rule of the guide to one minute after another.
@@ -218,7 +222,7 @@ func (c *counter) add(m minute) {
 	turn.limit = limit
 
 	ruled := c.ruled(m)
-	spent := lostMinute{row: row, party: ruled.party, at: m.at}
+	spent := lostMinute{row: row, party: ruled.party, at: m.at, isAhead: m.reason == "leave"}
 	switch {
 	case ruled.reason == "ruled" || m.reason == "vacant":
 		c.first = append(c.first, spent)
@@ -282,11 +286,15 @@ func (c *counter) turnOf(m minute, limit int) *countedTurn {
 	isCited := slices.ContainsFunc(c.cited, func(pass citedPass) bool {
 		return pass.officer == last.holder && pass.at.After(instant(previous.at)) && !pass.at.After(instant(m.at))
 	})
-	if isSentBack || wasLeftInQueue || hasChangedHands {
+	isInDoubt := hasMoved && last.visit.isInDoubt
+	if isSentBack || isInDoubt || wasLeftInQueue || hasChangedHands {
 		for _, spent := range last.own {
 			spent.at = m.at
 			if isCited {
-				spent.party = last.holder
+				spent.party, spent.isAhead = last.holder, true
+			}
+			if isInDoubt {
+				spent.party, spent.isAhead = "procedure", true
 			}
 			if isSentBack {
 				spent.sender = last.holder
@@ -330,7 +338,8 @@ func (c *counter) lose(lost lostMinute) {
 		return
 	}
 	c.unpaid = slices.DeleteFunc(c.unpaid, func(over lostMinute) bool {
-		return c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.at <= over.at })
+		return c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.at <= over.at && l.isAhead }) ||
+			c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.at <= over.at })
 	})
 }
 
@@ -339,6 +348,7 @@ func (c *counter) pay(over lostMinute, holder string) {
 	isAny := func(lostMinute) bool { return true }
 	isPaid := c.chargeFirst(&c.first, over, isAny) ||
 		c.chargeFirst(&c.free, over, func(l lostMinute) bool { return l.sender == holder }) ||
+		c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.isAhead }) ||
 		c.chargeFirst(&c.chargeable, over, isAny)
 	if !isPaid {
 		c.unpaid = append(c.unpaid, over)

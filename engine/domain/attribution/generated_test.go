@@ -645,6 +645,7 @@ func (g *generator) copyVerdicts() {
 			couldShowWork := slices.ContainsFunc(h.Entries[pass.Seq:pass.Shown], takesInput)
 			previous.isSentBack = pass.IsEmpty && (couldShowWork || isCited)
 			m.visit.isCorrection = slices.ContainsFunc(h.Entries[pass.Seq:endOfDispute], changesArea)
+			previous.isInDoubt = isCited && !pass.IsEmpty && !m.visit.isCorrection
 		}
 		previous = m.visit
 	}

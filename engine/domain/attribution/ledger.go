@@ -14,8 +14,8 @@ import (
 //
 //  1. Whoever misses the due date of their own turn is charged with the time beyond it (ledger.add).
 //  2. If the turns in a step together exceed its limit even without that time, the step has an excess (ledger.spend).
-//  3. The excess is charged to the units that lost time earlier, oldest loss first, and each up to its length
-//     (ledger.settle). The file loss.go says what counts as a loss.
+//  3. The excess is charged to the units that lost time earlier, each up to its length (ledger.settle). As a rule,
+//     the oldest loss pays first (ledger.payersOf). The file loss.go says what counts as a loss.
 //  4. Losing up to a quarter of a step's limit is free (ledger.lose).
 //  5. The rest of the excess is nobody's (ledger.close).
 //
@@ -117,15 +117,25 @@ func (l *ledger) add(span *Span, budget sla.Budget, late time.Duration) {
 	ground, isLoss := l.groundOf(span)
 	party := cmp.Or(span.Party, span.Turn.Holder).WithoutOfficer() // a wait for another office has no party of its own
 	spent := &loss{Part: Part{Charge{party, span.Time - late}, ground, span}, step: step}
+	var over time.Duration
 	switch {
 	case span.isFreeWait(): // not even if the turn is left unfinished
 	case isLoss:
+		// Leave goes ahead of older losses once it is no longer free. Settle the free part of the span on its own,
+		// because otherwise the passing of time would take back what those losses have paid.
+		if free := spent.freeFor(); 0 < free && free < spent.Time {
+			early := *spent
+			early.Time, spent.Time = free, spent.Time-free
+			l.lose(&early)
+			over = l.spend(span, step, free)
+			l.settle()
+		}
 		l.lose(spent)
 	default:
 		l.ownTime[span.Turn] = append(l.ownTime[span.Turn], spent)
 	}
 
-	over := l.spend(span, step, span.Time-late)
+	over += l.spend(span, step, spent.Time)
 	l.settle()
 	l.markOver(span, over+late)
 	if !span.row.IsAsked() { // chargeToRequests has charged a late office
@@ -201,6 +211,8 @@ func (l *ledger) settle() {
 
 // payersOf returns the losses that an excess in turn is charged to, in order. A vacancy or a head's ruling comes
 // first, so that no other unit pays for it. A return for nothing is never free if it gains its sender a new turn.
+// Leave and the passes that a finding cites come next. The oldest loss is often a queue that only looks idle, because
+// an officer did the step without claiming the case.
 func (l *ledger) payersOf(turn *Turn) []*loss {
 	payers := slices.Clone(l.first)
 	for _, lost := range l.free {
@@ -208,7 +220,16 @@ func (l *ledger) payersOf(turn *Turn) []*loss {
 			payers = append(payers, lost)
 		}
 	}
-	return append(payers, l.chargeable...)
+
+	var others []*loss
+	for _, lost := range l.chargeable {
+		if lost.Party.isOfCitedPass() || lost.Span.Reason == Leave {
+			payers = append(payers, lost)
+		} else {
+			others = append(others, lost)
+		}
+	}
+	return append(payers, others...)
 }
 
 // close charges the excess that no loss explains to nobody, and totals the rows.
@@ -252,7 +273,8 @@ func (l *ledger) steadyFor(spent *loss) time.Duration {
 	}
 
 	payers := l.payersOf(span.Turn)
-	if i := slices.IndexFunc(payers, func(lost *loss) bool { return lost.Time > 0 }); i >= 0 && payers[i] != spent {
+	canPay := func(lost *loss) bool { return lost.Time > 0 || lost == spent }
+	if i := slices.IndexFunc(payers, canPay); i >= 0 && payers[i].Span != span {
 		if payers[i].Span.Overrun == 0 {
 			return 0
 		}
@@ -274,6 +296,9 @@ func charge(row *Row, part Part) {
 		return
 	}
 	row.Charges.Add(part.Party, part.Time)
+	if part.Party.Kind == ProcedureParty { // the span's holder is not to blame
+		return
+	}
 	part.Span.Overrun += part.Time
 	if part.Party.Kind == OfficerParty {
 		part.Span.Visit.holdingOf(part.Party).Overrun += part.Time

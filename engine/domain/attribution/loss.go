@@ -100,6 +100,8 @@ func (l *ledger) noteTransition(span *Span) {
 	switch {
 	case l.emptyReturns[visit.End]:
 		l.abandonForReturn(turn, visit.End)
+	case l.doubtfulReturns[visit.End]:
+		l.abandon(turn, SentBack, Party{Kind: ProcedureParty})
 	case turn.isQueue() && !turn.isBriefQueue(): // acting from the queue counts as a claim at that moment
 		l.abandon(turn, Unattended, turn.Holder)
 	}
@@ -126,7 +128,7 @@ func (l *ledger) abandonForReturn(turn *Turn, sentBack *history.Entry) {
 // abandon counts the time that turn has spent within its limit as a loss of party.
 func (l *ledger) abandon(turn *Turn, ground Ground, party Party) {
 	for _, lost := range l.ownTime[turn] {
-		if party.Kind == OfficerParty { // otherwise keep the unit of that time, which a merger may have dissolved
+		if party.isOfCitedPass() { // otherwise keep the unit of that time, which a merger may have dissolved
 			lost.Party = party
 		}
 		lost.Ground = ground
@@ -135,11 +137,18 @@ func (l *ledger) abandon(turn *Turn, ground Ground, party Party) {
 	delete(l.ownTime, turn)
 }
 
+// isOfCitedPass reports whether a loss of p comes from a pass that a finding cites. Only such a loss is an officer's,
+// or nobody's.
+func (p Party) isOfCitedPass() bool { return p.Kind == OfficerParty || p.Kind == ProcedureParty }
+
 // judge holds what the detector of buck-passing makes of a case's handovers. A return is judged once it is answered.
 type judge struct {
 	// emptyReturns holds the returns that were for nothing, and corrections the tasks that mended returned work.
 	emptyReturns map[*history.Entry]bool
 	corrections  map[*StateVisit]bool
+	// doubtfulReturns holds the returns that a finding cites, but that may have led to a correction on paper. They
+	// explain an excess, but the journal cannot tell whether the sender or the drafter caused it, so it is nobody's.
+	doubtfulReturns map[*history.Entry]bool
 	// citations returns the passes for which a finding names somebody.
 	citations func() []citation
 }
@@ -160,6 +169,7 @@ func newJudge(a *Breakdown) judge {
 	})
 
 	j := judge{emptyReturns: map[*history.Entry]bool{}, corrections: map[*StateVisit]bool{}}
+	j.doubtfulReturns = map[*history.Entry]bool{}
 	j.citations = lazily(func() []citation { return citationsOf(h, passes()) })
 
 	for i := 1; i < len(a.Visits); i++ {
@@ -172,6 +182,7 @@ func newJudge(a *Breakdown) judge {
 			if pass.Kind == loop.SendBack && pass.Shown > 0 && &h.Entries[pass.Seq-1] == end {
 				// That nothing changed proves little if the procedure had no way to record a change.
 				j.emptyReturns[end] = pass.IsEmpty && (pass.couldShowWork || slices.ContainsFunc(j.citations(), isOfEnd))
+				j.doubtfulReturns[end] = !pass.IsEmpty && !pass.isMended && slices.ContainsFunc(j.citations(), isOfEnd)
 				j.corrections[a.Visits[i].task] = pass.isMended
 			}
 		}

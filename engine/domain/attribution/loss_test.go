@@ -107,10 +107,10 @@ func TestOfficerWhomFindingNamesDoesNotBearTurnThatHeadEnded(t *testing.T) {
 		33 binh forward unit=works reason
 		33 hai claim
 		64`)
-	w.wantStep("examine 60/32: binh 17, land 11")
+	w.wantStep("examine 60/32: binh 18, land 10")
 }
 
-// The chair is away on the hours 40 to 56, with a substitute. That leaves an excess of 8 hours in the step "sign".
+// The chair takes the case over from Pho after 12 hours, and needs 12. That leaves an excess of 8 in the step "sign".
 func TestOldestLossPaysForLaterExcess(t *testing.T) {
 	const (
 		queued  = "0 em open\n0 em claim\n4 em pass unit=land\n"
@@ -128,11 +128,45 @@ func TestOldestLossPaysForLaterExcess(t *testing.T) {
 		{"a release to a colleague who does not claim", claimed + "29 binh release\n34 cuc submit", "binh 8"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWard(t, licence, wardFile+"leave:\n"+leave("chair", 9, 10, "substitute: quan"))
-			w.play(c.story + "\n58 chair sign")
+			w := newWard(t, licence, edited(wardFile, "chair: [signer],", "chair: [signer], pho: [signer],"))
+			w.play(c.story + "\n34 pho claim\n46 chair assign officer=chair\n58 chair sign")
 			w.wantStep("sign 24/16: " + c.want)
 		})
 	}
+}
+
+// Land does its step in time without claiming the case. The chair is away on the hours 40 to 56, with a substitute. A
+// quarter of the limit for signing is 4 hours.
+func TestLeavePaysBeforeOlderLossOnceItIsNoLongerFree(t *testing.T) {
+	for _, c := range []struct{ name, story, want string }{
+		{"the excess begins 10 hours into the leave", "34 binh submit\n58 chair sign", "24/16: board 8"},
+		{"the excess begins with the leave", "24 binh submit\n56 chair sign", "32/16: board 12, land 4"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile+"leave:\n"+leave("chair", 9, 10, "substitute: quan"))
+			w.play("0 em open\n0 em claim\n4 em pass unit=land\n" + c.story)
+			w.wantStep("sign " + c.want)
+		})
+	}
+}
+
+// Land does its step in 30 hours without claiming the case. The chair returns a draft on paper after 5 hours each time,
+// and Binh submits it again after 2. Only a third return brings a finding.
+func TestExcessFromCitedReturnsOfDraftOnPaperIsNobodys(t *testing.T) {
+	w := newWard(t, edited(licence, "title: Submit,", `title: Submit, needs: ["plan?"],`), wardFile)
+	w.play(`0 em open
+		0 em claim
+		4 em pass unit=land
+		34 binh submit plan
+		39 chair back reason
+		41 binh submit plan
+		46 chair back reason
+		48 binh submit plan`)
+	w.wantStep("examine 34/32: land 2")
+
+	w.play("53 chair back reason\n55 binh submit plan\n60 chair sign")
+	w.wantStep("examine 36/32: procedure 4")
+	w.wantStep("sign 20/16: procedure 4")
 }
 
 // Binh gets the case at hour 4, and is away from Wednesday to Friday, which are the hours 16 to 40.
