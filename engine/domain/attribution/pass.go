@@ -37,6 +37,8 @@ type Pass struct {
 	Step    string         // the state from which the case was sent
 	Allowed time.Duration  // the time budget of Step
 	Limit   calendar.Limit // the limit in days or months that gave Allowed, or zero
+	// Queued is how long the case lay in the sender's queue, if it was returned from there without a claim.
+	Queued time.Duration
 
 	// These fields are described in [loop.Pass].
 	held, heldInPerson           time.Duration

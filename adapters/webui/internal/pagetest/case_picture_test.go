@@ -82,7 +82,7 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2 over at 1", "Một cửa 2-5 returned",
 		"Lãnh đạo 5-6 over at 5", "Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 56", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		"<h2>Thời gian chậm đến nay tính cho: Phạm Chi (Lãnh đạo) 27 giờ</h2>", `class="timeline is-overdue"`,
+		"<h2>Phân bổ thời gian chậm đến nay: Phạm Chi (Lãnh đạo) 27 giờ</h2>", `class="timeline is-overdue"`,
 		"<li>Lãnh đạo chiếm 42 giờ: bị tính 27 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
