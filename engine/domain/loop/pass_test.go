@@ -2,6 +2,7 @@ package loop_test
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,10 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 	insisting := prompt(loop.SendBack, "a")
 	insisting.Insists = true
 	workedInA := loop.Pass{Kind: loop.Advice, By: a.By, Step: "check", Held: 30 * time.Hour}
+	returned := prompt(loop.SendBack, "a")
+	toB, toC := a, a
+	toB.To, toC.To = "b", "c"
+	workedInB := loop.Pass{Kind: loop.Forward, By: b.By, Step: "check"}
 
 	// want has the verdict, the unit that is named and the evidence of each judgement.
 	for name, test := range map[string]struct {
@@ -54,6 +59,10 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 		"twice with work":    {[]loop.Pass{worked, worked}, ""},
 		"three with work":    {[]loop.Pass{worked, brief, worked, worked}, "ping-pong d [0 2 3]"},
 		"blocked":            {[]loop.Pass{{Kind: loop.Blocked, By: a.By, CameBack: true}}, "ping-pong a [0]"},
+
+		"twice to one unit, and never back": {[]loop.Pass{toB, toB}, "passed-on a [0 1]"},
+		"once to each of two units":         {[]loop.Pass{toB, toC}, ""},
+		"insisting is no repetition":        {[]loop.Pass{returned, returned, insisting}, "passed-on a [0 1]"},
 
 		"a slow unit's refusal is no evidence":    {[]loop.Pass{slow, prompt(loop.Refusal, "a")}, "passed-on a [0]"},
 		"a slow unit's release is no evidence":    {[]loop.Pass{slow, prompt(loop.Release, "a")}, "passed-on a [0]"},
@@ -88,6 +97,9 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 		"three transfers":            {[]loop.Pass{fromX, fromY, transfer}, "passed-on [0 1 2]"},
 		"the third goes back":        {[]loop.Pass{fromX, fromY, transferBack}, ""},
 		"transfers and a forward":    {[]loop.Pass{fromX, fromY, a}, "passed-on [0 1 2]"},
+		"the third comes back":       {[]loop.Pass{fromX, fromY, back(a)}, ""},
+		"the second follows work":    {[]loop.Pass{a, workedInB, c}, ""},
+		"transfers from two steps":   {[]loop.Pass{fromX, transferInNextStep, a}, "passed-on [0 1 2]"},
 	} {
 		var judgements []string
 		for _, judgement := range loop.Judge(test.passes) {
@@ -100,6 +112,38 @@ func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T
 		}
 		if got := strings.Join(judgements, "; "); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+// The step allows 40 hours, so it is too long to hold the case for more than 20.
+func TestUnitIsBlamedOnlyIfNoneOfItsOwnOfficersIs(t *testing.T) {
+	planning, land := loop.Party{Unit: "planning"}, loop.Party{Unit: "land"}
+	ann, bob := loop.Party{Unit: "planning", Officer: "ann"}, loop.Party{Unit: "land", Officer: "bob"}
+	after30Hours := func(by loop.Party, inPerson time.Duration) loop.Pass {
+		return loop.Pass{
+			Kind: loop.Forward, By: by, IsEmpty: true,
+			Held: 30 * time.Hour, HeldInPerson: inPerson * time.Hour, Allowed: 40 * time.Hour,
+		}
+	}
+	blame := func(party loop.Party, index int, held time.Duration) loop.Judgement {
+		evidence := []loop.Evidence{{Index: index, Held: held * time.Hour}}
+		return loop.Judgement{Party: party, Verdict: loop.PassedOn, Evidence: evidence}
+	}
+
+	for name, test := range map[string]struct {
+		passes []loop.Pass
+		want   []loop.Judgement
+	}{
+		"the officer was slow":   {[]loop.Pass{after30Hours(ann, 21)}, []loop.Judgement{blame(ann, 0, 21)}},
+		"the officer was prompt": {[]loop.Pass{after30Hours(ann, 20)}, []loop.Judgement{blame(planning, 0, 30)}},
+		"another unit's officer was slow": {
+			[]loop.Pass{after30Hours(ann, 21), after30Hours(bob, 1)},
+			[]loop.Judgement{blame(ann, 0, 21), blame(land, 1, 30)},
+		},
+	} {
+		if got := loop.Judge(test.passes); !reflect.DeepEqual(got, test.want) {
+			t.Errorf("%s: Judge() = %+v, want %+v", name, got, test.want)
 		}
 	}
 }

@@ -17,6 +17,8 @@ func TestRepeatedSendBacksBetweenSameTwoPartiesAreNumberedInSequence(t *testing.
 		"ab bc ca! ab!":   {0, 0, 0, 0},
 		"ab bc cb! ba!":   {0, 0, 1, 1},
 		"ab ba ac cb ba!": {0, 0, 0, 0, 0},
+		"ab ac ba!":       {0, 0, 1},
+		"ac bc ca!":       {0, 0, 1},
 	} {
 		var history []loop.Handover
 		for word := range strings.FieldsSeq(text) {
@@ -29,6 +31,22 @@ func TestRepeatedSendBacksBetweenSameTwoPartiesAreNumberedInSequence(t *testing.
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("Returns(%s) has the numbers %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestReturnMustGoFromTheLastReceiverToTheLastSender(t *testing.T) {
+	for _, test := range []struct {
+		from, to string
+		want     loop.Return
+	}{
+		{"leader", "clerk", loop.Return{Number: 1, Reverses: 7}},
+		{"leader", "desk", loop.Return{}},
+		{"desk", "clerk", loop.Return{}},
+	} {
+		exchange := loop.Exchange{Last: loop.Handover{Seq: 7, From: "clerk", To: "leader"}}
+		if got := exchange.Add(loop.Handover{Seq: 8, From: test.from, To: test.to, SendsBack: true}); got != test.want {
+			t.Errorf("sending back from %s to %s gives %+v, want %+v", test.from, test.to, got, test.want)
 		}
 	}
 }
