@@ -163,3 +163,12 @@ func TestPausesAfterDropsThePausesThatAreOver(t *testing.T) {
 		checkPauses(t, "PausesAfter("+tt.when+")", sla.PausesAfter(pauses(tt.pauses), at(tt.when)), tt.want)
 	}
 }
+
+// The hearing is on Wednesday at 17:00, whereas the 16 hours would end at 10:00.
+func TestWarningsOfALimitWithAFixedDateIgnoreItsAmount(t *testing.T) {
+	timer := play(t, "Mon 2 10:00 start until hearing")
+	timer.Limit.Limit = limit("16 working hours").Limit
+
+	got := alarms(timer, warnings("50%", "2 working hours before"), "")
+	checkEqual(t, "alarms", got, []sla.Alarm{warn(1, "Wed 4 15:00"), expiry("Wed 4 17:00+")})
+}

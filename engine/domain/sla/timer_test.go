@@ -170,3 +170,15 @@ func TestTimerIsOnlyInItsLatestRunAndOnlyUntilItStops(t *testing.T) {
 	checkEqual(t, "IsInRun(2) after a stop", play(t, twoRuns+"; Tue 3 11:00 stop").IsInRun(2), false)
 	checkEqual(t, "IsInRun(0) of a nil timer", none.IsInRun(0), false)
 }
+
+func TestOnlyActiveSaysWhetherATimerHasStopped(t *testing.T) {
+	stopped := sla.Timer{Pauses: pauses("Mon 2 11:00..")}
+	checkEqual(t, "Paused() of a stopped timer with an open pause", stopped.Paused(), false)
+
+	overdue := sla.Timer{Active: true, Due: at("Mon 2 12:00"), Stopped: at("Mon 2 13:00")}
+	checkEqual(t, "EndedLate() of an active timer with a time of stopping", overdue.EndedLate(), false)
+
+	const ended = "Mon 2 11:00..Mon 2 13:00"
+	resumed := sla.Timer{Active: true, Pauses: pauses(ended), Stopped: at("Mon 2 13:00")}
+	checkPauses(t, "CountedPauses() of an active timer with a time of stopping", resumed.CountedPauses(), ended)
+}

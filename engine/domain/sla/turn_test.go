@@ -29,3 +29,33 @@ func TestAllowanceIsInWholeMinutesAndDependsOnTheTotalOnlyForTheRest(t *testing.
 	overdue := sla.Budget{IsRest: true, Limit: 90 * time.Minute, TotalLeft: -time.Hour}
 	checkEqual(t, "Allowance() for the rest of an overdue case", overdue.Allowance(0), 22*time.Minute)
 }
+
+// Ann's turn began on Monday at 10:00, so it has 7 hours, of which she has used 4.
+func TestNewTurnOnTheSameDayLastsAtLeastTwoWorkingHours(t *testing.T) {
+	sameDay, since := limit("same day"), at("Mon 2 10:00")
+	earlier := visits([]stay{held(ann, "same day", "Mon 2 10:00..Mon 2 14:00")})
+	for _, tt := range []struct {
+		name, start string
+		holder      sla.Holder
+		wantLimit   string
+		want        sla.Balance
+	}{
+		{"two hours are left", "Mon 2 15:00", bob, "same day", sla.Balance{Since: at("Mon 2 15:00")}},
+		{
+			"a minute less is left", "Mon 2 15:01", bob, "2 working hours",
+			sla.Balance{Since: at("Mon 2 15:01"), Allowed: 2 * hour},
+		},
+		{
+			"a resumed turn keeps its own hours", "Mon 2 16:30", ann, "3 working hours",
+			sla.Balance{Since: since, Allowed: 7 * hour, Used: 4 * hour},
+		},
+	} {
+		balance := counter.Balance(earlier, sameDay)
+		balance.Used = counter.UsedBy(tt.holder, "check", earlier)
+		tt.want.Whole = sameDay
+
+		got, next := counter.OfTurn(balance, tt.holder, at(tt.start), earlier)
+		checkEqual(t, tt.name+": the limit", got, limit(tt.wantLimit))
+		checkEqual(t, tt.name+": the balance", next, tt.want)
+	}
+}
