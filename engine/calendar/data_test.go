@@ -1,6 +1,7 @@
 package calendar_test
 
 import (
+	"encoding"
 	"encoding/json"
 	"reflect"
 	"slices"
@@ -84,6 +85,9 @@ func TestNewRejectsInvalidData(t *testing.T) {
 		},
 		"provisional outside": func(d *calendar.Data) { d.Provisional = []int{1969} },
 		"provisional twice":   func(d *calendar.Data) { d.Provisional = []int{1971, 1971} },
+		"edition with @":      func(d *calendar.Data) { d.Edition = "1@2" },
+		"a day too long":      func(d *calendar.Data) { d.To = d.From + 366_000 },
+		"a day behind UTC":    func(d *calendar.Data) { d.Offset = -1440 },
 	} {
 		d := good
 		change(&d)
@@ -207,6 +211,54 @@ func TestYearCountsWorkingDaysAndMinutes(t *testing.T) {
 	for _, year := range []int{-1, 0, 2019, 2031, 99999} {
 		if _, err := c.Year(year); !outside(err) {
 			t.Errorf("Year(%d) = %v; want a RangeError", year, err)
+		}
+	}
+}
+
+func TestCalendarMayCoverOneDayAndCloseAWorkedDayForSomeHours(t *testing.T) {
+	c := newFortnight(t, covering(inMarch(7), inMarch(7)), worked(7), closed(7, oClock(9, 11)))
+	if got, want := c.Hours(inMarch(7)), []calendar.Session{oClock(11, 17)}; !slices.Equal(got, want) {
+		t.Errorf("the worked Saturday has the hours %v, want %v", got, want)
+	}
+}
+
+func TestCalendarHoldsAtMost255DifferentOpenDays(t *testing.T) {
+	for kinds, isValid := range map[int]bool{255: true, 256: false} {
+		d := fortnight(covering(inMarch(1), inMarch(kinds)))
+		d.Sessions = sessions(t, "mon-sun 09:00-17:00")
+		for day := 1; day <= kinds; day++ { // each day opens a minute later than the day before
+			closed(day, calendar.Session{From: 9 * 60, To: 9*60 + day})(&d)
+		}
+		if _, err := calendar.New(d); refused(err) == isValid {
+			t.Errorf("New() with %d different days gives the error %v, want valid: %v", kinds, err, isValid)
+		}
+	}
+}
+
+func TestSeasonIncludesItsFirstAndLastDay(t *testing.T) {
+	for text, want := range map[string][]int{"03-03..03-05": {3, 4, 5}, "03-04..03-04": {4}, "": {2, 3, 4, 5, 6}} {
+		season := calendar.Season{From: 701, To: 731} // the text must replace this
+		if err := season.UnmarshalText([]byte(text)); err != nil {
+			t.Fatal(err)
+		}
+		c := newFortnight(t, func(d *calendar.Data) { d.Sessions[0].Season = season })
+		open := slices.DeleteFunc([]int{2, 3, 4, 5, 6}, func(day int) bool { return c.Hours(inMarch(day)) == nil })
+		if !slices.Equal(open, want) {
+			t.Errorf("with the season %q, the open days of March are %v, want %v", text, open, want)
+		}
+	}
+}
+
+func TestEveryPartOfASessionSeasonOrOffsetMustBeWellFormed(t *testing.T) {
+	for value, texts := range map[encoding.TextUnmarshaler][]string{
+		new(calendar.Session): {"08.00-12:00", "hh:00-12:00", "08:mm-12:00"},
+		new(calendar.Season):  {"04-16--10-15", "04-16..10-32"},
+		new(calendar.Offset):  {"+hh:00", "+07:60", "+24:00"},
+	} {
+		for _, text := range texts {
+			if err := value.UnmarshalText([]byte(text)); !refused(err) {
+				t.Errorf("%q is read as %v, %v; want an InputError", text, value, err)
+			}
 		}
 	}
 }

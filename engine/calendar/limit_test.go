@@ -52,6 +52,7 @@ func TestParseLimitAcceptsVietnameseAndFractionalForms(t *testing.T) {
 		"0,5 ngày": "4 working hours", "0.5 working days": "4 working hours", "1/4 ngày": "2 working hours", "½ ngày làm việc": "4 working hours",
 		"0,125 ngày": "1 working hour", "0,33 ngày": "159 working minutes", "010/08 ngày làm việc": "10 working hours",
 		"22,25 ngày làm việc": "178 working hours", "7.5 ngày": "180 hours",
+		"1,5 phút": "2 minutes", "0.01 working hours": "1 working minute",
 	} {
 		if got := limit(t, in); got != limit(t, want) {
 			t.Errorf("%q is %v, want %s", in, got, want)
@@ -96,6 +97,7 @@ func TestUnitKindReturnsCountingMethodOfEachTimeUnit(t *testing.T) {
 	want := map[calendar.Unit]calendar.Kind{
 		calendar.SameDay: calendar.OpenDays, calendar.WorkingDay: calendar.OpenDays, calendar.WorkingMinute: calendar.OpenMinutes,
 		calendar.Day: calendar.Dates, calendar.Month: calendar.Months, calendar.Minute: calendar.Elapsed, 0: 0, 99: 0,
+		calendar.Minute + 1: 0,
 	}
 	for u, k := range want {
 		if u.Kind() != k {
@@ -114,10 +116,19 @@ func TestRuleLimitBuildsTimeLimitFromUnitNameAndCountAndRejectsInvalidOnes(t *te
 		{"calendar_days", 2, "2 days"}, {"hours", 1, "60 minutes"}, {"minutes", 1, "1 minute"}, {"weeks", 1, "7 days"},
 		{"months", 1, "1 month"}, {"years", 2, "24 months"}, {"same_day", 0, "same day"}, {"same_day", 1, "same day"},
 		{"same_day", 2, ""}, {"working_days", 0, ""}, {"working_days", -1, ""}, {"days", 1, ""}, {"", 1, ""}, {"hours", 1e18, ""},
+		{"same_day", -1, ""}, {"minutes", 1<<63 - 1, "9223372036854775807 minutes"},
 	} {
 		l, err := calendar.RuleLimit(x.rule, x.n)
 		if x.want == "" && !refused(err) || x.want != "" && (err != nil || l.String() != x.want) {
 			t.Errorf("%s %d: %v %v, want %q", x.rule, x.n, l, err, x.want)
+		}
+	}
+}
+
+func TestLatestCutOffIsAMinuteBeforeMidnight(t *testing.T) {
+	for text, isValid := range map[string]bool{"23:59": true, "24:00": false} {
+		if got, ok := calendar.ParseCutOff(text); ok != isValid {
+			t.Errorf("ParseCutOff(%q) = %d, %v; want valid: %v", text, got, ok, isValid)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package calendar_test
 import (
 	"encoding/json"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -238,5 +239,94 @@ func TestDueDateExplanationShowsPauseThatBeginsWhenTimerStarts(t *testing.T) {
 	}
 	if text := p.Text(i18n.EN); !strings.Contains(text, "Mon 02 Mar 2026  paused, not counted") {
 		t.Errorf("the proof shows no pause:\n%s", text)
+	}
+}
+
+func proofOf(t *testing.T, c *calendar.Calendar, q calendar.Question) calendar.Proof {
+	t.Helper()
+	p, err := c.Proof(q)
+	if err != nil {
+		t.Fatalf("Proof(%+v): %v", q, err)
+	}
+	return p
+}
+
+func TestOnlyTheTimerOfARealCaseMayHaveSeveralSameDays(t *testing.T) {
+	c := newFortnight(t)
+	for isRunning, want := range map[bool]string{true: "4 17:00", false: "refused"} {
+		extended := calendar.Limit{N: 3, Unit: calendar.SameDay}
+		answer, err := c.Answer(calendar.Question{Limit: extended, Start: at("2026-03-02T10:00"), Running: isRunning})
+		if got := outcome(answer.Due, err); got != want {
+			t.Errorf("three same days from Monday 2 March with Running = %v: %s, want %s", isRunning, got, want)
+		}
+	}
+}
+
+func TestProofGivesItsTimesInWholeMicroseconds(t *testing.T) {
+	start, from, to := at("2026-03-02T10:00"), at("2026-03-02T11:00"), at("2026-03-02T12:00")
+	const extra = 999 * time.Nanosecond
+	pauses := []calendar.Pause{{From: from.Add(extra), To: to.Add(extra)}}
+	q := calendar.Question{Limit: limit(t, "1 day"), Start: start.Add(extra), Pauses: pauses}
+
+	p := proofOf(t, newFortnight(t), q)
+	if pause := p.Pauses[0]; !p.Start.Equal(start) || !pause.From.Equal(from) || !pause.To.Equal(to) {
+		t.Errorf("the start is %v and the pause %v to %v, want no nanoseconds", p.Start, pause.From, pause.To)
+	}
+}
+
+func TestProofCitesTheLawOnPausesOnlyForAPauseInVietnam(t *testing.T) {
+	const pause = "2026-03-02T11:00..2026-03-02T12:00"
+	for _, tt := range []struct {
+		name, limit, pauses string
+		offset              calendar.Offset
+		onPause, decree     string
+	}{
+		{"resumed", "2 days", pause, calendar.Vietnam, "resume", "155/2026"},
+		{"restarted", "restart 2 days", pause, calendar.Vietnam, "restart", "61/2018"},
+		{"never paused", "2 days", "", calendar.Vietnam, "resume", ""},
+		{"abroad", "2 days", pause, 8 * 60, "resume", ""},
+	} {
+		c := newFortnight(t, func(d *calendar.Data) { d.Offset = tt.offset })
+		p := proofOf(t, c, row{limit: tt.limit, start: "2026-03-02T10:00", pauses: tt.pauses}.question(t))
+		cited := p.PauseSource.EN
+		if p.OnPause != tt.onPause || !strings.Contains(cited, tt.decree) || (cited == "") != (tt.decree == "") {
+			t.Errorf("%s: got %q and the source %q, want %q and %q", tt.name, p.OnPause, cited, tt.onPause, tt.decree)
+		}
+	}
+}
+
+func TestGrossTimeIsGivenOnlyIfTheCalendarCoversAllOfIt(t *testing.T) {
+	c := newFortnight(t)
+	hours := func(n int64) int64 { return n * time.Hour.Microseconds() }
+	for start, want := range map[string]*calendar.Gross{
+		"2026-03-02T10:00": {OpenDays: 2, OpenMicroseconds: hours(16), Microseconds: hours(48)},
+		"2026-03-01T10:00": nil,
+		"2026-03-14T10:00": nil,
+	} {
+		if got := proofOf(t, c, row{limit: "48 hours", start: start}.question(t)).Gross; !reflect.DeepEqual(got, want) {
+			t.Errorf("48 hours from %s have the gross time %+v, want %+v", start, got, want)
+		}
+	}
+}
+
+// The timer starts on Monday 2 March at 10:00.
+func TestProofSaysHowMuchEachPauseLeftOutOfTheCount(t *testing.T) {
+	const weekend, twoHours = "2026-03-06T10:00..2026-03-09T10:00", "2026-03-02T11:00..2026-03-02T13:00"
+	c := newFortnight(t, coveringYears(2026, 2026))
+	for _, tt := range []struct{ name, limit, pauses, want string }{
+		{"working days skip a weekend", "5 working days", weekend, "10:00; days not counted: 1"},
+		{"days include it", "7 days", weekend, "10:00; days not counted: 3"},
+		{"so do months", "1 month", weekend, "10:00; days not counted: 3"},
+		{"the start day never counts", "7 days", "2026-03-02T11:00..2026-03-04T10:00", "10:00; days not counted: 1"},
+		{"no day ends in the pause", "7 days", twoHours, "13:00"},
+		{"a restart subtracts nothing", "restart 7 days", weekend, "10:00"},
+		{"working hours", "4 working hours", twoHours, "13:00; hours not counted: 2:00"},
+		{"hours, and paused again", "4 hours", twoHours + " 2026-03-02T14:00..", "13:00; hours not counted: 2:00"},
+	} {
+		p := proofOf(t, c, row{limit: tt.limit, start: "2026-03-02T10:00", pauses: tt.pauses}.question(t))
+		_, rest, _ := strings.Cut(p.Text(i18n.EN), "Paused from ")
+		if line, _, _ := strings.Cut(rest, "\n"); !strings.HasSuffix(line, tt.want) {
+			t.Errorf("%s: paused from %s; want the line to end with %q", tt.name, line, tt.want)
+		}
 	}
 }

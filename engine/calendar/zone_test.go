@@ -187,3 +187,76 @@ func TestEnglandDueDatesRespectBankHolidaysAndSummerTime(t *testing.T) {
 		t.Errorf("past the end: %v", err)
 	}
 }
+
+// clocksChange changes a calendar's offset from UTC+7 to the given number of hours, at a time that is written in UTC+7.
+func clocksChange(when string, hours calendar.Offset) func(*calendar.Data) {
+	return func(d *calendar.Data) {
+		d.Zone = "Test/Zone"
+		d.Changes = append(d.Changes, calendar.ClockChange{At: at(when), Offset: hours * 60})
+	}
+}
+
+func TestZoneIsReadBackAsItsOffsetOrOnlyItsName(t *testing.T) {
+	for _, tt := range []struct {
+		text      string
+		offset    calendar.Offset
+		isVietnam bool
+	}{
+		{"+07:00", 420, true},
+		{"-03:30", -210, false},
+		{"Asia/Ho_Chi_Minh", 0, true},
+		{"Asia/Saigon", 0, true},
+		{"Asia/Bangkok", 0, false},
+	} {
+		var z calendar.Zone
+		err := z.UnmarshalText([]byte(tt.text))
+		offset := z.OffsetAt(at("2026-03-02T10:00"))
+		if err != nil || z.String() != tt.text || offset != tt.offset || z.IsVietnam() != tt.isVietnam {
+			t.Errorf("got %s at %s, in Viet Nam: %v, error %v; want %+v", z, offset, z.IsVietnam(), err, tt)
+		}
+	}
+}
+
+func TestDateStandsStillWhileTheClocksRepeatAnHour(t *testing.T) {
+	for change, want := range map[string]calendar.Date{
+		"2026-03-08T00:00": inMarch(7), // back to 23:00, before the 8th has begun
+		"2026-03-08T00:30": inMarch(8), // back to 23:30, after it has begun
+	} {
+		c := newFortnight(t, clocksChange(change, 6))
+		if got := c.DateOf(at(change).Add(time.Minute)); got != want {
+			t.Errorf("a minute after the clocks go back at %s, the date is %s, want %s", change, got, want)
+		}
+	}
+}
+
+func TestOnlyAJumpOfTheClocksOverMidnightCountsAsMidnight(t *testing.T) {
+	check(t, newFortnight(t, clocksChange("2026-03-04T00:00", 8)), []row{
+		{"paused as the last day ends", "1 day", "2026-03-02T10:00", "2026-03-04T00:00..", "-"},
+	})
+
+	atNight := func(d *calendar.Data) { d.Sessions = sessions(t, "mon-fri 00:00-01:00") }
+	c := newFortnight(t, atNight, clocksChange("2026-03-04T02:00", 8))
+	for _, tt := range []struct {
+		name, from, to string
+		want           time.Duration
+	}{
+		{"until the jump at 02:00", "2026-03-04T00:00", "2026-03-04T02:00", time.Hour},
+		{"in the next night", "2026-03-05T00:00+08:00", "2026-03-05T00:30+08:00", 30 * time.Minute},
+	} {
+		if got := c.Between(at(tt.from), at(tt.to)); got != tt.want {
+			t.Errorf("%s: Between() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestRefusalOfAClockChangeSaysWhichChangeOrDateIsWrong(t *testing.T) {
+	untilMidnight := func(d *calendar.Data) { d.Sessions = sessions(t, "mon-fri 16:00-24:00") }
+	for want, d := range map[string]calendar.Data{
+		"number 1 has an invalid UTC offset":     fortnight(clocksChange("2026-03-07T02:00", 24)),
+		"office hours 16:00-24:00 on 2026-03-06": fortnight(untilMidnight, clocksChange("2026-03-07T00:00", 8)),
+	} {
+		if _, err := calendar.New(d); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("New() gives the error %v, want %q", err, want)
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package calendar_test
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// covering sets the first and last date of a calendar.
+func covering(from, to calendar.Date) func(*calendar.Data) {
+	return func(d *calendar.Data) { d.From, d.To = from, to }
+}
+
+func coveringYears(first, last int) func(*calendar.Data) {
+	return covering(calendar.DateOf(first, time.January, 1), calendar.DateOf(last, time.December, 31))
+}
+
+func provisionalIn(years ...int) func(*calendar.Data) {
+	return func(d *calendar.Data) { d.Provisional = years }
+}
+
+// oClock returns the period between two full hours.
+func oClock(from, to int) calendar.Session { return calendar.Session{From: from * 60, To: to * 60} }
+
+func TestLaterOfTwoEqualTimesIsTheFirst(t *testing.T) {
+	first := at("2026-03-02T10:00")
+	if got := calendar.Later(first, calendar.Vietnam.Local(first)); got.Location() != time.UTC {
+		t.Errorf("Later() = %v, want %v", got, first)
+	}
+}
+
+func TestDistrictWithoutChangesGetsTheSharedCalendarUnderItsOwnName(t *testing.T) {
+	got := withOverrides(t, newFortnight(t), calendar.Overrides{District: "ward"})
+	want := newFortnight(t, func(d *calendar.Data) { d.Name = "fortnight+ward" })
+	if got.Name() != want.Name() || got.Version() != want.Version() || got.JSON() != want.JSON() {
+		t.Errorf("the district has %s, %s\nwant %s, %s", got.Version(), got.JSON(), want.Version(), want.JSON())
+	}
+}
+
+func TestNewSortsItsOwnCopiesOfTheLists(t *testing.T) {
+	rest := func(d *calendar.Data) {
+		d.Counter = sessions(t, "sat 08:00-12:00")
+		d.Earlier = []calendar.EarlierSessions{{Until: inMarch(3), Sessions: sessions(t, "mon-fri 08:00-12:00")}}
+		d.Zone, d.Changes = "Test/Zone", []calendar.ClockChange{{At: at("2026-03-08T02:00"), Offset: 480}}
+	}
+	years := coveringYears(2026, 2027)
+	given := fortnight(years, rest, closed(4), closed(3), worked(14), worked(7), provisionalIn(2027, 2026))
+	want := fortnight(years, rest, closed(3), closed(4), worked(7), worked(14), provisionalIn(2026, 2027))
+
+	c := must(t, given)
+	clear(given.Sessions)
+	clear(given.Counter)
+	clear(given.Earlier)
+	clear(given.Closures)
+	clear(given.Worked)
+	clear(given.Provisional)
+	clear(given.Changes)
+	if got := c.Data(); !reflect.DeepEqual(got, want) {
+		t.Errorf("after the caller has cleared its lists, Data() =\n%+v, want\n%+v", got, want)
+	}
+}
+
+func TestTimeMovesIntoOfficeHoursOnlyWithinTheCalendar(t *testing.T) {
+	c := newFortnight(t)
+	for _, tt := range []struct{ name, time, last, next string }{
+		{"opening time", "2026-03-03T09:00", "3 09:00", "3 09:00"},
+		{"closing time", "2026-03-03T17:00", "3 17:00", "3 17:00"},
+		{"a Sunday", "2026-03-08T10:00", "6 17:00", "9 09:00"},
+		{"before the calendar", "2026-03-01T10:00", "1 10:00", "1 10:00"},
+		{"after the calendar", "2026-03-16T10:00", "16 10:00", "16 10:00"},
+	} {
+		last, next := outcome(c.LastOpen(at(tt.time)), nil), outcome(c.NextOpen(at(tt.time)), nil)
+		if last != tt.last || next != tt.next {
+			t.Errorf("%s: LastOpen() = %s and NextOpen() = %s, want %s and %s", tt.name, last, next, tt.last, tt.next)
+		}
+	}
+}
+
+func TestOpenDaysLeavesOutTheFirstDateAndCountsTheLast(t *testing.T) {
+	c := newFortnight(t)
+	for to, want := range map[string]int{"2026-03-05T16:00": 0, "2026-03-06T08:00": 1, "2026-03-10T10:00": 3} {
+		if got, err := c.OpenDays(at("2026-03-05T10:00"), at(to)); err != nil || got != want {
+			t.Errorf("OpenDays() from Thursday 5 March to %s = %d, %v; want %d", to, got, err, want)
+		}
+	}
+}
+
+func TestMergedClosureClosesTheHoursOfBothAndKeepsTheFirstTitle(t *testing.T) {
+	type hours = []calendar.Session
+	for _, tt := range []struct {
+		name                string
+		first, second, want hours
+	}{
+		{"the first is all day", nil, hours{oClock(9, 11)}, nil},
+		{"the second is all day", hours{oClock(9, 11)}, nil, nil},
+		{"overlapping", hours{oClock(10, 12)}, hours{oClock(9, 11)}, hours{oClock(9, 10), oClock(10, 12)}},
+	} {
+		first := calendar.Closure{Hours: tt.first, Title: i18n.Verbatim("Flood")}
+		got := first.Merge(calendar.Closure{Hours: tt.second, Title: i18n.Verbatim("Festival")})
+		if !slices.Equal(got.Hours, tt.want) || got.Title != first.Title {
+			t.Errorf("%s: Merge() = %+v, want the hours %v for the flood", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestYearIsShownOnlyIfItIsCoveredInFullAndIsFrom1To9999(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		dates   func(*calendar.Data)
+		year    int
+		isShown bool
+	}{
+		{"without 1 January", covering(calendar.DateOf(2026, 1, 2), calendar.DateOf(2026, 12, 31)), 2026, false},
+		{"without 31 December", covering(calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 30)), 2026, false},
+		{"too early", coveringYears(0, 1), 0, false},
+		{"the first year", coveringYears(0, 1), 1, true},
+		{"the last year", coveringYears(9999, 10000), 9999, true},
+		{"too late", coveringYears(9999, 10000), 10000, false},
+	} {
+		if _, err := newFortnight(t, tt.dates).Year(tt.year); outside(err) == tt.isShown {
+			t.Errorf("%s: Year(%d) gives the error %v, want it shown: %v", tt.name, tt.year, err, tt.isShown)
+		}
+	}
+}
+
+func TestYearMarksClosuresWorkedDaysAndWhetherTheyAreFinal(t *testing.T) {
+	// Sunday 8 March is worked for a Sunday, which has no hours.
+	withoutHours := func(d *calendar.Data) {
+		d.Worked = append(d.Worked, calendar.WorkedDay{Date: inMarch(8), For: inMarch(15)})
+	}
+	c := newFortnight(t, coveringYears(2026, 2027), provisionalIn(2027),
+		closed(5), closed(6, oClock(9, 11)), worked(7), withoutHours)
+	year, err := c.Year(2026)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	march := year.Months[2]
+	want := []calendar.YearDay{
+		{Date: inMarch(4), Open: true},
+		{Date: inMarch(5), Closed: true},
+		{Date: inMarch(6), Open: true, Closed: true},
+		{Date: inMarch(7), Open: true, Worked: true},
+		{Date: inMarch(8)},
+	}
+	if got := march.Days[3:8]; march.Month != time.March || !slices.Equal(got, want) {
+		t.Errorf("the 4th to 8th of %v are %+v, want in March %+v", march.Month, got, want)
+	}
+	if !reflect.DeepEqual(year.Closures, c.Data().Closures) || !reflect.DeepEqual(year.Worked, c.Data().Worked[:1]) {
+		t.Errorf("2026 lists %v and %v, want both closures and only the worked Saturday", year.Closures, year.Worked)
+	}
+	if next, _ := c.Year(2027); year.Provisional || !next.Provisional {
+		t.Errorf("provisional: 2026 %v, 2027 %v; want only 2027", year.Provisional, next.Provisional)
+	}
+}
