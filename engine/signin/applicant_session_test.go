@@ -38,3 +38,57 @@ func TestExpiredSessionsOfApplicantsAreDeleted(t *testing.T) {
 		t.Errorf("%d sessions are stored, want 2", len(stored))
 	}
 }
+
+func TestApplicantSessionNeedsLatestSecretAndLastsTwiceTheIdleTime(t *testing.T) {
+	o := newOffice(t)
+	start := o.now()
+	earlier, err := o.StartApplicantSession(t.Context(), "ann")
+	must(t, err)
+	secret, err := o.StartApplicantSession(t.Context(), "ann")
+	must(t, err)
+
+	for _, c := range []struct {
+		name, secret string
+		age          time.Duration
+		want         error
+	}{
+		{"a guessed secret", "GUESS.ann", 0, errs.ErrUnauthenticated},
+		{"the secret of her earlier session", earlier, 0, errs.ErrUnauthenticated},
+		{"in the last second", secret, 2*time.Hour - time.Second, nil},
+		{"after two hours", secret, 2 * time.Hour, errs.ErrUnauthenticated},
+	} {
+		must(t, o.engine.Advance(t.Context(), start.Add(c.age)))
+		if _, err := o.AuthenticateApplicant(t.Context(), c.secret); !errors.Is(err, c.want) {
+			t.Errorf("%s: AuthenticateApplicant = %v, want %v", c.name, err, c.want)
+		}
+	}
+}
+
+func TestApplicantCanSignOutTwice(t *testing.T) {
+	o := newOffice(t)
+	secret, err := o.StartApplicantSession(t.Context(), "ann")
+	must(t, err)
+	for range 2 {
+		must(t, o.SignOutApplicant(t.Context(), secret))
+		if _, err := o.AuthenticateApplicant(t.Context(), secret); !errors.Is(err, errs.ErrUnauthenticated) {
+			t.Errorf("after signing out, AuthenticateApplicant = %v, want ErrUnauthenticated", err)
+		}
+	}
+}
+
+// Ann's session expires after 120 minutes. Bob's sign-in sweeps after 90, so the next sweep is due after 150.
+func TestApplicantSessionsAreSweptAtMostOncePerIdleTime(t *testing.T) {
+	o := newOffice(t)
+	for _, c := range []struct {
+		login           string
+		minutes, stored int
+	}{{"ann", 0, 1}, {"bob", 90, 2}, {"cat", 149, 3}, {"dan", 150, 3}} {
+		must(t, o.engine.Advance(t.Context(), monday.Add(time.Duration(c.minutes)*time.Minute)))
+		_, err := o.StartApplicantSession(t.Context(), c.login)
+		must(t, err)
+		stored, err := kv.ApplicantSession.Items(t.Context(), apicall.Unwrap(o.engine).Store, kv.WholeStore)
+		if err != nil || len(stored) != c.stored {
+			t.Errorf("after %d minutes, %d sessions are stored, want %d: %v", c.minutes, len(stored), c.stored, err)
+		}
+	}
+}

@@ -1,9 +1,11 @@
 package signin_test
 
 import (
+	"bytes"
 	"encoding/base32"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/url"
 	"strings"
 	"testing"
@@ -17,6 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -463,4 +467,112 @@ func TestTOTPCodeWorksOnVirtualClock(t *testing.T) {
 	factor := o.accept("binh", "with a second factor")
 	_, _, err := o.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: password, Code: signin.Code(factor, time.Now())})
 	must(t, err)
+}
+
+func TestFailedSignInIsLoggedWithReasonAddressAndOfficer(t *testing.T) {
+	o := newOffice(t)
+	var log bytes.Buffer
+	var err error
+	o.Access, err = signin.New(o.engine, signin.Config{Log: slog.New(slog.NewTextHandler(&log, nil))})
+	must(t, err)
+	o.HashCheaply()
+
+	const wrong, from = `reason="wrong login or password"`, " address=192.0.2.1"
+	for _, c := range []struct {
+		name, login, password string
+		attempts              int
+		want                  string
+	}{
+		{"an unknown login", "nobody", "guess", 1, wrong + from},
+		{"a wrong password", "binh", "guess", 1, wrong + from + " who=ward/binh"},
+		{"a sixth guess", "chi", "guess", 6, `reason="too many attempts"` + from + " who=ward/chi"},
+		{"the longest password", "binh", strings.Repeat("x", 1000), 1, wrong + from + " who=ward/binh"},
+		{"a longer password counts as an unknown login", "binh", strings.Repeat("x", 1001), 1, wrong + from},
+	} {
+		in := signin.Credentials{Login: c.login, Password: c.password, Address: "192.0.2.1"}
+		for range c.attempts {
+			log.Reset()
+			_, _, _ = o.SignIn(t.Context(), in)
+		}
+		if want := `level=WARN msg="a sign-in failed" ` + c.want + "\n"; !strings.HasSuffix(log.String(), want) {
+			t.Errorf("%s: the log has %q, want %q", c.name, &log, want)
+		}
+	}
+}
+
+// Otherwise an attacker could fill the limiter's memory with long logins.
+func TestLoginsOfMoreThan200BytesShareOneRateLimit(t *testing.T) {
+	o := newOffice(t)
+	for length, sixth := range map[int]error{200: errs.ErrUnauthenticated, 201: signin.ErrTooManyAttempts} {
+		for _, letter := range []string{"a", "b", "c", "d", "e"} {
+			o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: strings.Repeat(letter, length)})
+		}
+		o.refused(sixth, signin.Credentials{Login: strings.Repeat("f", length)})
+	}
+}
+
+func TestSuccessfulSignInsDoNotCountAgainstRateLimit(t *testing.T) {
+	o := newOffice(t)
+	o.accept("binh", "")
+	for i := range 6 {
+		o.signsIn(fmt.Sprint("after ", i, " sign-ins"), signin.Credentials{Login: "binh", Password: password})
+	}
+}
+
+func TestRightCodeClearsCountOfWrongCodes(t *testing.T) {
+	o := newOffice(t)
+	factor := o.accept("an", "its code")
+	in := signin.Credentials{Login: "an", Password: password, Code: "wrong"}
+	for range 3 {
+		o.refused(errs.ErrUnauthenticated, in)
+	}
+	in.Code = signin.Code(factor, o.now())
+	o.signsIn("with the fourth code", in)
+	in.Code = signin.Code(factor, o.now().Add(30*time.Second))
+	o.signsIn("with the fifth code, without waiting", in)
+}
+
+func TestOfficerWhoChoseSecondFactorNeedsItToSignIn(t *testing.T) {
+	o := newOffice(t)
+	factor := o.accept("binh", "its code")
+	in := signin.Credentials{Login: "binh", Password: password}
+	o.refused(errs.ErrUnauthenticated, in)
+	in.Code = signin.Code(factor, o.now())
+	o.signsIn("with the code", in)
+}
+
+func TestPasswordResetKeepsTokensOfOtherOfficers(t *testing.T) {
+	o := newOffice(t)
+	o.accept("binh", "")
+	token := o.token("ward", "chi", day)
+	o.accept("binh", "")
+	if _, err := o.AuthenticateToken(t.Context(), token.Secret); err != nil {
+		t.Error("Chi's token after Binh's reset:", err)
+	}
+}
+
+func TestSessionFromBeforeMergerChangesPasswordInNewDistrict(t *testing.T) {
+	o := newOffice(t)
+	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
+	_, err := o.SetPassword(t.Context(), o.invite(o.operator(), "merged", "binh"), "", password, "")
+	must(t, err)
+
+	const another = "chín con trâu vàng"
+	current := signin.Credentials{District: "province", Login: "huong", Password: password} // only the password counts
+	must(t, o.ChangePassword(t.Context(), view.Identity{District: "ward", Officer: "binh"}, current, another))
+	o.signsIn("with the new password", signin.Credentials{District: "merged", Login: "binh", Password: another})
+}
+
+func TestPasswordIsHashedInTwoPassesOver19MiB(t *testing.T) {
+	o := newOffice(t)
+	var err error
+	o.Access, err = signin.New(o.engine, signin.Config{})
+	must(t, err)
+	o.accept("binh", "")
+
+	type cost struct{ Passes, Memory int }
+	got, _, err := kv.Get[cost](t.Context(), apicall.Unwrap(o.engine).Store, kv.Credentials, "ward", "binh")
+	if want := (cost{2, 19456}); err != nil || got != want {
+		t.Errorf("the password was hashed with %+v, %v; want %+v", got, err, want)
+	}
 }

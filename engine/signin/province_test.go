@@ -5,8 +5,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -133,5 +135,27 @@ func TestNewServiceTokenRejectsWrongProvinceReservedNameOrTooBroadOfficerScope(t
 		if _, err := o.operator().NewServiceToken(t.Context(), x.district, x.service, day); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%s: NewServiceToken = %v, want ErrInvalid", why, err)
 		}
+	}
+}
+
+func TestProvinceTokenIsNotKeptInRelocatedDistrict(t *testing.T) {
+	o := newProvinces(t)
+	elsewhere := memory.New(memory.Config{Virtual: true})
+	_, err := backup.Write(t.Context(), o.engine, elsewhere, backup.Options{District: "east", Leave: true})
+	must(t, err)
+	token, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day)
+	if err != nil || token.District != "west" {
+		t.Errorf("the token is kept in %q, %v; want west", token.District, err)
+	}
+}
+
+func TestDistrictListsNeitherNeighboursOwnTokensNorThoseOfNeighboursFormerProvince(t *testing.T) {
+	o := newProvinces(t)
+	_, err := o.operator().NewServiceToken(t.Context(), "east", portalOfNorth, day)
+	must(t, err)
+	o.token("east", "binh", day)
+	o.load(wardIn("east", "south"))
+	if listed := o.tokens("far"); len(listed) > 0 {
+		t.Errorf("a district of the south lists %+v, want nothing", listed)
 	}
 }

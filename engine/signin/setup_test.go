@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -106,4 +107,31 @@ func TestOnlyOneOfTwoConcurrentInitialSetupsCreatesDistrict(t *testing.T) {
 	if all, err := st.Districts(t.Context()); err != nil || len(all) != 1 {
 		t.Errorf("the districts are %v, %v", all, err)
 	}
+}
+
+func TestSetupNeedsAttemptIDOfSixteenBytesAndLeavesNoLinkBehind(t *testing.T) {
+	st := memory.New(memory.Config{Virtual: true})
+	o := officeOver(t, engine.Config{Store: st})
+	must(t, o.engine.Advance(t.Context(), monday))
+	setup := setupOf(o.newSetupLink(), "xa-a")
+	setup.Attempt = "123456789012345"
+	o.wantSetup(setup, errs.ErrInvalid)
+	setup.Attempt += "6"
+	o.wantSetup(setup, nil)
+	if links, err := kv.Setup.Items(t.Context(), st, "setup"); err != nil || len(links) > 0 {
+		t.Errorf("%d links are still stored: %v", len(links), err)
+	}
+}
+
+func TestKilledSetupBlocksOthersOnlyUntilItsLeaseExpires(t *testing.T) {
+	st := memory.New(memory.Config{Virtual: true})
+	o := officeOver(t, engine.Config{Store: st})
+	must(t, o.engine.Advance(t.Context(), monday))
+	setup, expiry := setupOf(o.newSetupLink(), "xa-a"), monday.Add(2*time.Minute)
+	must(t, kv.SetupLease.Put(t.Context(), st, "setup", "killed", map[string]time.Time{"until": expiry}))
+
+	must(t, o.engine.Advance(t.Context(), expiry.Add(-time.Second)))
+	o.wantSetup(setup, errs.ErrConflict)
+	must(t, o.engine.Advance(t.Context(), expiry))
+	o.wantSetup(setup, nil)
 }

@@ -1,6 +1,7 @@
 package signin_test
 
 import (
+	"errors"
 	"net/url"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view/authview"
@@ -156,6 +158,33 @@ roles: {auditor: front}
 	for login, want := range map[string]string{"ann@shire.example": "ann@shire.example", "cyril": "cy@shire.example", "bob": "", "cy@shire.example": ""} {
 		if who, err := o.FindByLogin(t.Context(), "", login); who.Officer != want || (err == nil) != (want != "") {
 			t.Errorf("%s is %q: %v", login, who.Officer, err)
+		}
+	}
+}
+
+func TestFindByLoginWithinDistrictPrefersLoginAndRejectsEmptyOne(t *testing.T) {
+	o := newOffice(t)
+	o.load(`language: 1
+district: shire
+calendar: england
+units:
+  front: {title: Front, officers: {bob: auditor, cy@shire.example: {login: cy@county.example, roles: [auditor]}}}
+roles: {auditor: front}
+`)
+	for login, want := range map[string]string{
+		"cy@county.example": "cy@shire.example", "cy@shire.example": "", "": "",
+	} {
+		if who, err := o.FindByLogin(t.Context(), "shire", login); who.Officer != want || (err == nil) != (want != "") {
+			t.Errorf("the login %q belongs to %q, %v; want %q", login, who.Officer, err, want)
+		}
+	}
+}
+
+func TestNewRejectsNegativeDurations(t *testing.T) {
+	o := newOffice(t)
+	for _, config := range []signin.Config{{Session: -time.Hour}, {Idle: -time.Hour}} {
+		if _, err := signin.New(o.engine, config); !errors.Is(err, errs.ErrInvalid) {
+			t.Errorf("New with %+v = %v, want ErrInvalid", config, err)
 		}
 	}
 }
