@@ -1,0 +1,172 @@
+package authz_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func TestOperatorWhoActsForOfficerLearnsOnlyThatOfficersPartOfConfidentialCase(t *testing.T) {
+	w := newTown(t)
+	ordinary, confidential := w.open("ward", "licence"), w.openReport()
+	for actor, want := range map[string]string{
+		"": receipt, journal.Applicant: receipt, journal.Program: receipt, // none of these is an officer
+		"lan": receipt, "Mai Lan": receipt, "binh": nothing, "chi": nothing, "nobody": nothing,
+		"em": progress, "Vu Em": progress,
+		"province:huong": progress, "province:khoa": nothing, "nowhere:em": nothing,
+	} {
+		c := w.actingAs(w.operator(), actor)
+		if got := w.learns(c, confidential); got != want {
+			t.Errorf("as %q, the operator learns %q of a confidential case, want %q", actor, got, want)
+		}
+		if got := w.learns(c, ordinary); got != receipt {
+			t.Errorf("as %q, the operator learns only %q of an ordinary case", actor, got)
+		}
+	}
+	if got := w.actingAs(w.operator(), journal.Applicant).Actor(); got != "" {
+		t.Errorf("the operator acts for the applicant, but is restricted to the officer %q", got)
+	}
+	if got := w.learns(w.actingAs(w.officer("chi"), "lan"), confidential); got != nothing {
+		t.Errorf("Chi claims to act for Lan, and learns %q", got)
+	}
+}
+
+// The desk's time runs out on Tuesday evening, and the permit then asks the police. No engine has run to record that.
+func TestChildThatIsDueButNotStoredIsHiddenInQueryAboutThePast(t *testing.T) {
+	permit := Replaced(ProcedureTexts["permit"], "Consult, to: ask", "Consult, after: expiry, to: ask")
+	c := CityRunning(t, permit)
+	parent := c.Open("")
+	now := Monday.Add(48 * time.Hour)
+	Must(t, c.Store.Advance(t.Context(), now))
+	child := record.CaseKey("police", c.CaseOf("ward", parent.Case).Children[0].ID)
+
+	for name, want := range map[string]bool{"opinion": false, "permit": true} {
+		service := &view.Service{Name: "portal", Procedures: []string{name}, ForHeads: true}
+		client := c.As(view.Identity{District: "police", Officer: "dung", Service: service}).At(now.Add(-time.Hour))
+		checker := town{City: c}.checker(apicall.Unwrap(client))
+		Must(t, checker.ProjectCases(t.Context(), record.CaseKey("ward", parent.Case))) // opens the child in memory
+		if got, err := checker.Hides(t.Context(), child); err != nil || got != want {
+			t.Errorf("for a portal that covers only %q, Hides = %t, %v; want %t", name, got, err, want)
+		}
+	}
+}
+
+func TestCaseIsHiddenByTodaysReadersInQueryAboutThePast(t *testing.T) {
+	w := newTown(t)
+	key := w.open("ward", "report")
+	Must(t, w.Advance(t.Context(), Monday.Add(time.Hour)))
+	w.exclude(key, "binh")
+	for _, at := range []time.Time{Monday.Add(-time.Minute), Monday.Add(time.Minute)} { // around its opening
+		if isHidden, err := w.checker(w.officer("binh").Rewound(at)).Hides(t.Context(), key); err != nil || !isHidden {
+			t.Errorf("as of %v, Hides = %t, %v for an officer who was excluded later", at, isHidden, err)
+		}
+	}
+}
+
+func TestNumberOfDamagedCaseIsOnlyForThoseWhoSeeWholeDistrict(t *testing.T) {
+	w := newTown(t)
+	ordinary, confidential := w.open("ward", "licence"), w.openReport()
+	number := w.CaseOf("ward", ordinary.Case.String()).Number
+	for name, c := range map[string]struct {
+		scope snapshot.Scope
+		op    auth.Operation
+		key   store.Key
+		want  string
+	}{
+		"an officer":                         {w.officer("chi"), auth.OpCaseShow, ordinary, number},
+		"an officer who wants personal data": {w.officer("chi"), auth.OpCasePersonal, ordinary, ""},
+		"the administrator":                  {w.officer("gam"), auth.OpCaseShow, ordinary, ""},
+		"a portal":                           {w.service(portal, "chi"), auth.OpCaseShow, ordinary, ""},
+		"a reader of a confidential case":    {w.officer("lan"), auth.OpCaseShow, confidential, ""},
+		"an officer, if the row is damaged":  {w.damaged(true).officer("chi"), auth.OpCaseShow, ordinary, ""},
+	} {
+		if got, err := w.checker(c.scope).NumberOfDamaged(t.Context(), c.op, c.key); err != nil || got != c.want {
+			t.Errorf("%s is told %q, %v; want %q", name, got, err, c.want)
+		}
+	}
+}
+
+func TestOnlyErrorAboutDamagedCaseGetsItsNumber(t *testing.T) {
+	w := newTown(t)
+	key := w.open("ward", "licence")
+	number := w.CaseOf("ward", key.Case.String()).Number
+	damage := &store.CorruptError{District: "ward", Case: key.Case}
+	for name, c := range map[string]struct {
+		err  error
+		want bool
+	}{
+		"a damaged case":                      {errmap.DamagedCase("", damage), true},
+		"a damaged case that is not named":    {errmap.DamagedCase("", store.ErrCorrupt), false},
+		"damage that is not about a case yet": {damage, false},
+	} {
+		got := w.checker(w.officer("chi")).NameDamaged(t.Context(), c.err)
+		if strings.Contains(got.Error(), number) != c.want {
+			t.Errorf("%s: the error is %v; want the number: %t", name, got, c.want)
+		}
+	}
+}
+
+// Each letter stands for a case that the search matches: v is visible to Chi, and h is hidden. The limit is 2.
+func TestHiddenCasesDoNotCountTowardsLimitOfSearch(t *testing.T) {
+	w := newTown(t)
+	ids := map[rune]uuid.UUID{'v': w.open("ward", "licence").Case, 'h': w.openReport().Case}
+	chi := w.checker(w.officer("chi"))
+	idsOf := func(letters string) (all []uuid.UUID) {
+		for _, letter := range letters {
+			all = append(all, ids[letter])
+		}
+		return all
+	}
+	for _, c := range []struct {
+		matches, want string
+		limits        []int
+	}{
+		{"h", "h", []int{2}}, // a short result is left for the caller to filter
+		{"vvv", "vv", []int{2}},
+		{"vh", "v", []int{2, 4}},
+		{"hvvvv", "vv", []int{2, 4}},
+		{"hhhhvh", "v", []int{2, 4, 8}},
+	} {
+		var limits []int
+		got, err := chi.SearchPastHidden(t.Context(), "ward", 2, func(n int) ([]uuid.UUID, error) {
+			limits = append(limits, n)
+			return idsOf(c.matches[:min(n, len(c.matches))]), nil
+		})
+		if err != nil || !slices.Equal(got, idsOf(c.want)) || !slices.Equal(limits, c.limits) {
+			t.Errorf("%s: found %v with limits %v, %v; want %s with %v", c.matches, got, limits, err, c.want, c.limits)
+		}
+	}
+}
+
+func TestFailedCommandDoesNotRevealHiddenCase(t *testing.T) {
+	w := newTown(t)
+	key := w.openReport()
+	for _, c := range []struct {
+		officer       string
+		failure, want error
+	}{
+		{"lan", errs.ErrConflict, errs.ErrConflict},
+		{"chi", errs.ErrConflict, errs.ErrNotFound},
+		{"chi", errs.ErrUnavailable, errs.ErrUnavailable},
+		{"chi", nil, nil},
+	} {
+		if err := w.checker(w.officer(c.officer)).UnlessHidden(t.Context(), key, c.failure); !errors.Is(err, c.want) {
+			t.Errorf("%s is told %v instead of %v, want %v", c.officer, err, c.failure, c.want)
+		}
+	}
+}
