@@ -35,3 +35,29 @@ C37 states.sign.within [whole] [sign]`},
 		}), `C48 states.sign.transitions.send_back`},
 	})
 }
+
+func TestTaskNeedsWayOutAndNoOtherWait(t *testing.T) {
+	observe := func(l *licence) any {
+		l.sign.Task = "seal"
+		l.grant.By = append(l.grant.By, ByProgram)
+		return reported("C48", "C49")(l)
+	}
+	runLicence(t, observe, []licenceCase{
+		{"an officer can only leave the case there", func(l *licence) {
+			l.on(l.sign, "mark", "")
+		}, "C49W states.sign [sign]"},
+		{"the applicant may finish a task that is no payment", func(l *licence) {
+			l.grant.By = []string{ByApplicant}
+		}, ""},
+		{"a child as well", func(l *licence) { l.opinion(l.sign) }, "C48 waits states.sign.task"},
+	})
+}
+
+func TestUnreadableTaskIsNotReportedAsMissing(t *testing.T) {
+	l := newLicence()
+	l.grant.By = []string{ByProgram}
+	l.unreadable("states.sign.task")
+	if got := reported("C48")(l); got != "" {
+		t.Errorf("got %q, want no error", got)
+	}
+}

@@ -258,3 +258,22 @@ func (c catalogue) follow(t *rapid.T, circle string) {
 		t.Fatalf("%s does not come back", circle)
 	}
 }
+
+func TestDependencyCycleIsReportedEvenIfItAlsoWaitsForAnotherCycle(t *testing.T) {
+	c := catalogue{}
+	c.add("alley", from("land_plan", "land-use"))
+	c.add("land-use", from("alley_plan", "alley"), from("card", "renewal"))
+	c.add("renewal", from("card", "renewal"))
+	want := "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]"
+	if got := c.diagnostics(t, "alley"); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestProcedureMayNameItselfAsIssuerBeforeItIsInCatalogue(t *testing.T) {
+	l := newLicence()
+	l.Documents[1].ResultOf = []string{"licence"}
+	if got := reported("C43")(l); got != "" {
+		t.Errorf("got %q, want no warning", got)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,4 +193,44 @@ func TestGuardsAreDescribedInPlainLanguage(t *testing.T) {
 			t.Errorf("%s: %q, want %q", guard, got, want)
 		}
 	}
+}
+
+func TestHasProtectsOnlyReadsThatDependOnItsBeingTrue(t *testing.T) {
+	for guard, isSafe := range map[string]bool{
+		"has(data.large) ? data.large : false":             true,
+		"!has(data.large) ? false : data.large":            true,
+		"data.large ? true : false":                        false,
+		"!has(data.large) ? data.large : false":            false,
+		"has(data.large) ? false : data.large":             false,
+		"data.large && data.large":                         false,
+		"has(data.large) && has(data.note) || data.large":  false,
+		"!has(data.large) && has(data.note) || data.large": false,
+	} {
+		l, want := newLicence(), ""
+		l.Open.When = guard
+		if !isSafe {
+			want = "C21 open.when [large] [open]"
+		}
+		if got := reported("C18", "C21")(l); got != want {
+			t.Errorf("%s gives %q, want %q", guard, got, want)
+		}
+	}
+}
+
+func TestBarInSyntaxErrorIsNotTakenForSeparatorOfLanguages(t *testing.T) {
+	l := newLicence()
+	l.Open.When = "true 'a | b'"
+	if got := reported("C18")(l).(string); !strings.Contains(got, "a ¦ b") {
+		t.Errorf("got %q, want it to quote the whole text", got)
+	}
+}
+
+func TestInvalidConditionIsReportedWhereverItAppears(t *testing.T) {
+	runLicence(t, reported("C19"), []licenceCase{
+		{"400 characters", func(l *licence) { l.Open.When = "data.note == '" + strings.Repeat("ế", 385) + "'" }, ""},
+		{"401 characters in two places", func(l *licence) {
+			l.Open.When = "data.note == '" + strings.Repeat("a", 386) + "'"
+			l.pass.When = l.Open.When
+		}, "C19 open.when\nC19 states.check.transitions.pass.when"},
+	})
 }

@@ -318,3 +318,44 @@ func TestRenamingAnOutsideBodyChangesTheRulesHash(t *testing.T) {
 		t.Errorf("%d names give %d rules hashes", len(names), len(hashes))
 	}
 }
+
+// The expected members follow the grammar in the package comment.
+func TestRulesAndTextsContainWhatGrammarPrescribes(t *testing.T) {
+	for _, c := range []struct {
+		want   string
+		change func(l *licence)
+	}{
+		{`"confidential":true`, func(l *licence) { l.Confidential = true }},
+		{`"internal":true`, func(l *licence) { l.Internal = true }},
+		{`"deadline":false`, func(l *licence) { l.legal.IsPeriod = true }},
+		{`"roll_forward":true`, func(l *licence) { l.legal.Ending.RollsForward = true }},
+		{`"cut":"15:30"`, func(l *licence) { l.sign.Within = within("1 day cut-off 15:30") }},
+		{`"cut":"00:00"`, func(l *licence) { l.sign.Within = within("1 day cut-off 00:00") }},
+		{`"take_back":false`, func(l *licence) { l.pass.NoTakeBack = true }},
+		{`"follows":"steps-1"`, func(l *licence) { l.delegate("study") }},
+		{
+			`"view":{"at":"police","follows":"opinion-1","procedure":"licence--view","within":{"n":1,"unit":"day"}}`,
+			func(l *licence) { l.opinion(l.check) },
+		},
+		{
+			`"within":[{"n":5,"unit":"day","when":"has(data.day)"},{"n":10,"unit":"day"}]`,
+			func(l *licence) { l.opinion(l.check).Within = shorterIfGiven("day") },
+		},
+		{`"level":"commune"`, func(l *licence) { l.Level = "commune" }},
+		{`"sector":"Text"`, func(l *licence) { l.Sector = someText }},
+		{`"legal.decision":"12/QĐ"`, func(l *licence) { l.Legal.Decision = "12/QĐ" }},
+		{`"legal.differs.rule":"Text"`, func(l *licence) { l.Legal.Differs = []Named{{"rule", someText}} }},
+		{`"open.branches.1.refuse":"Text"`, func(l *licence) { l.branch(l.Open, BranchDef{Refuse: someText}) }},
+		{`"states.sign.agency":"Text"`, func(l *licence) { l.sign.Agency = someText }},
+		{`"states.sign.moves.grant.suspends":"Text"`, func(l *licence) {
+			l.grant.Suspends = &Suspension{Reason: someText}
+		}},
+	} {
+		l := newLicence()
+		c.change(l)
+		m := l.machine()
+		if got := string(m.Canonical()) + string(m.Texts()); !strings.Contains(got, c.want) {
+			t.Errorf("%s is missing from %s", c.want, got)
+		}
+	}
+}

@@ -87,3 +87,9 @@ func TestAcceptedPatternsMatchSameTextsInJavaScript(t *testing.T) {
 		}
 	}
 }
+
+func TestInvalidPatternMatchesNothing(t *testing.T) {
+	if matchesPattern("(?i)a", "a") {
+		t.Error("a pattern that JavaScript rejects matches a text")
+	}
+}

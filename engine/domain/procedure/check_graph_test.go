@@ -1,0 +1,126 @@
+package procedure
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestCaseMustBeAbleToEndWithDecision(t *testing.T) {
+	runLicence(t, reported("C09"), []licenceCase{
+		{"cancelling is no way out", func(l *licence) {
+			l.granted.Outcome = Cancelled
+		}, "C09 states.check\nC09 states.sign"},
+		{"no case is stuck in an unreachable state", func(l *licence) {
+			l.work("orphan", "sign").Transitions[0].AtMost = 1
+		}, ""},
+	})
+}
+
+func TestWaitForDocumentsFollowsRequestAndHasOneWayOn(t *testing.T) {
+	runLicence(t, reported("C45"), []licenceCase{
+		{"a branch asks, and the case cannot go on", func(l *licence) {
+			l.wait("granted")
+			l.branch(l.pass, BranchDef{To: "wait", Issues: []IssuedDocument{SupplementRequest}})
+		}, "C45 states.wait.transitions [wait]"},
+		{"the office works on after asking", func(l *licence) {
+			l.pass.Issues = []IssuedDocument{SupplementRequest}
+		}, ""},
+		{"nothing was asked for", func(l *licence) {
+			l.wait("sign").Transitions[0].After = &Trigger{Kind: TriggerSupplied}
+		}, "C45 states.wait.transitions [wait]"},
+	})
+}
+
+func TestLoopOfWorkMustBeMarkedOrLimited(t *testing.T) {
+	runLicence(t, reported("C28", "C17"), []licenceCase{
+		{"another office's answer is work", func(l *licence) {
+			l.delegate("study")
+			l.on(l.sign, "again", "check")
+		}, "C28 states.sign.transitions.again [check → sign → check]"},
+		{"a transition to its own state is no loop", func(l *licence) { l.on(l.sign, "again", "sign") }, ""},
+		{"no case loops in unreachable states", func(l *licence) {
+			l.work("here", "there")
+			l.work("there", "here")
+		}, ""},
+	})
+}
+
+func TestEventsAndChildrenOfUnreachableStatesDoNotCount(t *testing.T) {
+	runLicence(t, reported("C16", "C23"), []licenceCase{
+		{"an event that cannot happen bars nobody", func(l *licence) {
+			l.work("orphan", "sign")
+			l.grant.NotBy = []string{"leave_orphan"}
+		}, "C23 states.sign.transitions.grant.not_by [leave_orphan]"},
+		{"no case waits there for a child", func(l *licence) {
+			l.work("orphan", "sign").Transitions[0].After = &Trigger{Kind: TriggerAnyChild}
+		}, ""},
+	})
+}
+
+func TestConfidentialCaseCannotWaitForAdvisoryOpinions(t *testing.T) {
+	l := newLicence()
+	l.Confidential, l.pass.After = true, &Trigger{Kind: TriggerAllChildren}
+	if got, want := reported("C16")(l), "C16 children states.check.transitions.pass"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAnyMentionInRulesCountsAsUse(t *testing.T) {
+	// used lists the declarations that C36 spares, apart from those that every licence uses.
+	used := func(l *licence) any {
+		warnings := fmt.Sprint(reported("C36")(l))
+		return slices.DeleteFunc([]string{"police", "plan", "day", "place", "note"}, func(name string) bool {
+			return strings.Contains(warnings, "."+name)
+		})
+	}
+	runLicence(t, used, []licenceCase{
+		{"nothing", nil, "[]"},
+		{"a timer's condition", func(l *licence) { l.legal.Within = shorterIfGiven("day") }, "[day]"},
+		{"a state's end date", func(l *licence) { l.check.Within = onlyLimit(untilDay) }, "[day]"},
+		{"a transition's condition", func(l *licence) { l.pass.When = "has(data.day)" }, "[day]"},
+		{"a trigger", func(l *licence) { l.pass.After = &Trigger{Limit: untilDay} }, "[day]"},
+		{"a suspension", func(l *licence) {
+			l.on(l.check, "hold", "").Suspends = &Suspension{Limit: untilDay}
+		}, "[day]"},
+		{"a branch's condition and input", func(l *licence) {
+			l.branch(l.pass, BranchDef{When: "has(data.day)", Needs: needs("plan")})
+		}, "[plan day]"},
+		{"a step's owner, limit and input, but not all that its office receives", func(l *licence) {
+			step := l.delegate("study")
+			l.check.At, step.Owner, step.Within, step.Needs = "place", "police", shorterIfGiven("day"), needs("plan")
+		}, "[police plan day place]"},
+		{"an opinion's condition, limit and input", func(l *licence) {
+			view := l.opinion(l.check)
+			view.When, view.Within, view.With = "has(data.note)", onlyLimit(untilDay), []Pair{{"sketch", "plan"}}
+		}, "[police plan day note]"},
+	})
+}
+
+func TestStateThatOnlyTimeCanAdvanceShouldBeWait(t *testing.T) {
+	observe := func(l *licence) any {
+		l.pass.After = &Trigger{Kind: TriggerExpiry}
+		return reported("C47")(l)
+	}
+	const warning = "C47W states.check [check]"
+	runLicence(t, observe, []licenceCase{
+		{"no other transition", nil, warning},
+		{"an officer can go on", func(l *licence) { l.on(l.check, "skip", "sign") }, ""},
+		{"the applicant can go on", func(l *licence) {
+			l.on(l.check, "skip", "sign").By = []string{ByApplicant}
+		}, warning},
+		{"the parent can go on", func(l *licence) {
+			l.on(l.check, "skip", "granted").By = []string{ByParent}
+		}, warning},
+		{"all states share the way on", func(l *licence) { l.everywhere("skip", "granted") }, warning},
+		{"an officer can send back", func(l *licence) { l.on(l.check, "redo", "sign").SendsBack = true }, warning},
+		{"an officer can refuse", func(l *licence) {
+			l.on(l.check, "refuse", l.end("refused", Refused).Name)
+		}, warning},
+		{"an officer can ask for documents", func(l *licence) {
+			l.on(l.check, "ask", "sign").Issues = []IssuedDocument{SupplementRequest}
+		}, warning},
+		{"refusing is the whole work of another state", func(l *licence) { l.granted.Outcome = Refused }, warning},
+	})
+}

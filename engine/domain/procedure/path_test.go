@@ -1,0 +1,68 @@
+package procedure
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestNoCaseIsLedToUnknownState(t *testing.T) {
+	if newLicence().machine().LeadsTo("nowhere", func(*State, *Transition) bool { return true }) {
+		t.Error("a case can reach a state that does not exist")
+	}
+}
+
+func TestBranchIsOnwardIfItLeadsTowardsDecision(t *testing.T) {
+	observe := func(l *licence) any {
+		m := l.machine()
+		pass := m.State("check").Transition("pass")
+		return m.IsOnward(m.State("check"), pass, &pass.Branches[0])
+	}
+	request := []IssuedDocument{SupplementRequest}
+	runLicence(t, observe, []licenceCase{
+		{"towards the result", nil, true},
+		{"a return", func(l *licence) { l.pass.SendsBack = true }, false},
+		{"a request for documents", func(l *licence) { l.pass.Issues = request }, false},
+		{"a branch that requests documents", func(l *licence) {
+			l.branch(l.pass, BranchDef{To: "sign", Issues: request})
+		}, false},
+		{"a branch that lists missing documents", func(l *licence) {
+			l.branch(l.pass, BranchDef{To: "sign", Needs: needs("lacks")})
+		}, false},
+		{"towards a refusal, if nothing else is left", func(l *licence) { l.granted.Outcome = Refused }, true},
+		{"to the refusal, if nothing else is left", func(l *licence) {
+			l.pass.To = l.end("refused", Refused).Name
+		}, true},
+		{"to a withdrawal", func(l *licence) { l.pass.To = l.end("withdrawn", Withdrawn).Name }, false},
+		{"to a state that can only send back", func(l *licence) {
+			l.on(l.check, "skip", "granted")
+			l.grant.To, l.grant.SendsBack = "check", true
+		}, false},
+	})
+}
+
+func TestStateAssumesValuesThatEveryPathProvidesAndRulesUse(t *testing.T) {
+	l := newLicence()
+	l.Open.Needs, l.pass.Needs = needs("form", "note", "large", "urgent?"), needs("day")
+	l.sign.Within, l.grant.When = onlyLimit(untilDay), "data.large && has(data.urgent)"
+	l.consult(l.sign)
+	m := l.machine()
+	for state, want := range map[string][]string{
+		"check": {"form", "large"}, "sign": {"day", "form", "large"}, "nowhere": nil,
+	} {
+		if got := m.Assumes(state); !slices.Equal(got, want) {
+			t.Errorf("%s assumes %q, want %q", state, got, want)
+		}
+	}
+}
+
+func TestBudgetsWithOtherConditionsDiffer(t *testing.T) {
+	l := newLicence()
+	l.legal.Within, l.check.Within = shorterIfGiven("day"), shorterIfGiven("day")
+	l.sign.Within = shorterIfGiven("note")
+	m := l.machine()
+	for state, want := range map[string]bool{"check": true, "sign": false} {
+		if got := m.State(state).Within.Equal(m.Timers[0].Within); got != want {
+			t.Errorf("the budget of %s equals the timer's: %v, want %v", state, got, want)
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package procedure
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+func TestProcedureIsGeneratedOnlyForRequests(t *testing.T) {
+	observe := func(l *licence) any {
+		names := []string{"check", "view", AdvisoryRequest}
+		return slices.DeleteFunc(names, func(name string) bool { return l.Request(name) == nil })
+	}
+	runLicence(t, observe, []licenceCase{
+		{"steps and an opinion", func(l *licence) {
+			l.delegate("study")
+			l.opinion(l.sign)
+		}, "[check view advisory-opinion]"},
+		{"a child with its own procedure", func(l *licence) { l.consult(l.sign) }, "[advisory-opinion]"},
+		{"a confidential case asks for no advice", func(l *licence) { l.Confidential = true }, "[]"},
+		{"a request asks for no advice", func(l *licence) { l.Name = "licence--view" }, "[]"},
+	})
+}
+
+func TestRequestHasNationalStatusesOnlyIfItsParentDoes(t *testing.T) {
+	// The states are asked, agreed, objected and recalled.
+	observe := func(l *licence) any {
+		return mapSlice(l.Request(AdvisoryRequest).States, func(s StateDef) int { return int(s.NationalStatus) })
+	}
+	runLicence(t, observe, []licenceCase{
+		{"without", nil, "[0 0 0 0]"},
+		{"with", func(l *licence) { l.check.NationalStatus = 4 }, "[4 10 8 8]"},
+	})
+}
+
+func TestOtherOfficeMayFillInFieldThatIsReservedInParent(t *testing.T) {
+	l := newLicence()
+	l.field("note").By = ByParent
+	if !l.Request(AdvisoryRequest).field("note").MayFill(ByOffice) {
+		t.Error("the other office may not fill in the field")
+	}
+}
+
+// A state may have 32 transitions. If the parent has that many, the request's step has no room for the recall.
+func TestErrorInGeneratedProcedureIsReportedWhereRequestIsDeclared(t *testing.T) {
+	l := newLicence()
+	l.delegate("study")
+	for i := range 31 {
+		l.on(l.check, fmt.Sprint("answer", i), "sign")
+	}
+	if got, want := reported()(l), "C04 states.check.steps"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

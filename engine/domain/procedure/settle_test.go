@@ -1,0 +1,15 @@
+package procedure
+
+import "testing"
+
+func TestWaitForApplicantSettlesCaseUnlessOfficeWorkCanFollow(t *testing.T) {
+	runLicence(t, func(l *licence) any { return l.machine().Settles("wait") }, []licenceCase{
+		{"the case can only end", func(l *licence) { l.wait("granted") }, true},
+		{"work follows", func(l *licence) { l.wait("sign") }, false},
+		{"a transition stays in the wait", func(l *licence) { l.on(l.wait("granted"), "remind", "") }, true},
+		{"two waits lead to each other", func(l *licence) {
+			l.on(l.wait("granted"), "post", "posted")
+			l.work("posted", "wait").WaitsFor = WaitsForApplicant
+		}, true},
+	})
+}
