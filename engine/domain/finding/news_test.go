@@ -88,3 +88,12 @@ func TestPingPongFindingIsAnnouncedAsNewForEachOfficerWhoJoinsLoop(t *testing.T)
 		t.Error(err)
 	}
 }
+
+func TestSecondFindingThatCitesSameEntriesAsKnownOneIsNew(t *testing.T) {
+	w := lateForSigning(t)
+	known := w.findings()[0]
+	news, err := finding.NewSince(w, w.historyNow(), []finding.Finding{known, known}, w.entries)
+	if err != nil || !slices.Equal(news, []int{1}) {
+		t.Errorf("new findings = %v, %v; want only the second", news, err)
+	}
+}

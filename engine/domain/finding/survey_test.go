@@ -242,3 +242,11 @@ func TestSurveyReleasesEndedCasesBehindOneWithDistantDueDate(t *testing.T) {
 		t.Errorf("released %d cases early, want the 500 letters alone", len(released))
 	}
 }
+
+func TestSurveyOfWholeDistrictListsFindingThatNamesNobody(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + "\n03/03/2026 09:00 a forward unit=e reason\n03/03/2026 10:00 e forward unit=a reason")
+	if cases := w.surveyUntil(w, "03/03/2026 17:00").Cases; len(cases) != 1 || !cases[0].IsRoute() {
+		t.Errorf("findings = %+v, want the loop", cases)
+	}
+}

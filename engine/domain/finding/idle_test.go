@@ -1,0 +1,26 @@
+package finding_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/organisation"
+)
+
+// The step is due on Monday 18 May. Two days of leave extend the expert's own turn until Wednesday.
+func TestIdleOfficerIsNamedOnlyAfterTheirOwnTurnWithoutLeave(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play("04/05/2026 08:00 desk open\n04/05/2026 08:00 expert claim")
+	w.reorganise("04/05/2026 17:30", func(f *organisation.File) {
+		tuesday := calendar.DateOf(2026, 5, 5)
+		f.Leave = []organisation.Leave{{Officer: "expert", From: tuesday, To: tuesday + 1}}
+	})
+	w.do("20/05/2026 16:00")
+	w.wantParties("idle", "held expert")
+	w.do("21/05/2026 09:00")
+	w.wantParties("idle", "held expert/expert")
+
+	// A day that a head excuses extends the turn too.
+	w.entries = withRuling(w.entries, "21/05/2026 09:00", "07/05/2026 08:00", "07/05/2026 17:00")
+	w.wantParties("idle", "held expert")
+}

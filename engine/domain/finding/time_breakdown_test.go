@@ -1,0 +1,78 @@
+package finding_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// The expert claims the case on Monday 4 May at 08:00, and the period ends 24 working hours later.
+func TestOwnersTimeIsSplitIntoWorkedWatchedAndOthers(t *testing.T) {
+	waits := func(w *world) { w.play("04/05/2026 17:00 expert ask\n05/05/2026 17:00 expert answered") }
+	isAway := func(w *world) {
+		day := calendar.DateOf(2026, 5, 5)
+		w.reorganise("04/05/2026 17:30", func(f *organisation.File) {
+			f.Leave = []organisation.Leave{{Officer: "expert", From: day, To: day}}
+		})
+	}
+	isExcused := func(w *world) {
+		w.entries = withRuling(w.entries, "06/05/2026 09:00", "05/05/2026 08:00", "05/05/2026 17:00")
+	}
+	unit, officer := finding.Owner{Unit: "expert"}, finding.Owner{Officer: "expert"}
+
+	for _, c := range []struct {
+		name    string
+		tuesday func(*world)
+		owner   finding.Owner
+		want    string
+	}{
+		{"a unit waits for another body", waits, unit, "16 8 0"},
+		{"an officer is on leave", isAway, officer, "16 0 8"},
+		{"a unit's officer is on leave", isAway, unit, "24 0 0"},
+		{"an officer is excused", isExcused, officer, "16 8 0"},
+		{"another unit is excused", func(w *world) {
+			w.do("04/05/2026 17:00 expert submit")
+			isExcused(w)
+		}, unit, "8 0 16"},
+	} {
+		w := newWorld(t, "licence", standard(t))
+		w.play("04/05/2026 08:00 desk open\n04/05/2026 08:00 expert claim")
+		c.tuesday(w)
+
+		s := finding.Survey{ConfigLog: w, To: at("06/05/2026 17:00"), Owner: c.owner}
+		s.Machine = func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil }
+		for i := range w.entries {
+			if err := s.Add(w.c.ID, &w.entries[i]); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.Finish(); err != nil {
+			t.Fatal(err)
+		}
+		b := s.Breakdowns[0]
+		if got := fmt.Sprint(b.Worked.Hours(), b.Watched.Hours(), b.Others.Hours()); got != c.want {
+			t.Errorf("%s on Tuesday: hours worked, watched and of others are %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestUnitThatOnlyWaitedForApplicantHasWatchedCase(t *testing.T) {
+	w := newTown(t)
+	w.open("c", "permit", at("02/03/2026 08:00"))
+	w.do("c", at("02/03/2026 10:00"), "expert", "request", "reason=x", "lacks=plan")
+	got := w.survey(finding.Survey{To: at("02/03/2026 17:00"), Owner: finding.Owner{Unit: "desk"}}).Breakdowns
+	want := []finding.Breakdown{{
+		Watched: 6 * time.Hour, Others: 2 * time.Hour, District: "d1", Case: "c", Procedure: "permit", Open: true,
+	}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("time of the desk (-want +got):\n%s", diff)
+	}
+}
