@@ -42,6 +42,10 @@ func TestOwnersTimeIsSplitIntoWorkedWatchedAndOthers(t *testing.T) {
 			w.do("04/05/2026 17:00 expert submit")
 			isExcused(w)
 		}, unit, "8 0 16"},
+		{"a unit that never had the case is charged", func(w *world) {
+			isExcused(w)
+			w.entries[len(w.entries)-1].Ruling.Charge = "leader"
+		}, finding.Owner{Unit: "leader"}, "8 0 16"},
 	} {
 		w := newWorld(t, "licence", standard(t))
 		w.play("04/05/2026 08:00 desk open\n04/05/2026 08:00 expert claim")
