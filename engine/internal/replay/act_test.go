@@ -168,6 +168,9 @@ func (o *office) correct(at time.Time, name, event string, values ...string) {
 // onBothStores calls check with the database, and then with an audit copy of it.
 func (o *office) onBothStores(check func(store.Store)) {
 	check(o.store)
+	if o.skipsCopies {
+		return
+	}
 	must(o, sqlite.WriteAtomically(o.Context(), sqlite.Config{Path: filepath.Join(o.TempDir(), "audit.db")}, true, func(to *sqlite.Store) error {
 		_, err := backup.Write(o.Context(), o.engine, to, backup.Options{ForAudit: true})
 		return err

@@ -111,12 +111,20 @@ func (d *database) overwrite(t testing.TB, from *database) {
 // The attacker is the operator, who has direct access to the database.
 type scene struct {
 	*ward
-	db, scratch *database
+	db, scratch *database // nil if the district is kept in memory
+	skipsCopies bool      // checks that would also audit a copy of the database audit only the database
 }
 
 // rewrite replaces the district's history with that of the given steps. The new entries obey the rules and have valid
 // hashes, because a real engine writes them in a scratch database.
 func (s *scene) rewrite(steps []step) {
+	if s.db == nil {
+		forger := newWard(s, inMemory())
+		forger.play(without(steps, "witness")...)
+		s.start(forger.store)
+		return
+	}
+
 	forged := s.scratch.open(s)
 	s.scratch.empty(s)
 	newWard(s, forged).play(without(steps, "witness")...)
@@ -163,6 +171,9 @@ func (s *scene) auditCopy() (v auditview.Audit) {
 // returns them.
 func (s *scene) onBoth(failedAt auditview.Check, want ...string) []auditview.Audit {
 	s.Helper()
+	if s.skipsCopies {
+		return []auditview.Audit{expect(s, auditOf(s, s.store, s.checkpoints), failedAt, want...)}
+	}
 	return []auditview.Audit{expect(s, s.auditEveryWay(s.checkpoints), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
 }
 
@@ -176,10 +187,11 @@ func (s *scene) auditEveryWay(checkpoints checkpoint.Archive) (v auditview.Audit
 	if !reflect.DeepEqual(parallel, v) {
 		s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
 	}
-	if v.OK {
+	checker, isDatabase := s.store.(store.Checker)
+	if v.OK || !isDatabase {
 		return v
 	}
-	if busy := auditWithWorkers(s, &busyStore{Store: s.store, Checker: s.store.(store.Checker)}, checkpoints, 8, 1); busy.OK {
+	if busy := auditWithWorkers(s, &busyStore{Store: s.store, Checker: checker}, checkpoints, 8, 1); busy.OK {
 		s.Errorf("in a database in use, this is not caught: %s", v.Verdict.EN)
 	}
 	return v
@@ -396,13 +408,38 @@ func TestEachAttackIsDetectedByAuditWhileSameActionDoneHonestlyPasses(t *testing
 			}
 			for _, attack := range played {
 				t.Run(attack.name, func(t *testing.T) {
-					s := &scene{newWard(t, db.open(t)), db, scratch}
+					s := &scene{ward: newWard(t, db.open(t)), db: db, scratch: scratch}
 					db.empty(t)
 					db.unpublish(t)
 					s.play(week()...)
 					attack.play(s)
 				})
 			}
+		})
+	}
+}
+
+// The test above plays only a sample, because writing audit copies is slow. This one plays every attack without them.
+func TestAuditOfTheDatabaseItselfDetectsEveryAttack(t *testing.T) {
+	db, scratch := newSQLite(t), newSQLite(t)
+	for _, attack := range slices.Concat(attacks, frauds) {
+		t.Run(attack.name, func(t *testing.T) {
+			s := &scene{ward: newWard(t, db.open(t)), db: db, scratch: scratch, skipsCopies: true}
+			db.empty(t)
+			db.unpublish(t)
+			s.play(week()...)
+			attack.play(s)
+		})
+	}
+}
+
+// These acts need no access to the database, so all of them are played in memory.
+func TestAuditListsEveryActThatImprovesTheFiguresAndNoHonestOne(t *testing.T) {
+	for _, act := range slices.Concat(acts, rulingActs, staffActs, ownWordActs) {
+		t.Run(act.name, func(t *testing.T) {
+			s := &scene{ward: newWard(t, inMemory()), skipsCopies: true}
+			s.play(week()...)
+			act.play(s)
 		})
 	}
 }

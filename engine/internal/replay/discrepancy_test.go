@@ -3,6 +3,7 @@ package replay_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -13,12 +14,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/canonical"
 	"github.com/motcua/motcua/engine/domain/checkpoint"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/service/storeaudit"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
@@ -93,6 +96,10 @@ var storeFaults = []fault{
 		func(s *storedData) { s.items[kv.Restore] = []store.Item{{Value: []byte("{")}} },
 		"/0: the record that marks this database as a backup is damaged…",
 	},
+	{"the list of cases is damaged", func(s *storedData) {
+		damage := map[string]error{"Cases": &store.CorruptError{Why: i18n.Verbatim("a bad page")}}
+		s.onRead = func(method string) error { return damage[method] }
+	}, "/0: a bad page"},
 	{"the list of national codes is damaged", alone("late", func(s *storedData) {
 		damage := map[string]error{"Codes": &store.CorruptError{Why: i18n.Verbatim("a bad page")}}
 		s.onRead = func(method string) error { return damage[method] }
@@ -145,6 +152,8 @@ var districtFaults = []fault{
 		metadata := &s.items[kv.Metadata][0]
 		metadata.Value = bytes.Replace(metadata.Value, []byte("delta"), []byte("coast"), 1)
 	}, "/0: the stored metadata of the configuration log does not match the log's records"},
+	{"the metadata has other logins", func(s *storedData) { s.setLogins([]byte{1, 2}) }, "/0: the stored metadata…"},
+	{"the metadata does not know the logins", func(s *storedData) { s.setLogins(nil) }, ""},
 	{
 		"the summaries are ahead of the log", func(s *storedData) { s.summarised.Log++ },
 		"/0: in case lists, the position in the log is …",
@@ -251,6 +260,16 @@ var caseFaults = []fault{
 		"late/2: the position in the configuration log is 1, not …",
 	},
 	{
+		"an entry is of a future edition",
+		forged("late", 2, func(e *journal.Entry) { e.Rules = journal.RulesEdition + 1 }),
+		"late/2: the entry was recorded under edition …, which this version of motcua does not know",
+	},
+	{
+		"an expiry is passed off as a correction",
+		forged("late", 3, func(e *journal.Entry) { e.Correction = &journal.Correction{RulesHash: "0"} }),
+		"late/3: replaying the command gives…",
+	},
+	{
 		"an entry cites another calendar", forged("late", 2, func(e *journal.Entry) { e.Calendar = "other" }),
 		"late/2: the calendar version is other, not vietnam…",
 	},
@@ -321,10 +340,57 @@ var caseFaults = []fault{
 		"a summary is ahead of its journal", func(s *storedData) { s.cases["good"].Summary.Seq = 4 },
 		"good/3: in case lists, the entry number is 4, not 3",
 	},
+	{
+		"a summary is of an older release, just after an upgrade",
+		func(s *storedData) { s.cases["good"].Summary.Edition, s.summarised.ConfigLog = 0, 0 }, "",
+	},
+	{
+		"a summary is of the oldest edition that is still valid",
+		func(s *storedData) { s.cases["good"].Summary.Edition = record.LowestSummaryEdition }, "",
+	},
+	{
+		"a summary lacks an entry that the cursor has passed", func(s *storedData) { s.cases["good"].Summary.Seq = 2 },
+		"good/3: in case lists, the entry number is 2, not 3",
+	},
+	{
+		"a summary has no entry at all", func(s *storedData) { s.cases["good"].Summary.Seq, s.summarised.Log = 0, 0 },
+		"good/3: in case lists, the entry number is …, not 3",
+	},
+	{"a summary is not written yet", func(s *storedData) {
+		s.cases["good"].Summary, s.summarised.Log = store.Summary{}, 0
+		s.summaries--
+	}, ""},
+	{
+		"a summary is gone, although the cursor has passed the opening",
+		func(s *storedData) { s.cases["good"].Summary, s.summarised.Log = store.Summary{}, 1 },
+		"good/3: in case lists, the case is missing from the case lists…",
+	},
+	{
+		"a summary that may lag has another date of receipt",
+		func(s *storedData) { s.cases["good"].Summary.Opened, s.summarised.Log = thursday, 0 },
+		"good/3: in case lists, …is listed with a different date of receipt",
+	},
+	{
+		"a late case has the figures of a punctual one",
+		func(s *storedData) { s.cases["late"].Summary.Figures = s.cases["good"].Summary.Figures },
+		"late/…: in case lists, the case's stored statistics do not match the time breakdown that its journal gives",
+	},
+	{"figures are an hour old, and are refreshed after the longest day", countedAnHourAgo(25 * time.Hour), ""},
+	{"figures are refreshed after more than a day", countedAnHourAgo(26 * time.Hour), impossibleFigures},
+	{"figures are never refreshed", func(s *storedData) {
+		s.now, s.cases["moved"].Summary.RefreshAt = s.now.Add(time.Hour), time.Time{}
+	}, impossibleFigures},
+	{"figures are older than the last entry", func(s *storedData) {
+		summary := &s.cases["moved"].Summary
+		summary.CountedAt, summary.RefreshAt = summary.Changed.Add(-time.Hour), summary.Changed.Add(time.Hour)
+	}, impossibleFigures},
 	{"a summary is wrong, and the real clock is a little behind its case", func(s *storedData) {
 		s.now = s.district.Last.Add(-time.Minute)
 		s.cases["again"].Summary.State = "x"
 	}, "again/1: in case lists, the state is x, not check"},
+	{"a summary is wrong, and a virtual clock stands at its last entry", alone("again", func(s *storedData) {
+		s.isVirtual, s.cases["again"].Summary.State = true, "x"
+	}), "again/1: in case lists, the state is x, not check"},
 	{"a summary is dated in the future", func(s *storedData) {
 		summary := &s.cases["moved"].Summary
 		summary.CountedAt = s.now.Add(time.Hour)
@@ -341,6 +407,24 @@ var caseFaults = []fault{
 	{
 		"a personal value is gone", func(s *storedData) { s.private("late", "name").Value = nil },
 		`late/1: the personal data stored as "name" is missing, and no entry records its erasure`,
+	},
+	{
+		"a personal value has lost its salt", func(s *storedData) { s.private("late", "name").Salt = nil },
+		`late/1: the personal data stored as "name" is missing, and no entry records its erasure`,
+	},
+	{
+		"an empty personal value is added",
+		func(s *storedData) { *s.private("late", "name") = store.PrivateValue{Seq: 1, Name: "age"} },
+		`late/1: the personal data stored as "age" does not match what this entry recorded`,
+	},
+	{
+		"a search key is moved to another entry", func(s *storedData) { s.private("late", store.HandleName).Seq = 2 },
+		"late/2: the search key …does not match the case's data",
+	},
+	{
+		"a search key has another name",
+		func(s *storedData) { s.private("late", store.HandleName).Name = store.SearchPrefix + "age" },
+		"late/1: the search key …does not match the case's data",
 	},
 	{
 		"a search key is altered", func(s *storedData) { s.private("late", store.HandleName).Value = []byte("X") },
@@ -368,6 +452,33 @@ var caseFaults = []fault{
 		s.hidesConfidential = true
 		s.cases["late"].NumberResolves = false
 	}, "late/1: looking up this case's number…"},
+	{"a public case that has lost a value is named", func(s *storedData) {
+		s.hidesConfidential = true
+		s.private("late", "name").Value = nil
+	}, `late/1: the personal data stored as "name" is missing…`},
+	{"a discrepancy in no case is shown to any reader", func(s *storedData) {
+		s.hidesConfidential = true
+		s.summaries++
+	}, "/0: in case lists, listed cases that have no journal: 1"},
+}
+
+const impossibleFigures = "moved/…: in case lists, the case's stored statistics have an impossible date…"
+
+// countedAnHourAgo returns an alteration after which the figures of the overdue case "moved" are an hour old, and are
+// to be refreshed the given time after they were counted.
+func countedAnHourAgo(refresh time.Duration) func(*storedData) {
+	return func(s *storedData) {
+		summary := &s.cases["moved"].Summary
+		s.now, summary.RefreshAt = summary.CountedAt.Add(time.Hour), summary.CountedAt.Add(refresh)
+	}
+}
+
+func (s *storedData) setLogins(logins []byte) {
+	item := &s.items[kv.Metadata][0]
+	var metadata configlog.Metadata
+	must(s.t, json.Unmarshal(item.Value, &metadata))
+	metadata.Logins = logins
+	item.Value = marshal(s.t, metadata)
 }
 
 func (s *storedData) private(name, value string) *store.PrivateValue {
@@ -484,6 +595,15 @@ var relativeFaults = []fault{
 	{
 		"a transferred case is described wrongly",
 		forged("moved", 1, func(e *journal.Entry) { e.Opening.Predecessor.Outcome = "refused" }),
+		"moved/1: " + notThatCase,
+	},
+	{"a transferred case has other rules", func(s *storedData) {
+		latest := s.definitions[len(s.definitions)-1]
+		s.forge("moved", 1, func(e *journal.Entry) { e.Opening.RulesHash = latest.RulesHash })
+	}, "moved/1: " + notThatCase},
+	{
+		"a transferred case is passed off as opened at the desk",
+		forged("moved", 1, func(e *journal.Entry) { e.Actor, e.Opening.Origin = "an", journal.Origin{} }),
 		"moved/1: " + notThatCase,
 	},
 }

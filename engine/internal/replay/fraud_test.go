@@ -292,7 +292,7 @@ var frauds = []attack{
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
 		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore at 05/03/2026 11:00 lost history that checkpoints had covered in the districts ward (journal entries lost: 11;")
 		code := verdicts[0].Losses[0].Code
-		accepted, unknown := verdicts[1].Accept(code, "other")
+		accepted, unknown := verdicts[len(verdicts)-1].Accept(code, "other")
 		if expect(s, accepted, "", "lost entries that a checkpoint covered: 11"); !slices.Equal(unknown, []string{"other"}) {
 			s.Errorf("unknown codes: %v", unknown)
 		}

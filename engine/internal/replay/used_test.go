@@ -73,12 +73,13 @@ func wardOfManyProcedures(t *testing.T) *ward {
 }
 
 func TestSingleCaseAuditDetectsAlteredProcedureDefinitionOnlyIfCaseUsesIt(t *testing.T) {
+	w := wardOfManyProcedures(t)
+	honest := w.store
 	for version, isUsed := range map[string]bool{
 		"permit@1": true, "permit@2": true, "part@1": true, "supplier@1": true, "twin@1": true, "other@1": false,
 	} {
 		t.Run(version, func(t *testing.T) {
-			w := wardOfManyProcedures(t)
-			w.start(rewordedStore{Store: w.store, version: version})
+			w.start(rewordedStore{Store: honest, version: version})
 			whole := auditOf(t, w.store, nil).FirstDiscrepancy
 			if whole == nil || !strings.HasPrefix(whole.English, "definition of") {
 				t.Fatalf("the whole audit finds %v, want the altered definition", whole)

@@ -27,6 +27,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
@@ -266,4 +267,21 @@ func FuzzVerify(f *testing.F) {
 			}
 		}
 	})
+}
+
+// The case was opened on Monday, passed on the same day, and signed on Thursday.
+func TestVerifiedProofShowsTheProcedureAndEachStepsDueDateAndValuesEvenAfterNotepadHasSavedIt(t *testing.T) {
+	_, doc := proved(t)
+	v, err := replay.Verify(append([]byte("\ufeff"), marshal(t, doc)...), nil)
+	if must(t, err); !v.OK || v.Procedure != "permit" || v.Version != 1 {
+		t.Fatalf("the proof is of %q version %d, and OK = %v; want permit version 1", v.Procedure, v.Version, v.OK)
+	}
+
+	first, last := v.Entries[0], v.Entries[len(v.Entries)-1]
+	if first.Due == nil || !first.Due.Equal(march(3, 17)) || first.Values["name"] != "Lê Thị late" {
+		t.Errorf("the opening is %+v, want the name, and a step that is due on Tuesday at 17:00", first)
+	}
+	if last.Due != nil {
+		t.Errorf("after the signature, a step is due at %v", last.Due)
+	}
 }

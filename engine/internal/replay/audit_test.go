@@ -1,0 +1,314 @@
+package replay_test
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/replay"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view/auditview"
+)
+
+// watchedData notes how an audit reads its source, and what progress it reports.
+type watchedData struct {
+	*storedData
+	batches    []int      // the number of cases in each read
+	progress   [][2]int64 // the steps done, and the steps in all
+	willRepeat bool
+	damagedAt  int64 // the position at which the log cannot be read, or 0
+}
+
+func (s *watchedData) Read(rows []store.Row) ([]replay.StoredCase, error) {
+	s.batches = append(s.batches, len(rows))
+	return s.storedData.Read(rows)
+}
+
+func (s *watchedData) Log(_ string, after int64) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		for _, rec := range s.log {
+			if rec.Position <= after {
+				continue
+			}
+			if rec.Position == s.damagedAt {
+				yield(rec, &store.CorruptError{Why: i18n.Verbatim("a bad page")})
+				return
+			}
+			if !yield(rec, nil) {
+				return
+			}
+		}
+	}
+}
+
+func (s *watchedData) Progress(done, of int64) { s.progress = append(s.progress, [2]int64{done, of}) }
+func (s *watchedData) WillRepeat() bool        { return s.willRepeat }
+
+func (s *watchedData) auditInPages(cases int, entries int64) auditview.Audit {
+	s.t.Helper()
+	v, err := replay.Audit(s, nil, replay.Config{PageCases: cases, PageEntries: entries})
+	must(s.t, err)
+	return v
+}
+
+func TestFingerprintCoversTheAdoptedRulesTheConfigurationAndEveryEntry(t *testing.T) {
+	s := newVariedWard(t).stored(t)
+	want := sha256.New()
+	for _, row := range s.configLog {
+		rec, err := configlog.Decode(row.Bytes)
+		must(t, err)
+		i := slices.IndexFunc(s.definitions, func(def store.Definition) bool {
+			return rec.Kind == "procedure" && def.Procedure == rec.Key && def.Version == rec.Body
+		})
+		if i >= 0 {
+			fmt.Fprintf(want, "definition %s\n", s.definitions[i].RulesHash)
+		}
+	}
+	fmt.Fprintf(want, "district \"ward\"\n%s", s.configLog[len(s.configLog)-1].Hash[:])
+	for _, rec := range s.log {
+		want.Write(rec.Hash[:])
+	}
+	if v, err := s.audit(); err != nil || v.Fingerprint != hex.EncodeToString(want.Sum(nil)) {
+		t.Errorf("the fingerprint of the store is %q, %v; want %x", v.Fingerprint, err, want.Sum(nil))
+	}
+
+	s.only = "late"
+	journal := s.cases["late"].Journal
+	last := journal[len(journal)-1].Hash
+	v, err := s.audit()
+	if err != nil || v.Fingerprint != hex.EncodeToString(last[:]) {
+		t.Errorf("the fingerprint of a case is %q, %v; want the hash of its last entry, %x", v.Fingerprint, err, last)
+	}
+	if len(v.Findings) != 1 || v.Findings[0].Check != auditview.CheckRuling {
+		t.Errorf("the audit of the case lists %+v, want its ruling", v.Findings)
+	}
+}
+
+// stoppedClock is a store whose real clock shows the given time.
+type stoppedClock struct {
+	store.Store
+	now time.Time
+}
+
+func (s stoppedClock) Now(context.Context) (time.Time, bool, error) { return s.now, false, nil }
+
+// On Thursday, "idle" is overdue and "new" is not. The case "good" was on time, and "late" was not.
+func TestAuditRecountsTheDistrictsFigures(t *testing.T) {
+	w := newWard(t, inMemory())
+	w.play(append(week(), open(thursday, "new"))...)
+	f := auditOf(t, stoppedClock{w.store, thursday}, nil).Figures[0]
+
+	got := [...]int64{f.Cases, f.Open, f.Overdue, f.InLoop, f.Due, f.OnTime}
+	if want := [...]int64{4, 2, 1, 0, 3, 1}; got != want {
+		t.Errorf("the cases, and those that are open, overdue, in a loop, due and on time, are %v, want %v", got, want)
+	}
+}
+
+func TestAuditReadsCasesInBatchesWhoseSizeChangesNoResult(t *testing.T) {
+	w := newVariedWard(t)
+	faults := map[string]func(*watchedData){
+		"an honest district": func(*watchedData) {},
+		"a missing entry":    func(s *watchedData) { s.log = slices.Delete(s.log, 3, 4) },
+		"a damaged log":      func(s *watchedData) { s.damagedAt = 3 },
+	}
+	for name, alter := range faults {
+		s := &watchedData{storedData: w.stored(t)}
+		alter(s)
+		whole, paged := s.auditInPages(0, 0), s.auditInPages(2, 4)
+		if !reflect.DeepEqual(paged, whole) || whole.OK != (name == "an honest district") {
+			t.Errorf("%s: in small batches the audit gives\n%+v, and in one\n%+v", name, paged, whole)
+		}
+	}
+
+	// In the order of the audit, the cases have 1, 3, 7, 2, 4, 2, 6, 4 and 2 entries.
+	for _, x := range []struct {
+		cases   int
+		entries int64
+		want    []int
+	}{{4, 100, []int{4, 4, 1}}, {100, 4, []int{2, 1, 2, 2, 1, 1}}} {
+		s := &watchedData{storedData: w.stored(t)}
+		s.auditInPages(x.cases, x.entries)
+		if !slices.Equal(s.batches, x.want) {
+			t.Errorf("with at most %d cases or %d entries, the batches have %v cases, want %v",
+				x.cases, x.entries, s.batches, x.want)
+		}
+	}
+}
+
+// Each entry is worth four steps in its case, and one in the log.
+func TestProgressRisesWithEachCaseAndEachPageOfTheLogUntilAllIsDone(t *testing.T) {
+	s := &watchedData{storedData: newVariedWard(t).stored(t)}
+	entries := s.district.Log
+	s.auditInPages(2, entries-1)
+
+	var want [][2]int64
+	var done int64
+	for _, name := range slices.Sorted(maps.Keys(s.cases)) {
+		done += 4 * s.cases[name].Row.Seq
+		want = append(want, [2]int64{done, 5 * entries})
+	}
+	want = append(want, [2]int64{5*entries - 1, 5 * entries}, [2]int64{5 * entries, 5 * entries})
+	if !slices.Equal(s.progress, want) {
+		t.Errorf("the progress is %v, want %v", s.progress, want)
+	}
+}
+
+// The district has nine cases.
+func TestFailedAuditCountsTheCasesThatItVerifiedAndThoseThatItLeftOut(t *testing.T) {
+	w := newVariedWard(t)
+	damage := &store.CorruptError{Why: i18n.Verbatim("a bad page")}
+	failSlip := func(s *watchedData) { s.cases["slip"].NumberResolves = false }
+	addRow := func(s *watchedData, isNew bool) {
+		row := store.Row{District: "ward", Case: uuid.MustParse(unknownCase)}
+		s.cases["unknown"] = &replay.StoredCase{Row: row, HasMovedOn: isNew}
+	}
+
+	for name, x := range map[string]struct {
+		alter          func(*watchedData)
+		cases, omitted int64
+	}{
+		"a case fails":                     {failSlip, 8, 1},
+		"a case and the log fail":          {func(s *watchedData) { failSlip(s); s.damagedAt = 1 }, 8, 1},
+		"a case fails, and another is new": {func(s *watchedData) { failSlip(s); addRow(s, true) }, 8, 1},
+		"a case has lost its row":          {func(s *watchedData) { delete(s.cases, "slip") }, 8, 1},
+		"a row has no journal":             {func(s *watchedData) { addRow(s, false) }, 9, 1},
+		"nothing can be read": {func(s *watchedData) {
+			s.damagedAt = 1
+			s.onRead = func(method string) error { return map[string]error{"Read": damage}[method] }
+		}, 0, 9},
+	} {
+		s := &watchedData{storedData: w.stored(t)}
+		x.alter(s)
+		if v := s.auditInPages(0, 0); v.Cases != x.cases || v.Omitted != x.omitted || !v.IsUnverified {
+			t.Errorf("%s: %d cases are verified and %d left out, and IsUnverified = %v; want %d, %d and true",
+				name, v.Cases, v.Omitted, v.IsUnverified, x.cases, x.omitted)
+		}
+	}
+}
+
+func TestAuditThatWillBeRepeatedStopsAtItsFirstDiscrepancyAndReportsNoFigures(t *testing.T) {
+	s := &watchedData{storedData: newVariedWard(t).stored(t), willRepeat: true}
+	s.cases["again"].NumberResolves = false
+	v := s.auditInPages(1, 0)
+	if got := s.describe(v); !matches(got, "again/1: looking up…") || len(s.batches) != 1 || v.IsUnverified {
+		t.Errorf("the audit finds %q after %d cases, and IsUnverified = %v; want it to stop at the first",
+			got, len(s.batches), v.IsUnverified)
+	}
+}
+
+func TestAfterADiscrepancyAnAuditGoesOnPastDamageButStopsAtAnOutage(t *testing.T) {
+	w := newVariedWard(t)
+	for name, x := range map[string]struct {
+		err   error
+		cases int64
+	}{
+		"damage":    {fmt.Errorf("reading a case: %w", store.ErrCorrupt), 7},
+		"an outage": {errors.New("the database is down"), 0},
+	} {
+		s := &watchedData{storedData: w.stored(t)}
+		s.cases["again"].NumberResolves = false
+		s.onRead = func(method string) error {
+			if method == "Read" && len(s.batches) == 2 {
+				return x.err
+			}
+			return nil
+		}
+		if v := s.auditInPages(1, 0); !matches(s.describe(v), "again/1: looking up…") || v.Cases != x.cases {
+			t.Errorf("%s in the second case: the audit finds %q and verifies %d cases, want the first case and %d",
+				name, s.describe(v), v.Cases, x.cases)
+		}
+	}
+}
+
+func TestAuditSaysWhatCheckpointsProveOnlyIfItHasSomeAndFindsNoDiscrepancy(t *testing.T) {
+	w := newVariedWard(t)
+	saved := archive{"ward": w.checkpoints["ward"]}
+	for name, x := range map[string]struct {
+		checkpoints archive
+		alter       func(*storedData)
+		isCovered   bool
+		isOK        bool
+	}{
+		"two checkpoints":     {saved, func(*storedData) {}, true, true},
+		"no checkpoint":       {archive{}, func(*storedData) {}, false, true},
+		"a later check fails": {saved, func(s *storedData) { s.summaries++ }, false, false},
+	} {
+		s := w.stored(t)
+		s.checkpoints = x.checkpoints
+		x.alter(s)
+		v, err := s.audit()
+		must(t, err)
+		if (v.Checkpoints != nil) != x.isCovered || v.OK != x.isOK || v.IsUnverified == x.isOK {
+			t.Errorf("%s: the cover is %+v, OK = %v and IsUnverified = %v; want a cover: %v, and OK = %v",
+				name, v.Checkpoints, v.OK, v.IsUnverified, x.isCovered, x.isOK)
+		}
+	}
+}
+
+func TestDamageToTheWholeStoreNamesNoDistrictButTheCaseThatTheStoreNames(t *testing.T) {
+	s := newVariedWard(t).stored(t)
+	stray := &store.CorruptError{Case: uuid.MustParse(unknownCase), Why: i18n.Verbatim("a stray row")}
+	s.onRead = func(method string) error { return map[string]error{"Check": stray}[method] }
+
+	v, err := s.audit()
+	must(t, err)
+	if d := v.FirstDiscrepancy; d == nil || d.District != "" || d.Case != unknownCase {
+		t.Errorf("the discrepancy is %+v, want one in the stray case, and in no district", d)
+	}
+}
+
+func TestDiscrepancyGivesTheNumberOfItsCase(t *testing.T) {
+	w := newVariedWard(t)
+	for name, alter := range map[string]func(*storedData){
+		"in the journal": func(s *storedData) { s.cases["good"].NumberResolves = false },
+		"in the log":     func(s *storedData) { s.log[0].Seq = 0 },
+	} {
+		s := w.stored(t)
+		alter(s)
+		v, err := s.audit()
+		must(t, err)
+		if d := v.FirstDiscrepancy; d == nil || d.Number != "ward-260302-0001" {
+			t.Errorf("the discrepancy %s is %+v, want the number ward-260302-0001", name, d)
+		}
+	}
+}
+
+func TestRenamedOfficerIsListedButAnAddedOneIsNot(t *testing.T) {
+	s := &scene{ward: newWard(t, inMemory())}
+	changed := strings.NewReplacer("Trần Bình", "Trần Thị Bình", "{chi: [boss]}", "{chi: [boss], dao: {name: Đào}}")
+	s.play(load(monday, "an", wardFile), open(monday.Add(time.Hour), "good"))
+	s.play(load(thursday, "chi", changed.Replace(wardFile)))
+
+	listed := s.passes("name or e-mail changed for binh").Findings
+	if len(listed) != 1 || strings.Contains(listed[0].Message.EN, "dao") {
+		t.Errorf("the audit lists %+v, want only the change of Bình's name", listed)
+	}
+}
+
+func TestRulingWhoseReasonWasErasedIsListedAsSuch(t *testing.T) {
+	s := &scene{ward: newWard(t, inMemory())}
+	s.play(append(week(), excuse(thursday.Add(time.Hour), "late", "chi", monday.Add(day), monday.Add(2*day)))...)
+	if listed := s.passes().Findings; len(listed) != 1 || strings.Contains(listed[0].Message.EN, "erased") {
+		t.Errorf("before the erasure, the audit lists %+v", listed)
+	}
+
+	s.play(command(thursday.Add(2*time.Hour), "late", "chi", auth.SignedIn, engine.Command{
+		Event: engine.Erase, Input: map[string]any{"field": engine.KeyReason, engine.KeyReason: "asked to"},
+	}))
+	s.passes("its reason was erased")
+}
