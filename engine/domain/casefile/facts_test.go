@@ -1,11 +1,13 @@
 package casefile_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -41,6 +43,74 @@ func TestGuardSeesATimerAsExpiredUnlessTheNewEntryMovesItsDateAhead(t *testing.T
 		facts := casefile.Facts{Case: &casefile.Case{Timers: []sla.Timer{tt.timer}}, Draft: tt.draft, Instant: tt.now}
 		if got := facts.Expired("legal"); got != tt.want {
 			t.Errorf("%s: Expired() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestGuardSeesATimerAsOverdueFromTheTimeOfItsExpiry(t *testing.T) {
+	due := time.Date(2026, 3, 4, 17, 0, 0, 0, time.UTC)
+	c := casefile.Case{Timers: []sla.Timer{{Name: "legal", Active: true, Due: due, Expired: true}}}
+	c.Fold.Deadlines = []casefile.PassedDeadline{
+		{At: due, Kind: journal.Expired, DeadlineEvent: journal.DeadlineEvent{Timer: "legal", Class: journal.Overdue}},
+	}
+	for _, tt := range []struct {
+		timer string
+		now   time.Time
+		want  bool
+	}{
+		{"legal", due, true},
+		{"legal", due.Add(-time.Hour), false},
+		{"never_started", due, false},
+	} {
+		facts := casefile.Facts{Case: &c, Instant: tt.now}
+		if got := facts.Overdue(tt.timer); got != tt.want {
+			t.Errorf("Overdue(%q) at %v = %v, want %v", tt.timer, tt.now, got, tt.want)
+		}
+	}
+}
+
+func TestOpinionWithoutAConditionIsRequiredOnceItsStateIsEntered(t *testing.T) {
+	opinion := procedure.Child{Name: "fire", Procedure: "permit--fire"}
+	for to, want := range map[string]bool{"consult": true, "check": false} {
+		facts := casefile.Facts{Case: new(casefile.Case), To: to}
+		if got := facts.IsRequiredBy(&procedure.State{Name: "consult"}, &opinion); got != want {
+			t.Errorf("on the way to %s: IsRequiredBy(consult) = %v, want %v", to, got, want)
+		}
+	}
+}
+
+func TestGuardCountsOneOutcomeForEachRequestInOrderOfName(t *testing.T) {
+	const done, refused = procedure.Done, procedure.Refused
+	const required, extra = "permit--opinion", "permit--" + procedure.AdvisoryRequest
+	objectsThenTimesOut := func(request string) []casefile.Child {
+		return []casefile.Child{
+			{ID: "1", Name: "fire", Procedure: request, Outcome: refused},
+			{ID: "2", Name: "fire", Procedure: request, Outcome: done, IsSilent: true},
+		}
+	}
+	objects := objectsThenTimesOut(extra)[:1]
+	askedTwice := []casefile.Child{
+		{ID: "1", Name: "water", Outcome: done},
+		{ID: "2", Name: "fire", Outcome: refused},
+		{ID: "3", Name: "water", Outcome: done},
+	}
+
+	for _, tt := range []struct {
+		name        string
+		children    []casefile.Child
+		onlyCurrent bool
+		want        []procedure.Outcome
+	}{
+		{"an office is asked twice", askedTwice, false, []procedure.Outcome{refused, done}},
+		{"an objection outlasts silence", objectsThenTimesOut(required), false, []procedure.Outcome{refused}},
+		{"only the latest request is read", objectsThenTimesOut(required), true, []procedure.Outcome{done}},
+		{"an extra opinion objects", objects, true, []procedure.Outcome{refused}},
+		{"an extra opinion has objected", objectsThenTimesOut(extra), false, []procedure.Outcome{refused}},
+		{"only the latest extra opinion is read", objectsThenTimesOut(extra), true, nil},
+	} {
+		facts := casefile.Facts{Case: &casefile.Case{Children: tt.children}, ReadsOnlyCurrent: tt.onlyCurrent}
+		if got := facts.Outcomes(); !slices.Equal(got, tt.want) {
+			t.Errorf("%s: Outcomes() = %q, want %q", tt.name, got, tt.want)
 		}
 	}
 }

@@ -1,0 +1,92 @@
+package casefile
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+func TestApplicationWasReceivedAtTheEarlierOfItsFirstOpeningAndItsArrival(t *testing.T) {
+	for arrived, want := range map[int]int{9: 4, 3: 3} {
+		c := Case{Arrived: march(arrived, 9), Predecessor: journal.Predecessor{FirstOpened: march(4, 9)}}
+		if got := c.Received(); !got.Equal(march(want, 9)) {
+			t.Errorf("first opened on 4 March, arrived on %d March: Received() = %v, want day %d", arrived, got, want)
+		}
+	}
+}
+
+func TestReceiptMarksTheReceptionOnlyOnLeavingTheFirstState(t *testing.T) {
+	for _, tt := range []struct {
+		name        string
+		kind        journal.Kind
+		run, visits int
+		want        bool
+	}{
+		{"leaves the first state", journal.Moved, 1, 1, true},
+		{"leaves it after a handover", journal.Moved, 2, 1, true},
+		{"leaves it after a rollback", journal.Moved, 1, 2, true},
+		{"stays in it", journal.Stayed, 1, 1, false},
+		{"leaves a later state", journal.Moved, 2, 2, false},
+	} {
+		c := Case{Seq: 1, Visits: tt.visits, StepTimer: sla.Timer{Run: tt.run}}
+		e := journal.Entry{Kind: tt.kind, Issued: []procedure.IssuedDocument{procedure.Receipt}}
+		if got := c.IsReception(&e); got != tt.want {
+			t.Errorf("%s: IsReception() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+// The district adopted version 2 on 2 March, and version 3 on the 5th. The case was opened on the 6th with version 2.
+func TestOldVersionRestsOnAStatedReceiptOnlyIfNothingElseExplainsIt(t *testing.T) {
+	org := new(organisation.Timeline)
+	for i, day := range []int{2, 5} {
+		file := organisation.File{District: "ward"}
+		file.Procedures = []organisation.Procedure{{Name: "permit", Version: 2 + i}}
+		changes := organisation.Diff(org.Facts(), file.Facts())
+		next, err := org.With(int64(1+i), march(day, 9), weekdays(t).Zone(), changes)
+		if err != nil {
+			t.Fatal(err)
+		}
+		org = next
+	}
+
+	for _, tt := range []struct {
+		name  string
+		alter func(*Case)
+		want  bool
+	}{
+		{"nothing else explains it", func(*Case) {}, true},
+		{"the version in force", func(c *Case) { c.Version = 3 }, false},
+		{"migrated", func(c *Case) { c.Former = []string{"hash"} }, false},
+		{"a child case", func(c *Case) { c.Parent.Case = "parent" }, false},
+		{"a confirmed receipt", func(c *Case) { c.Arrived = march(3, 9) }, false},
+		{"replaces a case of 3 March", func(c *Case) { c.Predecessor.ReceivedAt = march(3, 9) }, false},
+		{"opened before any change of version", func(c *Case) {
+			c.Version, c.Opened, c.Arrived = 1, march(3, 9), march(3, 9)
+		}, false},
+	} {
+		c := Case{Procedure: "permit", Version: 2, Opened: march(6, 9), Arrived: march(6, 9)}
+		tt.alter(&c)
+		if got := c.HasVersionOfStatedReceipt(org); got != tt.want {
+			t.Errorf("%s: HasVersionOfStatedReceipt() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestReceiptsCorrectedAfterTheEndingAreKeptForAReopening(t *testing.T) {
+	before := &Case{Fold: FoldState{Supplies: []Supply{{Seq: 3, Came: march(9, 9)}}}}
+	c := Case{Fold: FoldState{Supplies: before.Fold.Supplies, Ending: Ending{Seq: 4}}}
+	c.Fold.LastTransition.Before = before
+
+	c.applyReceipt(&journal.Entry{Correction: new(journal.Correction), Gap: journal.Gap{From: march(2, 9)}})
+	c.applyReceipt(&journal.Entry{Correction: &journal.Correction{Supply: 3}, Gap: journal.Gap{From: march(6, 9)}})
+	if !before.Arrived.Equal(march(2, 9)) || !before.Fold.IsBacklog {
+		t.Errorf("arrived at %v, backlog: %v, want a backlog of 2 March", before.Arrived, before.Fold.IsBacklog)
+	}
+	if got := before.Fold.Supplies[0].Came; !got.Equal(march(6, 9)) {
+		t.Errorf("the documents came at %v, want 6 March", got)
+	}
+}
