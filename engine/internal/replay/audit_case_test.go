@@ -6,7 +6,10 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -60,6 +63,28 @@ func TestHiddenCaseConcealsItsDiscrepancyButNotAnOutage(t *testing.T) {
 	for _, err := range []error{nil, errors.New("the database is down")} {
 		if got := ca.conceal(err); !errors.Is(got, err) {
 			t.Errorf("the result %v becomes %v", err, got)
+		}
+	}
+}
+
+func TestDamageIsAttributedToTheCaseThatWasBeingReadBeforeTheOneThatTheStoreNames(t *testing.T) {
+	a, _ := handmadeAudit(t)
+	damage := &store.CorruptError{Case: record.ParseID("named")}
+	for read, want := range map[string]string{"": handmadeID("named"), handmadeID("read"): handmadeID("read")} {
+		if d, _ := errors.AsType[*auditview.Discrepancy](a.attribute(damage, read, 1)); d == nil || d.Case != want {
+			t.Errorf("while %q was read, the discrepancy is %+v, want one in %s", read, d, want)
+		}
+	}
+}
+
+func TestRequestsAndAdvisoryOpinionsAreReplayedUnderTheDefinitionOfTheirProcedure(t *testing.T) {
+	a, _ := handmadeAudit(t)
+	m := handmadeSurvey(t)
+	stored := store.Definition{Procedure: "survey", Version: "1", RulesHash: m.RulesHash, TextsHash: m.TextsHash}
+	wantDiscrepancy(t, "an honest definition", a.auditDefinition(0, &stored, m, nil), "", "")
+	for _, name := range []string{"books", procedure.AdvisoryRequest} {
+		if request := m.Request(name); a.machines[request.RulesHash] != request {
+			t.Errorf("the audit does not know the rules of the request %q", name)
 		}
 	}
 }

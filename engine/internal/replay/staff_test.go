@@ -109,6 +109,16 @@ var staffActs = []attack{
 		o.answer(march(10, 9), "inherited", 2, "dao", "agree")
 		o.lists()
 	}},
+	{"an application is filed twice more after an objection", func(s *scene) {
+		o := newConsultingOffice(s, "land", "Mai first")
+		o.answer(march(9, 10), "Mai first", 1, "dao", "object")
+		o.do(march(9, 11), "Mai first", "an", "refuse")
+		o.open(march(10, 9), "Mai second", func(x *engine.Opening) { x.Follows = id("Mai first") })
+		o.do(march(10, 10), "Mai second", "an", "refuse")
+		o.open(march(11, 9), "Mai third", func(x *engine.Opening) { x.Follows = id("Mai second") })
+		o.do(march(11, 10), "Mai third", "an", "grant")
+		s.passes("filed again after an objection by “land”, and then granted without that unit's agreement")
+	}},
 	{"an officer is on leave only on paper", func(s *scene) {
 		o := newOffice(s)
 		for _, name := range []string{"before", "substituted", "during", "after"} {
