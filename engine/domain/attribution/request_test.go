@@ -355,3 +355,62 @@ func TestExtendingOverdueOpinionRequestKeepsDelayAlreadyChargedToConsultedOffice
 		wantBreakdown(t, attribution.Of(w.history()).Requests[1].Breakdown, want)
 	}
 }
+
+// Each return gives the examiner or the signer a new turn, so that their turns together can exceed the step's limit.
+func TestRequestsAffectStepsThatAwaitThemAndLaterStepsWithExcess(t *testing.T) {
+	const answered = consults + "\n18 minh agree in=roads\n"
+
+	for _, c := range []struct{ name, story, want string }{
+		{"a wait, and a late signer", answered + "40", "opinions"},
+		{"a wait, and an excess", answered + "30 chair back reason\n31 binh submit\n41", "opinions sign"},
+		{"an excess before the wait", reachesBinh + "\n24 an assign officer=cuc\n44 cuc consult\n45", "opinions"},
+		{"a wait for an outside body", reachesBinh + "\n14 binh refer\n20", ""},
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play(c.story)
+		if got := strings.Join(attribution.Of(w.history()).StepsAffectedByRequests(), " "); got != c.want {
+			t.Errorf("%s: the affected steps are %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestRequestEndsWithItsAnswerOrWithVoidOfItsParent(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	for _, c := range []struct{ story, want string }{
+		{consults + "\n20", "fire 14-18\nroads 14-never"},
+		{"22 em correction.void reason\n22 head correction.confirm\n25 em open", "fire 14-18\nroads 14-22"},
+	} {
+		w.play(c.story)
+		h := w.history()
+		var got []string
+		for _, request := range attribution.Of(h).Requests {
+			got = append(got, request.Name+" "+workingHour(h, request.From)+"-"+workingHour(h, request.To))
+		}
+		wantLines(t, got, c.want)
+	}
+}
+
+func TestBreakdownIsIncompleteIfAnyAwaitedRequestCannotBeRead(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(consults + "\n20")
+	for _, name := range []string{"fire", "roads"} {
+		h := w.history()
+		h.Relatives[w.request(name).Case] = history.Relative{}
+		if !attribution.Of(h).IsIncomplete {
+			t.Errorf("without the request to %s, the breakdown claims to be complete", name)
+		}
+	}
+}
+
+func TestRequestThatNeverArrivedAffectsItsStepButHasNoWaitOfItsOwn(t *testing.T) {
+	w := newWard(t, licenceAtRoads, wardFile)
+	w.play(reachesBinh + "\n14 binh refer\n20")
+	h := w.history()
+	h.Relatives[w.request("tax").Case] = history.Relative{IsElsewhere: true}
+
+	a := attribution.Of(h)
+	wantLines(t, a.StepsAffectedByRequests(), "tax")
+	if wait := a.Requests[0].Wait; wait != nil {
+		t.Errorf("the time of an outside body is the wait %+v", wait)
+	}
+}

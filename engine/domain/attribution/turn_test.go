@@ -461,3 +461,49 @@ func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
 
 	wantDueAt(t, decide(8, 50, assign("an")), 82)
 }
+
+// The step has 32 hours, and reaches Binh at hour 5. A release or leave stops his clock. Cuc is away from 16 to 24.
+func TestTurnDueIsDateOfLastTurnInPeriod(t *testing.T) {
+	for _, c := range []struct {
+		name, story string
+		from, to    int
+		want        string
+	}{
+		{"the first holder", "14 an assign officer=an\n20", 5, 14, "37"},
+		{"a part of his time", "14 an assign officer=an\n20", 5, 10, "37"},
+		{"the second", "14 an assign officer=an\n20", 5, 20, "46"},
+		{"after leave", "14 an assign officer=cuc\n30", 5, 30, "54"},
+		{"during leave, as if it ended now", "14 an assign officer=cuc\n19", 5, 19, "49"},
+		{"after a release, as if it ended now", "10 binh release\n19", 5, 19, "46"},
+		{"a date that was missed before the release", "39 binh release\n42", 5, 42, "37"},
+		{"a minute is left after a release at the last moment", "37 binh release\n42", 5, 42, "42.02"},
+		{"a wait after the turn", "10 binh ask lacks=plan reason\n19", 5, 19, "46"},
+		{"only a wait", "10 binh ask lacks=plan reason\n19", 10, 19, "never"},
+	} {
+		w := newWard(t, licence, wardFile+"leave:\n"+leave("cuc", 4, 4, ""))
+		w.play("0 em open\n5 em pass unit=land\n5 binh claim\n" + c.story)
+
+		h := w.history()
+		due := attribution.Of(h).TurnDue(instant(c.from*60), instant(c.to*60), (*attribution.Span).IsLeaveOrReleased)
+		if got := workingHour(h, due); got != c.want {
+			t.Errorf("%s: the turn is due at hour %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+// Roads gets the step at hour 14, and has 24 hours for it.
+func TestStepAtAnotherOfficeIsTurnOfThatOffice(t *testing.T) {
+	for hour, want := range map[string]string{"24": "roads 10/24", "44": "roads 30/24"} {
+		w := newWard(t, licenceAtRoads, wardFile)
+		w.play(reachesBinh + "\n14 binh refer\n16 an assign officer=cuc\n" + hour + " minh assess in=tax")
+
+		a := attribution.Of(w.history())
+		wantLines(t, turnsOf(a, "tax"), want)
+		if got := a.Rows[2].Turns[0].Holder.Request; got != a.Requests[0].Number {
+			t.Errorf("the turn is in the request %q, want %q", got, a.Requests[0].Number)
+		}
+		if got := a.StepsRequestsIn(&a.Spans[0]); len(got) > 0 {
+			t.Errorf("the desk's step is done through the requests %v", got)
+		}
+	}
+}

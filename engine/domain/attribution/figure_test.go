@@ -1,0 +1,145 @@
+package attribution_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/engine/domain/attribution"
+)
+
+// figuresOfStep returns the figures of a step, each written as "party: count, over, overrun". The step "" has those of
+// the whole case.
+func figuresOfStep(a *attribution.Breakdown, step string) (lines []string) {
+	for _, f := range a.Figures() {
+		if f.Step == step {
+			lines = append(lines, fmt.Sprintf("%s: %d, %d, %s", nameOf(f.Party), f.Count, f.Over, hours(f.Overrun)))
+		}
+	}
+	return lines
+}
+
+func TestOnTimeRateIncludesOnlyApplicationsWithDueDateThatAreLateOrResolved(t *testing.T) {
+	const task = `language: 1
+procedure: licence
+version: 1
+title: Task
+internal: true
+legal: {basis: [Decree 1]}
+roles: {desk: Desk, expert: Expert, signer: Signer, clerk: Clerk, fire: Fire service, roads: Roads office}
+timers: {legal: {title: Time limit, basis: [Decree 1], within: 8 working hours, starts: [work]}}
+open: {title: Assign, by: desk, to: work}
+states:
+  work: {owner: desk, duty: Work, within: 8 working hours, transitions: {finish: {title: Finish, to: done}}}
+  done: {title: Done, outcome: done}
+`
+	for _, c := range []struct {
+		name, procedure, story string
+		lacksTimers, want      bool
+	}{
+		{name: "in progress", procedure: licence, story: "5"},
+		{name: "late", procedure: licence, story: "89", want: true},
+		{name: "resolved", procedure: licence, story: "5 em withdraw", want: true},
+		{name: "resolved without a due date", procedure: licence, story: "5 em withdraw", lacksTimers: true},
+		{name: "an internal task", procedure: task, story: "5 em finish"},
+	} {
+		w := newWard(t, c.procedure, wardFile)
+		w.play("0 em open\n" + c.story)
+		h := w.history()
+		if c.lacksTimers {
+			h.Case.Timers = nil
+		}
+		if got := attribution.Of(h).IsInRate(); got != c.want {
+			t.Errorf("%s: IsInRate() = %t, want %t", c.name, got, c.want)
+		}
+	}
+}
+
+// Roads answers after 80 hours, which makes the case late. The province is closed for 8 of those hours.
+func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
+	t.Run("in the ward", func(t *testing.T) {
+		w := newWard(t, licence, wardFile)
+		w.play(consults + "\n94 minh agree in=roads")
+		a := attribution.Of(w.history())
+		wantLines(t, figuresOfStep(a, ""), ": 1, 1000000, 0")
+		wantLines(t, figuresOfStep(a, "opinions"), "")
+		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), "")
+		if got := a.Rows[2].ChargesElsewhere(); len(got) > 0 {
+			t.Errorf("the charges of other districts are %v, want none", got)
+		}
+	})
+
+	t.Run("in the province", func(t *testing.T) {
+		w := newWardAskingProvince(t, licence)
+		w.play(consults + "\n94 son agree in=roads")
+		a := attribution.Of(w.history())
+		wantLines(t, figuresOfStep(a, ""), ": 1, 0, 0")
+		wantLines(t, figuresOfStep(a, "opinions"), "")
+		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), ": 1, 1000000, 0")
+		got := a.Rows[2].ChargesElsewhere()
+		if len(got) != 1 || nameOf(got[0].Party) != "Roads office" || hours(got[0].Time) != "48" {
+			t.Errorf("the charges of other districts are %v, want 48 hours of the roads office", got)
+		}
+	})
+}
+
+// Land leaves the case in its queue for 12 hours. Roads then takes 10 and 17 hours, where 24 are allowed.
+func TestUnitThatLostTimeCountsInStepOfAnotherOfficeWhoseExcessItBears(t *testing.T) {
+	w := newWard(t, licenceAtRoads, wardFile)
+	w.play(`
+		0 em open
+		0 em claim
+		4 em pass unit=land
+		16 binh claim
+		17 binh refer
+		27 minh assess in=tax
+		27 chair back reason
+		27 binh refer
+		44 minh assess in=tax
+		90`)
+	wantLines(t, figuresOfStep(attribution.Of(w.history()), "tax"), ": 1, 1000000, 3\nland: 1, 1000000, 3")
+}
+
+func TestCaseFromBacklogIsNotComparedBetweenDistricts(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play("2 em open\n2 em correction.received_earlier stated=-78 reason\n15")
+	wantLines(t, figuresOfStep(attribution.Of(w.history()), ""), "backlog: 0, 0, 80")
+}
+
+func TestExcusedDelayDoesNotCountAgainstDistrict(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n100 chair rule from=10 to=26 reason") // 16 of the 64 hours over
+	want := attribution.Amounts{Count: 1, Over: 750_000, Excused: 250_000}
+	if got := attribution.Of(w.history()).Figures()[0].Amounts; got != want {
+		t.Errorf("the case counts as %+v, want %+v", got, want)
+	}
+}
+
+func TestUnitCountsOnceInStepUnlessAnotherUnitIssuedOutcomeForIt(t *testing.T) {
+	deskHelps := edited(licence, "title: Issue,", "title: Issue, by: [clerk, desk],",
+		"title: Refuse,", "title: Refuse, by: [signer, desk],", "title: Sign,", "title: Sign, by: [signer, desk],")
+
+	for _, c := range []struct{ name, story, step, want string }{
+		{"two of its officers", "", "examine", "land: 1, 0, 0"},
+		{"it issues the result", "7 chair sign\n9 kim issue", "stamp", "registry: 1, 0, 0"},
+		{"the desk issues the result", "7 chair sign\n9 em issue", "stamp", ""},
+		{"the desk issues a refusal", "7 em refuse reason", "sign", ""},
+		{"the desk records the step, and issues nothing", "7 em sign", "sign", "board: 1, 0, 0"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, deskHelps, wardFile)
+			w.play(reachesBinh + "\n5 an assign officer=cuc\n6 cuc submit\n" + c.story)
+			wantLines(t, figuresOfStep(attribution.Of(w.history()), c.step), ": 1, 0, 0\n"+c.want)
+		})
+	}
+}
+
+func TestHarmlessOverrunIsReportedWithoutGrounds(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n40")
+	a := attribution.Of(w.history())
+	hasParts := func(row *attribution.Row) bool { return len(row.Parts) > 0 }
+	if !slices.ContainsFunc(a.Rows, hasParts) || slices.ContainsFunc(a.ReportedRows(), hasParts) {
+		t.Errorf("of the grounds %v, %v are reported; want none", a.Rows[1].Parts, a.ReportedRows()[1].Parts)
+	}
+}

@@ -1,0 +1,216 @@
+package attribution_test
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/attribution"
+)
+
+// The step has 32 hours, and reaches Land at hour 4. Cuc is away on the hours 40 to 48.
+func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
+	grounds := map[attribution.Ground]string{
+		attribution.Late: "late", attribution.Unfinished: "unfinished", attribution.SentBack: "sent back",
+		attribution.Corrected: "corrected", attribution.Consulted: "consulted",
+	}
+	const returned = "4 binh claim\n34 binh submit area=7\n39 chair back reason\n"
+
+	for _, c := range []struct{ name, story, want string }{
+		{"a late officer", "4 binh claim\n44", "binh late 8"},
+		{
+			"late twice",
+			"4 binh claim\n40 an assign officer=an\n41 an assign officer=binh\n45", "binh late 8\nland unfinished 1",
+		},
+		{
+			"two late officers",
+			"4 binh claim\n40 an assign officer=an\n76", "an late 4\nbinh late 4\nland unfinished 32",
+		},
+		{
+			"an unfinished turn that began in the queue",
+			"8 binh claim\n24 an assign officer=an\n56", "land unfinished 20",
+		},
+		{
+			"a queue and an unfinished turn",
+			"14 binh claim\n24 an assign officer=an\n56", "land unassigned 10\nland unfinished 10",
+		},
+		{"a queue and leave", "14 cuc claim\n54", "land leave 8\nland unassigned 10"},
+		{"a correction", returned + "49 binh submit area=8", "land corrected 8"},
+		{
+			"a return for nothing", "4 binh claim\n34 binh submit area=7\n49 chair back reason\n59 binh submit area=7",
+			"board sent back 8",
+		},
+		{"a cancelled opinion", "4 binh claim\n10 binh request.ask request=works reason\n" +
+			"50 binh request.recall request=works reason", "land consulted 14"},
+		{"a ruling on such a wait", "4 binh claim\n10 binh request.ask request=works reason\n" +
+			"50 chair rule from=10 to=50 reason", "excused ruled 14"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licenceWithArea, wardFile+"leave:\n"+leave("cuc", 9, 9, ""))
+			w.play("0 em open\n0 em claim\n4 em pass unit=land\n" + c.story)
+
+			var got []string
+			for _, part := range attribution.Of(w.history()).Rows[1].Parts {
+				ground := grounds[part.Ground]
+				if part.Ground == attribution.Unattended {
+					ground = string(part.Span.Reason)
+				}
+				got = append(got, nameOf(part.Party)+" "+ground+" "+hours(part.Time))
+			}
+			slices.Sort(got)
+			wantLines(t, got, c.want)
+		})
+	}
+}
+
+func TestRowSaysWhenItsOverrunBegan(t *testing.T) {
+	for _, c := range []struct{ name, story, want string }{
+		{"a late officer", reachesBinh + "\n44", "examine 36"},
+		{"an excess", reachesBinh + "\n24 an assign officer=cuc\n44", "examine 36"},
+		{"an excess that turns into lateness", reachesBinh + "\n24 an assign officer=cuc\n60", "examine 36"},
+		{
+			"a mistaken ending",
+			reachesBinh + "\n30 em withdraw\n34 em correction.reopen reason\n34 an correction.confirm", "30",
+		},
+		{"a late request", consults + "\n50 minh agree in=roads", "opinions 38"},
+		{"a punctual request", consults + "\n30 minh agree in=roads", ""},
+		{"an optional opinion that prolongs a wait, and is late from hour 56", asksWorks + `
+			14 binh consult
+			18 lam agree in=fire
+			18 minh agree in=roads
+			60 hai agree in=works`, "opinions 56\nopinions 38"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(c.story)
+
+			h := w.history()
+			var got []string
+			for _, row := range attribution.Of(h).Rows {
+				if !row.OverAt.IsZero() {
+					got = append(got, strings.TrimSpace(row.Step+" "+workingHour(h, row.OverAt)))
+				}
+			}
+			wantLines(t, got, c.want)
+		})
+	}
+}
+
+// The step reaches Land at hour 4, and Binh claims it at hour 6. He is 4 hours late when Cuc takes over for an hour.
+func TestTimeAndChargesAreRecordedForEachSpanTurnAndOfficer(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play("2 em open\n4 em pass unit=land\n6 binh claim\n40 an assign officer=cuc\n41")
+	h := w.history()
+	a := attribution.Of(h)
+	row := a.Rows[1]
+
+	var got []string
+	for _, span := range row.Spans {
+		got = append(got, fmt.Sprintf("span of %s: %s charged from %s",
+			nameOf(span.Party), hours(span.Overrun), workingHour(h, a.OverAt(span))))
+	}
+	for _, turn := range row.Turns {
+		got = append(got, fmt.Sprintf("turn of %s: %s queued, %s late",
+			nameOf(turn.Holder), hours(row.QueuedIn(turn)), hours(turn.Late())))
+	}
+	for _, visit := range a.Visits[1:] {
+		for _, held := range visit.Holdings {
+			got = append(got, fmt.Sprintf("%s held it for %s until %s, %s charged",
+				nameOf(held.Officer), hours(held.Held), workingHour(h, held.Until), hours(held.Overrun)))
+		}
+	}
+	wantLines(t, got, `
+		span of land: 1 charged from 5
+		span of binh: 4 charged from 36
+		span of cuc: 0 charged from never
+		turn of binh: 2 queued, 4 late
+		turn of cuc: 0 queued, 0 late
+		binh held it for 34 until 40, 4 charged
+		cuc held it for 1 until 41, 0 charged`)
+	if queue := a.Rows[0]; queue.QueuedIn(queue.Turns[0]) != 0 {
+		t.Error("the desk's queue, which no officer took over, counts as time before a claim")
+	}
+}
+
+// The step has 32 hours, and reaches Land at hour 4.
+func TestChargesAreSteadyUntilSomebodyNewIsCharged(t *testing.T) {
+	const twoLosses = "14 binh claim\n24 an assign officer=cuc\n" // of 10 hours each
+
+	for _, c := range []struct {
+		name, story string
+		want        time.Duration
+	}{
+		{"the holder's date", "4 binh claim\n10", 26 * time.Hour},
+		{"the holder is late already", "4 binh claim\n40", math.MaxInt64},
+		{"the case has just been released", "4 binh claim\n10 binh release", 0},
+		{
+			"the step's limit comes before the holder's date",
+			"4 binh claim\n14 an assign officer=cuc\n20", 16 * time.Hour,
+		},
+		{"the holder's date, if no loss is left to pay", "4 binh claim\n10 an assign officer=cuc\n38", 4 * time.Hour},
+		{"the first loss is used up", twoLosses + "40", 6 * time.Hour},
+		{"the second is about to be charged", twoLosses + "46", 0},
+		{"the second is used up", twoLosses + "49", 7 * time.Hour},
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play("0 em open\n0 em claim\n4 em pass unit=land\n" + c.story)
+		if got := attribution.Of(w.history()).SteadyFor; got != c.want {
+			t.Errorf("%s: SteadyFor = %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+// A quarter of the limit for signing is 4 hours. The chair returns the case after 3, and then takes another 15.
+func TestBriefReturnForNothingIsFreeExceptInSendersOwnNewTurn(t *testing.T) {
+	w := newWard(t, licenceWithArea, wardFile)
+	w.play(reachesBinh + "\n34 binh submit area=7\n37 chair back reason\n41 binh submit area=7\n56")
+	w.wantStep("examine 34/32: procedure 2")
+	w.wantStep("sign 18/16: board 2")
+}
+
+// Binh gets the case at hour 4, and has 32 hours.
+func TestUnfinishedTurnIsLostUpToItsDueDateAsSoonAsItIsGivenUp(t *testing.T) {
+	for story, want := range map[string]string{
+		"30 binh release\n44": "examine 40/32: binh 8",
+		`44 chair forward unit=works reason
+		44 hai claim
+		76 giang assign officer=giang
+		80`: "examine 76/32: binh 8, land 32, works 4",
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n" + story)
+		w.wantStep(want)
+	}
+}
+
+// The chair's first return, after 15 hours, changes nothing. The second, from another step, gets the area corrected.
+func TestEachReturnIsChargedOnItsOwnEvidence(t *testing.T) {
+	signersStamp := edited(licenceWithArea, "owner: clerk", "owner: signer",
+		"      issue:", "      undo: {title: Undo, needs: [reason], sends_back: true, to: examine}\n      issue:")
+	w := newWard(t, signersStamp, wardFile)
+	w.play(reachesBinh + `
+		34 binh submit area=7
+		49 chair back reason
+		51 binh submit area=7
+		51 chair sign
+		51 chair undo reason
+		59 binh submit area=8`)
+	w.wantStep("examine 40/32: board 8")
+}
+
+// The desk acts for Roads, which takes 10 and 17 hours where 24 are allowed.
+func TestVisitsToUnreachableOfficeHaveOwnRowsButShareStepsLimit(t *testing.T) {
+	w := newWard(t, licenceAtRoads, withoutRoads)
+	w.play(reachesBinh + "\n5 binh refer\n15 binh assessed\n15 chair back reason\n15 binh refer\n32")
+	w.wantStep("tax 10/24\ntax 17/24: procedure 3")
+}
+
+// Binh is 10 hours late when he gets 16 more, of which 6 are then left. He has used 3 of those.
+func TestLateTurnShowsNoChargedTimeAsAllowed(t *testing.T) {
+	w := newWard(t, edited(licence, "32 working hours", "84 working hours"), wardFile)
+	w.play(reachesBinh + "\n98 binh prolong reason\n101")
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 97/87")
+}
