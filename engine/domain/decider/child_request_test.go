@@ -692,3 +692,82 @@ func TestWarningAtInstantOfSuspensionStillStatesRequestsDueDate(t *testing.T) {
 		t.Errorf("the warnings are of %v, want one of Friday", dates)
 	}
 }
+
+func TestAskingAUnitAgainRecallsItsOpenRequestWhicheverWayItIsNamed(t *testing.T) {
+	w, _ := askingSafety(t)
+	w.manage(t, "2026-03-02 10:00", "duc request.ask north", "")
+	w.manage(t, "2026-03-02 11:00", "duc request.ask d1:north", "")
+	want := []journal.ChildNotice{{ID: w.c.Children[1].ID, District: "d1"}}
+	if got := w.journal[len(w.journal)-1].Notices; !slices.Equal(got, want) {
+		t.Errorf("the recalls are %+v, want %+v", got, want)
+	}
+	w.manage(t, "2026-03-02 12:00", "duc request.recall d1:north", "")
+
+	if got := w.commandDecider("02 13:00", "duc note").adviceName("d1", "safety"); got != "d1:safety" {
+		t.Errorf("a unit with the name of a declared request is asked as %q, want d1:safety", got)
+	}
+}
+
+func TestOnlyTheSuccessorOfADissolvedUnitInheritsItsOwnStandingObjection(t *testing.T) {
+	w, _ := askingSafety(t)
+	w.askNorth(t, "2026-03-02 10:00", "duc", "object reason=ugly")
+	w.staff(t, "2026-03-02 11:00", theDesk, theLeaders, "works<north han:expert")
+	for name, tt := range map[string]struct {
+		edit       func(*casefile.Child)
+		unit, want string
+	}{
+		"the successor":             {func(*casefile.Child) {}, "works", "north"},
+		"another unit":              {func(*casefile.Child) {}, "leaders", ""},
+		"an agreement":              {func(ch *casefile.Child) { ch.Outcome = procedure.Done }, "works", ""},
+		"a declared request":        {func(ch *casefile.Child) { ch.IsBinding = false }, "works", ""},
+		"another district's unit":   {func(ch *casefile.Child) { ch.District = "hill" }, "works", ""},
+		"recorded for another unit": {func(ch *casefile.Child) { ch.AtDesk = journal.OfficeDeclined }, "works", ""},
+	} {
+		d := w.commandDecider("02 12:00", "duc note")
+		tt.edit(&d.c.Children[1])
+		if got := d.inheritedObjection("d1", tt.unit); got != tt.want {
+			t.Errorf("%s: inherits %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestNewVersionTakesAnOpenRequestOnlyIfItIsOfTheSameKindAndKeepsEveryAnswer(t *testing.T) {
+	child := func(name string, answers ...string) *procedure.Child {
+		return &procedure.Child{Procedure: name, Answers: answers}
+	}
+	for _, tt := range []struct {
+		name          string
+		before, after *procedure.Child
+		want          bool
+	}{
+		{"renamed steps with a further answer", child("p--a", "yes"), child("p--b", "yes", "no"), true},
+		{"steps that lose an answer", child("p--a", "yes", "no"), child("p--a", "yes"), false},
+		{"an opinion that becomes steps", child("p--a"), child("p--a", "yes"), false},
+	} {
+		if got := takesAnswers(tt.after, tt.before); got != tt.want {
+			t.Errorf("%s: takesAnswers() = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestOpinionThatTwoStatesDeclareIsOfferedAndMissedOnce(t *testing.T) {
+	const again = `  again:
+    owner: desk
+    duty: Hỏi lại | Ask again
+    waits_for: child
+    within: 25 working days
+    opens: {safety: {at: fire, within: 4 working days, silence: agrees}}
+    transitions: {heard: {after: all children, to: sign}}
+  sign:
+`
+	w := newWorld(t, strings.NewReplacer("to: sign", "to: again", "  sign:\n", again).Replace(banner))
+	w.do(t, "2026-03-02 09:00", "duc open lit=false")
+	d := w.commandDecider("02 10:00", "duc note")
+	if got := d.askableRequests(); len(got) != 2 {
+		t.Errorf("%d requests can be made, want power and safety", len(got))
+	}
+	d.c.Children[0].IsRecalled, d.c.Children[0].IsCrossed = true, true
+	if got := d.missingOpinions(nil); len(got) != 1 {
+		t.Errorf("%d opinions are missing, want only safety", len(got))
+	}
+}

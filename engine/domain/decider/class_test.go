@@ -114,3 +114,13 @@ func TestCorrectingPlaceToRemoteDistrictRecomputesCaseAndStepDueDates(t *testing
 	w.due(t, "legal", "2026-03-06 17:00")
 	w.due(t, "visit", "2026-03-03 17:00")
 }
+
+func TestCaseWithoutAPlaceTakesTheClassesOfItsDistrict(t *testing.T) {
+	classified := district
+	classified.Classes = []string{"island"}
+	w := newWorld(t, banner)
+	w.org = timeline(t, classified)
+	if got := w.do(t, "2026-03-02 09:00", "duc open lit=false").Classes; !slices.Equal(got, classified.Classes) {
+		t.Errorf("the classes are %q, want %q", got, classified.Classes)
+	}
+}
