@@ -128,6 +128,7 @@ func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, en
 	// engine could report as a loop.
 	if branch.SendsBack {
 		p.returns++
+		p.labelLateReturn()
 	} else if !slices.Contains(entry.Issued, procedure.Apology) {
 		p.noteRevision(entry)
 	}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
@@ -208,10 +210,20 @@ func answerInTime(p *process) {
 // engine should report the office as "overdue".
 func answerLate(p *process) {
 	p.require(p.isWorkDue() && p.takeOn())
-	unit, since := p.latest.Assignee.Unit, p.activeSince
+	assignee, since := p.latest.Assignee, p.activeSince
 	p.idlePast(p.stepDue, 1, 16)
 	p.mustMake(advances, p.addOptional)
-	p.labelSince("overdue", since, unit)
+	p.labelLateAnswer(assignee, since)
+}
+
+// labelLateAnswer records that the engine should report the assignee's unit as "overdue". It records nothing if the
+// officer has been on leave since the given time. A short leave is charged to nobody, so [process.labelOverdue] must
+// then work out whether the unit is to blame.
+func (p *process) labelLateAnswer(assignee journal.Assignee, since time.Time) {
+	isMeanwhile := func(leave calendar.Pause) bool { return leave.To.After(since) && leave.From.Before(p.city.now) }
+	if !slices.ContainsFunc(p.absencesOf(assignee.Officer), isMeanwhile) {
+		p.labelSince("overdue", since, assignee.Unit)
+	}
 }
 
 // staySilent simulates an office that is asked for its opinion and never answers, so that the request times out. It

@@ -111,7 +111,8 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, end time.Time) {
 	for i := range idle.Timers {
 		timer := &idle.Timers[i]
 		// Only a timer that was active and had not yet expired can have expired in this period.
-		if timer.Active && !timer.Expired && isInPeriod(timer.Due, idle.from, end) {
+		hasExpired := timer.Active && !timer.Expired && isInPeriod(timer.Due, idle.from, end)
+		if hasExpired && !p.file.IsInternalDue(timer.Name, timer.Due) { // the applicant is not given an internal date
 			p.labelMissingApology(idle, timer.Due)
 		}
 	}
@@ -262,6 +263,20 @@ func (p *process) labelStoppedTimer(v *observation, e *journal.Entry) {
 		case left < least+percentMargin:
 			p.labelAmbiguous(indicator, since, nearThreshold)
 		}
+	}
+}
+
+// labelLateReturn records that the engine may report "passed-on" if the case has just been sent back after its step's
+// due date. That happens when a script has neglected the case, and routine work then returns it. The return is
+// buck-passing only if it leads to no work, which the simulation does not judge.
+//
+// Call it while p.latest still shows the case before the return.
+func (p *process) labelLateReturn() {
+	if p.isWorkDue() && p.latest.Due.Before(p.city.now) {
+		p.label(Label{
+			Indicator: "passed-on", From: p.heldSince, Units: []string{p.latest.Assignee.Unit},
+			Ambiguous: "the case was sent back after the step's due date",
+		})
 	}
 }
 

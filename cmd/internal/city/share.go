@@ -164,8 +164,8 @@ func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 }
 
 // missedLimits returns the deadlines that the case as a whole has missed, and its total lateness in working time. A
-// missed deadline still counts if it was later extended. Deadlines of single steps are ignored, except in a child case
-// that has no other deadline.
+// missed deadline still counts if it was later extended. Internal deadlines are ignored, such as that of a step or of a
+// timer that limits only a part of the work; see [casefile.Case.IsInternalDue].
 func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration) {
 	timers := p.file.Timers
 	if !p.file.IsStepTimer(sla.StepTimer) {
@@ -181,7 +181,8 @@ func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration
 		var countedUntil time.Time // if an extended due date is missed too, count the overlapping lateness only once
 		for _, limit := range append(slices.Clone(timer.Past), current) {
 			// A limit without a due date, such as that of a timer which never started, cannot be missed.
-			if !limit.Due.IsZero() && limit.Stopped.After(limit.Due) {
+			isMissed := !limit.Due.IsZero() && limit.Stopped.After(limit.Due)
+			if isMissed && !p.file.IsInternalDue(timer.Name, limit.Due) {
 				missed = append(missed, limit)
 				lateness += runningTime(p.cal, calendar.Later(limit.Due, countedUntil), limit.Stopped, limit.Pauses)
 				countedUntil = limit.Stopped
