@@ -159,7 +159,10 @@ func TestBuckPassingMessageListsEachHandoverAndItsRecipient(t *testing.T) {
 			"lea (Land) referred the case to Surveyors (County), Constables (County) for advice",
 		},
 		{i18n.EN, "2 lea consult; 32 county/pat @object reason; 34 lea consult", "Police returned the case to Land"},
-		{i18n.EN, loopOfWards, "Land passed the case to Ward south; Ward south passed the case to Ward north. The case came"},
+		{
+			i18n.EN, loopOfWards,
+			"Land (Ward north) passed the case to Ward south; Ward south passed the case to Ward north. The case came",
+		},
 	} {
 		found := playMatter(t, c.story).passing(c.lang)
 		if len(found) != 1 || !strings.HasPrefix(found[0].Message, c.want) {
