@@ -136,7 +136,7 @@ func TestNewSuspensionIsNotProlongedBecauseAnEarlierOneWas(t *testing.T) {
 	c := Case{Seq: 1, Fold: FoldState{Followed: ParentChanges{prolongs: true}}}
 	applyInSequence(t, &c, journal.Entry{Kind: journal.Suspended, Suspension: journal.Suspension{Event: "suspend"}})
 	if c.IsSuspensionProlonged() {
-		t.Error("IsSuspensionProlonged() = true")
+		t.Error("the new suspension counts as prolonged")
 	}
 }
 

@@ -50,7 +50,7 @@ func TestParentProlongsOnlyARequestsOwnSuspensionAndOnlyWhileItWantsTheAnswer(t 
 		c := Case{Notified: tt.isNotified, Suspension: journal.Suspension{Event: tt.suspendedBy}}
 		c.Fold.Followed.prolongs = true
 		if got := c.IsSuspensionProlonged(); got != tt.holds {
-			t.Errorf("%+v: IsSuspensionProlonged() = %v", tt, got)
+			t.Errorf("%+v: IsSuspensionProlonged() = %v, want %v", tt, got, tt.holds)
 		}
 	}
 }

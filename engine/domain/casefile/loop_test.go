@@ -42,7 +42,7 @@ func TestCaseIsOutForASupplementOnlyAfterATransitionThatWaitsForDocuments(t *tes
 	}
 }
 
-func TestWhichWaysBackToAnEarlierUnitAreLoops(t *testing.T) {
+func TestWayBackToAnEarlierUnitIsALoopUnlessAReorganisationOrASupplementCausesIt(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		kind  journal.Kind

@@ -53,7 +53,7 @@ func TestMigrationMayChangeOnlyADueDateThatIsStillAhead(t *testing.T) {
 	}
 }
 
-func TestMigrationMayChangeNothingButTheVersion(t *testing.T) {
+func TestMigrationMayChangeOnlyTheVersionAndTheUnitsDivision(t *testing.T) {
 	documents := []journal.Document{{Name: "deed"}}
 	for _, tt := range []struct {
 		changes string

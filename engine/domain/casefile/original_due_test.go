@@ -11,7 +11,7 @@ import (
 )
 
 // Each entry is a transition on 5 March at 09:00, which the engine makes unless the row names an actor.
-func TestWhoVouchesForATransition(t *testing.T) {
+func TestOfficeVouchesForATransitionUnlessTheApplicantOrAPrescribedWaitCausedIt(t *testing.T) {
 	const office, law = journal.AttestedByOffice, journal.AttestedByProcedure
 	const applicant = journal.AttestedByApplicant
 	past, now, ahead := march(4, 17), march(5, 9), march(5, 17)

@@ -59,7 +59,6 @@ func TestTimeThatAStepGainedFromAnotherTimerIsNotItsLatestExtension(t *testing.T
 // Entry 2 added three working days to the step, and entry 3 added one. The three days are corrected to five.
 func TestCorrectionChangesOnlyTheNamedExtensionOfTheCurrentRun(t *testing.T) {
 	days := func(n int64) calendar.Limit { return calendar.Limit{N: n, Unit: calendar.WorkingDay} }
-	minutes := func(n int64) calendar.Limit { return calendar.Limit{N: n, Unit: calendar.WorkingMinute} }
 	for _, tt := range []struct {
 		name                    string
 		run                     int

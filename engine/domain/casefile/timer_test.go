@@ -11,6 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// minutes returns a limit of n working minutes.
+func minutes(n int64) calendar.Limit { return calendar.Limit{N: n, Unit: calendar.WorkingMinute} }
+
 // The legal timer was due on 4 March, and each change names the 5th.
 func TestTimeoutDoesNotFireAgainWhenItsTimerMovesToAnotherPastDate(t *testing.T) {
 	old, moved := march(4, 17), march(5, 17)
@@ -77,7 +80,6 @@ func TestTimerUntilADateIsBeyondTheCalendarOnlyOnceTheDateIsSet(t *testing.T) {
 }
 
 func TestPublishedTimeOfAStepIsReducedByEarlierVisits(t *testing.T) {
-	minutes := func(n int64) calendar.Limit { return calendar.Limit{N: n, Unit: calendar.WorkingMinute} }
 	share := procedure.BudgetDef{Limits: []procedure.LimitDef{{Limit: sla.Limit{Limit: minutes(480), Of: 2400}}}}
 	m := procedure.CompileUnchecked(&procedure.Definition{
 		Open:   &procedure.TransitionDef{To: "check"},

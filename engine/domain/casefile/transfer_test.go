@@ -31,6 +31,6 @@ func TestFeeThatACorrectionFirstRecordsCountsAsALaterFee(t *testing.T) {
 	var c Case
 	c.ApplyData(&journal.Entry{Kind: journal.Corrected, Data: []journal.FieldValue{fee}})
 	if !c.Fold.HasLaterFee {
-		t.Error("HasLaterFee = false")
+		t.Error("the fee does not count as charged after the opening")
 	}
 }

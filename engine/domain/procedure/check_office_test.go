@@ -12,7 +12,7 @@ func TestStateAtAnotherOfficeNeedsAnswerThatCannotFail(t *testing.T) {
 		{"an agency as well", func(l *licence) {
 			l.check.Agency = someText
 		}, "C04 states.check.agency\nC04 states.check.at"},
-		{"no transitions are reported once", func(l *licence) { l.check.Transitions = nil }, "C06 states.check"},
+		{"a lack of transitions is reported once", func(l *licence) { l.check.Transitions = nil }, "C06 states.check"},
 		{"the assignee is named", func(l *licence) { l.pass.By = []string{ByAssignee} }, ""},
 		{"only an automatic transition", func(l *licence) {
 			l.pass.After = &Trigger{Kind: TriggerExpiry}
@@ -23,14 +23,14 @@ func TestStateAtAnotherOfficeNeedsAnswerThatCannotFail(t *testing.T) {
 	})
 }
 
-func TestStepAtAnotherOfficeIsChecked(t *testing.T) {
+func TestStepAtAnotherOfficeHasUniqueNameAndPlainLimitAndAsksApplicantNothing(t *testing.T) {
 	const badLimit = "C04 states.check.steps.study.within"
 	runLicence(t, reported("C10", "C34"), []licenceCase{
 		{"a name twice", func(l *licence) { l.delegate("study", "study") }, "C10 states.check.steps.study"},
 		{"it asks the applicant", func(l *licence) {
 			l.delegate("study").Needs = needs("lacks")
 		}, "C34 asks states.check.steps.study.needs"},
-		{"a reason for a limit", func(l *licence) {
+		{"a reason instead of a limit", func(l *licence) {
 			l.delegate("study").Within = BudgetDef{Reason: someText}
 		}, badLimit},
 		{"an end date", func(l *licence) { l.delegate("study").Within = onlyLimit(untilDay) }, badLimit},

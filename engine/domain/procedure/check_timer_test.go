@@ -232,7 +232,7 @@ func TestOnlyFixedLimitOfStateCanBeExtended(t *testing.T) {
 		{"a share of the total", func(l *licence) {
 			l.check.Within = onlyLimit(sla.Limit{Limit: lim("8 working hours").Limit, Of: 960})
 		}, fault},
-		{"a reason for a limit", func(l *licence) { l.check.Within = BudgetDef{Reason: someText} }, fault},
+		{"a reason instead of a limit", func(l *licence) { l.check.Within = BudgetDef{Reason: someText} }, fault},
 		{"a missing limit is not reported again", func(l *licence) { l.check.Within = BudgetDef{} }, ""},
 		{"an invalid limit is not reported again", func(l *licence) {
 			l.check.Within = onlyLimit(sla.Limit{})

@@ -18,7 +18,7 @@ func TestSuspensionHasValidLimitAndIsMadeByPerson(t *testing.T) {
 	})
 }
 
-func TestBranchIsChecked(t *testing.T) {
+func TestBranchEitherRefusesOrHasValidTargetAndInputs(t *testing.T) {
 	const refusesAndActs = "C13 refuse states.check.transitions.pass.choose.1"
 	runLicence(t, reported("C13"), []licenceCase{
 		{"it refuses and issues", func(l *licence) {

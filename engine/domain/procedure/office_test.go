@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestOnlyRequestForStepsIsSteps(t *testing.T) {
+func TestOnlyRequestForDelegatedWorkIsSeriesOfSteps(t *testing.T) {
 	l := newLicence()
 	l.delegate("study")
 	l.opinion(l.check)

@@ -2,7 +2,7 @@ package procedure
 
 import "testing"
 
-func TestDeclarationOfOpinionIsChecked(t *testing.T) {
+func TestOpinionNeedsKnownOfficeValidLimitAndValidInputNames(t *testing.T) {
 	const at = "states.check.opens.view"
 	runLicence(t, reported("C10"), []licenceCase{
 		{"an unknown office", func(l *licence) { l.opinion(l.check).At = "army" }, "C03 role " + at + ".at [army]"},
