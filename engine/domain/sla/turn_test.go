@@ -40,19 +40,18 @@ func TestNewTurnOnTheSameDayLastsAtLeastTwoWorkingHours(t *testing.T) {
 		wantLimit   string
 		want        sla.Balance
 	}{
-		{"two hours are left", "Mon 2 15:00", bob, "same day", sla.Balance{Since: at("Mon 2 15:00")}},
+		{"two hours are left", "Mon 2 15:00", bob, "same day", sla.Balance{Since: at("Mon 2 15:00"), Whole: sameDay}},
 		{
 			"a minute less is left", "Mon 2 15:01", bob, "2 working hours",
 			sla.Balance{Since: at("Mon 2 15:01"), Allowed: 2 * hour},
 		},
 		{
 			"a resumed turn keeps its own hours", "Mon 2 16:30", ann, "3 working hours",
-			sla.Balance{Since: since, Allowed: 7 * hour, Used: 4 * hour},
+			sla.Balance{Since: since, Whole: sameDay, Allowed: 7 * hour, Used: 4 * hour},
 		},
 	} {
 		balance := counter.Balance(earlier, sameDay)
 		balance.Used = counter.UsedBy(tt.holder, "check", earlier)
-		tt.want.Whole = sameDay
 
 		got, next := counter.OfTurn(balance, tt.holder, at(tt.start), earlier)
 		checkEqual(t, tt.name+": the limit", got, limit(tt.wantLimit))
