@@ -86,7 +86,7 @@ func TestNewRejectsInvalidData(t *testing.T) {
 		"provisional outside": func(d *calendar.Data) { d.Provisional = []int{1969} },
 		"provisional twice":   func(d *calendar.Data) { d.Provisional = []int{1971, 1971} },
 		"edition with @":      func(d *calendar.Data) { d.Edition = "1@2" },
-		"a day too long":      func(d *calendar.Data) { d.To = d.From + 366_000 },
+		"too many days":       func(d *calendar.Data) { d.To = d.From + 366_000 },
 		"a day behind UTC":    func(d *calendar.Data) { d.Offset = -1440 },
 	} {
 		d := good

@@ -196,6 +196,7 @@ func clocksChange(when string, hours calendar.Offset) func(*calendar.Data) {
 	}
 }
 
+// The text of a named zone does not include its offsets, so the zone that is read from it has the offset 0.
 func TestZoneIsReadBackAsItsOffsetOrOnlyItsName(t *testing.T) {
 	for _, tt := range []struct {
 		text      string

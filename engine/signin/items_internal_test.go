@@ -22,6 +22,7 @@ func (serverStore) IsElsewhere(context.Context) (bool, error)   { return false, 
 
 // cachingTokens returns the items of a database server, with a cache for tokens.
 func cachingTokens(t *testing.T, db store.Store) *cachedItems {
+	t.Helper()
 	e, err := engine.Open(t.Context(), engine.Config{Store: serverStore{db}})
 	if err != nil {
 		t.Fatal(err)

@@ -10,9 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // newOfficeWithTasks returns an office whose leaflets are first scanned and then printed by programs.
@@ -35,16 +33,11 @@ func newOfficeWithTasks(t *testing.T) *office {
       printed: {title: Đã in | Printed, by: program, to: look}
       skip: {title: Bỏ | Skip, after: expiry, to: look}
 `)
-	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Builtins: engine.AllBuiltins(),
+	o := officeOver(t, engine.Config{
+		Store:      memory.New(memory.Config{Virtual: true}),
 		Procedures: func(string) ([]byte, error) { return []byte(text), nil },
 	})
-	must(t, err)
-	access, err := signin.New(eng, signin.Config{})
-	must(t, err)
-
-	o := &office{access, t, eng}
-	must(t, eng.Advance(t.Context(), monday))
+	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)
 	o.load(wardIn("ward", "north"))
 	return o

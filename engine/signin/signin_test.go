@@ -86,10 +86,13 @@ func newOffice(t *testing.T) *office {
 	return o
 }
 
-// officeOver opens an engine with a store and a clock of the test's own.
+// officeOver opens an engine with a store and a clock of the test's own. The procedure is the leaflet, unless config
+// supplies another.
 func officeOver(t *testing.T, config engine.Config) *office {
-	config.Calendars, config.Procedures = procedures.Calendar, func(string) ([]byte, error) { return []byte(leaflet), nil }
-	config.Builtins = engine.AllBuiltins()
+	config.Calendars, config.Builtins = procedures.Calendar, engine.AllBuiltins()
+	if config.Procedures == nil {
+		config.Procedures = func(string) ([]byte, error) { return []byte(leaflet), nil }
+	}
 	eng, err := engine.Open(t.Context(), config)
 	must(t, err)
 	a, err := signin.New(eng, signin.Config{})
@@ -162,7 +165,7 @@ roles: {auditor: front}
 	}
 }
 
-func TestFindByLoginWithinDistrictPrefersLoginAndRejectsEmptyOne(t *testing.T) {
+func TestFindByLoginWithinDistrictRejectsEmptyLoginAndIDOfOfficerWhoHasLogin(t *testing.T) {
 	o := newOffice(t)
 	o.load(`language: 1
 district: shire

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-func TestPasswordNeedsTwelveCharactersOfFiveKindsAndAtMostAThousandBytes(t *testing.T) {
+func TestPasswordNeedsTwelveCharactersFiveOfThemDistinctAndAtMost1000Bytes(t *testing.T) {
 	for _, c := range []struct {
 		name, password string
 		want           error

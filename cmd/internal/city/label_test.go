@@ -1,7 +1,6 @@
 package city
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -22,7 +21,7 @@ func processOn14December(t *testing.T) *process {
 	if err != nil {
 		t.Fatal(err)
 	}
-	town, err := New(context.Background(), Config{Store: memory.New(memory.Config{Virtual: true})}, files)
+	town, err := New(t.Context(), Config{Store: memory.New(memory.Config{Virtual: true})}, files)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -171,7 +171,7 @@ func TestTimerIsOnlyInItsLatestRunAndOnlyUntilItStops(t *testing.T) {
 	checkEqual(t, "IsInRun(0) of a nil timer", none.IsInRun(0), false)
 }
 
-func TestOnlyActiveSaysWhetherATimerHasStopped(t *testing.T) {
+func TestOnlyTheActiveFieldSaysWhetherATimerHasStopped(t *testing.T) {
 	stopped := sla.Timer{Pauses: pauses("Mon 2 11:00..")}
 	checkEqual(t, "Paused() of a stopped timer with an open pause", stopped.Paused(), false)
 

@@ -250,7 +250,11 @@ func TestCancellingScheduledFileShowsWhichVersionNewCasesGet(t *testing.T) {
 	_, err := admin.For(act.in("xa-a")).LoadDistricts(t.Context(), files, options)
 	act.check(err)
 
-	cancel := regexp.MustCompile(`action="(/admin/cancellation[^"]+)"`).FindStringSubmatch(act.get("khoa", "/admin").text)
+	page := act.get("khoa", "/admin")
+	cancel := regexp.MustCompile(`action="(/admin/cancellation[^"]+)"`).FindStringSubmatch(page.text)
+	if cancel == nil {
+		t.Fatalf("the page has no form that cancels the scheduled file:\n%s", page.text)
+	}
 	act.expect(act.post("khoa", cancel[1], nil), http.StatusOK, "Hủy thay đổi đã hẹn", "01/12/2026: phiên bản 1")
 }
 

@@ -112,7 +112,7 @@ func TestOnlyErrorAboutDamagedCaseGetsItsNumber(t *testing.T) {
 	}{
 		"a damaged case":                      {errmap.DamagedCase("", damage), true},
 		"a damaged case that is not named":    {errmap.DamagedCase("", store.ErrCorrupt), false},
-		"damage that is not about a case yet": {damage, false},
+		"the store's error, left unconverted": {damage, false},
 	} {
 		got := w.checker(w.officer("chi")).NameDamaged(t.Context(), c.err)
 		if strings.Contains(got.Error(), number) != c.want {

@@ -425,7 +425,9 @@ func (p *probed) questions() []question {
 		{"Join", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
 			return admin.For(c).Join(ctx, admin.Joining{Districts: []string{"ward"}})
 		}},
-		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).CancelPlan(ctx, "2026-04-01") }},
+		{"CancelPlan", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
+			return admin.For(c).CancelPlan(ctx, "2026-04-01")
+		}},
 		// A scheduled file must list the day that CloseDays has closed.
 		{"LoadDistricts, for a date", changing, load(p.file+"\nclosures: [{date: '"+April.String()+"', title: Storm}]\n", admin.LoadOptions{On: April})},
 		{"LoadDistricts, that continues the ward", changing | refused, load(OtherWard+"continues: [ward]\n", admin.LoadOptions{})},

@@ -253,7 +253,8 @@ func TestParentCaseIsNotRolledBackIfItsReasonsWereErasedWhileUnprotected(t *test
 	f := refused()
 	eraseReasons(f)
 	storm := admin.Closure{
-		Districts: []string{"ward", "police"}, From: calendar.DateOf(2026, time.March, 10), Reason: i18n.Verbatim("Storm"),
+		Districts: []string{"ward", "police"}, From: calendar.DateOf(2026, time.March, 10),
+		Reason: i18n.Verbatim("Storm"),
 	}
 	Must(t, ErrOf(admin.For(f.Client).CloseDays(t.Context(), storm)))
 	f.inChild(0, engine.Reopen, march(18, 10))
