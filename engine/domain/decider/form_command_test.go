@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // formInput opens a permit, and returns a function that gives the part of a command that one action's form gets.
@@ -79,5 +80,29 @@ func TestFormGetsOnlyItsOwnInputsAndThoseWithUnknownNames(t *testing.T) {
 		if got := strings.Join(names, " "); got != want || in.Event != form {
 			t.Errorf("the form %s gets %q for the event %s, want %q", form, got, in.Event, want)
 		}
+	}
+}
+
+func TestDryRunOfAFormLeavesOutWhatItsFieldsDoNotAskFor(t *testing.T) {
+	option := &Option{Fields: []Field{{Name: "fire", kind: childUnitField, Filled: true}}}
+	got := trimToForm(option, &Command{
+		Inputs: []journal.Input{{Name: "fire"}}, Units: []ChildUnit{{"fire", "north"}, {"water", "south"}},
+		Lacks: []string{"plan"}, ExtraDocuments: []journal.Document{{Name: journal.ExtraDocumentName(1)}},
+	})
+	others := len(got.Inputs) + len(got.Lacks) + len(got.ExtraDocuments)
+	if others > 0 || !slices.Equal(got.Units, []ChildUnit{{"fire", "north"}}) {
+		t.Errorf("the dry run gets %+v, want only the unit for fire", got)
+	}
+}
+
+func TestFormKeepsAnExtraDocumentThatItsTransitionNeeds(t *testing.T) {
+	w, _ := formInput(t)
+	w.c.ExtraDocuments = 1
+	extra := journal.ExtraDocumentName(1)
+	option := &Option{Transition: &procedure.Transition{Needs: []procedure.Need{{Name: extra}}}}
+	builder := formBuilder{m: w.m, c: w.c}
+	got := builder.commandFor(option, &Command{Documents: []journal.Document{{Name: extra}}})
+	if len(got.Documents) != 1 {
+		t.Errorf("the form gets the documents %+v, want %s", got.Documents, extra)
 	}
 }

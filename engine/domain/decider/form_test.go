@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
@@ -301,6 +302,151 @@ states:
 	for name, want := range map[string]string{"promised": "2026-03-02", "born": ""} {
 		if got := d.needField(apology, procedure.Need{Name: name}, at("2026-03-02 09:00")).Min; got != want {
 			t.Errorf("%s has the minimum %q, want %q", name, got, want)
+		}
+	}
+}
+
+// formNeeds describes the fields of a form, such as "plan:required:file reason:optional".
+func formNeeds(fields []Field) string {
+	var words []string
+	for _, f := range fields {
+		word := f.Name + ":" + string(f.Need)
+		if f.NeedsFile {
+			word += ":file"
+		}
+		words = append(words, word)
+	}
+	return strings.Join(words, " ")
+}
+
+func TestFormWithAnInvalidInputStillShowsTheFieldsOfItsBranches(t *testing.T) {
+	w := opened(t, "floors=3")
+	w.do(t, "2026-03-02 10:00", "han checked")
+	got := formNeeds(w.forms(t, w.cmd("lam sign proposal=perhaps"), inMarch("02 11:00"))[0].Fields)
+	if want := "proposal:required reason:depends"; got != want {
+		t.Errorf("the form has %q, want %q", got, want)
+	}
+}
+
+func TestFormListsAFieldOfSeveralBranchesOnceAndOnlyIfTheActorMayFillIt(t *testing.T) {
+	branch := procedure.Branch{Needs: []procedure.Need{{Name: "plan"}, {Name: "remark"}}}
+	for actor, want := range map[string]string{"duc": "plan:depends remark:depends", "applicant": "plan:depends"} {
+		option := &Option{Transition: &procedure.Transition{Branches: []procedure.Branch{branch, branch}}}
+		d := newWorld(t, correctedPapers).correcting("02 10:00", actor+" grant")
+		d.addConditionalFields(option, inMarch("02 10:00"))
+		if got := formNeeds(option.Fields); got != want {
+			t.Errorf("the form of %s has %q, want %q", actor, got, want)
+		}
+	}
+}
+
+func TestBranchMakesAnOptionalFieldRequiredAndNeedsFilesOnlyForItsAttachments(t *testing.T) {
+	d, now := opened(t, "floors=3").correcting("02 10:00", "han checked"), inMarch("02 10:00")
+	option := &Option{Transition: &procedure.Transition{}}
+	for _, name := range []string{"finding", "drawings", "receipt"} {
+		option.Needs = append(option.Needs, procedure.Need{Name: name, Optional: true})
+	}
+	d.addNeedFields(option, now)
+	d.addBranchFields(option, now, route{transition: option.Transition, branch: &procedure.Branch{
+		Needs:  []procedure.Need{{Name: "finding"}, {Name: "drawings", Optional: true}},
+		Issues: []procedure.IssuedDocument{"finding", "drawings", procedure.Receipt},
+	}})
+	if got, want := formNeeds(option.Fields), "finding:required drawings:optional:file receipt:optional"; got != want {
+		t.Errorf("the form has %q, want %q", got, want)
+	}
+}
+
+func TestFormGivesTheLongestExtensionWithoutItsCutOff(t *testing.T) {
+	d := opened(t, "floors=3").correcting("02 10:00", "lam extend")
+	plain := procedure.Extension{Timer: "legal", Limit: correctedLimit(1, calendar.SameDay)}
+	withCutOff := plain
+	withCutOff.Limit.CutOff = 15 * 60
+	if got, want := d.amountField(&withCutOff).Max, d.amountField(&plain).Max; got != want {
+		t.Errorf("the longest extension is %q, want %q", got, want)
+	}
+}
+
+func TestHeadHandsWorkDownOnlyToOwnUnitsUnlessTheOwnUnitCannotTakeIt(t *testing.T) {
+	const officer = procedure.RankOfficer + "@works"
+	for own, want := range map[string]string{"north": "North South", "leaders": "North South Fire"} {
+		w := newWorld(t, strings.ReplaceAll(lean, "expert", officer))
+		w.do(t, "2026-03-02 09:00", "duc open")
+		w.correctDistrict(t, "02 09:30", func(f *organisation.File, u correctedUnits) {
+			u["south"].Parent = "north"
+			u["north"].Title.EN, u["south"].Title.EN, u["fire"].Title.EN = "North", "South", "Fire"
+			f.Roles = []organisation.Binding{{Role: officer, Units: []string{"north", "south", "fire"}}}
+		})
+		w.c.Assignee = journal.Assignee{Unit: own, Role: procedure.RankHead + "@works"}
+		pass, option := w.m.State("receive").Transition("pass"), &Option{}
+		way := route{transition: pass, branch: &pass.Branches[0], to: w.m.State("check")}
+
+		// The units have no staff in this role, so only the choices matter.
+		_ = w.correcting("02 10:00", "han pass").addUnitFields(option, inMarch("02 10:00"), way)
+		var titles []string
+		for _, choice := range option.Fields[0].Choices {
+			titles = append(titles, choice.Title.EN)
+		}
+		if got := strings.Join(titles, " "); got != want {
+			t.Errorf("from %s, the choices are %q, want %q", own, got, want)
+		}
+	}
+}
+
+func TestConfidentialCaseAsksForTheUnitOfAnOpinionButNotOfDelegatedSteps(t *testing.T) {
+	to := &procedure.State{Opens: []procedure.Child{
+		{Name: "opinion", At: "expert"}, {Name: "steps", At: "expert", Answers: []string{"done"}},
+	}}
+	for m, want := range map[*procedure.Machine]string{
+		machine(t, lean): "opinion:required steps:required", newComplaint(t).m: "opinion:required",
+	} {
+		d, option := newWorld(t, lean).correcting("02 10:00", "duc pass"), &Option{}
+		d.m = m
+		d.addChildUnitFields(option, to)
+		if got := formNeeds(option.Fields); got != want {
+			t.Errorf("%s: the form has %q, want %q", m.Name, got, want)
+		}
+	}
+}
+
+func TestFormWaitsForAFieldThatTheTransitionsOwnGuardReads(t *testing.T) {
+	trans := &procedure.Transition{When: machine(t, "permit").State("check").Transition("checked").Branches[0].When}
+	if !guardsRead(trans, "floors") || guardsRead(trans, "finding") {
+		t.Error("a guard on the floors must read the floors, and not the finding")
+	}
+}
+
+func TestDocumentOnFileIsOptionalWhileOnlyExtraDocumentsAreAwaited(t *testing.T) {
+	d := opened(t, "floors=3").correcting("02 10:00", "dao supplied")
+	d.c.ExtraDocuments, d.c.Lacks = 1, []string{journal.ExtraDocumentName(1)}
+	if got := d.needField(nil, procedure.Need{Name: "application"}, inMarch("02 10:00")).Need; got != Optional {
+		t.Errorf("the application is %s, want it to be optional", got)
+	}
+}
+
+func TestRepeatedRequestMustNameAnUploadEvenIfItDescribesAnotherDocument(t *testing.T) {
+	d := opened(t, "floors=3").correcting("02 10:00", "han request")
+	d.c.EventCounts, d.c.Fold.Uploaded = casefile.Increment(nil, "request"), []string{"drawings"}
+	d.cmd.ExtraDocuments = []journal.Document{{Name: journal.ExtraDocumentName(1)}}
+	request := d.m.State("check").Transition("request")
+	got := d.needField(request, procedure.Need{Name: procedure.NeedLacks}, inMarch("02 10:00")).Need
+	if got != Required {
+		t.Errorf("the list of documents is %s, want it to be required", got)
+	}
+}
+
+func TestFormShowsTheBoundsOfDatesAndNeverANegativeFee(t *testing.T) {
+	for _, tt := range []struct {
+		declared procedure.Field
+		min, max string
+	}{
+		{procedure.Field{Type: procedure.Date, Min: "2000-01-01", Max: procedure.Today}, "2000-01-01", "2026-03-02"},
+		{procedure.Field{Name: procedure.FeePaid, Type: procedure.Money, Min: "-5"}, "0", ""},
+		{procedure.Field{Name: procedure.FeePaid, Type: procedure.Money, Min: "5"}, "5", ""},
+	} {
+		var field Field
+		(&env{cal: closedOn(t, nil)}).describeValue(&field, &tt.declared, false, inMarch("02 10:00"))
+		if field.Min != tt.min || field.Max != tt.max {
+			t.Errorf("%+v has the bounds %q and %q, want %q and %q", tt.declared, field.Min, field.Max, tt.min, tt.max)
 		}
 	}
 }
