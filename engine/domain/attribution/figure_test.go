@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
-// figuresOfStep returns the figures of a step, each written as "party: count, over, overrun". The step "" has those of
-// the whole case.
+// figuresOfStep returns the figures of a step, each written as "party: count, over, overrun". Over is in millionths of
+// a case, and the overrun in hours. The step "" has the figures of the whole case.
 func figuresOfStep(a *attribution.Breakdown, step string) (lines []string) {
 	for _, f := range a.Figures() {
 		if f.Step == step {

@@ -21,12 +21,15 @@ func TestPassIsEmptyUnlessWorkIsRecordedOrLikely(t *testing.T) {
 			"an office's return is answered within the grace of 16 hours", licenceWithTaxQuery,
 			"7 binh refer\n9 binh query reason\n25 binh refer", "empty",
 		},
-		{"or later", licenceWithTaxQuery, "7 binh refer\n9 binh query reason\n26 binh refer", ""},
+		{"it is answered after the grace", licenceWithTaxQuery, "7 binh refer\n9 binh query reason\n26 binh refer", ""},
 		{
-			"or in the time that the office took",
+			"it is answered within the time that the office took",
 			licenceWithTaxQuery, "5 binh refer\n25 binh query reason\n45 binh refer", "empty",
 		},
-		{"or in more", licenceWithTaxQuery, "5 binh refer\n25 binh query reason\n46 binh refer", ""},
+		{
+			"the answer takes longer than the office did",
+			licenceWithTaxQuery, "5 binh refer\n25 binh query reason\n46 binh refer", "",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, c.procedure, wardFile)

@@ -53,12 +53,15 @@ func TestEndingsThatGetRidOfApplicationArePasses(t *testing.T) {
 			"a withdrawal at the desk",
 			chain{withdrawn}, released, byWithdrawn + "\nrelease binh to land 2/32: empty, shown",
 		},
-		{"in a step without a limit", chain{unlimited}, "", "withdrawal land 0/0: empty, back"},
-		{"twice", chain{withdrawn, withdrawn}, "", "withdrawal land 0/0: empty, judged earlier, back\n" + byWithdrawn},
-		{"but not before a renewal", chain{withdrawn, renewed, withdrawn}, "", byWithdrawn},
-		{"nor if no unit had the case", chain{unheld}, "", ""},
-		{"nor a withdrawal by the applicant", chain{ended("ward", procedure.Withdrawn, journal.Applicant)}, "", ""},
-		{"nor a lapse", chain{ended("ward", procedure.Lapsed, "em"), refusedBy("south")}, "", ""},
+		{"a withdrawal from a step without a limit", chain{unlimited}, "", "withdrawal land 0/0: empty, back"},
+		{
+			"two withdrawals",
+			chain{withdrawn, withdrawn}, "", "withdrawal land 0/0: empty, judged earlier, back\n" + byWithdrawn,
+		},
+		{"endings up to a renewal are no passes", chain{withdrawn, renewed, withdrawn}, "", byWithdrawn},
+		{"a withdrawal while no unit had the case", chain{unheld}, "", ""},
+		{"a withdrawal by the applicant", chain{ended("ward", procedure.Withdrawn, journal.Applicant)}, "", ""},
+		{"a lapse, and only one refusal", chain{ended("ward", procedure.Lapsed, "em"), refusedBy("south")}, "", ""},
 		{
 			"a withdrawal in another district", chain{ended("south", procedure.Withdrawn, "em")}, "",
 			"withdrawal south:land 2/3: empty",
@@ -71,16 +74,16 @@ func TestEndingsThatGetRidOfApplicationArePasses(t *testing.T) {
 			chain{transferredBy("ward")}, "", "transfer land 0/0: empty, judged earlier, back",
 		},
 		{"this case's transfer", nil, transferred, "transfer binh to south: 2/32: empty, shown"},
-		{"back to its sender", chain{transferredBy("south")}, transferred, `
+		{"a transfer back to the sender", chain{transferredBy("south")}, transferred, `
 			transfer south:land to ward: 0/0: empty, judged earlier
 			transfer binh to south: 2/32: empty, goes back, shown`},
 		{"refusals by two other districts", chain{refusedBy("south"), refusedBy("east")}, "", `
 			refusal south: 0/0: empty, judged earlier
 			refusal east: 0/0: empty, judged earlier`},
-		{"by another district and this one", chain{refusedBy("south")}, refused, `
+		{"refusals by another district and this one", chain{refusedBy("south")}, refused, `
 			refusal south: 0/0: empty, judged earlier
 			refusal ward: 0/0: empty, shown`},
-		{"but not by this one alone", chain{transferredBy("south"), refusedBy("ward"), refusedBy("old")}, refused, `
+		{"refusals only by this ward", chain{transferredBy("south"), refusedBy("ward"), refusedBy("old")}, refused, `
 			transfer south:land to ward: 0/0: empty, judged earlier`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

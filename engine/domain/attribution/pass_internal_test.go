@@ -53,7 +53,8 @@ func TestOnlyStandingAgreementOrObjectionAnswersRequest(t *testing.T) {
 		}}
 		isAnswer, isObjection := answeredBy(h, e) != nil, objectedBy(h, e) != nil
 		if isAnswer != c.isAnswer || isObjection != c.isObjection {
-			t.Errorf("%s is an answer: %t, and an objection: %t", c.name, isAnswer, isObjection)
+			t.Errorf("%s is an answer: %t, and an objection: %t; want %t and %t",
+				c.name, isAnswer, isObjection, c.isAnswer, c.isObjection)
 		}
 	}
 }
@@ -81,7 +82,7 @@ func TestOptionalOpinionsAreComparedByOfficeAndOthersByName(t *testing.T) {
 		},
 	} {
 		if r.isSameQuestion(c.a, c.b) != c.want || r.isSameQuestion(c.b, c.a) != c.want {
-			t.Errorf("%s: want the same question: %t", c.name, c.want)
+			t.Errorf("%s: the question is the same: %t, want %t", c.name, !c.want, c.want)
 		}
 	}
 }
@@ -136,13 +137,13 @@ func TestOnlyNewFileOrChangedValueProvesWork(t *testing.T) {
 		{name: "a document on paper", entry: journal.Entry{Documents: onPaper}, isNew: true},
 		{name: "a file with a pass", entry: journal.Entry{Documents: plan}, isPass: true},
 		{
-			name:  "with an apology",
+			name:  "a file with an apology",
 			entry: journal.Entry{Documents: plan, Issued: []procedure.IssuedDocument{procedure.Apology}},
 		},
-		{name: "with a refused action", entry: journal.Entry{Documents: plan, Kind: journal.RefusedByPolicy}},
-		{name: "in an erasure", entry: journal.Entry{Documents: plan, Kind: journal.Erased}},
+		{name: "a file with a refused action", entry: journal.Entry{Documents: plan, Kind: journal.RefusedByPolicy}},
+		{name: "a file in an erasure", entry: journal.Entry{Documents: plan, Kind: journal.Erased}},
 		{
-			name:  "from delegated steps",
+			name:  "a file from delegated steps",
 			entry: journal.Entry{Documents: plan, Child: journal.RelativeEvent{IsSteps: true}},
 		},
 		{name: "the same value", entry: journal.Entry{Data: area}},
@@ -154,9 +155,12 @@ func TestOnlyNewFileOrChangedValueProvesWork(t *testing.T) {
 			name:  "a personal value",
 			entry: journal.Entry{Data: number(2), Rules: journal.Edition8}, isNew: true, isProven: true,
 		},
-		{name: "in an old journal", entry: journal.Entry{Data: number(2), Rules: journal.Edition7}, isNew: true},
 		{
-			name:  "there with a file",
+			name:  "a personal value in an old journal",
+			entry: journal.Entry{Data: number(2), Rules: journal.Edition7}, isNew: true,
+		},
+		{
+			name:  "a personal value and a file in an old journal",
 			entry: journal.Entry{Data: number(2), Documents: plan}, isNew: true, isProven: true,
 		},
 	} {
@@ -166,7 +170,8 @@ func TestOnlyNewFileOrChangedValueProvesWork(t *testing.T) {
 			r.list = []Pass{{Seq: 2}}
 		}
 		if isNew, isProven := r.news(); isNew[1] != c.isNew || isProven[1] != c.isProven {
-			t.Errorf("%s is new: %t, and proves work: %t", c.name, isNew[1], isProven[1])
+			t.Errorf("%s is new: %t, and proves work: %t; want %t and %t",
+				c.name, isNew[1], isProven[1], c.isNew, c.isProven)
 		}
 	}
 }

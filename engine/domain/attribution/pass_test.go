@@ -121,8 +121,8 @@ func TestForwardIsNoPassIfHeadOverBothUnitsDecidesFromAbove(t *testing.T) {
 		isPass                         bool
 	}{
 		{"the head over both", "chair", "an", "", false},
-		{"who had the case", "chair", "an", "5 an assign officer=chair", true},
-		{"who leads the sending unit", "chair", "chair", "", true},
+		{"the head over both had the case", "chair", "an", "5 an assign officer=chair", true},
+		{"the head over both leads the sending unit", "chair", "chair", "", true},
 		{"a head over the sending unit only", "pho", "an", "", true},
 		{"the head of the receiving unit", "giang", "an", "", true},
 	} {
@@ -185,7 +185,7 @@ func TestOpinionsThatUnitAwaitsTogetherAreOnePassUntilFirstAnswer(t *testing.T) 
 			advice chair to registry: got 12, sent 13, shown 13`},
 		{"an objection is an answer, and no return", "12 hai object in=works reason", first + ", back 12"},
 		{"a required opinion is no answer", "11 binh consult\n12 lam agree in=fire", first},
-		{"nor is a recall", "12 binh request.recall request=works reason", first},
+		{"a recall is no answer", "12 binh request.recall request=works reason", first},
 		{"a later pass counts from the request", "12 binh release\n14 hai agree in=works", first + `, back 14
 			release binh to land: got 10, sent 12, shown 12`},
 		{"another unit's does not", "12 binh submit\n14 hai agree in=works\n15 chair back reason", first + `, back 14
@@ -230,7 +230,7 @@ func TestReturnComesBackWhenItsSenderOwesWorkAgain(t *testing.T) {
 	for _, c := range []struct{ name, district, story, want string }{
 		{"in the same step", wardFile, returned + "15 binh submit", sent + ", shown 15, back 15"},
 		{"in another step", wardFile, returned + "15 binh propose", sent + ", shown 15, back 15"},
-		{"but not in a wait", wardFile, returned + "15 binh post", sent},
+		{"a wait is no work", wardFile, returned + "15 binh post", sent},
 		{
 			"within one unit, where it names the receiver", landSigns,
 			"10 binh submit\n12 an back reason\n13 an assign officer=cuc\n15 cuc submit",
@@ -257,13 +257,13 @@ func TestReturnComesBackWhenItsSenderOwesWorkAgain(t *testing.T) {
 }
 
 func TestSenderHasHadCaseSinceLastStepThatWasNotTheirOwnWork(t *testing.T) {
-	for story, got := range map[string]string{
+	for story, since := range map[string]string{
 		"10 binh propose\n11 chair clear": "10",
 		"10 binh post\n26 chair posted":   "26",
 	} {
 		w := newWard(t, licenceWithReview, wardFile)
 		w.play(reachesBinh + "\n" + story + "\n28 chair back reason")
-		w.wantPasses("return chair to land: got " + got + ", sent 28")
+		w.wantPasses("return chair to land: got " + since + ", sent 28")
 	}
 }
 
@@ -291,7 +291,7 @@ func TestOnlyFirstPromptRequestForDocumentsRelaysObjection(t *testing.T) {
 		want               bool
 	}{
 		{"at the end of the grace", returned, "27", true},
-		{"after it", returned, "28", false},
+		{"after the grace", returned, "28", false},
 		{"after a long wait for another office", objected + "33 minh agree in=roads\n33 chair back reason", "34", true},
 		{"a second request", returned + "13 binh ask lacks=plan reason\n14 em supplied plan", "15", false},
 		{"after a return by an outside body", "10 binh refer\n12 binh query reason", "13", true},

@@ -26,7 +26,8 @@ func TestPostIsVacantWithoutPresentOfficerButUnfilledOnlyWithoutAny(t *testing.T
 
 		spans := attribution.Of(w.history()).Spans
 		if last := spans[len(spans)-1]; last.IsVacant != c.isVacant || last.IsUnfilled != c.isUnfilled {
-			t.Errorf("%s: the post is vacant: %t, and unfilled: %t", c.name, last.IsVacant, last.IsUnfilled)
+			t.Errorf("%s: the post is vacant: %t, and unfilled: %t; want %t and %t",
+				c.name, last.IsVacant, last.IsUnfilled, c.isVacant, c.isUnfilled)
 		}
 	}
 }

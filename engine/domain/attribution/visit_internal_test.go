@@ -70,7 +70,7 @@ func TestResumedVisitSharesBudgetOnlyWithOrdinaryVisitOfSameRound(t *testing.T) 
 			want = &c.earlier
 		}
 		if visit.first != want {
-			t.Errorf("%s: want a shared budget: %t", c.name, c.want)
+			t.Errorf("%s: the budget is shared: %t, want %t", c.name, visit.first == &c.earlier, c.want)
 		}
 	}
 }
@@ -94,7 +94,8 @@ func TestVisitNotesFixedDateAndPausedTotalOnlyIfStepTimerIsItsOwn(t *testing.T) 
 		var visit StateVisit
 		new(recorder).followTimer(&visit, &c.file)
 		if visit.isDated != c.isDated || visit.isOffTimer != c.isOffTimer {
-			t.Errorf("%s: the visit is dated: %t, and off the timer: %t", c.name, visit.isDated, visit.isOffTimer)
+			t.Errorf("%s: the visit is dated: %t, and off the timer: %t; want %t and %t",
+				c.name, visit.isDated, visit.isOffTimer, c.isDated, c.isOffTimer)
 		}
 	}
 }

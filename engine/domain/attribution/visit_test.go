@@ -36,7 +36,7 @@ func TestVisitHasDueDateAndLimitOfItsOwnStep(t *testing.T) {
 	}
 }
 
-// The timer gives the step 32 hours from hour 4.
+// The step begins at hour 4, and is published with 64 of 176 hours. The case has only 88, so the timer gives it 32.
 func TestVisitIsDueAfterPublishedTimeEvenIfTimerAllowsLess(t *testing.T) {
 	w := newWard(t, edited(licence, "32 working hours", "64 of 176 working hours"), wardFile)
 	w.play(reachesBinh + "\n10")

@@ -125,7 +125,7 @@ func TestNobodyOwesApologyWhoCouldNotHaveSentIt(t *testing.T) {
 			s.Case.Predecessor.ReceivedAt = march(2, 8)
 		}, false},
 		{"ended by mistake", func(_ *search, p *attribution.Span) { p.Visit = nil }, true},
-		{"the same during a wait", func(_ *search, p *attribution.Span) { p.Visit, p.Wait = nil, waits }, false},
+		{"ended by mistake in a wait", func(_ *search, p *attribution.Span) { p.Visit, p.Wait = nil, waits }, false},
 		{"waiting", func(_ *search, p *attribution.Span) { p.Wait = waits }, true},
 		{"waiting and excused", func(_ *search, p *attribution.Span) {
 			p.Wait, p.Party = waits, attribution.Party{Kind: attribution.ExcusedParty}

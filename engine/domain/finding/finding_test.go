@@ -11,14 +11,14 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
-func TestFindingsOfLateCaseExpireOneSecondAfterItChangesHands(t *testing.T) {
+func TestCachedFindingsOfLateCaseExpireOneSecondAfterItChangesHands(t *testing.T) {
 	w := lateForSigning(t)
 	if _, next := finding.FindWithNext(w, w.historyNow()); !next.Equal(w.now.Add(time.Second)) {
 		t.Errorf("the findings expire at %s, want a second after %s", next, w.now)
 	}
 }
 
-func TestFindingsOfPunctualCaseExpireWhenStaffChanges(t *testing.T) {
+func TestCachedFindingsOfPunctualCaseExpireWhenStaffChanges(t *testing.T) {
 	w := claimedPermit(t)
 	w.reorganise("04/05/2026 15:00", func(f *organisation.File) { f.Unit("signer").Head = "signer2" })
 	if _, next := finding.FindWithNext(w, w.historyNow()); !next.Equal(at("04/05/2026 15:00").Add(calendar.Tick)) {
@@ -27,7 +27,7 @@ func TestFindingsOfPunctualCaseExpireWhenStaffChanges(t *testing.T) {
 }
 
 // The appraiser's leave on 5 May is entered only on the 8th.
-func TestOnlyFindingOfDelayNotesLeaveThatWasEnteredAfterwards(t *testing.T) {
+func TestLeaveEnteredAfterwardsIsNotedInFindingOfDelayButNotOfMissingApology(t *testing.T) {
 	for officer, want := range map[string]int{"appraiser2": 1, "signer": 0} {
 		w := claimedPermit(t)
 		day := calendar.DateOf(2026, 5, 5)

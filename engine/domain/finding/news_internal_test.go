@@ -1,8 +1,6 @@
 package finding
 
-import (
-	"testing"
-)
+import "testing"
 
 func TestFindingIsNewsIfItsIndicatorPartyOrEntriesAreNew(t *testing.T) {
 	for _, c := range []struct {

@@ -68,14 +68,21 @@ var theWard = sync.OnceValue(func() ward {
 	return ward{ForeignSystem{Hours: hours}, staff}
 })
 
-// searchIn returns a search by the named detector in a case of the ward that was opened on 2 March at 08:00 and has the
-// given entries. The case's time breakdown is empty, so that a test can fill in the part that its rule reads.
-func searchIn(t *testing.T, detector string, entries ...journal.Entry) *search {
+// caseAtLand returns the history of a case that land got on 2 March at 08:00.
+func caseAtLand(t *testing.T) *History {
 	t.Helper()
 	h := history.New(theWard(), nil)
 	if err := h.Observe(history.Observation{At: march(2, 8), Assignee: journal.Assignee{Unit: "land"}}); err != nil {
 		t.Fatal(err)
 	}
+	return h
+}
+
+// searchIn returns a search by the named detector in a case of the ward that was opened on 2 March at 08:00 and has the
+// given entries. The case's time breakdown is empty, so that a test can fill in the part that its rule reads.
+func searchIn(t *testing.T, detector string, entries ...journal.Entry) *search {
+	t.Helper()
+	h := caseAtLand(t)
 	h.Until = march(2, 8)
 	times := attribution.Of(h)
 	times.Spans, times.Rows = nil, nil

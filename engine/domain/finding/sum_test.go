@@ -82,7 +82,7 @@ func TestApplicationsChildCasesAndTasksAreCountedApart(t *testing.T) {
 		}
 		row := finding.RowOf(w.historyNow(), finding.NotReplaced, sum.From, sum.To)
 		if row.IsApplication != (sum.Filed.New == 1) {
-			t.Errorf("%s: the case is an application: %t", want, row.IsApplication)
+			t.Errorf("%s: the case is an application: %t, want %t", want, row.IsApplication, !row.IsApplication)
 		}
 	}
 }

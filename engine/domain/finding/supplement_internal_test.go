@@ -98,7 +98,7 @@ func TestLateRequestSaysWhereTheTimeWent(t *testing.T) {
 		{"it reached land as the limit ended", march(2, 8), march(5, 17), "land", askedAfterLateArrival},
 		{"land asked for another unit's case", march(2, 8), march(9, 8), "works", askedLate},
 		{"half the time was before the opening", march(5, 8), march(5, 8), "land", askedLate},
-		{"most of the time was", march(5, 9), march(5, 9), "land", askedAfterLateEntry},
+		{"most of the time was before the opening", march(5, 9), march(5, 9), "land", askedAfterLateEntry},
 	} {
 		s := searchIn(t, "improper-supplement", journal.Entry{At: c.opened}, requestFor(march(10, 8), "plan"))
 		s.Case.Opened, s.Case.Arrived, s.Case.Predecessor.ReceivedAt = c.opened, c.opened, march(2, 8)

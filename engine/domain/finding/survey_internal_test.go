@@ -29,18 +29,16 @@ func TestSurveyIgnoresEntriesOfCasesThatItFiltersOut(t *testing.T) {
 	s := Survey{Procedure: "permit"}
 	s.noteWithoutHistory("c", &journal.Entry{Opening: &journal.Opening{Follows: "withdrawn"}})
 	s.noteWithoutHistory("c", &journal.Entry{Kind: journal.Answered})
-	wantEqual(t, "a case that is filed again is replaced", s.replaced["withdrawn"], false)
+	wantEqual(t, "a withdrawn case that is filed again counts as replaced", s.replaced["withdrawn"], false)
 	if h, err := s.historyOf("c", &journal.Entry{Migration: &journal.Migration{}}); h != nil || err != nil {
 		t.Errorf("history of a migrated case = %v, %v; want none", h, err)
 	}
 }
 
-// observedCase returns the history of a case that land got on 2 March at 08:00.
+// observedCase is like caseAtLand, but gives the case the ID "c" in the district "d1".
 func observedCase(t *testing.T) *History {
-	h := history.New(theWard(), nil)
-	if err := h.Observe(history.Observation{At: march(2, 8), Assignee: journal.Assignee{Unit: "land"}}); err != nil {
-		t.Fatal(err)
-	}
+	t.Helper()
+	h := caseAtLand(t)
 	h.Case.ID, h.Case.District = "c", "d1"
 	return h
 }

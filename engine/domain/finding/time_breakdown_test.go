@@ -9,9 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/finding"
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
-	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // The expert claims the case on Monday 4 May at 08:00, and the period ends 24 working hours later.
@@ -51,17 +49,7 @@ func TestOwnersTimeIsSplitIntoWorkedWatchedAndOthers(t *testing.T) {
 		w.play("04/05/2026 08:00 desk open\n04/05/2026 08:00 expert claim")
 		c.tuesday(w)
 
-		s := finding.Survey{ConfigLog: w, To: at("06/05/2026 17:00"), Owner: c.owner}
-		s.Machine = func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil }
-		for i := range w.entries {
-			if err := s.Add(w.c.ID, &w.entries[i]); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := s.Finish(); err != nil {
-			t.Fatal(err)
-		}
-		b := s.Breakdowns[0]
+		b := w.runSurvey(&finding.Survey{ConfigLog: w, To: at("06/05/2026 17:00"), Owner: c.owner}).Breakdowns[0]
 		if got := fmt.Sprint(b.Worked.Hours(), b.Watched.Hours(), b.Others.Hours()); got != c.want {
 			t.Errorf("%s on Tuesday: hours worked, watched and of others are %s, want %s", c.name, got, c.want)
 		}

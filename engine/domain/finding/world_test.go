@@ -72,11 +72,13 @@ func (w *world) load(cases []journal.CaseRef) (journals []history.Journal, err e
 // surveyUntil returns the finished survey of the case for a period that ends at a time.
 func (w *world) surveyUntil(configLog finding.ConfigLog, end string) *finding.Survey {
 	w.t.Helper()
-	survey := &finding.Survey{
-		ConfigLog: configLog,
-		Machine:   func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil },
-		To:        at(end),
-	}
+	return w.runSurvey(&finding.Survey{ConfigLog: configLog, To: at(end)})
+}
+
+// runSurvey gives survey the entries of the case, finishes it and returns it.
+func (w *world) runSurvey(survey *finding.Survey) *finding.Survey {
+	w.t.Helper()
+	survey.Machine = func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil }
 	for i := range w.entries {
 		if err := survey.Add(w.c.ID, &w.entries[i]); err != nil {
 			w.t.Fatal(err)
