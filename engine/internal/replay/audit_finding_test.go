@@ -4,9 +4,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/checkpoint"
 	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/internal/service/indicatorsets"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -109,4 +112,56 @@ func TestRestoreIsListedWithTheLastCaseNumberThatSurvivedButARelocationIsNot(t *
 	wantFindings(t, "a relocation and a restore", a, "10:00, by “chi” (configuration log, record 3): restored the "+
 		"database to position 0 of the district's log; work done since 09:00:00 may be lost; "+
 		"the last case number that survived is W-0007")
+}
+
+// shippedSets is a source that has the given indicator sets, by name.
+type shippedSets struct {
+	Source
+	sets map[string]*finding.IndicatorSet
+}
+
+func (s shippedSets) ShippedIndicatorSet(name string) *finding.IndicatorSet { return s.sets[name] }
+
+func TestGeneralIndicatorsAreListedInVietnamOrAfterTheStandardOnesAndOwnOnesAlways(t *testing.T) {
+	sets := map[string]*finding.IndicatorSet{}
+	for _, name := range []string{"standard", "general"} {
+		set, err := indicatorsets.IndicatorSet(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sets[name] = set
+	}
+	own := sets["general"].Data()
+	own.Name = "own"
+	sets["own"], _ = finding.NewIndicatorSet(own)
+
+	var abroad calendar.Zone
+	vietnam := marchCalendar(t, nil).Zone()
+	for name, x := range map[string]struct {
+		zone   calendar.Zone
+		sets   []string
+		listed int
+	}{
+		"the standard set in Viet Nam":                   {vietnam, []string{"standard"}, 0},
+		"the general set in Viet Nam":                    {vietnam, []string{"general"}, 1},
+		"the general set abroad":                         {abroad, []string{"general"}, 0},
+		"the general set abroad, after the standard one": {abroad, []string{"standard", "general"}, 1},
+		"the district's own set abroad":                  {abroad, []string{"own"}, 1},
+	} {
+		var records []configlog.Record
+		for _, set := range x.sets {
+			records = append(records, configlog.Record{
+				At: marchHour(2, 8), By: "chi", Kind: configlog.IndicatorSetKind,
+				Key: sets[set].Version(), Body: sets[set].JSON(),
+			})
+		}
+		a, source := handmadeAudit(t)
+		sketchConfigLog(t, handmadeCase(a, 1), records...)
+		a.Source, a.zone = shippedSets{source, sets}, x.zone
+
+		a.reportConfigLog()
+		if got := a.verdict.Findings; len(got) != x.listed {
+			t.Errorf("%s: the findings are %+v, want %d", name, got, x.listed)
+		}
+	}
 }

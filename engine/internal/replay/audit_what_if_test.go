@@ -46,3 +46,13 @@ func TestActsThatWouldEachHaveSavedACaseAreListedTogether(t *testing.T) {
 	o.listsAt(march(23, 9), "closure by chi: saved by any", "closure by binh: saved by any",
 		"adoption by command line: saved by any, saved by the version")
 }
+
+// The lookup times out on the 9th, and returns the case to a step that the closure moves from the 16th to the 17th.
+func TestClosureIsListedEvenIfTheTimeoutThatBeginsTheSavedStepIsNotRecordedYet(t *testing.T) {
+	o := newOfficeInMemory(t)
+	o.play(load(march(6, 10), "chi", closedOn("2026-03-10")))
+	o.open(march(9, 9), "large", func(x *engine.Opening) { x.Input["large"] = "true" })
+	o.do(march(9, 9), "large", "an", "look_up")
+
+	o.listsAt(march(17, 9), "closure by chi: large")
+}

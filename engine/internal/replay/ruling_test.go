@@ -2,6 +2,7 @@ package replay_test
 
 import (
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/google/uuid"
@@ -9,10 +10,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/decider"
+	past "github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/runtime/node"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
+	"github.com/motcua/motcua/engine/internal/service/storeaudit"
 	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -26,13 +31,17 @@ func excuse(at time.Time, name, head string, from, to time.Time) step {
 // could. The entry is the one that Decide gives, and has a valid hash.
 func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 	return step{"forge", at, func(w *ward) error {
+		salt := secret[:len(record.Salt(nil))]
+		reason := store.PrivateValue{Name: engine.KeyReason, Salt: salt, Value: []byte("a storm")}
+		commitment := record.Commitment(reason.Salt, reason.Value)
 		cmd := &decider.Command{
 			ID: uuid.NewString(), Event: journal.EventRule, Actor: head, Channel: journal.ChannelSignIn,
-			Inputs: []journal.Input{{Name: engine.KeyReason, Text: "a storm", Commitment: journal.Commitment{1}}},
+			Inputs: []journal.Input{{Name: engine.KeyReason, Text: "a storm", Commitment: commitment}},
 			Ruling: &decider.RulingInput{Ruling: journal.Ruling{From: from, To: to}},
 		}
 		forger := node.New(node.Config{Store: w.store, LocalNow: func() time.Time { return at }, Skew: -1})
-		result, err := forger.Cases.Execute(w.Context(), txn.Target{Key: record.CaseKey("ward", id(name)), At: at}, cmd, nil)
+		target := txn.Target{Key: record.CaseKey("ward", id(name)), At: at}
+		result, err := forger.Cases.Execute(w.Context(), target, cmd, []store.PrivateValue{reason})
 		if result.Refusal != nil {
 			return result.Refusal
 		}
@@ -64,4 +73,66 @@ var rulingActs = []attack{
 			load(thursday.Add(5*time.Hour), "an", deskUnderChi))
 		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by “Desk”")
 	}},
+}
+
+// Chi has the case from Monday at 10:00. Bình, of the desk, asks at 11:00 to void it, which Chi confirms on Thursday.
+// Releases up to 0.7.0 left that wait with Chi, and later ones charge it to the desk.
+func TestAuditAcceptsRulingOnTheWaitForAVoidFromTheHeadWhomEitherReleaseAllowed(t *testing.T) {
+	void := engine.Command{Event: engine.Void, Input: map[string]any{engine.KeyReason: "entered by mistake"}}
+	for head, want := range map[string]bool{"an": true, "chi": true, "dao": false} {
+		w := newWard(t, inMemory())
+		w.play(
+			load(monday.Add(-time.Hour), "an", withAdvisers("office")),
+			open(monday, "slip"), transition(monday.Add(time.Hour), "slip", "pass", "binh"),
+			command(monday.Add(2*time.Hour), "slip", "binh", auth.SignedIn, void),
+			transition(thursday, "slip", engine.Confirm, "chi"),
+			forgeRuling(thursday, "slip", head, monday.Add(day), monday.Add(2*day)),
+		)
+		if v := auditOf(t, w.store, nil); v.OK != want {
+			t.Errorf("after a ruling by %s, the audit finds %v; want it to pass: %t", head, v.FirstDiscrepancy, want)
+		}
+	}
+}
+
+// newOfficeThatAsksTown returns an office whose case "house" has asked the district town for an opinion on 9 March at
+// 09:00. The request has not arrived yet.
+func newOfficeThatAsksTown(t *testing.T) *office {
+	text := strings.ReplaceAll(strings.NewReplacer(consultation...).Replace(licence), "boss", "adviser")
+	ward := strings.NewReplacer("[office]}", `[office], adviser: ["town:office"]}`, "permit: {version: 1}",
+		"permit: {version: 1}, licence: {version: 1}")
+	o := &office{&scene{ward: newWard(t, inMemory())}, map[string]string{}}
+	o.play(
+		publishText(march(6, 9), text),
+		load(march(6, 10), "an", strings.Replace(wardFile, "district: ward", "district: town\nanswers: [ward]", 1)),
+		load(march(6, 11), "an", ward.Replace(wardFile)),
+	)
+	o.open(march(9, 9), "house")
+	consult := engine.Command{Event: "consult", Input: map[string]any{"unit-planning": "town:office"}}
+	o.play(command(march(9, 9), "house", "an", auth.SignedIn, consult))
+	return o
+}
+
+// liveSource returns the source from which an audit reads the office's store.
+func (o *office) liveSource() replay.Source {
+	return storeaudit.LiveSource(o.Context(), o.store, node.New(node.Config{Store: o.store}), nil, storeaudit.Options{})
+}
+
+// unreadableRelatives is a source whose related cases are in the database, but cannot be read.
+type unreadableRelatives struct{ replay.Source }
+
+func (unreadableRelatives) Link(h *past.History) error {
+	return past.Link(func(refs []journal.CaseRef) ([]past.Journal, error) {
+		return make([]past.Journal, len(refs)), nil
+	}, h)
+}
+
+func TestAuditAcceptsRulingOnTheWaitForADistrictThatMayHaveBeenInAnotherDatabase(t *testing.T) {
+	o := newOfficeThatAsksTown(t)
+	o.play(forgeRuling(march(11, 9), "house", "an", march(9, 9), march(10, 9)))
+
+	v, err := replay.Audit(unreadableRelatives{o.liveSource()}, nil, replay.Config{})
+	must(t, err)
+	if !v.OK {
+		t.Errorf("the audit finds %v, want the ruling accepted", v.FirstDiscrepancy)
+	}
 }
