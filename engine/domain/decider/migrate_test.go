@@ -89,7 +89,7 @@ func TestMigrationMustNameTheVersionOfAnOpenCaseAndGiveOnlyAReason(t *testing.T)
 
 // The case is opened on Monday, 2 March. The new version has no review, another condition for signing, and one working
 // day instead of two for each step, so that the draft is due on Tuesday at 17:00.
-func TestMigrationRecordsItsWaiversUnlessItWouldMakeTheCaseLate(t *testing.T) {
+func TestMigrationIsRefusedIfItWouldMakeTheCaseLateAndOtherwiseRecordsItsWaivers(t *testing.T) {
 	const quick = migrationSign + ", quick: {when: data.area > 100, to: done}"
 	to := machine(t, strings.NewReplacer("version: 1", "version: 2", "2 working days", "1 working day", "100", "5").
 		Replace(migrationSource("draft desk submit: {to: sign}", quick)))
@@ -148,7 +148,7 @@ func TestMigrationGivesEachTimerItsNewLimitAndWarnings(t *testing.T) {
 		{"a stopped timer keeps a limit that is gone", twoLimits, nil, stop, "legal", days(6), 0, false},
 		{"the office loses time while the applicant pays", nil, shorter, "bill", "legal", days(4), 0, false},
 		{"the applicant gains time", shortWait, longWait, "bill", step, days(30), 0, false},
-		{"the applicant loses none", longWait, shortWait, "bill", step, days(30), 0, false},
+		{"the applicant loses no time", longWait, shortWait, "bill", step, days(30), 0, false},
 		{
 			"a step gets a share of the total", nil, []string{"3 working days", "16 of 40 working hours"},
 			"", step, calendar.Limit{N: 16 * 60, Unit: calendar.WorkingMinute}, 0, false,

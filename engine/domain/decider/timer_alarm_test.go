@@ -37,6 +37,7 @@ func TestNextAlarmPassesOverWarningsOnRequest(t *testing.T) {
 
 func TestOnlyAPauseWithTimeLeftSilencesWarnings(t *testing.T) {
 	halfway, reminder := sla.Warning{Percent: 50}, sla.Warning{Limit: timerLimit("1 working day").Limit, After: true}
+	inTime := timerSince("legal", "10 working days", "02 08:00", "", "12 09:00")
 	overdue := timerSince("legal", "1 working day", "02 08:00", "03 17:00", "12 09:00")
 	overdue.Expired = true
 	beyond := sla.Timer{Active: true, Limit: timerLimit("10 working days"), Started: at("2030-12-20 08:00")}
@@ -47,7 +48,7 @@ func TestOnlyAPauseWithTimeLeftSilencesWarnings(t *testing.T) {
 		warning sla.Warning
 		want    rank
 	}{
-		{"paused with time left", timerSince("legal", "10 working days", "02 08:00", "", "12 09:00"), halfway, rankNone},
+		{"paused with time left", inTime, halfway, rankNone},
 		{"paused after its due date", overdue, reminder, rankWarning},
 		{"due beyond the end of the calendar", beyond, halfway, rankWarning},
 	} {

@@ -67,7 +67,7 @@ func TestTransitionThatStaysStartsAnIdleTimerAndRestartsARunningOne(t *testing.T
 		{"a restart of a running timer", procedure.Timer{Restarts: bring}, true, false, true},
 		{"a restart after the last document", procedure.Timer{Restarts: bring}, true, true, true},
 		{"a wait that stops the timer", procedure.Timer{StartTransitions: bring, Stops: asked}, false, false, false},
-		{"such a wait once it is over", procedure.Timer{StartTransitions: bring, Stops: asked}, false, true, true},
+		{"a stopping wait that is over", procedure.Timer{StartTransitions: bring, Stops: asked}, false, true, true},
 	} {
 		d := timerDecider(t, accepted, "asked")
 		tt.timer.Name, tt.timer.Within = "legal", timerBudget("until heard_on")

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// timerProcedure has a step with its own limit, a step that gets the rest of the total, and a wait of each kind.
+// timerProcedure has a step and a wait with limits of their own, and a step and a wait that get the rest of the total.
 const timerProcedure = `language: 1
 procedure: timers
 version: 2

@@ -56,7 +56,8 @@ func TestReplacedLimitKeepsTheExtensionsOfTheTimer(t *testing.T) {
 		d := timerDecider(t, timerProcedure, "work")
 		d.c.Data, d.c.Timers[0].Limit = timerDate("heard_on", "20"), timerLimit(tt.current)
 		d.setFacts(nil, "", d.c.At)
-		if got, err := d.withExtensions(timerLimit(tt.limit), &d.c.Timers[0]); err != nil || got != timerLimit(tt.want) {
+		got, err := d.withExtensions(timerLimit(tt.limit), &d.c.Timers[0])
+		if err != nil || got != timerLimit(tt.want) {
 			t.Errorf("%s: the limit is %v with error %v, want %s", tt.name, got, err, tt.want)
 		}
 	}
@@ -81,8 +82,8 @@ func TestWorkingStepGainsTheLongestExtensionOfTheCaseTimers(t *testing.T) {
 		{"the longer one last", "work", twoDays, limits{days(1), days(3)}, days(3)},
 		{"a paused step", "work", step("2 working days", "", "03 08:00"), limits{days(3)}, days(3)},
 		{"same day adds one day", "work", step("same day", "02 17:00"), limits{sameDay}, oneDay},
-		{"a wait gains nothing", "wait", twoDays, limits{days(3)}, calendar.Limit{}},
-		{"nor does a step due on a date", "work", step("until heard_on", "04 17:00"), limits{days(3)}, calendar.Limit{}},
+		{"a wait", "wait", twoDays, limits{days(3)}, calendar.Limit{}},
+		{"a step due on a date", "work", step("until heard_on", "04 17:00"), limits{days(3)}, calendar.Limit{}},
 	} {
 		d := timerDecider(t, timerProcedure, tt.state)
 		d.c.StepTimer, d.c.Data = tt.step, timerDate("heard_on", "04")

@@ -152,7 +152,7 @@ func TestApologyIsTimelyBeforeTheDueDayOrWithoutADueDate(t *testing.T) {
 }
 
 // The result is due on 16 March, and was promised for the 20th. A second timer started after the apology.
-func TestPromiseCanBeCorrectedUntilItPassesToAFutureDateAfterTheDueDate(t *testing.T) {
+func TestPromiseThatHasNotPassedCanBeCorrectedOnlyToAFutureDateAfterTheDueDate(t *testing.T) {
 	title := machine(t, survey).Field("promised").Title
 	for _, tt := range []struct {
 		name, now, day string

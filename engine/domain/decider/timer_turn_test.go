@@ -193,7 +193,7 @@ func TestHolderAwaitsAnOpinionOfAnotherUnitUntilItEndsOrIsRecalled(t *testing.T)
 	}{
 		{"another unit is asked", nil, asking(journal.ChildRequest{Unit: "fire"}), true},
 		{"the holder's unit is asked", nil, asking(journal.ChildRequest{Unit: "north"}), false},
-		{"a namesake elsewhere", nil, asking(journal.ChildRequest{Unit: "north", InOtherDistrict: true}), true},
+		{"another district's north", nil, asking(journal.ChildRequest{Unit: "north", InOtherDistrict: true}), true},
 		{"the desk must fetch the opinion", nil, asking(journal.ChildRequest{AtDesk: journal.OfficeDeclined}), false},
 		{"the opinion arrives", fire, about("fire", journal.ChildEnded, ""), false},
 		{"another opinion arrives", fire, about("water", journal.ChildEnded, ""), true},
@@ -243,7 +243,7 @@ func TestStepThatGetsTheRestOfTheTotalFollowsItsDueDate(t *testing.T) {
 		{"a step that a migration renames", "decide", "17 17:00", renamed, "17 17:00", false},
 		{"a step that a migration leaves behind", "other", "17 17:00", renamed, "13 17:00", false},
 		{"a turn that began under edition 7", "rest", "17 17:00", oldTurn, "13 17:00", false},
-		{"the turn after it", "rest", "17 17:00", newTurn, "17 17:00", true},
+		{"a new turn after one of edition 7", "rest", "17 17:00", newTurn, "17 17:00", true},
 		{"a paused step", "rest", "17 17:00", paused, "13 17:00", false},
 		{"a stopped step", "rest", "17 17:00", stopped, "13 17:00", false},
 		{"an entry that changes no timer", "rest", "17 17:00", unchanged, "13 17:00", false},

@@ -97,8 +97,8 @@ func TestWhatIfExcusesALateExtensionOnlyByWhatIsKnownOfThatExtension(t *testing.
 		{"a timer that had no limit then", "", late, &recordedRun{}, "11 17:00"},
 		{"a timer that ran until a date then", "until heard_on", late, &recordedRun{}, "04 17:00"},
 		{"it was really accepted", "2 working days", late, really(2, late), "11 17:00"},
-		{"only that of another entry was", "2 working days", late, really(3, late), "04 17:00"},
-		{"only an earlier inherited one was", "2 working days", late, really(2, inMarch("03 09:00")), "04 17:00"},
+		{"another entry's was accepted", "2 working days", late, really(3, late), "04 17:00"},
+		{"an inherited one was accepted", "2 working days", late, really(2, inMarch("03 09:00")), "04 17:00"},
 	} {
 		w := whatIfOf(t, nil)
 		run, added := w.runs[0], timerLimit("5 working days").Limit

@@ -179,6 +179,7 @@ func TestWhatIfIgnoresACorrectionAndItsEchoInAMigrationWithoutEditingTheJournal(
 		{"a migration when nothing is ignored", nil, migration, migration},
 	} {
 		w, e := whatIfOf(t, nil), tt.entry
+		e.TimerChanges = slices.Clone(e.TimerChanges) // so that an edit in place does not also change tt.entry
 		w.Without = tt.without
 		expired := sla.Timer{Name: "expired", Active: true, Expired: true}
 		w.c.Timers = append(w.c.Timers, sla.Timer{Name: "stopped"}, expired)
@@ -216,7 +217,8 @@ func TestWhatIfTakesTheCalendarOfACorrectedReceiptOnlyForARunThatItRecounted(t *
 // Each run has had one extension, and one limit that a migration replaced.
 func TestWhatIfFollowsTheChangesOfARunsLimit(t *testing.T) {
 	const step, old, current = sla.StepTimer, journal.Edition7, journal.Edition8
-	assumed, seven := machine(t, timerProcedure), timerLimit("7 working days")
+	const two, five, seven, ten = "2 working days", "5 working days", "7 working days", "10 working days"
+	assumed := machine(t, timerProcedure)
 	for _, tt := range []struct {
 		name, timer          string
 		kind                 sla.Kind
@@ -225,20 +227,20 @@ func TestWhatIfFollowsTheChangesOfARunsLimit(t *testing.T) {
 		base, want           string
 		extensions, replaced int
 	}{
-		{"a step follows the total", step, sla.Resume, current, nil, "7 working days", "7 working days", 0, 1},
-		{"not under edition 7", step, sla.Resume, old, nil, "7 working days", "2 working days", 1, 1},
-		{"nor under another version", step, sla.Resume, current, assumed, "7 working days", "2 working days", 1, 1},
-		{"nor does a case timer", "legal", sla.Resume, current, nil, "7 working days", "10 working days", 1, 1},
-		{"a correction keeps extensions", "legal", sla.Correct, current, nil, "5 working days", "5 working days", 1, 0},
-		{"unless it includes them", "legal", sla.Correct, current, nil, "7 working days", "7 working days", 0, 0},
-		{"another version needs them", "legal", sla.Correct, current, assumed, "7 working days", "7 working days", 1, 0},
-		{"a migration", "legal", sla.Migrate, current, nil, "5 working days", "5 working days", 1, 2},
-		{"an extension before the step began", step, sla.CorrectExtension, current, nil, "", "7 working days", 1, 1},
+		{"a step follows the total", step, sla.Resume, current, nil, seven, seven, 0, 1},
+		{"a step keeps its limit under edition 7", step, sla.Resume, old, nil, seven, two, 1, 1},
+		{"a step keeps its limit under another version", step, sla.Resume, current, assumed, seven, two, 1, 1},
+		{"a resumed case timer keeps its limit", "legal", sla.Resume, current, nil, seven, ten, 1, 1},
+		{"a correction keeps extensions", "legal", sla.Correct, current, nil, five, five, 1, 0},
+		{"a correction drops extensions that it includes", "legal", sla.Correct, current, nil, seven, seven, 0, 0},
+		{"another version keeps included extensions", "legal", sla.Correct, current, assumed, seven, seven, 1, 0},
+		{"a migration", "legal", sla.Migrate, current, nil, five, five, 1, 2},
+		{"an extension before the step began", step, sla.CorrectExtension, current, nil, "", seven, 1, 1},
 	} {
 		w := whatIfOf(t, tt.assumed)
 		run := w.run(w.c.Timer(tt.timer))
 		run.extensions, run.replaced = []extension{{seq: 2}}, make([]replacedLimit, 1)
-		change := sla.Change{Timer: tt.timer, Kind: tt.kind, Limit: seven, BaseLimit: timerLimit(tt.base)}
+		change := sla.Change{Timer: tt.timer, Kind: tt.kind, Limit: timerLimit(seven), BaseLimit: timerLimit(tt.base)}
 		w.noteChange(&journal.Entry{Rules: tt.rules}, &change)
 
 		extensions, replaced := len(run.extensions), len(run.replaced)
