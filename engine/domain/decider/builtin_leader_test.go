@@ -55,7 +55,7 @@ func TestReviewMustNameOneOfSeveralAnswersAndNotThatOfTheAbsentLeader(t *testing
 	}
 }
 
-func TestQuestionWithoutAReasonIsRefusedAlsoForAskingOneself(t *testing.T) {
+func TestRefusalOfAQuestionToOneselfWithoutAReasonListsBothFaults(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "hoa claim")
 	for officer, want := range map[string]int{"hoa": 1, "han": 2} {

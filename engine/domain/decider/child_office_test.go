@@ -409,7 +409,7 @@ func TestOpinionRequestThatNoDistrictAcceptsIsAssignedToOwnDesk(t *testing.T) {
 	}
 }
 
-func TestOnlyTheDeskIsKeptFromAStepThatAnotherOfficeHas(t *testing.T) {
+func TestOfficerMayNotActInAnotherOfficesStepExceptForTheApplicantOrInAPreview(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	for _, tt := range []struct {
 		actor, onBehalfOf string

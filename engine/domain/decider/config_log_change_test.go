@@ -115,7 +115,8 @@ func TestRunningLimitFollowsTheDateInItsFieldWhenTheCalendarIsCorrected(t *testi
 		d.c.StepTimer.Due, d.c.StepTimer.Expired = inMarch("11 17:00"), isExpired // the 10th used to be a day off
 		e := d.draft(inMarch("03 09:00"), journal.Recomputed)
 		if err := d.recomputeTimer(e, &d.c.StepTimer); err != nil || !e.TimerChanges[0].Due.Equal(inMarch(want)) {
-			t.Errorf("expired = %v: the changes are %+v (%v), want the due date %s", isExpired, e.TimerChanges, err, want)
+			t.Errorf("expired = %v: the changes are %+v (%v), want the due date %s",
+				isExpired, e.TimerChanges, err, want)
 		}
 	}
 }

@@ -21,16 +21,16 @@ func TestRefusalToCorrectSaysWhoMayAsk(t *testing.T) {
 		{journal.EventReceivedEarlier, 1, textMayNotCorrect},
 		{journal.EventVoid, 0, textMayNotCorrect},
 	} {
-		d := opened(t, "floors=3").correcting("02 10:00", "sy "+tt.event)
+		d := opened(t, "floors=3").commandDecider("02 10:00", "sy "+tt.event)
 		d.c.Fold.Supplies = make([]casefile.Supply, tt.supplies)
 		d.c.Fold.FinalUnit = "north" // its members may ask only while the case is ended
-		if _, err := d.authoriseCorrection(inMarch("02 10:00")); correctionReason(err) != tt.want.EN {
+		if _, err := d.authoriseCorrection(inMarch("02 10:00")); refusalReason(err) != tt.want.EN {
 			t.Errorf("%s after %d supplements: got %v, want %q", tt.event, tt.supplies, err, tt.want.EN)
 		}
 	}
 }
 
-func TestWhoMayConfirmOrDeclineAPendingCorrection(t *testing.T) {
+func TestPendingCorrectionNeedsItsConfirmerUnlessItIsWithdrawnOrIsAnExpiredRollback(t *testing.T) {
 	const confirm, decline = " " + journal.EventConfirm, " " + journal.EventDecline
 	for _, tt := range []struct {
 		name, by, child, when, line string
@@ -46,14 +46,14 @@ func TestWhoMayConfirmOrDeclineAPendingCorrection(t *testing.T) {
 		{"the top head confirms alone", "head", "", "03 09:00", "head" + confirm, nil},
 		{"a subordinate confirms for the top head", "head", "", "03 09:00", "han" + confirm, []string{"head"}},
 	} {
-		d := opened(t, "floors=3").correcting(tt.when, tt.line)
+		d := opened(t, "floors=3").commandDecider(tt.when, tt.line)
 		d.c.Pending = &casefile.PendingCorrection{At: inMarch("02 10:00"), Child: tt.child}
 		d.c.Pending.By = tt.by
 		var want error
 		if tt.want != nil {
 			want = d.refuseWithNames(casefile.CodeNotYours, textNotConfirmer(tt.want))
 		}
-		if _, err := d.authoriseConfirmer(inMarch(tt.when)); correctionReason(err) != correctionReason(want) {
+		if _, err := d.authoriseConfirmer(inMarch(tt.when)); refusalReason(err) != refusalReason(want) {
 			t.Errorf("%s: got %v, want %v", tt.name, err, want)
 		}
 	}
@@ -61,9 +61,9 @@ func TestWhoMayConfirmOrDeclineAPendingCorrection(t *testing.T) {
 
 func TestRefusalForLackOfAConfirmerMentionsAskersOnlyInARequest(t *testing.T) {
 	for askers, want := range []i18n.Text{textNoHead, textNoOtherHead} {
-		d := opened(t, "floors=3").correcting("02 10:00", "dao correction.void")
+		d := opened(t, "floors=3").commandDecider("02 10:00", "dao correction.void")
 		d.c.Askers = slices.Repeat([]string{"han"}, askers)
-		if got := correctionReason(d.refuseWithoutConfirmer()); got != want.EN {
+		if got := refusalReason(d.refuseWithoutConfirmer()); got != want.EN {
 			t.Errorf("with %d askers, the refusal is %q, want %q", askers, got, want.EN)
 		}
 	}
@@ -82,8 +82,9 @@ func TestConfirmersAreTheHeadsAboveTheRequesterUpToTheFirstWhoIsAtWork(t *testin
 			u["board"].Head, u["board"].Officers = tt.top, officers(tt.top+":")
 			f.Leave = []organisation.Leave{leave(tt.away, "2026-03-03", "2026-03-04", tt.substitute)}
 		})
-		d := w.correcting("03 09:00", tt.by+" correction.void")
-		d.c.Pending = &casefile.PendingCorrection{Correction: journal.Correction{Request: 2}, Unit: "south"} // unrelated
+		d := w.commandDecider("03 09:00", tt.by+" correction.void")
+		// An unrelated request does not affect who confirms this one.
+		d.c.Pending = &casefile.PendingCorrection{Correction: journal.Correction{Request: 2}, Unit: "south"}
 
 		heads, isTop := d.confirmers(&journal.Correction{By: tt.by}, inMarch("03 09:00"))
 		if got := strings.Join(heads, " "); got != tt.want || isTop != (tt.want == "") {

@@ -216,7 +216,7 @@ func TestWrongTurnBlocksTheResultAndAnOfficerWhoCouldSendTheCaseBack(t *testing.
 		{"a program issues it before the confirmation", program, "sign", "sign", true, false, false},
 	} {
 		w := branchingCase(t, "choose: [{when: data.size > 5, to: inspect}, {to: review}]")
-		d := w.correcting("02 10:00", "duc "+tt.event)
+		d := w.commandDecider("02 10:00", "duc "+tt.event)
 		large := &journal.Entry{Data: correctedValue("size", procedure.Integer, 9)}
 		if tt.isPending {
 			d.c.Pending = &casefile.PendingCorrection{Data: large.Data}
@@ -234,7 +234,7 @@ func TestWrongTurnBlocksTheResultAndAnOfficerWhoCouldSendTheCaseBack(t *testing.
 }
 
 func TestWrongTurnDoesNotBlockAStepThatCannotSendTheCaseBack(t *testing.T) {
-	d := opened(t, "floors=3").correcting("02 10:00", "han plan")
+	d := opened(t, "floors=3").commandDecider("02 10:00", "han plan")
 	plan := d.m.State("check").Transition("plan")
 	way := route{transition: plan, branch: &plan.Branches[0], to: d.m.State("inspect")}
 	if d.goesBeyondRemedy(&journal.Entry{Actor: "han"}, way) {
@@ -243,9 +243,9 @@ func TestWrongTurnDoesNotBlockAStepThatCannotSendTheCaseBack(t *testing.T) {
 }
 
 func TestRefusalForAWrongTurnAdvisesSendingBackUnlessTheOpeningWasWrong(t *testing.T) {
-	d := opened(t, "floors=3").correcting("02 10:00", "han checked")
+	d := opened(t, "floors=3").commandDecider("02 10:00", "han checked")
 	for from, want := range map[string]string{"": "would have started", "check": "first send the case back"} {
-		got := correctionReason(d.refuseWrongTurn(casefile.PastTransition{From: from, Event: "checked"}))
+		got := refusalReason(d.refuseWrongTurn(casefile.PastTransition{From: from, Event: "checked"}))
 		if !strings.Contains(got, want) {
 			t.Errorf("for a turn from %q, the refusal is %q, want it to say %q", from, got, want)
 		}
@@ -261,7 +261,7 @@ func TestCorrectedValueContradictsATransitionThatWouldHaveHadAnotherEffect(t *te
 		"at_most: 1, when: data.size < 5, issues: notice":                                 false,
 		"choose: [{when: 'data.size > 5 && visits.first == 1', to: inspect}, {to: sign}]": true,
 	} {
-		d := branchingCase(t, pass).correcting("02 10:00", "duc correction.replace")
+		d := branchingCase(t, pass).commandDecider("02 10:00", "duc correction.replace")
 		past := d.c.Fold.Transitions
 		d.c.CorrectTransitions(past, &journal.Entry{Data: correctedValue("size", procedure.Integer, 9)})
 		if got := d.choosesOtherwise(past[1]); got != want {
@@ -280,7 +280,7 @@ func TestLoopSupersedesTheTransitionsThatItRepeats(t *testing.T) {
 		{"coming to a step again", "open>check plan>inspect missed>check", []int64{1, 3}},
 		{"being sent back to a skipped step", "open>sign send_back>check", []int64{1, 2}},
 	} {
-		d, state := newWorld(t, "permit").correcting("02 10:00", "han checked"), ""
+		d, state := newWorld(t, "permit").commandDecider("02 10:00", "han checked"), ""
 		for i, step := range strings.Fields(tt.path) {
 			event, to, _ := strings.Cut(step, ">")
 			past := casefile.PastTransition{Seq: int64(i + 1), Event: event, From: state, To: to}
@@ -302,7 +302,7 @@ func TestPastTransitionIsJudgedByTheCountsAndAnswersOfItsOwnTime(t *testing.T) {
 	w.do(t, "2026-03-04 10:00", "han inspected finding=sound")
 	w.c.Children = []casefile.Child{{ID: "earlier", EndedSeq: 1}, {ID: "open"}, {ID: "later", EndedSeq: 99}}
 
-	d := w.correcting("04 11:00", "han correction.replace")
+	d := w.commandDecider("04 11:00", "han correction.replace")
 	then := d.beforeTransition(w.c.Fold.Transitions[2], &casefile.Values{Classes: []string{"remote"}})
 	c := then.c
 	got := fmt.Sprint(then.cmd.Event, " from ", c.State, " ", c.Classes, c.StateCounts, c.EventCounts)
@@ -335,7 +335,7 @@ func TestSkippedWaitIsMadeUpOnlyIfTheEngineAsksForAnOpinion(t *testing.T) {
 		w.c.Children = []casefile.Child{tt.roads}
 
 		skipped := &procedure.State{WaitsFor: procedure.WaitsForChild, Opens: make([]procedure.Child, tt.opens)}
-		d := w.correcting("02 10:00", "duc correction.replace")
+		d := w.commandDecider("02 10:00", "duc correction.replace")
 		if got := d.makesUpWait(skipped, casefile.PastTransition{Seq: 2}); got != tt.want {
 			t.Errorf("%s: the wait is made up = %v, want %v", tt.name, got, tt.want)
 		}

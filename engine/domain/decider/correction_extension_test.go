@@ -158,11 +158,11 @@ func TestCorrectedExtensionNeverShortensTheApplicantsWait(t *testing.T) {
 		w := newWorld(t, surveyed)
 		w.do(t, "2026-03-02 09:00", "duc open")
 		w.do(t, "2026-03-02 10:00", "duc "+tt.grant)
-		d := w.correcting("02 11:00", "duc correction.replace")
+		d := w.commandDecider("02 11:00", "duc correction.replace")
 		d.c.Wait = procedure.WaitsForApplicant
 
 		corrected := journal.CorrectedExtension{Timer: tt.timer, Entry: 2, New: workingDaysOf(tt.timer, tt.days).Limit}
-		if got := correctionReason(d.correctExtension(&journal.Entry{}, corrected)); got != tt.want {
+		if got := refusalReason(d.correctExtension(&journal.Entry{}, corrected)); got != tt.want {
 			t.Errorf("%q corrected to %d days: the refusal is %q, want %q", tt.grant, tt.days, got, tt.want)
 		}
 	}
@@ -178,8 +178,9 @@ func TestExtensionOfATimerThatHasStoppedCannotBeCorrected(t *testing.T) {
 }
 
 func TestRemovingADayFromALimitInMinutesRemovesItsEightHours(t *testing.T) {
-	d := extended(t, surveyed).correcting("02 11:00", "duc correction.replace")
-	timer := &sla.Timer{Active: true, Started: inMarch("02 08:00"), Limit: correctedLimit(24*60, calendar.WorkingMinute)}
+	d := extended(t, surveyed).commandDecider("02 11:00", "duc correction.replace")
+	limit := correctedLimit(24*60, calendar.WorkingMinute)
+	timer := &sla.Timer{Active: true, Started: inMarch("02 08:00"), Limit: limit}
 	got, err := d.withoutExtension(timer, &casefile.GrantedTime{Gained: workingDaysOf("legal", 1).Limit})
 	if err != nil || got.Limit.N != 16*60 {
 		t.Errorf("24 hours without a day are %v, with the error %v; want 16 hours", got.Limit, err)
@@ -202,7 +203,8 @@ func TestCorrectionChangesOnlyTheExtensionOfItsOwnTimerAndEntry(t *testing.T) {
 
 func TestSameDayExtensionGivesTheStepOneDay(t *testing.T) {
 	step := &sla.Timer{Limit: correctedLimit(2, calendar.WorkingDay)}
-	if got, err := new(decider).gainOfStep(step, nil, calendar.Limit{Unit: calendar.SameDay}); err != nil || got.N != 1 {
+	got, err := new(decider).gainOfStep(step, nil, calendar.Limit{Unit: calendar.SameDay})
+	if err != nil || got.N != 1 {
 		t.Errorf("the step gains %d days, with the error %v; want 1", got.N, err)
 	}
 }
@@ -212,7 +214,7 @@ func TestCorrectedExtensionChangesAStepUnlessThatWouldHideItsLateness(t *testing
 		days                int64 // the step has 14
 		isExpired, isChange bool
 	}{{14, false, false}, {15, false, true}, {15, true, false}, {13, true, true}} {
-		d, e := extended(t, surveyed).correcting("02 11:00", "duc correction.replace"), &journal.Entry{}
+		d, e := extended(t, surveyed).commandDecider("02 11:00", "duc correction.replace"), &journal.Entry{}
 		step := d.stepInDraft(e)
 		step.Limit.N, step.Expired = tt.days, tt.isExpired
 		if err := d.changeStep(e, step, 2, calendar.Limit{}); err != nil || (len(e.TimerChanges) > 0) != tt.isChange {
@@ -237,7 +239,7 @@ func TestStepIsMeasuredAgainOnlyIfItsLimitIsComparableAndHasChanged(t *testing.T
 	} {
 		w := extended(t, surveyed)
 		w.do(t, "2026-03-03 09:00", "duc pass")
-		d, e := w.correcting("04 09:00", "duc correction.replace"), &journal.Entry{}
+		d, e := w.commandDecider("04 09:00", "duc correction.replace"), &journal.Entry{}
 		tt.edit(&d.c.StepTimer)
 		corrected := journal.CorrectedExtension{Timer: "legal", Entry: 2, New: workingDaysOf("legal", 3).Limit}
 		if err := cmp.Or(d.correctExtension(e, corrected), d.measureStepAgain(e, 2)); err != nil {

@@ -41,10 +41,10 @@ func TestReadyResultStopsOnlyTheTimersThatRanFromThenUntilItsEntry(t *testing.T)
 	for ready, want := range map[string]string{
 		"08 23:59": "", "09 00:00": "legal", "10 08:59": "legal", "10 09:00": "",
 	} {
-		d := o.correcting("10 10:00", "desk-1-b "+journal.EventReadyEarlier)
+		d := o.commandDecider("10 10:00", "desk-1-b "+journal.EventReadyEarlier)
 		e := d.draft(inMarch("10 10:00"), journal.ReadyEarlier)
 		e.Correction = &journal.Correction{Event: journal.EventReadyEarlier, Ready: inMarch(ready)}
-		isTooFar := correctionReason(d.readyEarlier(e)) == textReadyTooFar(d.minute(inMarch("10 09:00"))).EN
+		isTooFar := refusalReason(d.readyEarlier(e)) == textReadyTooFar(d.minute(inMarch("10 09:00"))).EN
 
 		var stopped []string
 		for _, change := range e.TimerChanges {
@@ -58,7 +58,7 @@ func TestReadyResultStopsOnlyTheTimersThatRanFromThenUntilItsEntry(t *testing.T)
 
 func TestTimeOfResultMustFollowTheTimersStartAndMakeALateCasePunctual(t *testing.T) {
 	started, due := inMarch("09 10:00"), inMarch("09 17:00")
-	d := newWorld(t, lean).correcting("10 10:00", "duc "+journal.EventReadyEarlier)
+	d := newWorld(t, lean).commandDecider("10 10:00", "duc "+journal.EventReadyEarlier)
 	for _, tt := range []struct {
 		name, ready, entered string
 		isInner              bool
@@ -75,7 +75,7 @@ func TestTimeOfResultMustFollowTheTimersStartAndMakeALateCasePunctual(t *testing
 			d.c.Timers = append(d.c.Timers, sla.Timer{Name: "total", Active: true, FirstStarted: d.c.Arrived})
 		}
 		timer.Stopped = inMarch(tt.entered)
-		if got := correctionReason(d.checkBecamePunctual(inMarch(tt.ready), []sla.Timer{timer})); got != tt.want {
+		if got := refusalReason(d.checkBecamePunctual(inMarch(tt.ready), []sla.Timer{timer})); got != tt.want {
 			t.Errorf("%s: the refusal is %q, want %q", tt.name, got, tt.want)
 		}
 	}

@@ -92,8 +92,9 @@ func TestCorrectingTimeOfReceiptMovesDueDateOfStepLimitedToRestOfCaseTimeLimit(t
 // receiptEntry returns an entry of 12 March at 09:00 that moves the time of receipt from the 11th at 09:00 to stated.
 func receiptEntry(stated string) *journal.Entry {
 	return &journal.Entry{
-		Kind: journal.ReceivedEarlier, At: inMarch("12 09:00"), Correction: &journal.Correction{Stated: inMarch(stated)},
-		Gap: journal.Gap{From: inMarch(stated), To: inMarch("11 09:00")},
+		Kind: journal.ReceivedEarlier, At: inMarch("12 09:00"),
+		Correction: &journal.Correction{Stated: inMarch(stated)},
+		Gap:        journal.Gap{From: inMarch(stated), To: inMarch("11 09:00")},
 	}
 }
 
@@ -102,7 +103,7 @@ func receiptCase(t *testing.T) *decider {
 	o := newDesk(t, "within: 3 working days", "within: rest of the total")
 	o.play("11 09:00", "open", "accept")
 	o.cal = o.cals[0]
-	return o.correcting("12 09:00", "desk-1-b "+journal.EventReceivedEarlier)
+	return o.commandDecider("12 09:00", "desk-1-b "+journal.EventReceivedEarlier)
 }
 
 func TestReceiptFormOffersTimesUpToTheEntryOfTheLatestArrival(t *testing.T) {
@@ -170,7 +171,7 @@ func TestBacklogWasReceivedBeforeTheAdoptionAndIsStatedOnceWithoutAHead(t *testi
 		{"moved further back", "04 10:00", "02 09:00", "06 09:00", false, false, false},
 		{"moved forward", "01 09:00", "02 09:00", "06 09:00", false, false, false},
 	} {
-		d := w.correcting(tt.now, "duc "+journal.EventReceivedEarlier)
+		d := w.commandDecider(tt.now, "duc "+journal.EventReceivedEarlier)
 		d.c.Arrived, d.c.Opened = inMarch(tt.arrived), inMarch(opened)
 		if tt.isPending {
 			d.c.Pending = new(casefile.PendingCorrection)
@@ -193,7 +194,7 @@ func TestReceiptMigratesOnlyToAnotherVersionThatTheDistrictHasRun(t *testing.T) 
 	}
 	for _, other := range []string{"permit\nversion: 1", "permit\nversion: 3", "lean\nversion: 2"} {
 		to := machine(t, strings.Replace(lean, "lean\nversion: 1", other, 1))
-		err := w.correcting("05 09:00", "han correction.confirm").migrateForReceipt(to, "han", inMarch("05 09:00"))
+		err := w.commandDecider("05 09:00", "han correction.confirm").migrateForReceipt(to, "han", inMarch("05 09:00"))
 		if !isRefusal(err) || asRefusal(err).Args["obstacle"] != "not_in_force" {
 			t.Errorf("migrating to %s %d gave %v, want a refusal because it is not in force", to.Name, to.Version, err)
 		}
@@ -210,13 +211,13 @@ func TestOnlyAHeadDeclinesAReceiptWhoseCaseCannotMigrateBack(t *testing.T) {
 		w.do(t, "2026-03-03 09:00", "duc open")
 		asked := journal.Correction{Event: journal.EventReceivedEarlier, Request: 1, By: "duc", Alone: tt.isAlone}
 		w.c.Pending = &casefile.PendingCorrection{Correction: asked}
-		d := w.correcting("03 10:00", tt.actor+" correction.decline")
+		d := w.commandDecider("03 10:00", tt.actor+" correction.decline")
 		d.cmd.Versions.IfDeclined = machine(t, "permit")
 		e := d.draft(inMarch("03 10:00"), journal.CorrectionDeclined)
 		d.stampCommand(e, "")
 
 		_, previewed := d.previewDeclinedReceipt(e)
-		if got := correctionReason(d.decline(e)); got != tt.want || correctionReason(previewed) != tt.want {
+		if got := refusalReason(d.decline(e)); got != tt.want || refusalReason(previewed) != tt.want {
 			t.Errorf("%+v: the refusal is %q, and that of the preview %v", tt, got, previewed)
 		}
 		if e.Correction.RulesHash != "" {
@@ -228,7 +229,7 @@ func TestOnlyAHeadDeclinesAReceiptWhoseCaseCannotMigrateBack(t *testing.T) {
 func TestMigrationForReceiptResetsTheOriginalLimitOfTheStepButNotOfARestartedTimer(t *testing.T) {
 	limit := correctedLimit(3, calendar.WorkingDay)
 	for timer, want := range map[string]sla.Limit{sla.StepTimer: limit, "legal": {}} {
-		d := opened(t, "floors=3").correcting("02 10:00", "han correction.confirm")
+		d := opened(t, "floors=3").commandDecider("02 10:00", "han correction.confirm")
 		d.c.Timer(timer).Run = 2
 		change := sla.Change{Timer: timer, Kind: sla.Migrate, Limit: limit, BaseLimit: limit}
 		e := &journal.Entry{TimerChanges: []sla.Change{change}}
@@ -284,7 +285,7 @@ func TestStepWithTheRestOfTheTotalIsRefittedToTheNewDueDate(t *testing.T) {
 		runsAgain              bool
 	}{
 		{"running", earlier, "12 17:00", func(*step) {}, 15 * 60, false},
-		{"paused for an hour", earlier, "12 17:00", func(s *step) { s.Pauses = []calendar.Pause{hour} }, 14 * 60, false},
+		{"an hour's pause", earlier, "12 17:00", func(s *step) { s.Pauses = []calendar.Pause{hour} }, 14 * 60, false},
 		{"still paused", earlier, "12 17:00", func(s *step) { s.Pauses = []calendar.Pause{{From: hour.To}} }, 0, false},
 		{"stopped", earlier, "12 17:00", func(s *step) { s.Active = false }, 0, false},
 		{"no declared limit", earlier, "12 17:00", func(s *step) { s.LimitIndex = 1 }, 0, false},
@@ -338,7 +339,9 @@ func TestCorrectedReceiptRecalculatesOnlyItsOwnRunsFormerLimitsThatAreNotDates(t
 	}}
 	e := receiptEntry("11 10:00")
 	err := receiptCase(t).recalculatePastLimits(e, timer, 1)
-	want := []sla.Change{{Timer: "legal", Kind: sla.Recalculate, Run: 1, Past: 1, OldDue: due, Due: inMarch("12 17:00")}}
+	want := []sla.Change{
+		{Timer: "legal", Kind: sla.Recalculate, Run: 1, Past: 1, OldDue: due, Due: inMarch("12 17:00")},
+	}
 	if err != nil || !slices.Equal(e.TimerChanges, want) {
 		t.Errorf("the changes are %+v, with the error %v; want %+v", e.TimerChanges, err, want)
 	}
@@ -350,7 +353,7 @@ func TestLateEntryOfAnOnlineCaseIsChargedToTheRequesterInTheirPostAtTheRequest(t
 	w.correctDistrict(t, "03 09:00", func(_ *organisation.File, u correctedUnits) {
 		u["desk"].Officers = officers("dao:desk", "duc:")
 	})
-	got := w.correcting("04 09:00", "han correction.confirm").receiver(&journal.Correction{By: "duc"})
+	got := w.commandDecider("04 09:00", "han correction.confirm").receiver(&journal.Correction{By: "duc"})
 	if want := (journal.Assignee{Unit: "desk", Role: "desk", Officer: "duc"}); got != want {
 		t.Errorf("the delay is charged to %+v, want %+v", got, want)
 	}

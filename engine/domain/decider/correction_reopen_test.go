@@ -170,7 +170,7 @@ func TestReopeningTakesDocumentsOnlyIfTheCaseEndedWhileWaitingForThem(t *testing
 		want int
 	}{{"waiting", reopenableWait(t), 1}, {"suspended", suspended, 0}, {"not ended", opened(t, "floors=3"), 0}} {
 		const now = "04 10:00:00.000001"
-		d := tt.w.correcting(now, "dao "+journal.EventReopen)
+		d := tt.w.commandDecider(now, "dao "+journal.EventReopen)
 		needs, fields := reopenNeeds(d.m, d.c), d.reopenFields(inMarch(now))
 		if len(needs) != tt.want || len(fields) != tt.want {
 			t.Errorf("%s: the documents are %v and the times %+v, want %d of each", tt.name, needs, fields, tt.want)
@@ -179,7 +179,7 @@ func TestReopeningTakesDocumentsOnlyIfTheCaseEndedWhileWaitingForThem(t *testing
 }
 
 func TestDocumentsOfAReopeningNeedATimeWithinTheWait(t *testing.T) {
-	d := reopenableWait(t).correcting("05 09:00", "dao "+journal.EventReopen+" drawings")
+	d := reopenableWait(t).commandDecider("05 09:00", "dao "+journal.EventReopen+" drawings")
 	now := inMarch("05 09:00")
 	for stated, isValid := range map[time.Time]bool{{}: false, now: true, now.Add(calendar.Tick): false} {
 		e := &journal.Entry{At: now, Documents: d.cmd.Documents, Correction: &journal.Correction{Stated: stated}}
@@ -190,7 +190,7 @@ func TestDocumentsOfAReopeningNeedATimeWithinTheWait(t *testing.T) {
 }
 
 func TestWaitWithoutADeadlineLastsUntilNow(t *testing.T) {
-	d := reopenableWait(t).correcting("05 09:00", "dao "+journal.EventReopen)
+	d := reopenableWait(t).commandDecider("05 09:00", "dao "+journal.EventReopen)
 	d.calendars = fixedCalendar{d.cal}
 	waiting, now := d.c.BeforeEnding(), at("2026-06-01 09:00")
 	waiting.StepTimer.Due = time.Time{}
@@ -229,7 +229,7 @@ func TestSupplementToALapsedCaseIsReferredToReopeningOnlyIfThatCanRecordIt(t *te
 }
 
 func TestOfficerWhoEndedACaseMayReopenItOnlyWhileServing(t *testing.T) {
-	d := reopenableWait(t).correcting("05 09:00", "dao "+journal.EventReopen)
+	d := reopenableWait(t).commandDecider("05 09:00", "dao "+journal.EventReopen)
 	for officer, want := range map[string]bool{"sinh": true, "gone": false} {
 		d.c.Fold.Ending.Actor = officer
 		if got := d.mayReopen(officer); got != want {
@@ -246,7 +246,7 @@ func TestReopenedCaseOfAnOfficerOnLeaveGoesToTheQueueSinceEdition9(t *testing.T)
 		f.Leave = []organisation.Leave{leave("hoa", "2026-03-03", "2026-03-04", "")}
 	})
 	for edition, want := range map[int]string{journal.Edition8: "hoa", journal.Edition9: ""} {
-		d := w.correcting("03 09:00", "han correction.confirm")
+		d := w.commandDecider("03 09:00", "han correction.confirm")
 		d.edition = edition
 		e := d.draft(inMarch("03 09:00"), journal.Reopened)
 		e.Correction = &journal.Correction{Event: journal.EventReopen}
@@ -262,7 +262,7 @@ func TestTimelySupplementRetractsOnlyTheExpiryOfTheWait(t *testing.T) {
 	w.c = w.c.BeforeEnding()
 	w.c.Fold.Deadlines = []casefile.PassedDeadline{{Seq: 2, At: inMarch("06 09:00"), Kind: journal.Warned}}
 	w.c.Fold.Deadlines[0].Timer = "total"
-	d := w.correcting("09 09:00", "dao correction.confirm")
+	d := w.commandDecider("09 09:00", "dao correction.confirm")
 	if err := d.endWaitAt(inMarch("05 09:00")); err != nil || d.out.Entries[0].Kind != journal.Supplied {
 		t.Errorf("the entries are %+v, with the error %v; want the warning of the total to stand", d.out.Entries, err)
 	}
@@ -284,7 +284,7 @@ func TestReopenedCaseMayActOnAChildsNewAnswerButNotOnATimeLimit(t *testing.T) {
 		fire := &w.c.Children[0]
 		fire.EndedSeq, fire.EndedAt, fire.EndState, fire.Outcome = w.c.Seq, w.c.At, "answered", tt.outcome
 
-		d := w.correcting(tt.now, "han correction.confirm")
+		d := w.commandDecider(tt.now, "han correction.confirm")
 		err := d.fireTimersWithoutTransition(inMarch(tt.now), tt.endedSince)
 		if (err == nil) != tt.isAccepted {
 			t.Errorf("%s: got %v, want accepted = %v", tt.name, err, tt.isAccepted)
@@ -296,14 +296,15 @@ func TestReopeningDoesNotAskWhenTheApplicantCameIfTheExpiredWaitLeadsToAnotherSt
 	w := newWorld(t, strings.Replace(shed, "Lapse, after: expiry, to: lapsed", "Lapse, after: expiry, to: sign", 1))
 	w.do(t, "2026-03-02 09:00", "duc open large=false")
 	w.do(t, "2026-03-02 10:00", "duc ask reason=x lacks=plan")
-	err := w.correcting("05 09:00", "dao correction.confirm").fireTimersWithoutTransition(inMarch("05 09:00"), false)
-	if want := textWouldTrigger(w.m.Event("lapse").Title).EN; correctionReason(err) != want {
+	d := w.commandDecider("05 09:00", "dao correction.confirm")
+	err := d.fireTimersWithoutTransition(inMarch("05 09:00"), false)
+	if want := textWouldTrigger(w.m.Event("lapse").Title).EN; refusalReason(err) != want {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }
 
 func TestReopenedConfidentialCaseGoesToTheQueueIfItsOfficerHasLostAccess(t *testing.T) {
-	d := newComplaint(t).correcting("03 09:00", "dao correction.confirm")
+	d := newComplaint(t).commandDecider("03 09:00", "dao correction.confirm")
 	before := d.c.Clone()
 	before.Assignee.Officer, d.c.Fold.Grants = "duc", nil
 	d.c.Outcome, d.c.Fold.Ending.Seq, d.c.Fold.LastTransition.Before = procedure.Withdrawn, before.Seq+1, before

@@ -43,7 +43,7 @@ func TestReopenedChildPromptsARollbackAndIsToldWhatItMissedOnlyIfItStillCounts(t
 		{"the last instant to reopen the parent", "16 17:00", child{Replied: true}, "ended", true, ""},
 		{"too late to reopen the parent", "16 17:01", child{}, "ended", false, ""},
 	} {
-		d := opened(t, "floors=7").correcting(tt.now, "engine "+journal.EventChildReopened)
+		d := opened(t, "floors=7").commandDecider(tt.now, "engine "+journal.EventChildReopened)
 		tt.child.ID, tt.child.EndedSeq, tt.child.Heard = "fire", 3, 2
 		d.c.Children, d.c.Seq, d.c.Fold.VisitSeq = []child{tt.child}, 4, 4
 		switch tt.parent {
@@ -68,7 +68,7 @@ func TestReopenedChildPromptsARollbackAndIsToldWhatItMissedOnlyIfItStillCounts(t
 }
 
 func TestRollbackCanBeConfirmedUntilTheEndOfTheTenthWorkingDay(t *testing.T) {
-	d := opened(t, "floors=7").correcting("16 17:00", "han correction.confirm")
+	d := opened(t, "floors=7").commandDecider("16 17:00", "han correction.confirm")
 	d.c.Children = []casefile.Child{{ID: "fire"}}
 	d.c.Pending = &casefile.PendingCorrection{At: inMarch("02 10:00")}
 	for now, want := range map[string]i18n.Text{
@@ -76,7 +76,7 @@ func TestRollbackCanBeConfirmedUntilTheEndOfTheTenthWorkingDay(t *testing.T) {
 		"16 17:01": textReturnTooLate(d.minute(inMarch("16 17:00"))),
 	} {
 		err := d.confirmRollback(&journal.Entry{At: inMarch(now), Child: journal.RelativeEvent{ID: "fire"}})
-		if correctionReason(err) != want.EN {
+		if refusalReason(err) != want.EN {
 			t.Errorf("on %s, got %v, want %q", now, err, want.EN)
 		}
 	}

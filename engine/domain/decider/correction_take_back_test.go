@@ -131,7 +131,7 @@ func TestTakingBackNeedsTheSamePrincipalAndAllTheRolesOfThatTime(t *testing.T) {
 			u["desk"].Officers = officers(tt.staff...)
 		})
 		var got casefile.Code
-		if _, err := w.correcting("02 09:02", tt.line).authoriseTakeBack(inMarch("02 09:02")); err != nil {
+		if _, err := w.commandDecider("02 09:02", tt.line).authoriseTakeBack(inMarch("02 09:02")); err != nil {
 			got = asRefusal(err).Code
 		}
 		if got != tt.want {

@@ -12,14 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// correcting returns a decider that is about to decide a command, on a copy of the case and on a day of March 2026.
-func (w *world) correcting(when, line string) *decider {
-	d := new(Decision).begin(env{m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: w.cmd(line)})
-	d.setView(inMarch(when))
-	d.setFacts(nil, "", inMarch(when))
-	return d
-}
-
 // correctDistrict records an edited copy of the tests' district at a time of March 2026. The edit gets the units by id.
 func (w *world) correctDistrict(t *testing.T, when string, edit func(*organisation.File, correctedUnits)) {
 	t.Helper()
@@ -39,8 +31,8 @@ func (w *world) correctDistrict(t *testing.T, when string, edit func(*organisati
 
 type correctedUnits map[string]*organisation.Unit
 
-// correctionReason returns the English reason of a refusal, the text of another error, or "" for nil.
-func correctionReason(err error) string {
+// refusalReason returns the English reason of a refusal, the text of another error, or "" for nil.
+func refusalReason(err error) string {
 	switch {
 	case err == nil:
 		return ""
@@ -55,6 +47,7 @@ func correctedValue(name string, kind procedure.Type, n int64) []journal.FieldVa
 	return []journal.FieldValue{{Name: name, Value: procedure.Value{Type: kind, Int: n}}}
 }
 
+// correctedLimit returns a time limit of n units.
 func correctedLimit(n int64, unit calendar.Unit) sla.Limit {
 	return sla.Limit{Limit: calendar.Limit{N: n, Unit: unit}}
 }
@@ -78,7 +71,7 @@ func TestCorrectionCannotStateThePresentInstant(t *testing.T) {
 	w := opened(t, "floors=3")
 	cmd := w.cmd("dao " + journal.EventReceivedEarlier + " reason=x")
 	cmd.Stated = inMarch("02 10:00")
-	if got := correctionReason(w.send(t, cmd, cmd.Stated)); got != textStatedAhead.EN {
+	if got := refusalReason(w.send(t, cmd, cmd.Stated)); got != textStatedAhead.EN {
 		t.Errorf("the refusal is %q, want %q", got, textStatedAhead.EN)
 	}
 }
@@ -89,7 +82,7 @@ func TestPreviewOfAPendingCorrectionNamesItsConfirmerEvenIfItHasBecomeMinor(t *t
 	w.do(t, "2026-03-02 09:20", "dao correction.replace reason=x owner_name=Binh")
 	w.c.Outcome = ""
 
-	d := w.correcting("02 10:00", "han correction.confirm")
+	d := w.commandDecider("02 10:00", "han correction.confirm")
 	preview, err := d.previewCorrection(d.draft(inMarch("02 10:00"), journal.Noted))
 	if err != nil || !slices.Equal(preview.Confirmers, []string{"han"}) {
 		t.Errorf("the preview is %+v with the error %v, want han as the confirmer", preview, err)

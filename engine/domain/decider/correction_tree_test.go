@@ -50,7 +50,7 @@ func TestPassedCorrectionAddsOnlyDeclaredInputsAndOnlyFromAParentOrAnEndedChild(
 		{"an open child", "request", "", false, ""},
 		{"an open child replaces", "request", "", true, "finding"},
 	} {
-		d := opened(t, "floors=7").correcting("02 10:00", "engine "+journal.EventCorrect)
+		d := opened(t, "floors=7").commandDecider("02 10:00", "engine "+journal.EventCorrect)
 		d.c.Parent.Case = "parent"
 		d.c.Children = []casefile.Child{{ID: "request", Name: "fire", State: "consult", EndState: tt.endState}}
 		if tt.hasThem {

@@ -82,7 +82,8 @@ func TestOfficesDocumentNeedsAHeadUnlessOnlyTheRequesterCouldHaveFiledIt(t *test
 			d.c.Fold.Actions = append(d.c.Fold.Actions, casefile.Action{Event: event, Person: person})
 		}
 		if got := d.isProtected(tt.document, &journal.Correction{By: "duc"}); got != tt.want {
-			t.Errorf("after %s, duc needs a head to replace the %s = %v, want %v", tt.actions, tt.document, got, tt.want)
+			t.Errorf("after %s, duc needs a head to replace the %s = %v, want %v",
+				tt.actions, tt.document, got, tt.want)
 		}
 	}
 }
@@ -107,7 +108,7 @@ func TestCorrectionMayNotBringForwardTheDateThatEndsTheApplicantsWait(t *testing
 		}
 		value := procedure.Value{Type: procedure.Date, Text: "2026-03-" + date}
 		e := &journal.Entry{Data: []journal.FieldValue{{Name: "pay_by", Value: value}}}
-		if got := correctionReason(w.correcting("02 10:00", "duc correction.replace").checkWaitStays(e)); got != want {
+		if got := refusalReason(w.commandDecider("02 10:00", "duc correction.replace").checkWaitStays(e)); got != want {
 			t.Errorf("moving the 10th to day %s: the refusal is %q, want %q", date, got, want)
 		}
 	}
@@ -118,7 +119,7 @@ func TestTimerSwitchesLimitsOnlyIfTheCorrectionSelectsOneThatItDoesNotHave(t *te
 		floors       int64 // above 20, the first limit applies
 		has, changes int
 	}{{30, 1, 1}, {30, 0, 0}, {4, 0, 0}} {
-		d := opened(t, "floors=3").correcting("02 10:00", "dao correction.replace")
+		d := opened(t, "floors=3").commandDecider("02 10:00", "dao correction.replace")
 		d.c.Timer("total").LimitIndex = tt.has
 		e := &journal.Entry{Data: correctedValue("floors", procedure.Integer, tt.floors)}
 		if err := d.chooseLimitAgain(e, "total"); err != nil || len(e.TimerChanges) != tt.changes {
@@ -137,7 +138,7 @@ func TestCorrectedStepLimitExcludesTheTimeUsedInEarlierVisits(t *testing.T) {
 	step.Limit, step.BaseLimit = step.Balance.Left(), step.Balance.Left()
 
 	e := &journal.Entry{Data: correctedValue("large", procedure.Boolean, 1)}
-	err := w.correcting("02 10:00", "duc correction.replace").chooseLimitAgain(e, sla.StepTimer)
+	err := w.commandDecider("02 10:00", "duc correction.replace").chooseLimitAgain(e, sla.StepTimer)
 	want := correctedLimit(14*60, calendar.WorkingMinute)
 	if got := e.TimerChanges; err != nil || len(got) != 1 || got[0].Limit != want || got[0].BaseLimit != want {
 		t.Errorf("the changes are %+v, with the error %v; want a limit and a base of 14 hours", got, err)
@@ -193,7 +194,7 @@ func TestCorrectedLimitNeitherHidesLatenessNorShortensTheApplicantsWait(t *testi
 	} {
 		w := opened(t, "floors=3")
 		w.do(t, "2026-03-02 10:00", "han plan inspect_on=2026-03-10")
-		d, e := w.correcting("12 09:00", "han correction.replace"), &journal.Entry{}
+		d, e := w.commandDecider("12 09:00", "han correction.replace"), &journal.Entry{}
 		if tt.is == "waiting" {
 			d.c.Wait = procedure.WaitsForApplicant
 		}
@@ -205,7 +206,8 @@ func TestCorrectedLimitNeitherHidesLatenessNorShortensTheApplicantsWait(t *testi
 
 		err := d.addCorrectedLimit(e, timer, sla.Limit{}, day(tt.byOldValue))
 		got := e.TimerChanges
-		if err != nil || (len(got) == 0) != (tt.want == unchanged) || (len(got) > 0 && !got[0].Due.Equal(day(tt.want))) {
+		isChanged := len(got) > 0
+		if err != nil || isChanged != (tt.want != unchanged) || (isChanged && !got[0].Due.Equal(day(tt.want))) {
 			t.Errorf("%+v: the changes are %+v, with the error %v", tt, got, err)
 		}
 	}
@@ -225,7 +227,7 @@ func TestStepSwitchesSharesOnlyIfTheCorrectionItselfSelectsAnother(t *testing.T)
 		w.do(t, "2026-03-02 08:00", "duc open")
 		w.c.StepTimer.LimitIndex = tt.has
 		e := &journal.Entry{Place: "hill", Classes: tt.classes}
-		err := w.correcting("02 10:00", "duc correction.replace").chooseShareAgain(e)
+		err := w.commandDecider("02 10:00", "duc correction.replace").chooseShareAgain(e)
 		var got int64
 		for _, change := range e.TimerChanges {
 			got = change.Limit.N

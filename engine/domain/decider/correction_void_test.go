@@ -11,7 +11,7 @@ func TestMissedInnerTimerBarsAVoidForAnotherApplicantOnlyUnderEdition7(t *testin
 		edition              int
 		isExpired, isRefused bool
 	}{{journal.Edition7, true, true}, {journal.Edition7, false, false}, {journal.Edition8, true, false}} {
-		d := opened(t, "floors=3").correcting("17 09:00", "han correction.confirm")
+		d := opened(t, "floors=3").commandDecider("17 09:00", "han correction.confirm")
 		d.edition, d.cmd.HasOtherApplicant = tt.edition, true
 		d.c.Timer("legal").Expired = tt.isExpired // the total encloses it
 		e := d.draft(inMarch("17 09:00"), journal.Voided)

@@ -30,7 +30,7 @@ func TestPermitCaseEndsAsDoneAfterCheckSigningAndDeliveryAndRefusesLaterNote(t *
 	w.refused(t, "2026-03-05 11:00", "dao note reason=x", casefile.CodeClosed)
 }
 
-func TestCaseThatIsSuspendedByNoSuspensionDoesNotFitItsProcedure(t *testing.T) {
+func TestSuspendedCaseFitsItsProcedureOnlyIfTheRecordedEventSuspends(t *testing.T) {
 	for event, want := range map[string]bool{"suspend": true, "checked": false, "unknown": false} {
 		w := opened(t, "floors=3")
 		w.c.Suspension.Event = event

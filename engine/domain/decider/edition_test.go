@@ -113,7 +113,8 @@ func appendRecordLine(b []byte, label string, values []any) []byte {
 }
 
 // appendRecorded appends an addressable value as text. Unlike writeContent, it names the fields and appends nothing
-// for a zero value, so that a new field does not change the walks that leave it unset.
+// for a zero value, so that a new field does not change the walks that leave it unset. It also appends
+// nothing for kinds that it does not list, such as interfaces and most maps.
 func appendRecorded(b []byte, v reflect.Value) []byte {
 	switch kind := v.Kind(); {
 	case kind == reflect.Struct:

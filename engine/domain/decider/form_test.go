@@ -332,7 +332,7 @@ func TestFormListsAFieldOfSeveralBranchesOnceAndOnlyIfTheActorMayFillIt(t *testi
 	branch := procedure.Branch{Needs: []procedure.Need{{Name: "plan"}, {Name: "remark"}}}
 	for actor, want := range map[string]string{"duc": "plan:depends remark:depends", "applicant": "plan:depends"} {
 		option := &Option{Transition: &procedure.Transition{Branches: []procedure.Branch{branch, branch}}}
-		d := newWorld(t, correctedPapers).correcting("02 10:00", actor+" grant")
+		d := newWorld(t, correctedPapers).commandDecider("02 10:00", actor+" grant")
 		d.addConditionalFields(option, inMarch("02 10:00"))
 		if got := formNeeds(option.Fields); got != want {
 			t.Errorf("the form of %s has %q, want %q", actor, got, want)
@@ -341,7 +341,7 @@ func TestFormListsAFieldOfSeveralBranchesOnceAndOnlyIfTheActorMayFillIt(t *testi
 }
 
 func TestBranchMakesAnOptionalFieldRequiredAndNeedsFilesOnlyForItsAttachments(t *testing.T) {
-	d, now := opened(t, "floors=3").correcting("02 10:00", "han checked"), inMarch("02 10:00")
+	d, now := opened(t, "floors=3").commandDecider("02 10:00", "han checked"), inMarch("02 10:00")
 	option := &Option{Transition: &procedure.Transition{}}
 	for _, name := range []string{"finding", "drawings", "receipt"} {
 		option.Needs = append(option.Needs, procedure.Need{Name: name, Optional: true})
@@ -357,7 +357,7 @@ func TestBranchMakesAnOptionalFieldRequiredAndNeedsFilesOnlyForItsAttachments(t 
 }
 
 func TestFormGivesTheLongestExtensionWithoutItsCutOff(t *testing.T) {
-	d := opened(t, "floors=3").correcting("02 10:00", "lam extend")
+	d := opened(t, "floors=3").commandDecider("02 10:00", "lam extend")
 	plain := procedure.Extension{Timer: "legal", Limit: correctedLimit(1, calendar.SameDay)}
 	withCutOff := plain
 	withCutOff.Limit.CutOff = 15 * 60
@@ -381,7 +381,7 @@ func TestHeadHandsWorkDownOnlyToOwnUnitsUnlessTheOwnUnitCannotTakeIt(t *testing.
 		way := route{transition: pass, branch: &pass.Branches[0], to: w.m.State("check")}
 
 		// The units have no staff in this role, so only the choices matter.
-		_ = w.correcting("02 10:00", "han pass").addUnitFields(option, inMarch("02 10:00"), way)
+		_ = w.commandDecider("02 10:00", "han pass").addUnitFields(option, inMarch("02 10:00"), way)
 		var titles []string
 		for _, choice := range option.Fields[0].Choices {
 			titles = append(titles, choice.Title.EN)
@@ -399,7 +399,7 @@ func TestConfidentialCaseAsksForTheUnitOfAnOpinionButNotOfDelegatedSteps(t *test
 	for m, want := range map[*procedure.Machine]string{
 		machine(t, lean): "opinion:required steps:required", newComplaint(t).m: "opinion:required",
 	} {
-		d, option := newWorld(t, lean).correcting("02 10:00", "duc pass"), &Option{}
+		d, option := newWorld(t, lean).commandDecider("02 10:00", "duc pass"), &Option{}
 		d.m = m
 		d.addChildUnitFields(option, to)
 		if got := formNeeds(option.Fields); got != want {
@@ -416,7 +416,7 @@ func TestFormWaitsForAFieldThatTheTransitionsOwnGuardReads(t *testing.T) {
 }
 
 func TestDocumentOnFileIsOptionalWhileOnlyExtraDocumentsAreAwaited(t *testing.T) {
-	d := opened(t, "floors=3").correcting("02 10:00", "dao supplied")
+	d := opened(t, "floors=3").commandDecider("02 10:00", "dao supplied")
 	d.c.ExtraDocuments, d.c.Lacks = 1, []string{journal.ExtraDocumentName(1)}
 	if got := d.needField(nil, procedure.Need{Name: "application"}, inMarch("02 10:00")).Need; got != Optional {
 		t.Errorf("the application is %s, want it to be optional", got)
@@ -424,7 +424,7 @@ func TestDocumentOnFileIsOptionalWhileOnlyExtraDocumentsAreAwaited(t *testing.T)
 }
 
 func TestRepeatedRequestMustNameAnUploadEvenIfItDescribesAnotherDocument(t *testing.T) {
-	d := opened(t, "floors=3").correcting("02 10:00", "han request")
+	d := opened(t, "floors=3").commandDecider("02 10:00", "han request")
 	d.c.EventCounts, d.c.Fold.Uploaded = casefile.Increment(nil, "request"), []string{"drawings"}
 	d.cmd.ExtraDocuments = []journal.Document{{Name: journal.ExtraDocumentName(1)}}
 	request := d.m.State("check").Transition("request")

@@ -9,7 +9,7 @@ import (
 )
 
 func TestLastHandoverOfTwoUnitsIsTheLatestBetweenThem(t *testing.T) {
-	d := opened(t, "floors=3").correcting("02 10:00", "han checked")
+	d := opened(t, "floors=3").commandDecider("02 10:00", "han checked")
 	want := loop.Handover{Seq: 5, From: "north", To: "desk"}
 	d.c.Fold.Handovers = []loop.Handover{want, {Seq: 3, From: "desk", To: "north"}, {Seq: 7, From: "desk", To: "south"}}
 	if got := d.exchangeOf(loop.PairOf("desk", "north")).Last; got != want {
@@ -19,7 +19,7 @@ func TestLastHandoverOfTwoUnitsIsTheLatestBetweenThem(t *testing.T) {
 
 func TestLoopPolicyAllowsOnlyTheAssigneeToRecordAnotherOfficesReturn(t *testing.T) {
 	for by, isRefused := range map[string]bool{procedure.ByAssignee: false, "signer": true} {
-		d := opened(t, "floors=3").correcting("02 10:00", "han send_back")
+		d := opened(t, "floors=3").commandDecider("02 10:00", "han send_back")
 		d.c.Assignee.Office = journal.Office{Name: "fire"}
 		back := loop.Handover{From: d.c.Assignee.Party(), To: "desk"}
 		d.c.Fold.Handovers = []loop.Handover{{Seq: 5, From: back.To, To: back.From}}
