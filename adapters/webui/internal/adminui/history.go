@@ -133,7 +133,8 @@ func (a *Administration) CancelPlan() error {
 		return err
 	}
 	if len(effect.Forecasts)+len(effect.Notes) > 0 {
-		page := &changePage{adminLayout: a.newAdminLayout(effect.Title), Result: catalogue.NewEffectPart(a.Request, effect)}
+		page := &changePage{adminLayout: a.newAdminLayout(effect.Title)}
+		page.Result = catalogue.NewEffectPart(a.Request, effect)
 		page.Notice = a.recordedNotice(0)
 		return a.Render(http.StatusOK, "adminui/changed.html", page)
 	}
