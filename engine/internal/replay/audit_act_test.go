@@ -58,24 +58,13 @@ func licenceWithin(version int, days int64) *procedure.Machine {
 	}
 }
 
-// sketchSource is the source of a sketchCase. It has only what a test puts into it.
-type sketchSource struct {
-	Source
-	calendars map[string]*calendar.Calendar
-	districts map[string]*configlog.State
-}
-
-func (s sketchSource) SharedCalendar(name string) *calendar.Calendar { return s.calendars[name] }
-
-func (s sketchSource) OtherConfigLog(district string) *configlog.State { return s.districts[district] }
-
 // sketchCase returns the audit, on 31 March, of an open licence that arrived on the 9th at 09:00. It numbers the
 // entries but does not replay them, so a test sets the state that it needs.
 func sketchCase(t *testing.T, entries ...journal.Entry) *caseAudit {
 	t.Helper()
 	cal := marchCalendar(t, nil)
 	a := &audit{
-		Source: sketchSource{}, districtScope: newDistrictScope(store.District{Name: "ward"}),
+		Source: &handmadeSource{}, districtScope: newDistrictScope(store.District{Name: "ward"}),
 		now: marchHour(31, 9), zone: cal.Zone(), passedRows: map[string][]auditview.AuditRow{},
 	}
 	a.state = &configlog.State{}
@@ -297,7 +286,7 @@ func TestUndoingClosuresReopensOnlyTheirOwnDays(t *testing.T) {
 	}
 }
 
-// Version n is adopted on March n at 09:00. Versions 2 and 3 allow the same time, and 4 and 5 are confidential.
+// Version n is adopted on March n at 09:00. Versions 2 to 4 allow the same time, and 4 and 5 are confidential.
 func TestEveryChoiceOfAnEndedCasesVersionIsExaminedLatestFirst(t *testing.T) {
 	machines := map[string]*procedure.Machine{}
 	var adoptions []adoption

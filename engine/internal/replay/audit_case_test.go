@@ -67,7 +67,7 @@ func TestHiddenCaseConcealsItsDiscrepancyButNotAnOutage(t *testing.T) {
 	}
 }
 
-func TestDamageIsAttributedToTheCaseThatWasBeingReadBeforeTheOneThatTheStoreNames(t *testing.T) {
+func TestDamageIsAttributedToTheCaseThatWasBeingReadOrElseToTheOneThatTheStoreNames(t *testing.T) {
 	a, _ := handmadeAudit(t)
 	damage := &store.CorruptError{Case: record.ParseID("named")}
 	for read, want := range map[string]string{"": handmadeID("named"), handmadeID("read"): handmadeID("read")} {

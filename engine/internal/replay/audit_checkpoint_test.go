@@ -125,7 +125,10 @@ func TestRewriteIsPlacedAfterTheLastGoodCheckpointAndDatedAfterTheLastBadOne(t *
 	err := a.auditTree(a.checkpointedLog())
 	wantDiscrepancy(t, "a rewrite", err, auditview.CheckCheckpointLog, "the district log was changed somewhere from "+
 		"position 11 to 20, according to the checkpoint received at 02:00; this happened between 04:00 and 05:00")
-	d, _ := errors.AsType[*auditview.Discrepancy](err)
+	d, isDiscrepancy := errors.AsType[*auditview.Discrepancy](err)
+	if !isDiscrepancy {
+		t.FailNow()
+	}
 	got := []*time.Time{d.Checkpoint, d.After, d.Before}
 	if want := []*time.Time{new(clockAt(2, 0)), new(clockAt(4, 0)), new(clockAt(5, 0))}; !reflect.DeepEqual(got, want) {
 		t.Errorf("the discrepancy's Checkpoint, After and Before are %v, want %v", got, want)

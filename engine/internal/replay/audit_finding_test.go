@@ -114,15 +114,8 @@ func TestRestoreIsListedWithTheLastCaseNumberThatSurvivedButARelocationIsNot(t *
 		"the last case number that survived is W-0007")
 }
 
-// shippedSets is a source that has the given indicator sets, by name.
-type shippedSets struct {
-	Source
-	sets map[string]*finding.IndicatorSet
-}
-
-func (s shippedSets) ShippedIndicatorSet(name string) *finding.IndicatorSet { return s.sets[name] }
-
-func TestGeneralIndicatorsAreListedInVietnamOrAfterTheStandardOnesAndOwnOnesAlways(t *testing.T) {
+// The general set is listed only in Viet Nam, or if it replaces the standard set. A district's own set always is.
+func TestIndicatorSetIsListedIfItIsNotTheOneExpectedOfTheDistrict(t *testing.T) {
 	sets := map[string]*finding.IndicatorSet{}
 	for _, name := range []string{"standard", "general"} {
 		set, err := indicatorsets.IndicatorSet(name)
@@ -133,7 +126,11 @@ func TestGeneralIndicatorsAreListedInVietnamOrAfterTheStandardOnesAndOwnOnesAlwa
 	}
 	own := sets["general"].Data()
 	own.Name = "own"
-	sets["own"], _ = finding.NewIndicatorSet(own)
+	set, diags := finding.NewIndicatorSet(own)
+	if set == nil {
+		t.Fatalf("the district's own set is invalid: %v", diags)
+	}
+	sets["own"] = set
 
 	var abroad calendar.Zone
 	vietnam := marchCalendar(t, nil).Zone()
@@ -157,7 +154,7 @@ func TestGeneralIndicatorsAreListedInVietnamOrAfterTheStandardOnesAndOwnOnesAlwa
 		}
 		a, source := handmadeAudit(t)
 		sketchConfigLog(t, handmadeCase(a, 1), records...)
-		a.Source, a.zone = shippedSets{source, sets}, x.zone
+		source.sets, a.zone = sets, x.zone
 
 		a.reportConfigLog()
 		if got := a.verdict.Findings; len(got) != x.listed {

@@ -58,7 +58,7 @@ func TestFirstCalendarIsComparedWithItsSharedCalendarOrElseInVietNamWithTheNatio
 	named := func(name string, offset calendar.Offset) *calendar.Calendar {
 		return marchCalendar(t, func(d *calendar.Data) { d.Name, d.Offset = name, offset })
 	}
-	a := &audit{Source: sketchSource{calendars: map[string]*calendar.Calendar{
+	a := &audit{Source: &handmadeSource{calendars: map[string]*calendar.Calendar{
 		"vietnam": named("vietnam", calendar.Vietnam), "delta": named("delta", calendar.Vietnam),
 	}}}
 
@@ -103,7 +103,7 @@ func TestNewOfficeHoursAreReportedOnlyIfTheyApplyToADayThatHadBegun(t *testing.T
 		"the district's first calendar":   {morningsFrom(10), morning, true, ""},
 	} {
 		ca := sketchCase(t)
-		ca.Source = sketchSource{calendars: map[string]*calendar.Calendar{"own": usual}}
+		ca.Source = &handmadeSource{calendars: map[string]*calendar.Calendar{"own": usual}}
 		records := []configlog.Record{calendarByChi(marchHour(2, 8), usual), calendarByChi(c.recorded, c.cal)}
 		if c.isFirst {
 			records = records[1:]

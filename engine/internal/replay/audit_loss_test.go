@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// Each restore keeps 100 entries. The one at 10:00 is record 2, and the one at 12:00 is record 3.
+// The restores at 10:00 (record 2) and at 12:00 (record 3) keep 100 entries. The one at 14:00 loses nothing that a
+// checkpoint covered.
 func TestEachRestoreThatLostCheckpointedHistoryIsALossWithTheCodeOfItsRecord(t *testing.T) {
 	a, _ := handmadeAudit(t, epochAt(10, configlog.Restored, 100),
 		epochAt(12, configlog.Restored, 100), epochAt(14, configlog.Restored, 200))

@@ -78,7 +78,7 @@ func TestCaseThatIsNotVoidedCountsUnlessItReplacesALateOne(t *testing.T) {
 func TestBuckPassingIsCountedAndListedForEachDistrictThatIsToBlame(t *testing.T) {
 	ca, indicators := sketchCase(t), standardIndicatorsRecord(t)
 	sketchConfigLog(t, ca, indicators)
-	ca.Source = sketchSource{districts: map[string]*configlog.State{"town": {Title: i18n.Verbatim("The Town")}}}
+	ca.Source = &handmadeSource{logs: map[string]*configlog.State{"town": {Title: i18n.Verbatim("The Town")}}}
 	passed := func(indicator, unit string) finding.Finding {
 		return finding.Finding{
 			Indicator: indicator, IndicatorSet: indicators.Key,

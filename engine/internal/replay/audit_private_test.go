@@ -88,8 +88,8 @@ func TestOnlyAChildCaseMayLackItsApplicantAndTheFirstLossIsReported(t *testing.T
 func TestConfidentialCaseMayKeepTheSearchKeysOfItsValuesOnlyFromBeforeEdition8(t *testing.T) {
 	key := store.PrivateValue{Seq: 1, Name: store.SearchPrefix + ":plot", Value: []byte("12")}
 	for edition, want := range map[int]string{
-		journal.Edition8 - 1: "",
-		journal.Edition8:     `the search key "` + key.Name + `" does not match the case's data`,
+		journal.Edition7: "",
+		journal.Edition8: `the search key "` + key.Name + `" does not match the case's data`,
 	} {
 		a, _ := handmadeAudit(t)
 		ca := handmadeCase(a, 1)

@@ -12,8 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-func TestChildMayInheritBarredOfficersButOnlyTheReplacementOfAVoidedCaseAnOrigin(t *testing.T) {
-	const wrong = "what this entry records about the earlier case that it continues does not match that case"
+const notThatCase = "what this entry records about the earlier case that it continues does not match that case"
+
+func TestChildMayInheritBarredOfficersButAnOriginNeedsTheRecordOfAnEarlierCase(t *testing.T) {
 	origin := journal.Origin{Number: "W-0007"}
 	for name, x := range map[string]struct {
 		opening journal.Opening
@@ -24,10 +25,11 @@ func TestChildMayInheritBarredOfficersButOnlyTheReplacementOfAVoidedCaseAnOrigin
 			Predecessor: journal.Predecessor{Excluded: []string{"an"}},
 		}, ""},
 		"an origin, and a voided case that it does not follow": {
-			journal.Opening{Origin: origin, Predecessor: journal.Predecessor{Outcome: procedure.Cancelled}}, wrong,
+			journal.Opening{Origin: origin, Predecessor: journal.Predecessor{Outcome: procedure.Cancelled}},
+			notThatCase,
 		},
 		"an origin, and no account of the case that it follows": {
-			journal.Opening{Origin: origin, Follows: handmadeID("earlier")}, wrong,
+			journal.Opening{Origin: origin, Follows: handmadeID("earlier")}, notThatCase,
 		},
 	} {
 		a, _ := handmadeAudit(t)
@@ -82,7 +84,6 @@ func calendarAtOne(t *testing.T) logChange {
 
 // The town opened a case at 09:00, and transferred it at 10:00. The audited case says that it continues that case.
 func TestCaseMayNotClaimTheTransferOfAnotherUnlessARestoreHasReplacedThatEntry(t *testing.T) {
-	const wrong = "what this entry records about the earlier case that it continues does not match that case"
 	transfer := func(hour int, to string) []journal.Entry {
 		opening := &journal.Opening{Case: handmadeID("earlier"), District: "town", Procedure: "permit"}
 		return []journal.Entry{
@@ -119,11 +120,11 @@ func TestCaseMayNotClaimTheTransferOfAnotherUnlessARestoreHasReplacedThatEntry(t
 		want    string
 	}{
 		"its own transfer":                        {transfer(10, "own"), town(), ""},
-		"another case's transfer":                 {transfer(10, "other"), town(), wrong},
-		"another's, which survived a restore":     {transfer(10, "other"), restoredAt(11), wrong},
+		"another case's transfer":                 {transfer(10, "other"), town(), notThatCase},
+		"another's, which survived a restore":     {transfer(10, "other"), restoredAt(11), notThatCase},
 		"another's, made after a restore":         {transfer(12, "other"), restoredAt(11), ""},
-		"a later transfer, and no restore":        {transfer(12, "other"), town(), wrong},
-		"a later transfer, and no later restore":  {transfer(12, "other"), restoredAt(10), wrong},
+		"a later transfer, and no restore":        {transfer(12, "other"), town(), notThatCase},
+		"a later transfer, and no later restore":  {transfer(12, "other"), restoredAt(10), notThatCase},
 		"a transfer that a restore has lost":      {transfer(10, "own")[:1], restoredAt(11), ""},
 		"the town's configuration is unavailable": {transfer(10, "other"), nil, ""},
 	} {

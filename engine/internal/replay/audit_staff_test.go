@@ -64,8 +64,8 @@ func bossAt(hour int, units ...string) logChange {
 	return factsAt(hour, factOf(organisation.BindingFact, "boss", units))
 }
 
-// opinionOf returns a request for the opinion "books" that was made and ended at the given hour. The unit is written as
-// "UNIT" or "DISTRICT:UNIT".
+// opinionOf returns a request for the opinion "books" that was made at the given hour, and ended half an hour later.
+// The unit is written as "UNIT" or "DISTRICT:UNIT".
 func opinionOf(unit string, hour int, outcome procedure.Outcome, changes ...func(*casefile.Child)) casefile.Child {
 	child := casefile.Child{
 		ID: fmt.Sprint(unit, hour), Name: "books", District: "ward", Unit: unit, Outcome: outcome,

@@ -144,7 +144,7 @@ func TestAuditReadsCasesInBatchesWhoseSizeChangesNoResult(t *testing.T) {
 		s := &watchedData{storedData: w.stored(t)}
 		s.auditInPages(x.cases, x.entries)
 		if !slices.Equal(s.batches, x.want) {
-			t.Errorf("with at most %d cases or %d entries, the batches have %v cases, want %v",
+			t.Errorf("with pages of %d cases or %d entries, the batches have %v cases, want %v",
 				x.cases, x.entries, s.batches, x.want)
 		}
 	}
@@ -260,7 +260,7 @@ func TestAuditSaysWhatCheckpointsProveOnlyIfItHasSomeAndFindsNoDiscrepancy(t *te
 	}
 }
 
-func TestDamageToTheWholeStoreNamesNoDistrictButTheCaseThatTheStoreNames(t *testing.T) {
+func TestDamageToTheWholeStoreNamesTheDamagedCaseButNoDistrict(t *testing.T) {
 	s := newVariedWard(t).stored(t)
 	stray := &store.CorruptError{Case: uuid.MustParse(unknownCase), Why: i18n.Verbatim("a stray row")}
 	s.onRead = func(method string) error { return map[string]error{"Check": stray}[method] }
@@ -304,7 +304,7 @@ func TestRulingWhoseReasonWasErasedIsListedAsSuch(t *testing.T) {
 	s := &scene{ward: newWard(t, inMemory())}
 	s.play(append(week(), excuse(thursday.Add(time.Hour), "late", "chi", monday.Add(day), monday.Add(2*day)))...)
 	if listed := s.passes().Findings; len(listed) != 1 || strings.Contains(listed[0].Message.EN, "erased") {
-		t.Errorf("before the erasure, the audit lists %+v", listed)
+		t.Errorf("before the erasure, the audit lists %+v, want only the ruling, not marked as erased", listed)
 	}
 
 	s.play(command(thursday.Add(2*time.Hour), "late", "chi", auth.SignedIn, engine.Command{

@@ -78,7 +78,7 @@ type sketchRelative struct {
 
 // relativesSource links a case to the relatives that it describes.
 type relativesSource struct {
-	sketchSource
+	handmadeSource
 	relatives []sketchRelative
 	isLate    bool
 	positions map[store.Key]int64 // of each relative's last entry
@@ -263,7 +263,7 @@ func TestChangedReplacedCaseExcusesAnyStatistics(t *testing.T) {
 	for _, forReplaced := range []bool{false, true} {
 		allowed := tolerance{forReplaced: forReplaced}
 		if got := allowed.admitsFigures(stored, recomputed, nil); got != forReplaced {
-			t.Errorf("other statistics are admitted: %t, although a replaced case has changed: %t", got, forReplaced)
+			t.Errorf("with forReplaced = %t, other statistics are admitted: %t", forReplaced, got)
 		}
 	}
 }

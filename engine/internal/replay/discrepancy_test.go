@@ -835,7 +835,8 @@ func TestAuditCopyMayLackACheckpointedDistrictOnlyIfItHasACase(t *testing.T) {
 	}
 
 	s.play(open(monday, "good"))
-	const partial = "PARTIAL: this copy lacks the districts town, for which there are checkpoints. The rest is consistent"
+	const partial = "PARTIAL: this copy lacks the districts town, for which there are checkpoints. " +
+		"The rest is consistent"
 	if verdict := expect(t, s.auditCopy(), "").Verdict.EN; !strings.HasPrefix(verdict, partial) {
 		t.Errorf("if only the absent district has checkpoints, the verdict is %q, want %q", verdict, partial)
 	}

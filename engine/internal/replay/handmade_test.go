@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/checkpoint"
 	"github.com/motcua/motcua/engine/domain/configlog"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -71,17 +72,22 @@ func handmadeLog(t *testing.T, district string, changes ...logChange) (*configlo
 	return state, all
 }
 
-// handmadeSource holds the other districts and cases that an audit may consult.
+// handmadeSource holds what an audit may consult outside its own district and case.
 type handmadeSource struct {
 	Source
-	logs     map[string]*configlog.State // by district
-	journals map[string][]journal.Entry  // by case ID; an entry without a Kind is damaged
-	hides    bool
+	logs      map[string]*configlog.State      // by district
+	journals  map[string][]journal.Entry       // by case ID; an entry without a Kind is damaged
+	calendars map[string]*calendar.Calendar    // the shared calendars, by name
+	sets      map[string]*finding.IndicatorSet // the shipped indicator sets, by name
+	hides     bool
 }
 
 func (s *handmadeSource) Period() view.Period                             { return "" }
 func (s *handmadeSource) HidesConfidential() bool                         { return s.hides }
 func (s *handmadeSource) OtherConfigLog(district string) *configlog.State { return s.logs[district] }
+func (s *handmadeSource) SharedCalendar(name string) *calendar.Calendar   { return s.calendars[name] }
+
+func (s *handmadeSource) ShippedIndicatorSet(name string) *finding.IndicatorSet { return s.sets[name] }
 
 func (s *handmadeSource) Rows(keys []store.Key) (rows []store.Row, _ error) {
 	for _, key := range keys {

@@ -25,7 +25,7 @@ func TestRequestThatTheSummariesHaveNotReachedExcusesOnlyTheStatisticsOfTheWait(
 		want      string
 	}{
 		"the wait":                         {"measure", false, ""},
-		"the wait, with nothing unreached": {"measure", true, wrong},
+		"the wait, with current summaries": {"measure", true, wrong},
 		"the original due date":            {record.OriginalDueStep, false, wrong},
 	} {
 		s := w.stored(t)

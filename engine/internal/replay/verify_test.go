@@ -269,8 +269,9 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// The case was opened on Monday, passed on the same day, and signed on Thursday.
-func TestVerifiedProofShowsTheProcedureAndEachStepsDueDateAndValuesEvenAfterNotepadHasSavedIt(t *testing.T) {
+// The case was opened on Monday, passed on the same day, and signed on Thursday. The file begins with a byte order
+// mark, which editors such as Notepad add.
+func TestVerifiedProofShowsItsProcedureDueDatesAndValuesDespiteAByteOrderMark(t *testing.T) {
 	_, doc := proved(t)
 	v, err := replay.Verify(append([]byte("\ufeff"), marshal(t, doc)...), nil)
 	if must(t, err); !v.OK || v.Procedure != "permit" || v.Version != 1 {
