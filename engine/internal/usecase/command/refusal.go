@@ -45,7 +45,7 @@ func (x executor) explainError(ctx context.Context, sub *submission, err error) 
 		if date := x.repealDate(ctx, sub.key.District, sub.opening.Procedure); date != "" {
 			// Do not quote the name, because the HTTP API hides quoted input, and a published name is not personal.
 			return errs.New(errs.ErrNotFound, "procedure %s is repealed from %s in %s", sub.opening.Procedure, date, district).
-				WithHint("if the application was received before that date, give its time of receipt")
+				WithHint("if the application was received before the repeal, give its time of receipt")
 		}
 		return errs.New(errs.ErrNotFound, "%s does not run procedure “%s”", district, sub.opening.Procedure).
 			WithHint("ask an administrator to adopt the procedure")
