@@ -77,6 +77,9 @@ type sheet struct {
 	waits []*visit
 	// cited has the passes for which a finding names an officer.
 	cited []citedPass
+	// last is the visit that the case is on now, and assignee is the officer who has it, if any.
+	last     *visit
+	assignee string
 }
 
 // citedPass is a pass by an officer, who has the form "unit/officer".
@@ -313,6 +316,9 @@ func (c *counter) isReclaimed(m minute, releaser string) bool {
 		if later.at > m.at && later.visit == m.visit && (isTaken || later.stint != m.stint) {
 			return later.holder == releaser && later.stint == m.stint
 		}
+	}
+	if m.visit == c.last && !m.visit.hasEnded {
+		return m.holder+"/"+c.assignee == releaser
 	}
 	return m.holder+"/"+m.visit.endedBy == releaser
 }

@@ -611,6 +611,7 @@ func (g *generator) wait() { g.note(g.pass(g.someMinutes())) }
 // copyVerdicts notes on the sheet who passed the buck, and which returns led to work.
 func (g *generator) copyVerdicts() {
 	h := g.history()
+	g.sheet.last, g.sheet.assignee = g.visit, h.Case.Assignee.Officer
 	passes := attribution.PassesOf(h, func() *attribution.Breakdown { return attribution.Of(h) })
 	for _, judgement := range passes.Judge(h.Case.Seq) {
 		for _, evidence := range judgement.Evidence {

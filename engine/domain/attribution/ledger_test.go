@@ -186,6 +186,13 @@ func TestUnfinishedTurnIsLostUpToItsDueDateAsSoonAsItIsGivenUp(t *testing.T) {
 	}
 }
 
+// Binh has the case from hour 4 to 30, and the queue has it for the next 14 hours.
+func TestTurnIsNoLongerLostFromTheMomentItsOfficerTakesItBack(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n30 binh release\n44 binh claim")
+	w.wantStep("examine 40/32: land 8")
+}
+
 // The chair's first return, after 15 hours, changes nothing. The second, from another step, gets the area corrected.
 func TestEachReturnIsChargedOnItsOwnEvidence(t *testing.T) {
 	signersStamp := edited(licenceWithArea, "owner: clerk", "owner: signer",

@@ -77,8 +77,12 @@ func (l *ledger) isReclaimed(span *Span) bool {
 			return later.holder == releaser
 		}
 	}
-	end := span.Visit.End
-	return end != nil && end.HeldBy == releaser.Officer
+	if end := span.Visit.End; end != nil {
+		return end.HeldBy == releaser.Officer
+	}
+	// A claim that has only just been made has no span yet.
+	isCurrent := span.Visit == l.Visits[len(l.Visits)-1]
+	return isCurrent && l.history.Case.Assignee.Officer == releaser.Officer
 }
 
 // noteTransition counts the last turn of a step as lost, if the case left that step just before span, and was either
