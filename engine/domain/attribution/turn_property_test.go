@@ -146,30 +146,34 @@ func TestOfficerIsChargedByNameOnlyAfterDueDateOrForPassingTheBuck(t *testing.T)
 // Two kinds of line can fall. One is the balancing line. The other is an office's part of a wait for several requests,
 // which is divided in proportion to their overruns.
 func TestTableOfChargesAddsUpAndTimeAloneLowersNoCharge(t *testing.T) {
-	charges := func(a *attribution.Breakdown) (all attribution.Charges) {
+	charges := func(a *attribution.Breakdown) (firm, proportional attribution.Charges) {
 		for _, row := range a.Rows {
 			for _, charge := range row.Charges {
-				isProportional := len(row.Requests) > 1
-				if charge.Party.Kind != attribution.ProcedureParty && !isProportional {
-					all.Add(charge.Party, charge.Time)
+				switch {
+				case charge.Party.Kind == attribution.ProcedureParty:
+				case len(row.Requests) > 1:
+					proportional.Add(charge.Party, charge.Time)
+				default:
+					firm.Add(charge.Party, charge.Time)
 				}
 			}
 		}
-		return all
+		return firm, proportional
 	}
 
 	rapid.Check(t, func(t *rapid.T) {
 		g := newTurnGenerator(t)
 		g.wander(func() {
-			before := charges(attribution.Of(g.history()))
+			before, _ := charges(attribution.Of(g.history()))
 			for range 3 {
 				g.note(g.pass(1 + g.someMinutes()/2))
 				a := attribution.Of(g.history())
 				checkSums(t, a)
 
-				after := charges(a)
+				// A late request's charge moves to the wait for several requests when that wait begins.
+				after, proportional := charges(a)
 				for _, charge := range before {
-					if now := after.Of(charge.Party); now < charge.Time {
+					if now := after.Of(charge.Party) + proportional.Of(charge.Party); now < charge.Time {
 						g.fail(a, "the charge of %s fell from %v to %v", nameOf(charge.Party), charge.Time, now)
 					}
 				}
