@@ -226,7 +226,7 @@ fuzz() {
     run_tests -timeout 60m -skip "$alone" "${packages[@]}" || failed=$'\n!! FAILED: the random cases'
   say "300 new walks, in which all readers must agree on what was late"
   MOTCUA_NEW_WALKS=300 GOTESTSUM_FORMAT=pkgname \
-    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/domain/attribution || failed+=$'\n!! FAILED: the walks'
+    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/internal/test/charges || failed+=$'\n!! FAILED: the walks'
   while IFS=: read -r -u 3 file _ target; do
     target=${target#func }
     dir=./$(dirname "$file")

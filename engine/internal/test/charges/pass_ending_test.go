@@ -1,4 +1,4 @@
-package attribution_test
+package charges
 
 import (
 	"strings"
@@ -92,14 +92,14 @@ func TestEndingsThatGetRidOfApplicationArePasses(t *testing.T) {
 
 			var got []string
 			for _, p := range passesIn(h) {
-				traits := p.Traits()
+				traits := traitsOf(p)
 				if p.Shown != 0 {
 					traits = append(traits, "shown")
 				}
 				if p.Back != 0 {
 					traits = append(traits, "back")
 				}
-				held, _ := p.Held()
+				held, _ := timeHeld(p)
 				got = append(got, routeOf(p)+" "+hours(held)+"/"+hours(p.Allowed)+": "+strings.Join(traits, ", "))
 			}
 			wantLines(t, got, c.want)

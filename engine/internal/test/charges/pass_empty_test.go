@@ -1,4 +1,4 @@
-package attribution_test
+package charges
 
 import (
 	"strings"
@@ -37,7 +37,7 @@ func TestPassIsEmptyUnlessWorkIsRecordedOrLikely(t *testing.T) {
 
 			var got []string
 			for _, p := range passesIn(w.history()) {
-				got = append(got, strings.Join(p.Traits(), ", "))
+				got = append(got, strings.Join(traitsOf(p), ", "))
 			}
 			if got := strings.Join(got, "\n"); got != c.want {
 				t.Errorf("the passes are %q, want %q", got, c.want)
@@ -77,7 +77,7 @@ func TestPassIsMeasuredAgainstLongestBudgetOfItsStep(t *testing.T) {
 
 			passes := passesIn(w.history())
 			last := passes[len(passes)-1]
-			byUnit, inPerson := last.Held()
+			byUnit, inPerson := timeHeld(last)
 			got := hours(byUnit) + " " + hours(inPerson) + " " + hours(last.Allowed)
 			if got != c.want || last.Limit != c.limit {
 				t.Errorf("the hours are %s under the limit %v, want %s under %v", got, last.Limit, c.want, c.limit)

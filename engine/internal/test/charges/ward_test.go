@@ -1,4 +1,8 @@
-package attribution_test
+// Package charges tests package attribution on cases that a real engine has run. It has only tests.
+//
+// If they were beside that package's internal tests, Go would compile every package between attribution and engine a
+// second time. Tests that need no engine belong there.
+package charges
 
 import (
 	"cmp"
@@ -144,6 +148,13 @@ func (w *ward) must(err error) {
 	if err != nil {
 		w.t.Fatalf("unexpected error: %v", err)
 	}
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
 }
 
 // load loads the file of a district now.
