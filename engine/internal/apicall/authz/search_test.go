@@ -1,62 +1,33 @@
-package authz_test
+package authz
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/internal/apicall/authz"
-	"github.com/motcua/motcua/engine/internal/runtime/txn"
-	. "github.com/motcua/motcua/engine/internal/test/testcity"
-	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/domain/journal"
 )
 
-func TestSearchMatchesOnlyWhatCallerMayLearnOfConfidentialCase(t *testing.T) {
-	w := newTown(t)
-	w.open("ward", "licence")
-	report := w.openReport().Case
-	w.Load(Replaced(ward, "an: [desk]", "an: [boss]"))
-
-	for name, c := range map[string]struct {
-		checker *authz.Checker
-		want    string
+// The reader "" stands for somebody who may see all confidential cases.
+func TestEntriesThatAreNotSummarisedYetChangeWhichCasesSearchReads(t *testing.T) {
+	opening := func(name string) journal.Entry { return journal.Entry{Opening: &journal.Opening{Procedure: name}} }
+	for _, c := range []struct {
+		name, reader  string
+		entry         journal.Entry
+		before, after bool
 	}{
-		"a reader":                         {w.checker(w.officer("lan")), personal},
-		"a reader who has lost their role": {w.checker(w.officer("an")), nothing},
-		"an excluded officer":              {w.checker(w.officer("binh")), nothing},
-		"the auditor":                      {w.checker(w.officer("em")), progress},
-		"a portal for a reader":            {w.checker(w.service(portal, "lan")), nothing},
-		"the operator as a reader":         {w.actingAs(w.operator(), "Mai Lan"), personal},
-		"the operator as another officer":  {w.actingAs(w.operator(), "chi"), nothing},
+		{"a confidential opening", "", opening("report"), false, true},
+		{"an ordinary opening", "", opening("licence"), false, false},
+		{"an opening for other readers", "an", opening("report"), false, false},
+		{"their admission", "an", journal.Entry{Readers: []journal.Reader{{Officer: "an"}}}, false, true},
+		{"their exclusion", "an", journal.Entry{Kind: journal.Excluded, Officer: "an"}, true, false},
+		{"a colleague's exclusion", "an", journal.Entry{Kind: journal.Excluded, Officer: "binh"}, true, true},
+		{"an assignment to them", "an", journal.Entry{Kind: journal.Assigned, Officer: "an"}, true, true},
 	} {
-		got := nothing
-		matches := func(_ txn.StoredCase, all []store.PrivateValue) bool {
-			got = progress
-			if slices.ContainsFunc(all, func(v store.PrivateValue) bool { return v.Name == "owner" }) {
-				got = personal
-			}
-			return true
-		}
-		found, err := c.checker.SearchConfidential(t.Context(), "ward", matches)
-		Must(t, err)
-		if got != c.want || slices.Equal(found, []uuid.UUID{report}) != (c.want != nothing) {
-			t.Errorf("%s searches %q and finds %v, want to search %q", name, got, found, c.want)
-		}
-	}
-}
-
-func TestDistrictMayHaveConfidentialCasesOfItsProceduresAndOfRequestsThatItAnswers(t *testing.T) {
-	w := newTown(t)
-	w.Load(hamlet("near") + "province: north")
-	w.Load(hamlet("police") + "answers: [ward]")
-	for district, want := range map[string]string{
-		"ward": "report report--opinion", "near": "report--opinion", "police": "report--opinion", "province": "",
-	} {
-		got, err := w.checker(w.operator()).ConfidentialProcedures(t.Context(), district)
-		if slices.Sort(got); err != nil || strings.Join(got, " ") != want {
-			t.Errorf("%s may have cases of %v, %v; want %q", district, got, err, want)
+		ids := map[uuid.UUID]bool{uuid.Max: c.before}
+		cases := readerCases{procedures: []string{"report"}, reader: c.reader, ids: ids}
+		if cases.apply(uuid.Max, &c.entry); cases.ids[uuid.Max] != c.after {
+			t.Errorf("after %s, the search of %q reads the case: %t, want %t", c.name, c.reader, !c.after, c.after)
 		}
 	}
 }

@@ -1,4 +1,6 @@
-package authz_test
+// Package access checks what package authz lets each caller do and see in a real engine. The tests are kept apart
+// from authz, because there they would make Go compile much of the engine a second time.
+package access
 
 import (
 	"context"
