@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/finding"
-	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/domain/indicator"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -17,9 +18,20 @@ func ExampleTrace() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	indicators, err := report.IndicatorSet("logs")
-	if err != nil {
-		log.Fatal(err)
+	// For the built-in indicators, call report.IndicatorSet("logs") instead.
+	indicators, diagnostics := finding.NewIndicatorSet(indicator.Data{
+		Name:    "own",
+		Edition: "1",
+		Indicators: []indicator.Indicator{{
+			ID:         "idle",
+			Detector:   "idle",
+			Parameters: []indicator.Parameter{{Name: "after", Value: "10 working days"}},
+			Message:    i18n.Verbatim("No action recorded"),
+			Severity:   indicator.Note,
+		}},
+	})
+	if len(diagnostics) > 0 {
+		log.Fatal(diagnostics)
 	}
 
 	received := time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)

@@ -1,4 +1,6 @@
-package finding_test
+// Package passing plays short stories in a real engine and checks their findings, chiefly those of buck-passing.
+// The tests are kept apart from package finding, because there they would make Go compile the engine a second time.
+package passing
 
 import (
 	"fmt"
@@ -322,6 +324,9 @@ procedures: {}
 `
 )
 
+// hourZero is when every story begins: Monday 2 March 2026, at 08:00 in Vietnam.
+var hourZero = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
+
 // matter is one person's application in a real engine. It may span a chain of cases, which are linked by refiling or
 // transfer. The field number is that of the latest case.
 type matter struct {
@@ -339,14 +344,14 @@ func playMatter(t *testing.T, story string) *matter {
 		Store:       s,
 		Attachments: &memory.Attachments{},
 		Calendars:   procedures.Calendar,
-		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/passing/" + name + ".yaml") },
+		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/" + name + ".yaml") },
 		Builtins:    engine.AllBuiltins(),
 		Language:    i18n.VI,
 	})
 	m := &matter{T: t, store: s, engine: eng, opened: map[string]string{}}
 	m.must(err)
 
-	m.must(eng.Advance(t.Context(), at("01/03/2026 08:00")))
+	m.must(eng.Advance(t.Context(), hourZero.AddDate(0, 0, -1)))
 	for _, text := range []string{countyOfMatter, fmt.Sprintf(wardOfMatter, "north"), fmt.Sprintf(wardOfMatter, "south")} {
 		m.load(text)
 	}
@@ -378,7 +383,7 @@ func (m *matter) do(words []string) {
 	hour, err := strconv.Atoi(words[0])
 	m.must(err)
 	days, lunch := hour/8+hour/40*2, hour%8/4
-	m.must(m.engine.Advance(m.Context(), at("02/03/2026 08:00").Add(time.Duration(24*days+hour%8+lunch)*time.Hour)))
+	m.must(m.engine.Advance(m.Context(), hourZero.Add(time.Duration(24*days+hour%8+lunch)*time.Hour)))
 
 	district, actor, isElsewhere := strings.Cut(words[1], "/")
 	if !isElsewhere {
