@@ -76,7 +76,7 @@ func TestTenCopiesFromPowerCutTakeOneFormEachAndOneConfirmation(t *testing.T) {
 	act.expect(review, http.StatusOK, "10 hồ sơ", "Phạm Thị Em", "có kết quả trên giấy lúc 02/12/2026 14:45", "Mất điện")
 	act.expectNone(act.get("diep", "/"), "xác nhận một lần")
 
-	const beside = "Số đúng hạn gồm cả 10 hồ sơ làm xong trên giấy nhưng nhập máy muộn"
+	const beside = "số đúng hạn gồm cả 10 hồ sơ làm xong trên giấy nhưng nhập máy muộn"
 	act.expect(act.get("anh", "/city?period=2026-12"), http.StatusOK, "100,0%", beside)
 	names := act.listed("anh", act.linkTo("anh", "/city?period=2026-12", ">"+beside))
 	if len(names) != 10 {
