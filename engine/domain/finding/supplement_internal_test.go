@@ -33,7 +33,9 @@ func TestRequestIsPiecemealOnceUnlessApplicantsInputJustifiesIt(t *testing.T) {
 		{"it is entered for them", journal.Entry{Actor: "lea", For: journal.Applicant, Documents: deed}, "", 0},
 		{"it is entered during the wait", journal.Entry{Actor: "lea", Documents: deed}, procedure.WaitsForApplicant, 0},
 		{"a fact changes", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{width}}, "", 0},
-		{"personal data is sent", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{owner}}, "", 1},
+		{"personal data is sent", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{owner}}, "", 0},
+		{"an officer enters personal data", journal.Entry{Actor: "lea", Data: []journal.FieldValue{owner}}, "", 1},
+		{"a fact is repeated", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{{Name: "width"}}}, "", 1},
 	} {
 		c.entry.At = march(3, 9)
 		s := searchIn(t, "improper-supplement",
