@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/loop"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
@@ -73,16 +74,22 @@ func (l *ledger) noteHandover(span *Span) {
 func (l *ledger) isReclaimed(span *Span) bool {
 	releaser := span.Turn.Holder
 	for i := l.now; i < len(l.Spans); i++ {
-		if later := &l.Spans[i]; later.Visit == span.Visit && later.holder.Kind == OfficerParty {
-			return later.holder == releaser
+		if later := &l.Spans[i]; later.Visit == span.Visit && later.taker() != "" {
+			return later.taker() == releaser.Officer
 		}
 	}
-	if end := span.Visit.End; end != nil {
+	if end := span.Visit.End; end != nil && !end.EffectiveAt().After(l.until) {
 		return end.HeldBy == releaser.Officer
 	}
-	// A claim that has only just been made has no span yet.
-	isCurrent := span.Visit == l.Visits[len(l.Visits)-1]
-	return isCurrent && l.history.Case.Assignee.Officer == releaser.Officer
+	return l.latest.Visit == span.Visit && l.latest.taker() == releaser.Officer
+}
+
+// taker returns the officer who had the case during s, even if it was suspended, or "" if no officer had it.
+func (s *Span) taker() string {
+	if s.Wait == journal.WaitSuspended {
+		return s.Assignee.Officer
+	}
+	return s.holder.Officer
 }
 
 // noteTransition counts the last turn of a step as lost, if the case left that step just before span, and was either

@@ -193,6 +193,33 @@ func TestTurnIsNoLongerLostFromTheMomentItsOfficerTakesItBack(t *testing.T) {
 	w.wantStep("examine 40/32: land 8")
 }
 
+// Binh has the case from hour 4 to 34. The 6 hours in the queue are within a quarter of the limit, and so are free.
+func TestTurnThatIsTakenBackDuringSuspensionIsNotLost(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + `
+		34 binh release
+		40 an suspend reason
+		41 binh claim
+		42 an assign officer=cuc
+		43`)
+	w.wantStep("examine 36/32: procedure 4")
+}
+
+// Minh gives the request up after 22 of its 24 hours, and takes it back only after the case has gone on without it.
+func TestClaimOfRequestDoesNotChangeChargesForWaitThatHasEnded(t *testing.T) {
+	w := newWard(t, licence, edited(wardFile, "minh: [roads]", "minh: [roads], nam: [roads]"))
+	w.play(reachesBinh + `
+		14 binh consult
+		14 minh claim in=roads
+		18 lam agree in=fire
+		36 minh release in=roads
+		41 binh proceed`)
+	for _, next := range []string{"42", "43 minh claim in=roads", "44 minh agree in=roads"} {
+		w.play(next)
+		w.wantStep("opinions 27: roads 3")
+	}
+}
+
 // The chair's first return, after 15 hours, changes nothing. The second, from another step, gets the area corrected.
 func TestEachReturnIsChargedOnItsOwnEvidence(t *testing.T) {
 	signersStamp := edited(licenceWithArea, "owner: clerk", "owner: signer",
