@@ -265,5 +265,8 @@ func (w auditWriter) addCounts(section *AuditSection, counts map[casefile.Origin
 				percent, kept, decided)
 		}
 		section.Rate += " " + rate
+		if counts[casefile.OriginalDueUnconfirmed] > 0 {
+			section.Rate += " " + w.Tr("Cases that are on time on the office's word alone do not count as met.")
+		}
 	}
 }

@@ -375,7 +375,7 @@ func TestRefilingAfterAnObjectionIsListedOnceTheApplicationIsGranted(t *testing.
 
 // The span ends at 10:00 on the first day of Bình's leave. An's leave, in the next week, is recorded together with it.
 func TestLeaveIsCitedForASpanThatItTookOffAnOfficer(t *testing.T) {
-	const cited = "chi, 4: recorded leave for “binh”; as a result, a case's lateness is charged to a unit instead of " +
+	const cited = "chi, 4: recorded leave for “binh”; as a result, some delay is charged to a unit instead of " +
 		"that officer"
 	leave := func(officer string, day int) organisation.Fact {
 		date := calendar.DateOf(2026, 3, day)
