@@ -168,7 +168,8 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 //
 //   - If the case had no assignee at the deadline, as when it had been ended by mistake, blame whoever is held
 //     responsible for that gap.
-//   - Blame whoever had the most working time to apologise on the day of the deadline.
+//   - Blame whoever had the most working time to apologise on the day of the deadline. An officer who then passed
+//     the case on in time may have had no reason to expect a delay, so only their unit is blamed.
 //   - If nobody had any such time, blame the unit that had the case at the deadline.
 func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.DeclaredTimer(name)
@@ -207,12 +208,26 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
 	if owing, hadTime := s.longestAbleToApologise(deadline); hadTime {
+		if s.passedOnInTime(owing, e.EffectiveAt()) {
+			owing = owing.WithoutOfficer()
+		}
 		return partyOf(owing), a.IsOwn(owing)
 	}
 
 	// Blame the assigned unit only if its step offered an apology, and no head has excused that time.
 	isExcused := last.Party.Kind == attribution.ExcusedParty
 	return Party{Part: Held, Unit: last.Assignee.Unit}, offersApology(last) && !isExcused
+}
+
+// passedOnInTime reports whether holder met their own due dates, and no longer had the case at the given time.
+func (s *search) passedOnInTime(holder attribution.Party, at time.Time) bool {
+	a := s.breakdown()
+	if last := a.SpanBefore(at); last != nil && last.Party == holder {
+		return false
+	}
+	return !slices.ContainsFunc(a.Spans, func(span attribution.Span) bool {
+		return span.Party == holder && span.Turn != nil && span.Turn.Late() > 0
+	})
 }
 
 // longestAbleToApologise returns the party that had the best opportunity to send the applicant an apology for delay. It

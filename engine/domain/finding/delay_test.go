@@ -146,6 +146,24 @@ func TestAnOfficerOnLeaveIsNotNamedForTheirSubstitutesDelay(t *testing.T) {
 	w.wantParties("overdue", "held expert")
 }
 
+// Each case is due on Thursday 5 February, so an apology is owed by Wednesday the 4th. The appraiser has the case for
+// that whole day. Her 12 working days end on 2 February if she claims it at once, and on the 6th if she claims it on
+// 21 January.
+func TestOfficerWhoPassedCaseOnInTimeIsNotNamedForMissingApology(t *testing.T) {
+	const passOn = "05/02/2026 09:00 appraiser assign officer=appraiser2\n"
+	for name, c := range map[string]struct{ story, want string }{
+		"she passes it on in time": {"21/01/2026 10:00 appraiser claim\n" + passOn, "held appraiser"},
+		"she passes it on late":    {"15/01/2026 10:00 appraiser claim\n" + passOn, "held appraiser/appraiser"},
+		"she still has it":         {"21/01/2026 10:00 appraiser claim\n", "held appraiser/appraiser"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play("15/01/2026 09:00 desk open title\n" + c.story + "06/02/2026 09:00")
+			w.wantParties("missing-apology", c.want)
+		})
+	}
+}
+
 // The case is due on Thursday 5 February. Two closed days make that Monday the 9th, so an apology is owed by Friday the 6th.
 func TestOfficeClosureEnteredLaterPostponesApologyDeadline(t *testing.T) {
 	for name, c := range map[string]struct {
