@@ -34,6 +34,10 @@ func TestRequestIsPiecemealOnceUnlessApplicantsInputJustifiesIt(t *testing.T) {
 		{"it is entered during the wait", journal.Entry{Actor: "lea", Documents: deed}, procedure.WaitsForApplicant, 0},
 		{"a fact changes", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{width}}, "", 0},
 		{"personal data is sent", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{owner}}, "", 0},
+		{
+			"the same personal data is sent",
+			journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{owner}, Unchanged: []string{"owner"}}, "", 1,
+		},
 		{"an officer enters personal data", journal.Entry{Actor: "lea", Data: []journal.FieldValue{owner}}, "", 1},
 		{"a fact is repeated", journal.Entry{Actor: journal.Applicant, Data: []journal.FieldValue{{Name: "width"}}}, "", 1},
 	} {
