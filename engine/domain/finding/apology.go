@@ -61,7 +61,7 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 
 	cal, due := s.correctedDue(e, timer.Name, e.Deadline.Due)
 	deadline := apologyDeadline(cal, timer, due)
-	if owing, isOwed := s.owedApology(timer.Name, deadline, expiry); isOwed {
+	if owing, isOwed := s.owedApology(timer.Name, deadline, due, expiry); isOwed {
 		s.report(e, Finding{Condition: apologyOmitted, From: deadline, To: due, Timer: timer.Name, Parties: []Party{owing}})
 	}
 }
@@ -110,7 +110,7 @@ func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change)
 	}
 
 	deadline := apologyDeadline(cal, timer, due)
-	if owing, isOwed := s.owedApology(promise.Timer, deadline, e); isOwed {
+	if owing, isOwed := s.owedApology(promise.Timer, deadline, due, e); isOwed {
 		s.report(e, Finding{Condition: apologyLate, From: deadline, Timer: promise.Timer, Parties: []Party{owing}})
 	}
 }
@@ -161,8 +161,8 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 }
 
 // owedApology returns who is to blame for not apologising to the applicant for a delay, or false if nobody is. name
-// identifies the timer concerned, and deadline is the last moment for apologising. e is the entry that revealed the
-// omission: the timer's expiry or a late apology.
+// identifies the timer concerned, due is its due date, and deadline is the last moment for apologising. e is the entry
+// that revealed the omission: the timer's expiry or a late apology.
 //
 // The first of these rules that applies decides:
 //
@@ -171,7 +171,7 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 //   - Blame whoever had the most working time to apologise on the day of the deadline. An officer who then passed
 //     the case on in time may have had no reason to expect a delay, so only their unit is blamed.
 //   - If nobody had any such time, blame the unit that had the case at the deadline.
-func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) (Party, bool) {
+func (s *search) owedApology(name string, deadline, due time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.DeclaredTimer(name)
 	// Blame nobody if:
 	//
@@ -208,7 +208,7 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
 	if owing, hadTime := s.longestAbleToApologise(deadline); hadTime {
-		if s.passedOnInTime(owing, e.EffectiveAt()) {
+		if s.passedOnInTime(owing, calendar.Earliest(e.EffectiveAt(), due)) {
 			owing = owing.WithoutOfficer()
 		}
 		return partyOf(owing), a.IsOwn(owing)
@@ -219,14 +219,16 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 	return Party{Part: Held, Unit: last.Assignee.Unit}, offersApology(last) && !isExcused
 }
 
-// passedOnInTime reports whether holder met their own due dates, and no longer had the case at the given time.
+// passedOnInTime reports whether holder no longer had the case at the given time, and was not late in any turn that
+// began before then.
 func (s *search) passedOnInTime(holder attribution.Party, at time.Time) bool {
 	a := s.breakdown()
-	if last := a.SpanBefore(at); last != nil && last.Party == holder {
+	last := a.SpanBefore(at)
+	if last != nil && (last.Party == holder || last.Assignee.Officer == holder.Officer) {
 		return false
 	}
 	return !slices.ContainsFunc(a.Spans, func(span attribution.Span) bool {
-		return span.Party == holder && span.Turn != nil && span.Turn.Late() > 0
+		return span.Party == holder && span.From.Before(at) && span.Turn != nil && span.Turn.Late() > 0
 	})
 }
 

@@ -134,7 +134,7 @@ func TestNobodyOwesApologyWhoCouldNotHaveSentIt(t *testing.T) {
 	} {
 		s := dueOnThe13th(t, journal.Entry{})
 		c.change(s, &s.times.Spans[0])
-		_, isOwed := s.owedApology("legal", march(12, 17), &s.Entries[0])
+		_, isOwed := s.owedApology("legal", march(12, 17), march(13, 17), &s.Entries[0])
 		wantEqual(t, c.name, isOwed, c.want)
 	}
 }

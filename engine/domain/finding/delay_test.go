@@ -154,7 +154,12 @@ func TestOfficerWhoPassedCaseOnInTimeIsNotNamedForMissingApology(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"she passes it on in time": {"21/01/2026 10:00 appraiser claim\n" + passOn, "held appraiser"},
 		"she passes it on late":    {"15/01/2026 10:00 appraiser claim\n" + passOn, "held appraiser/appraiser"},
-		"she still has it":         {"21/01/2026 10:00 appraiser claim\n", "held appraiser/appraiser"},
+		"she passes it on once it is late, and a colleague apologises": {
+			"21/01/2026 10:00 appraiser claim\n06/02/2026 08:30 appraiser assign officer=appraiser2\n" +
+				"06/02/2026 08:45 appraiser2 apologise reason promised=2026-02-12\n",
+			"held appraiser/appraiser",
+		},
+		"she still has it": {"21/01/2026 10:00 appraiser claim\n", "held appraiser/appraiser"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
