@@ -208,7 +208,7 @@ func (s *search) owedApology(name string, deadline, due time.Time, e *history.En
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
 	if owing, hadTime := s.longestAbleToApologise(deadline); hadTime {
-		if s.passedOnInTime(owing, calendar.Earliest(e.EffectiveAt(), due)) {
+		if s.passedOnInTime(owing, due) {
 			owing = owing.WithoutOfficer()
 		}
 		return partyOf(owing), a.IsOwn(owing)

@@ -159,6 +159,10 @@ func TestOfficerWhoPassedCaseOnInTimeIsNotNamedForMissingApology(t *testing.T) {
 				"06/02/2026 08:45 appraiser2 apologise reason promised=2026-02-12\n",
 			"held appraiser/appraiser",
 		},
+		"she apologises late, and passes it on in time": {
+			"21/01/2026 10:00 appraiser claim\n05/02/2026 08:30 appraiser apologise reason promised=2026-02-12\n" + passOn,
+			"held appraiser",
+		},
 		"she still has it": {"21/01/2026 10:00 appraiser claim\n", "held appraiser/appraiser"},
 	} {
 		t.Run(name, func(t *testing.T) {
