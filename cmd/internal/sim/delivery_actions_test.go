@@ -133,6 +133,11 @@ func (w *world) delay(s step) {
 	} else {
 		w.pass(0) // the first attempt precedes every timer
 		w.pass(s.duration("for"))
+		// Failing deliveries use up the 100 punctual retries of Engine.Advance, so mail was tried far less often than on
+		// a real clock.
+		if w.fault != "" {
+			w.mail.forgetFailures()
+		}
 	}
 	w.fault = ""
 	w.checkBackground(w.engine.RunOnce(w.ctx))

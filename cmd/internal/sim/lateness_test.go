@@ -41,7 +41,9 @@ func (l *lateness) afterStep(w *world) {
 		isExcused = isExcused || (has(journal.ReceivedEarlier) || has(journal.ReadyEarlier)) && shortensWork(w, after.ID, entries[0].Seq)
 		// An office that reopens its answer takes over the overrun that the requesting case has had since that answer.
 		isPassedToOffice := has(journal.ChildReopened) && overrunOf(after) >= overrunOf(before)
-		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice
+		// Any answer, even a mistaken one, lets the step count an extension that was granted during the wait.
+		isFreedByAnswer := has(journal.ChildEnded) && isOverrunOnlyNobodys(before)
+		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice || isFreedByAnswer
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
 		if !isExcused && len(before.Breakdown.Shares) > 0 && len(after.Breakdown.Shares) == 0 {
 			w.fail("case %s is no longer late by its account", label)
@@ -87,6 +89,16 @@ func overrunOf(c *view.CaseDetail) (seconds int64) {
 		seconds += row.OverrunSeconds
 	}
 	return seconds
+}
+
+// isOverrunOnlyNobodys reports whether a case has an overrun, none of which is charged to anybody.
+func isOverrunOnlyNobodys(c *view.CaseDetail) bool {
+	for _, row := range c.Breakdown.Steps {
+		if slices.ContainsFunc(row.Charges, func(charge view.Charge) bool { return charge.Party.Kind != view.PartyProcedure }) {
+			return false
+		}
+	}
+	return overrunOf(c) > 0
 }
 
 // countLateSteps returns the number of steps with an overrun in the time breakdowns of all cases.
