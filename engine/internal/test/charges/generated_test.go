@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/loop"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
@@ -628,7 +629,10 @@ func (g *generator) copyVerdicts() {
 		}
 	}
 	changesArea := func(e history.Entry) bool { return len(e.Data) > 0 }
-	takesInput := func(e history.Entry) bool { return e.Event == "submit" || e.Event == "supplied" }
+	// A transition that was taken back keeps its Event, but is no part of the way back to the signer.
+	takesInput := func(e history.Entry) bool {
+		return e.Kind != journal.TakenBack && (e.Event == "submit" || e.Event == "supplied")
+	}
 
 	var previous *visit
 	for _, m := range g.sheet.minutes {

@@ -44,6 +44,21 @@ func TestReturnIsChargedOnlyOnEvidence(t *testing.T) {
 	}
 }
 
+// Binh takes 30 of his 32 hours, and 10 more after the chair's return. He takes his new submission back, so the case
+// reaches the chair through the tax office. No transition on that way can record a value, so the excess of 8 hours is
+// nobody's.
+func TestSubmissionThatWasTakenBackIsNoEvidenceOfReturnForNothing(t *testing.T) {
+	w := newWard(t, licenceWithArea, wardFile)
+	w.play(reachesBinh + `
+		34 binh submit area=7
+		49 chair back reason
+		55 binh submit area=7
+		55 binh take_back
+		59 binh refer
+		60 binh assessed`)
+	w.wantStep("examine 40/32: procedure 8")
+}
+
 // The chair asks for the plan after 15 hours, and the applicant brings nothing. Binh had taken 30 hours, and takes 10.
 func TestRequestForDocumentsIsNoReturnForNothingEvenIfItsTransitionSendsBack(t *testing.T) {
 	const ask = "      query: {title: Query, needs: [reason, lacks], at_most: 1, issues: supplement_request, " +
