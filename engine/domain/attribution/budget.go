@@ -26,20 +26,24 @@ func (a *Breakdown) budgetDuring(span *Span) sla.Budget {
 		return sla.Budget{Limit: row.limitDuring(span)}
 	}
 
-	total := cmp.Or(span.Visit.total, row.Spans[len(row.Spans)-1].Visit.total)
-	isInForce := func(limit sla.PastLimit) bool {
-		return isExtendedLate(&limit) && span.From.Before(whole(limit.Stopped))
-	}
-	if i := slices.IndexFunc(total.Past, isInForce); i >= 0 {
-		total = total.Past[i].Timer()
-	}
-
-	cal := a.history.Calendar
+	cal, total := a.history.Calendar, row.totalDuring(span)
 	return sla.Budget{
 		IsRest:    true,
 		Limit:     running(cal, total.Started, total.Due, total.Pauses),
 		TotalLeft: running(cal, span.From, calendar.Later(span.From, total.Due), total.Pauses),
 	}
+}
+
+// totalDuring returns the case timer that was in force during one of r's spans. r must get the rest of the total.
+func (r *Row) totalDuring(span *Span) *sla.Timer {
+	total := cmp.Or(span.Visit.total, r.Spans[len(r.Spans)-1].Visit.total)
+	isInForce := func(limit sla.PastLimit) bool {
+		return isExtendedLate(&limit) && span.From.Before(whole(limit.Stopped))
+	}
+	if i := slices.IndexFunc(total.Past, isInForce); i >= 0 {
+		return total.Past[i].Timer()
+	}
+	return total
 }
 
 // limitDuring returns the fixed limit of r's step during one of its spans: that of its longest turn so far.

@@ -80,8 +80,16 @@ func (g turnGenerator) compareDates() {
 		return
 	}
 
-	due := a.TurnDue(last.From, h.Until, func(span *attribution.Span) bool { return span.AwaitsOpinion })
+	awaitsOpinion := func(span *attribution.Span) bool { return span.AwaitsOpinion }
+	due := a.TurnDue(last.From, h.Until, awaitsOpinion)
 	apart := h.Calendar.Between(calendar.Earliest(due, timer.Due), calendar.Later(due, timer.Due))
+	// If the total runs out while an opinion is awaited, the timer keeps the total's date, but the holder is late only
+	// once the opinion arrives. The turn's clock does not run between those two dates.
+	if g.isRest {
+		for _, wait := range a.Periods(timer.Due, due, awaitsOpinion) {
+			apart -= h.Calendar.Between(wait.From, wait.To)
+		}
+	}
 	// The breakdown allows more if the timer also counted the time for which the case was closed by mistake, if the
 	// staff changed during the turn, or if the date cannot move because the step was recalled from another office.
 	// An expired timer does not pause for an opinion either, which shows if the step is extended afterwards.

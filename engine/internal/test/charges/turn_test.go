@@ -353,6 +353,32 @@ func TestTurnInRestOfTotalLastsAtLeastAQuarterOfIt(t *testing.T) {
 	}
 }
 
+// At hour 110, the total is extended from 88 hours to 104, so Binh's turn from hour 4 grows from 84 hours to 100.
+func TestRestOfTotalFollowsExtensionThatLeavesCaseOverdue(t *testing.T) {
+	for story, wantLate := range map[string]float64{
+		// He has been past the date that he was shown ever since hour 88, and the extension removes no charge.
+		"110 binh prolong reason\n130": 42,
+		// With 30 hours excused, he has used 76 of 84 hours at the extension, and 96 of 100 at the end.
+		"50 chair rule from=10 to=40 reason\n110 binh prolong reason\n130": 0,
+	} {
+		w := newWard(t, edited(licence, "32 working hours", "rest of the total"), wardFile)
+		w.play(reachesBinh + "\n" + story)
+		w.wantDue(104)
+
+		h := w.history()
+		a := attribution.Of(h)
+		checkSums(t, a)
+		last := &a.Spans[len(a.Spans)-1]
+		due := a.TurnDue(last.From, h.Until, func(*attribution.Span) bool { return false })
+		if !due.Equal(h.Case.StepTimer.Due) {
+			t.Errorf("after %q the turn is due at %v, and the step at %v", story, due, h.Case.StepTimer.Due)
+		}
+		if late := last.Turn.Late().Hours(); late != wantLate {
+			t.Errorf("after %q Binh is %v hours late, want %v", story, late, wantLate)
+		}
+	}
+}
+
 // The total is 88 hours. An opinion takes 60, during 10 of which the case is suspended, so the total ends at hour 98.
 func TestOpinionDoesNotPauseTotalThatAuditSimulates(t *testing.T) {
 	w := newWard(t, licence, wardFile)
