@@ -211,6 +211,9 @@ type recordedRun struct {
 	extensions []extension
 	replaced   []replacedLimit // earlier limits that migrations replaced; cleared when the timer is corrected
 
+	// hasMergedExtensions means that some extensions were added to recorded, and are no longer listed in extensions.
+	hasMergedExtensions bool
+
 	// actual is this run as it really happened, including the corrections that Assumptions.Without tells WhatIf to
 	// ignore. It is nil for a simulated timer.
 	actual *recordedRun
@@ -363,7 +366,13 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 
 	// A step that follows the total may get a new limit with any change, and that limit includes all extensions.
 	followsTotal := change.Timer == sla.StepTimer && e.Rules >= journal.Edition8 && isRefit(change)
-	if run != nil && followsTotal && w.m == nil {
+	if run == nil || w.m != nil {
+		return
+	}
+	// Once extensions are merged, use the whole limit of a correction or migration too. Its BaseLimit would lose them.
+	replacesLimit := change.Kind == sla.Correct || change.Kind == sla.Migrate
+	if followsTotal || (replacesLimit && run.hasMergedExtensions) {
+		run.hasMergedExtensions = run.hasMergedExtensions || len(run.extensions) > 0
 		run.recorded, run.extensions = change.Limit, nil
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/test/testcity"
 )
@@ -40,8 +42,8 @@ func TestJournalReadersAgreeOnWalksOfRandomCommands(t *testing.T) {
 		first, walks = rand.IntN(1e9), must(strconv.Atoi(asked))
 	}
 
-	// These once found a difference after a corrected receipt.
-	seeds := []int{814883051, 814883075, 814883143, 199717174, 493902857, 177630727, 947213998}
+	// These once found a difference after a correction.
+	seeds := []int{814883051, 814883075, 814883143, 199717174, 493902857, 177630727, 947213998, 591492373}
 	for i := range walks {
 		seeds = append(seeds, first+i)
 	}
@@ -101,6 +103,35 @@ func TestStepExtensionIsCountedOnceAfterCaseTimeLimitIsCorrected(t *testing.T) {
 	want := time.Date(2026, 3, 24, 10, 0, 0, 0, time.UTC) // 17:00 in the ward
 	if due := w.history().Case.StepTimer.Due; !due.Equal(want) {
 		t.Errorf("the step is due at %v, want %v", due, want)
+	}
+}
+
+func TestWhatIfKeepsStepExtensionAfterClosureAndCorrectedTimeLimit(t *testing.T) {
+	procedure := edited(tightLicence, "12 working hours", "rest of the total")
+	w := &walker{ward: newWard(t, procedure, wardFile), version: 1}
+
+	// From Monday 9 March, five working days and two more end on Wednesday 18 March, at hour 104. Closing that Monday
+	// shortens the step's limit, but moves no due date.
+	w.play(`
+		41 em open complex=true
+		42 em pass unit=land
+		43 cuc prolong reason`)
+	w.step(49, "close 2026-03-09")
+	w.play(`
+		50 em correction.replace reason complex=false
+		50 head correction.confirm`)
+
+	h := w.history()
+	var entries []journal.Entry
+	for _, e := range h.Entries {
+		entries = append(entries, *e.Entry)
+	}
+	nothingUndone := decider.Assumptions{Without: []int64{0}}
+	for hour, want := range map[int]bool{103: false, 105: true} {
+		runs := must(decider.WhatIf(nothingUndone, h.ConfigLog, h.Case, entries, instant(hour*60)))
+		if got := runs[len(runs)-1].WouldBeLate; got != want {
+			t.Errorf("at hour %d, WouldBeLate = %v, want %v", hour, got, want)
+		}
 	}
 }
 
