@@ -193,6 +193,18 @@ func TestTurnIsNoLongerLostFromTheMomentItsOfficerTakesItBack(t *testing.T) {
 	w.wantStep("examine 40/32: land 8")
 }
 
+// Binh releases the case at hour 30. At hour 44 he becomes the only officer of Land, and so has it again.
+func TestReleasedTurnIsNoLongerLostOnceItsOfficerIsTheOnlyOneLeft(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n30 binh release\n44")
+	w.wantStep("examine 40/32: binh 8")
+
+	w.load(edited(wardFile, "head: an, officers: {an: [expert], binh: [expert], cuc: [expert]}",
+		"head: binh, officers: {binh: [expert]}"))
+	w.play("45")
+	w.wantStep("examine 41/32: land 9")
+}
+
 // Binh has the case from hour 4 to 34. The 6 hours in the queue are within a quarter of the limit, and so are free.
 func TestTurnThatIsTakenBackDuringSuspensionIsNotLost(t *testing.T) {
 	w := newWard(t, licence, wardFile)

@@ -171,8 +171,14 @@ func TestTableOfChargesAddsUpAndTimeAloneLowersNoCharge(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		g := newTurnGenerator(t)
+		wasDismissed := false
 		g.wander(func() {
-			before, _ := charges(attribution.Of(g.history()))
+			h := *g.history()
+			// A dismissal can lower a charge, as a claim can, but it shows only from the next second.
+			if g.did["dismissal"] && !wasDismissed {
+				wasDismissed, h.Until = true, h.Until.Add(time.Second)
+			}
+			before, _ := charges(attribution.Of(&h))
 			for range 3 {
 				g.note(g.pass(1 + g.someMinutes()/2))
 				a := attribution.Of(g.history())
