@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.9.0 commit=950ea4dc2b1bb0084dd0c67c0508848f3de8943c
+previous=0.10.0 commit=034c303aeeafb6a4e182e1445ddb62b72f6d9fbc
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
