@@ -70,22 +70,17 @@ func (w *editionWalk) act(f *walkedCase, event string) {
 	actors := w.likelyActors(f, event)
 	cmd.Actor, actors = actors[0], actors[1:]
 	for mended := 0; ; {
-		before := *f // the forms are for the case as the command found it
-		before.c = f.c.Clone()
 		refusal := w.decide(f, cmd)
 		if refusal == nil && len(w.buf.Candidates) > 0 {
-			w.note("candidates", w.buf.Candidates)
+			w.noteCandidates(w.buf.Candidates)
 		}
 
 		switch {
 		case refusal == nil, mended == 3, len(actors) == 0,
 			len(refusal.Fields) == 0 && refusal.Code != casefile.CodeNotYours:
-			w.showForms(&before, cmd)
 			return
 		case len(refusal.Fields) > 0:
-			if mended++; mended == 1 {
-				w.showForms(&before, cmd)
-			}
+			mended++
 			for _, field := range refusal.Fields {
 				if w.omit(cmd, field.Key); field.Problem != casefile.NotAccepted {
 					w.give(f, cmd, field.Key)

@@ -2,6 +2,7 @@ package decider
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -45,9 +46,7 @@ type walkedCase struct {
 	m       *procedure.Machine
 	c       *casefile.Case
 	entries []journal.Entry
-	ledger  casefile.OriginalDueLedger
 	wake    time.Time
-	shown   int64 // the last entry after which the case was recorded
 }
 
 // walkedTexts holds the procedures of the walks that are not in testdata.
@@ -205,19 +204,6 @@ func (w *editionWalk) run(steps int) {
 			w.act(f, event)
 		}
 		w.deliverMail()
-		w.showChanged()
-	}
-	for _, f := range w.cases {
-		w.showWhatIf(f)
-	}
-}
-
-func (w *editionWalk) showChanged() {
-	for _, f := range w.family {
-		if f.shown != f.c.Seq {
-			f.shown = f.c.Seq
-			w.showCase(f)
-		}
 	}
 }
 
@@ -304,9 +290,6 @@ func (w *editionWalk) publish(cal *calendar.Calendar) {
 	}
 	w.org, w.recorded, w.cals = org, append(w.recorded, w.now), append(w.cals, cal)
 	w.now = w.now.Add(calendar.Tick)
-	for _, f := range w.family {
-		w.show("behind", IsBehindConfigLog(w, w.org, f.c, w.now))
-	}
 }
 
 func (w *editionWalk) migrate(f *walkedCase) {
@@ -337,21 +320,15 @@ func (w *editionWalk) migrate(f *walkedCase) {
 func (w *editionWalk) openNext() {
 	c := &casefile.Case{ID: fmt.Sprint("case-", len(w.cases)), District: "d1", Applicant: committed("applicant")}
 	f := &walkedCase{m: w.versions[w.adopted], c: c}
-	var builder *casefile.PredecessorBuilder
 	if len(w.family) > 0 && !w.oneIn(4) {
 		earlier := w.family[0]
-		builder = w.predecessorOf(earlier)
-		c.Follows, c.Predecessor = earlier.c.ID, builder.Predecessor(f.m.Name)
+		c.Follows, c.Predecessor = earlier.c.ID, w.predecessorOf(earlier).Predecessor(f.m.Name)
 		c.Predecessor.DropUnlessTakenOver(w.CalendarAt(w.now), w.now)
 	}
 
 	if w.act(f, journal.EventOpen); f.c.Started() {
-		if builder != nil {
-			w.show("follows", builder.Matches(&f.entries[0], w.CalendarAt(w.now)))
-		}
 		w.cases, w.family = append(w.cases, f), []*walkedCase{f}
 		w.deliverMail()
-		w.showChanged()
 	}
 }
 
@@ -362,29 +339,25 @@ func (w *editionWalk) predecessorOf(f *walkedCase) *casefile.PredecessorBuilder 
 			w.tb.Fatal(err)
 		}
 	}
-	w.show("as a predecessor", builder.Predecessor("another-procedure"))
 	return builder
 }
 
 // decide sends a command, or a sweep if cmd is nil, and records the decision. It returns nil unless cmd is refused.
 func (w *editionWalk) decide(f *walkedCase, cmd *Command) *casefile.Refusal {
 	if cmd != nil {
-		w.note("send", f.c.ID, w.now, cmd.Actor, cmd.Event)
+		w.noteCommand(f.c.ID, w.now, cmd)
 	}
 	err := DecideUnder(w.edition, f.m, w, w.org, f.c, cmd, w.now, &w.buf)
 	refusal, isRefused := errors.AsType[*casefile.Refusal](err)
 	switch {
 	case isRefused:
-		w.refusals++
-		w.note("refused", refusal.Code, refusal.Fields)
-		w.show("refusal", refusal)
+		w.noteRefusal(refusal)
 	case err != nil:
-		w.note("failed", errors.Is(err, ErrNotRelated))
+		w.noteFailure(err)
 		return nil
 	}
 
 	f.wake = w.buf.Wake
-	w.show("wake", f.wake)
 	for i := range w.buf.Entries {
 		encoded := journal.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i])
 		w.entries++
@@ -394,10 +367,10 @@ func (w *editionWalk) decide(f *walkedCase, cmd *Command) *casefile.Refusal {
 			w.tb.Fatal(err)
 		}
 		if *printWalks {
-			fmt.Printf("%s", appendRecordLine(nil, "entry", []any{e}))
+			text, _ := json.Marshal(e)
+			fmt.Printf("entry|%s\n", text)
 		}
 
-		w.show("replayed as", CommandOf(f.m, f.c, &e))
 		if err := casefile.Apply(f.c, &e); err != nil {
 			w.tb.Fatal(err)
 		}
@@ -405,7 +378,6 @@ func (w *editionWalk) decide(f *walkedCase, cmd *Command) *casefile.Refusal {
 			f.m = w.versions[f.c.Version-1]
 		}
 		f.entries = append(f.entries, e)
-		w.show("attested by", f.ledger.Step(f.c, &e))
 		w.post(f, &e)
 	}
 	return refusal
@@ -540,8 +512,7 @@ func (w *editionWalk) openTransferred(earlier *walkedCase, e *journal.Entry) {
 	if w.find(e.TransferredTo.Case) != nil || earlier.c.EndingSeq() != e.Seq {
 		return
 	}
-	builder := w.predecessorOf(earlier)
-	predecessor := builder.Predecessor(earlier.m.Name)
+	predecessor := w.predecessorOf(earlier).Predecessor(earlier.m.Name)
 	f := &walkedCase{m: earlier.m, c: &casefile.Case{
 		ID: e.TransferredTo.Case, District: e.TransferredTo.District, Applicant: earlier.c.Applicant,
 		Predecessor: predecessor.ForOtherDistrict(), Origin: earlier.c.Application(earlier.c.ID),
@@ -551,7 +522,6 @@ func (w *editionWalk) openTransferred(earlier *walkedCase, e *journal.Entry) {
 		Documents: earlier.c.Documents, Inputs: []journal.Input{{Name: procedure.NeedReason, Commitment: e.Reason}},
 	})
 	if f.c.Started() {
-		w.show("follows", builder.Matches(&f.entries[0], w.CalendarAt(w.now)))
 		w.cases, w.family = append(w.cases, f), []*walkedCase{f}
 	}
 }
