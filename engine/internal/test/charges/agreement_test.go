@@ -20,6 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
+// See [ward.play] for the notation of stories.
+
 // tightLicence has limits that a walk often misses, and more ways to change them.
 var tightLicence = edited(licence,
 	"timers:", "data: {complex: {type: boolean, title: Complex}, promised: {type: date, title: Promised}}\ntimers:",

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 // The ward becomes part of the city at hour 10.
 func TestSuccessorOfDistrictIsOwnOnlyForCaseThatOutlastedMerger(t *testing.T) {
 	for story, isCityOwn := range map[string]bool{"10": true, "9 em withdraw\n10": false} {

@@ -17,6 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // Binh gets the case at hour 4, and has 32 hours for it.
 func TestReenteredStepIsDueWhenItsHoldersTurnIsUsedUp(t *testing.T) {
 	const (

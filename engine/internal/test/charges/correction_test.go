@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // The ward adopted the procedure at hour 0.
 func TestDataEntryDelayIsChargedToFrontDeskExceptTimeBeforeProcedureWasAdopted(t *testing.T) {
 	t.Run("received before the adoption", func(t *testing.T) {

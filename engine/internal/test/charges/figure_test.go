@@ -1,6 +1,7 @@
 package charges
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -8,12 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
-// figuresOfStep returns the figures of a step, each written as "party: count, over, overrun". Over is in millionths of
-// a case, and the overrun in hours. The step "" has the figures of the whole case.
+// See [ward.play] for the notation of stories.
+
+// figuresOfStep returns the figures of a step, or of the whole case if step is "". For example, "land: 1 counted,
+// 0.5 over, 3 hours" means that Land worked on the step once, and caused half of its overrun, which half is 3 hours.
+// The figure that has no party is named "all".
 func figuresOfStep(a *attribution.Breakdown, step string) (lines []string) {
 	for _, f := range a.Figures() {
 		if f.Step == step {
-			lines = append(lines, fmt.Sprintf("%s: %d, %d, %s", nameOf(f.Party), f.Count, f.Over, hours(f.Overrun)))
+			lines = append(lines, fmt.Sprintf("%s: %d counted, %g over, %s hours",
+				cmp.Or(nameOf(f.Party), "all"), f.Count, float64(f.Over)/attribution.Whole, hours(f.Overrun)))
 		}
 	}
 	return lines
@@ -61,7 +66,7 @@ func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(consults + "\n94 minh agree in=roads")
 		a := attribution.Of(w.history())
-		wantLines(t, figuresOfStep(a, ""), ": 1, 1000000, 0")
+		wantLines(t, figuresOfStep(a, ""), "all: 1 counted, 1 over, 0 hours")
 		wantLines(t, figuresOfStep(a, "opinions"), "")
 		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), "")
 		if got := a.Rows[2].ChargesElsewhere(); len(got) > 0 {
@@ -73,9 +78,9 @@ func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
 		w := newWardAskingProvince(t, licence)
 		w.play(consults + "\n94 son agree in=roads")
 		a := attribution.Of(w.history())
-		wantLines(t, figuresOfStep(a, ""), ": 1, 0, 0")
+		wantLines(t, figuresOfStep(a, ""), "all: 1 counted, 0 over, 0 hours")
 		wantLines(t, figuresOfStep(a, "opinions"), "")
-		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), ": 1, 1000000, 0")
+		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), "all: 1 counted, 1 over, 0 hours")
 		got := a.Rows[2].ChargesElsewhere()
 		if len(got) != 1 || nameOf(got[0].Party) != "Roads office" || hours(got[0].Time) != "48" {
 			t.Errorf("the charges of other districts are %v, want 48 hours of the roads office", got)
@@ -97,13 +102,14 @@ func TestUnitThatLostTimeCountsInStepOfAnotherOfficeWhoseExcessItBears(t *testin
 		27 binh refer
 		44 minh assess in=tax
 		90`)
-	wantLines(t, figuresOfStep(attribution.Of(w.history()), "tax"), ": 1, 1000000, 3\nland: 1, 1000000, 3")
+	wantLines(t, figuresOfStep(attribution.Of(w.history()), "tax"),
+		"all: 1 counted, 1 over, 3 hours\nland: 1 counted, 1 over, 3 hours")
 }
 
 func TestCaseFromBacklogIsNotComparedBetweenDistricts(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("2 em open\n2 em correction.received_earlier stated=-78 reason\n15")
-	wantLines(t, figuresOfStep(attribution.Of(w.history()), ""), "backlog: 0, 0, 80")
+	wantLines(t, figuresOfStep(attribution.Of(w.history()), ""), "backlog: 0 counted, 0 over, 80 hours")
 }
 
 func TestExcusedDelayDoesNotCountAgainstDistrict(t *testing.T) {
@@ -120,16 +126,17 @@ func TestUnitCountsOnceInStepUnlessAnotherUnitIssuedOutcomeForIt(t *testing.T) {
 		"title: Refuse,", "title: Refuse, by: [signer, desk],", "title: Sign,", "title: Sign, by: [signer, desk],")
 
 	for _, c := range []struct{ name, story, step, want string }{
-		{"two of its officers", "", "examine", "land: 1, 0, 0"},
-		{"it issues the result", "7 chair sign\n9 kim issue", "stamp", "registry: 1, 0, 0"},
+		{"two of its officers", "", "examine", "land: 1 counted, 0 over, 0 hours"},
+		{"it issues the result", "7 chair sign\n9 kim issue", "stamp", "registry: 1 counted, 0 over, 0 hours"},
 		{"the desk issues the result", "7 chair sign\n9 em issue", "stamp", ""},
 		{"the desk issues a refusal", "7 em refuse reason", "sign", ""},
-		{"the desk records the step, and issues nothing", "7 em sign", "sign", "board: 1, 0, 0"},
+		{"the desk records the step, and issues nothing", "7 em sign", "sign", "board: 1 counted, 0 over, 0 hours"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, deskHelps, wardFile)
 			w.play(reachesBinh + "\n5 an assign officer=cuc\n6 cuc submit\n" + c.story)
-			wantLines(t, figuresOfStep(attribution.Of(w.history()), c.step), ": 1, 0, 0\n"+c.want)
+			got := figuresOfStep(attribution.Of(w.history()), c.step)
+			wantLines(t, got, "all: 1 counted, 0 over, 0 hours\n"+c.want)
 		})
 	}
 }
@@ -141,5 +148,26 @@ func TestHarmlessOverrunIsReportedWithoutGrounds(t *testing.T) {
 	hasParts := func(row *attribution.Row) bool { return len(row.Parts) > 0 }
 	if !slices.ContainsFunc(a.Rows, hasParts) || slices.ContainsFunc(a.ReportedRows(), hasParts) {
 		t.Errorf("of the grounds %v, %v are reported; want none", a.Rows[1].Parts, a.ReportedRows()[1].Parts)
+	}
+}
+
+func TestCaseCountsAsRefusedIfItLeavesApplicantWithoutResult(t *testing.T) {
+	const refused = "5 binh submit\n6 chair refuse reason"
+
+	for _, c := range []struct {
+		name, story string
+		want        int64
+	}{
+		{"a refusal", refused + "\n7 em give", 1},
+		{"a refusal that awaits collection", refused, 1},
+		{"a withdrawal", "5 em withdraw", 1},
+		{"a licence", "5 binh submit\n6 chair sign\n7 kim issue\n8 em give", 0},
+		{"a late case without a result", "90", 0},
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n" + c.story)
+		if got := attribution.Of(w.history()).Figures()[0].Refused; got != c.want {
+			t.Errorf("%s counts as %d refused, want %d", c.name, got, c.want)
+		}
 	}
 }

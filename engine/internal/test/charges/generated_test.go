@@ -20,6 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
+// See [ward.play] for the notation of stories.
+
 func init() { testenv.FixProperties(20) }
 
 // totalMinutes is the limit of a generated case. It is short, so that many cases are late, and odd, so that a timer is

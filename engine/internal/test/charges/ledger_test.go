@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // The step has 32 hours, and reaches Land at hour 4. Cuc is away on the hours 40 to 48.
 func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 	grounds := map[attribution.Ground]string{

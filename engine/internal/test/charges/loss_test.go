@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // wantStep compares the line of one step in the case's breakdown, in the format of [describe].
 func (w *ward) wantStep(line string) {
 	w.t.Helper()

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // licenceAtRoads has the roads office do the step that the tax office does in licence.
 var licenceAtRoads = edited(licence,
 	"waits_for: agency\n    agency: tax office",

@@ -16,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [ward.play] for the notation of stories.
+
 // pausingLicence pauses its 88 hours in every wait, has a posting of 16 hours, and allows 120 for a complex case.
 var pausingLicence = edited(licence,
 	"within: 88 working hours", "within: [{when: data.complex, within: 120 working hours}, 88 working hours]",

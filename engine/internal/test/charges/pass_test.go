@@ -3,7 +3,6 @@ package charges
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/loop"
 )
+
+// See [ward.play] for the notation of stories.
 
 // licenceWithReview gives the signers two more steps before signing: a review, and a wait for the end of a posting.
 var licenceWithReview = edited(licence,
@@ -64,32 +65,28 @@ func routeOf(p attribution.Pass) string {
 	return route
 }
 
-// timeHeld returns how long the sender's unit had the case before p, and how much of that time the sender had it.
-//
-// Like [traitsOf], it reads private fields by reflection. The exported API shows them only through the verdicts and
-// charges that follow from them, and a test inside package attribution cannot import the engine.
-func timeHeld(p attribution.Pass) (byUnit, inPerson time.Duration) {
-	field := reflect.ValueOf(p).FieldByName
-	return time.Duration(field("held").Int()), time.Duration(field("heldInPerson").Int())
-}
-
-// traitsOf names what has been found out about p.
-func traitsOf(p attribution.Pass) (traits []string) {
-	add := func(name string, applies bool) {
-		if applies {
-			traits = append(traits, name)
+// verdictsOn returns the judgements on the case's passes, such as "passed-on: binh held it for 24 hours".
+func verdictsOn(h *history.History) (lines []string) {
+	for _, judgement := range passesIn(h).Judge(h.Case.Seq) {
+		var held time.Duration
+		for _, evidence := range judgement.Evidence {
+			held += evidence.Held
 		}
+		who := "names nobody"
+		if party := cmp.Or(judgement.Party.Officer, judgement.Party.Unit); party != "" {
+			who = party + " held it for " + hours(held) + " hours"
+		}
+		lines = append(lines, string(judgement.Verdict)+": "+who)
 	}
-	field := reflect.ValueOf(p).FieldByName
-	add("empty", p.IsEmpty)
-	add("mended", field("isMended").Bool())
-	add("insists", field("insists").Bool())
-	add("judged earlier", field("isEarlier").Bool())
-	add("goes back", field("goesBack").Bool())
-	return traits
+	return lines
 }
 
-// wantPasses compares the passes of the case. Each has its route, and the working hours of the entries that it cites.
+// wantPasses compares the passes of the case with lines such as
+//
+//	forward binh to works: got 4, sent 10, shown 10, back 14, also 12
+//
+// Binh got the case at hour 4, and forwarded it to Works at hour 10. From hour 10 the journal shows whether that led
+// to any work. The case came back at hour 14, and the pass also cites an entry of hour 12.
 func (w *ward) wantPasses(lines string) {
 	w.t.Helper()
 	h := w.history()
@@ -355,4 +352,18 @@ func TestRequestForDocumentsDuringWaitForOutsideBodyIsOfficersPass(t *testing.T)
 	w := newWard(t, edited(licence, "      assessed:", ask+"      assessed:"), wardFile)
 	w.play(reachesBinh + "\n10 binh refer\n12 binh query reason lacks=plan")
 	w.wantPasses("supplement binh: got 10, sent 12")
+}
+
+func TestReturnByTimeoutOrByApplicantIsNoPass(t *testing.T) {
+	for _, c := range []struct{ name, transition, story string }{
+		{"a timeout", "after: expiry", "30"},
+		{"the applicant", "by: applicant, needs: [reason], sends_back: true", "12 applicant recall reason"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			recall := "      recall: {title: Recall, " + c.transition + ", to: examine}\n"
+			w := newWard(t, edited(licence, "      back:", recall+"      back:"), wardFile)
+			w.play(reachesBinh + "\n10 binh submit\n" + c.story)
+			w.wantPasses("")
+		})
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 func TestWaitForOpinionIsNotOfficersOwnTimeAndGivesWayToSuspension(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(asksWorks + "\n13 binh suspend reason\n15")

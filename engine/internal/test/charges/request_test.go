@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // consults asks both offices at hour 14, and Fire answers in time.
 const consults = reachesBinh + `
 	14 binh consult

@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 func rulingOnHours(from, to int) *journal.Ruling {
 	return &journal.Ruling{From: instant(from * 60), To: instant(to * 60)}
 }

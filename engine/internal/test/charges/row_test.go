@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // leave is a line of the ward's file. The first week of March is the hours 0 to 40, and the second those to 80.
 func leave(officer string, firstDay, lastDay int, more string) string {
 	const format = "  - {officer: %s, from: '2026-03-%02d', to: '2026-03-%02d', %s}\n"

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 // Binh, the chair and Kim are each 10 hours late.
 func TestFractionsOfEqualSharesAddUpToWhole(t *testing.T) {
 	w := newWard(t, licence, wardFile)

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 // Binh has the case on the hours 4 to 10, and Cuc from then until hour 14.
 func TestPeriodsAreClippedToRangeExceptThatUnresolvedCaseGoesOn(t *testing.T) {
 	for _, c := range []struct {

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 // Kim is the only clerk, and gets the case at hour 6. The second day begins at hour 8.
 func TestPostIsVacantWithoutPresentOfficerButUnfilledOnlyWithoutAny(t *testing.T) {
 	away := wardFile + "leave:\n" + leave("kim", 3, 3, "")

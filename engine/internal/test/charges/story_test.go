@@ -2,6 +2,8 @@ package charges
 
 import "testing"
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // reachesBinh begins most stories. The desk uses half of its time, and Binh has the case from hour 4.
 const reachesBinh = `
 	0 em open

@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// See [ward.play] and [describe] for the notation of stories and breakdowns.
+
 // wantDue checks that the step is due at a working hour, or at the closing time just before it.
 func (w *ward) wantDue(hour int) {
 	w.t.Helper()

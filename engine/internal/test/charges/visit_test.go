@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 // The step reaches Land at hour 4, and the case is due at hour 88. It is now hour 100.
 func TestVisitHasDueDateAndLimitOfItsOwnStep(t *testing.T) {
 	for _, c := range []struct {

@@ -1,7 +1,7 @@
 // Package charges tests package attribution on cases that a real engine has run. It has only tests.
 //
-// If they were beside that package's internal tests, Go would compile every package between attribution and engine a
-// second time. Tests that need no engine belong there.
+// A test plays a story in the ward of testdata/ward.yaml, and compares lines of text with what became of the case.
+// [ward.play] explains the stories, and [describe] the lines of a time breakdown.
 package charges
 
 import (
@@ -178,7 +178,18 @@ func (w *ward) advance(minute int) {
 	w.must(w.engine.Advance(w.t.Context(), instant(minute)))
 }
 
-// play runs a story. Each line is a working hour, and then what [ward.do] takes, if anything happens at that hour.
+// play runs a story. Each line has a working hour, an officer, an event and its input:
+//
+//	0 em open                       Em opens the case, or a replacement if there is a case already.
+//	4 em pass unit=land             At hour 4, Em takes the transition "pass", and chooses the unit Land.
+//	9 binh ask lacks=plan reason    A bare "reason" or "plan" supplies some reason, or the plan on paper.
+//	12 lam agree in=fire            The command goes to the latest request that is named "fire".
+//	14 chair rule from=5 to=7       The inputs "from", "to" and "stated" are working hours too.
+//	15 head correction.confirm      The officer "head" is whichever head may send the command.
+//	20.5                            Time passes until hour 20½.
+//
+// Em and Dao work at the desk. An heads Binh and Cuc in Land, and Giang heads Hai in Works. The chair signs, and Kim
+// stamps. Lam answers for Fire, and Minh for Roads.
 func (w *ward) play(story string) {
 	w.t.Helper()
 	for line := range strings.Lines(strings.TrimSpace(story)) {
@@ -199,9 +210,7 @@ func (w *ward) minuteOf(hour string) int {
 	return int(math.Round(hours * 60))
 }
 
-// do sends a command such as "an assign officer=cuc", and delivers what follows from it. Times are working hours. With
-// "in=fire", the command goes to the latest request of that name. An opening replaces the case, if there is one.
-// The actor "head" is whichever head may send the command.
+// do sends a command, which is a line of [ward.play] without its hour, and delivers what follows from it.
 func (w *ward) do(command string) (err error) {
 	rest, isByHead := strings.CutPrefix(command, "head ")
 	if !isByHead {
@@ -306,8 +315,14 @@ func wantLines(t tester, got []string, lines string) {
 	}
 }
 
-// describe formats a time breakdown in hours. Each row is "step used/allowed: charges". The row of a gap has its reason
-// in place of the step. For a late case, a last line gives the lateness and the shares.
+// describe formats a time breakdown in working hours, with a line for each row and a last line if the case is late:
+//
+//	check 4/8                              The step took 4 of its 8 hours.
+//	examine 80/32: binh 28, land 20        Binh is charged 28 hours of the overrun, and the unit Land 20.
+//	opinions 74: procedure 50              The row has no budget. What is charged to "procedure" is nobody's.
+//	late 8: binh 28 (58%), land 20 (42%)   The case is 8 hours late, and these are the shares.
+//
+// The row of a gap has its reason in place of the step.
 func describe(a *attribution.Breakdown) (lines []string) {
 	for _, row := range a.Rows {
 		line := cmp.Or(row.Step, string(row.Spans[0].Unruled.Reason)) + " " + hours(row.Used)
