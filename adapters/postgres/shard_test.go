@@ -111,7 +111,7 @@ func TestEveryFunctionWritesOneShard(t *testing.T) {
 		}
 	}
 	// The first is never called on Citus, and the second only reads.
-	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v7", "virtual_v7"}) {
+	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v8", "virtual_v8"}) {
 		t.Errorf("functions that use tables of districts and are not sent to a worker: %v", names)
 	}
 }

@@ -28,9 +28,10 @@ type olderRelease struct {
 }
 
 var olderReleases = []olderRelease{
-	{"0.7.0", 4, strings.NewReplacer("_v7(", "_v4(")},
-	{"0.8.0", 5, strings.NewReplacer("_v7(", "_v5(")},
-	{"0.9.0", 6, strings.NewReplacer("_v7(", "_v6(")},
+	{"0.7.0", 4, strings.NewReplacer("_v8(", "_v4(")},
+	{"0.8.0", 5, strings.NewReplacer("_v8(", "_v5(")},
+	{"0.9.0", 6, strings.NewReplacer("_v8(", "_v6(")},
+	{"0.10.0", 7, strings.NewReplacer("_v8(", "_v7(")},
 }
 
 // forEachOlderRelease runs test as a subtest for each of olderReleases.

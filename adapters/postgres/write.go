@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Result codes of the SQL functions that modify the database, such as cursor_v7. resultConflict means that the stored
+// Result codes of the SQL functions that modify the database, such as cursor_v8. resultConflict means that the stored
 // state is not what the caller expected. resultPast means that a new configuration record is dated too early. Changes
 // to cases have their own codes; see kindWon.
 const (
@@ -71,7 +71,7 @@ func (s *Store) Append(
 	return appendError(answer, district, expect)
 }
 
-// appendError converts the JSON result of the SQL function append_v7, which appends to a district's configuration log,
+// appendError converts the JSON result of the SQL function append_v8, which appends to a district's configuration log,
 // into a Go error. It returns nil if the records were appended. The district's name and the expected log position only
 // add detail to the error.
 func appendError(answer []byte, district string, expect int64) error {
@@ -261,7 +261,7 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function summarise_v7 writes many
+// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function summarise_v8 writes many
 // summaries at once, and takes one array for each column. The order must match putSummary, which fills those arrays.
 var summaryTypes = [...]oid.Oid{
 	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,

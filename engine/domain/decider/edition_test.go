@@ -58,7 +58,8 @@ func TestEachRulesEditionDecidesAsRecorded(t *testing.T) {
 		})
 	}
 
-	for edition := journal.FirstRulesEdition; edition <= journal.RulesEdition; edition++ {
+	// The newest edition can change until it is released, so it need not have walks.
+	for edition := journal.FirstRulesEdition; edition < journal.RulesEdition; edition++ {
 		if !hasWalks[edition] {
 			t.Errorf("%s has no walk under edition %d", file, edition)
 		}
