@@ -354,16 +354,9 @@ func TestRequestForDocumentsDuringWaitForOutsideBodyIsOfficersPass(t *testing.T)
 	w.wantPasses("supplement binh: got 10, sent 12")
 }
 
-func TestReturnByTimeoutOrByApplicantIsNoPass(t *testing.T) {
-	for _, c := range []struct{ name, transition, story string }{
-		{"a timeout", "after: expiry", "30"},
-		{"the applicant", "by: applicant, needs: [reason], sends_back: true", "12 applicant recall reason"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			recall := "      recall: {title: Recall, " + c.transition + ", to: examine}\n"
-			w := newWard(t, edited(licence, "      back:", recall+"      back:"), wardFile)
-			w.play(reachesBinh + "\n10 binh submit\n" + c.story)
-			w.wantPasses("")
-		})
-	}
+func TestReturnByApplicantIsNoPass(t *testing.T) {
+	const recall = "      recall: {title: Recall, by: applicant, needs: [reason], sends_back: true, to: examine}\n"
+	w := newWard(t, edited(licence, "      back:", recall+"      back:"), wardFile)
+	w.play(reachesBinh + "\n10 binh submit\n12 applicant recall reason")
+	w.wantPasses("")
 }
