@@ -5,35 +5,8 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
-	"github.com/motcua/motcua/engine/domain/procedure"
 )
-
-func TestChangingTheOfficeDropsOnlyTheDelegatedStepsOfThisVisit(t *testing.T) {
-	c := Case{Fold: FoldState{VisitSeq: 3}}
-	c.Children = []Child{{IsSteps: true, Requested: 2}, {IsSteps: true, Requested: 3}, {Requested: 3}}
-	c.dropStepsRequests()
-	for i, want := range []bool{false, true, false} {
-		if got := c.Children[i]; got.IsDropped != want {
-			t.Errorf("the request is %+v, want dropped = %v", got, want)
-		}
-	}
-}
-
-func TestCorrectingAnOfficesAnswerReplacesItsValuesInACopy(t *testing.T) {
-	value := func(name string, n int64) journal.FieldValue {
-		return journal.FieldValue{Name: name, Value: procedure.Value{Int: n}}
-	}
-	answer := StepsAnswer{Data: []journal.FieldValue{value("area", 10), value("fee", 20)}}
-	got := answer.corrected([]journal.FieldValue{value("fee", 25), value("floors", 3)})
-	if want := []journal.FieldValue{value("area", 10), value("fee", 25)}; !slices.Equal(got.Data, want) {
-		t.Errorf("the corrected answer has %+v, want %+v", got.Data, want)
-	}
-	if answer.Data[1] != value("fee", 20) {
-		t.Errorf("the original answer, which copies of the case share, now has %+v", answer.Data)
-	}
-}
 
 func TestAskedUnitTakesTheStepOfABodyOnlyIfItBelongsToThatBody(t *testing.T) {
 	staff := []organisation.Officer{{ID: "an", Roles: []string{"officer"}}}

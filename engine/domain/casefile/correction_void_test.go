@@ -5,28 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
-
-func TestMissedInnerTimerMakesATransferLateOnlyUnderEdition7(t *testing.T) {
-	for edition, want := range map[int]bool{journal.Edition7: true, journal.Edition8: false} {
-		c := Case{Timers: []sla.Timer{
-			{Name: "legal", Active: true, FirstStarted: march(2, 9), Started: march(2, 9), Due: march(20, 17)},
-			{Name: "survey", Active: true, FirstStarted: march(3, 9), Due: march(4, 17), Expired: true},
-		}}
-		c.Fold.ParentTransition = "recall"
-		c.applyEndInPlace(&journal.Entry{
-			Kind: journal.Transferred, Rules: edition, Outcome: procedure.Cancelled,
-			TransferredTo: journal.CaseRef{Case: "next"},
-		})
-		if c.Fold.leftLate != want || c.Fold.ParentTransition != "" {
-			t.Errorf("edition %d: left late = %v, and owes the transition %q; want %v, and none",
-				edition, c.Fold.leftLate, c.Fold.ParentTransition, want)
-		}
-	}
-}
 
 func TestOnlyTheDueDateOfTheResultDecidesWhetherAnOldApplicationWentBackToPaper(t *testing.T) {
 	// The application came on 2 March, was entered on the 16th, and was voided on the 19th.

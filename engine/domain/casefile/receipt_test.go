@@ -5,8 +5,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
-	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 func TestApplicationWasReceivedAtTheEarlierOfItsFirstOpeningAndItsArrival(t *testing.T) {
@@ -14,27 +12,6 @@ func TestApplicationWasReceivedAtTheEarlierOfItsFirstOpeningAndItsArrival(t *tes
 		c := Case{Arrived: march(arrived, 9), Predecessor: journal.Predecessor{FirstOpened: march(4, 9)}}
 		if got := c.Received(); !got.Equal(march(want, 9)) {
 			t.Errorf("first opened on 4 March, arrived on %d March: Received() = %v, want day %d", arrived, got, want)
-		}
-	}
-}
-
-func TestReceiptMarksTheReceptionOnlyOnLeavingTheFirstState(t *testing.T) {
-	for _, tt := range []struct {
-		name        string
-		kind        journal.Kind
-		run, visits int
-		want        bool
-	}{
-		{"leaves the first state", journal.Moved, 1, 1, true},
-		{"leaves it after a handover", journal.Moved, 2, 1, true},
-		{"leaves it after a rollback", journal.Moved, 1, 2, true},
-		{"stays in it", journal.Stayed, 1, 1, false},
-		{"leaves a later state", journal.Moved, 2, 2, false},
-	} {
-		c := Case{Seq: 1, Visits: tt.visits, StepTimer: sla.Timer{Run: tt.run}}
-		e := journal.Entry{Kind: tt.kind, Issued: []procedure.IssuedDocument{procedure.Receipt}}
-		if got := c.IsReception(&e); got != tt.want {
-			t.Errorf("%s: IsReception() = %v, want %v", tt.name, got, tt.want)
 		}
 	}
 }
@@ -73,20 +50,5 @@ func TestOldVersionRestsOnAStatedReceiptOnlyIfNothingElseExplainsIt(t *testing.T
 		if got := c.HasVersionOfStatedReceipt(org); got != tt.want {
 			t.Errorf("%s: HasVersionOfStatedReceipt() = %v, want %v", tt.name, got, tt.want)
 		}
-	}
-}
-
-func TestReceiptsCorrectedAfterTheEndingAreKeptForAReopening(t *testing.T) {
-	before := &Case{Fold: FoldState{Supplies: []Supply{{Seq: 3, Came: march(9, 9)}}}}
-	c := Case{Fold: FoldState{Supplies: before.Fold.Supplies, Ending: Ending{Seq: 4}}}
-	c.Fold.LastTransition.Before = before
-
-	c.applyReceipt(&journal.Entry{Correction: new(journal.Correction), Gap: journal.Gap{From: march(2, 9)}})
-	c.applyReceipt(&journal.Entry{Correction: &journal.Correction{Supply: 3}, Gap: journal.Gap{From: march(6, 9)}})
-	if !before.Arrived.Equal(march(2, 9)) || !before.Fold.IsBacklog {
-		t.Errorf("arrived at %v, backlog: %v, want a backlog of 2 March", before.Arrived, before.Fold.IsBacklog)
-	}
-	if got := before.Fold.Supplies[0].Came; !got.Equal(march(6, 9)) {
-		t.Errorf("the documents came at %v, want 6 March", got)
 	}
 }

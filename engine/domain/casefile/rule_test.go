@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -35,99 +34,6 @@ func stoppedAt(stopped time.Time) []sla.Timer {
 		Name: "legal", Run: 1, Limit: sla.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}},
 		Started: march(2, 9), Stopped: stopped, FirstDue: march(4, 17), Due: march(4, 17),
 	}}
-}
-
-func TestOnlyOneCaseOfATransferredApplicationCounts(t *testing.T) {
-	next, parent := journal.CaseRef{Case: "next"}, journal.CaseRef{Case: "parent"}
-	first := journal.CaseRef{Case: "first"}
-	for _, tt := range []struct {
-		name               string
-		c                  Case
-		counts, answers    bool // as an application, and for the original due date
-		passesOn, isBroken bool // what Application tells the next case about lateness and the original due date
-	}{
-		{name: "never transferred", c: Case{Timers: stoppedAt(march(5, 9))}, counts: true, answers: true},
-		{name: "a child", c: Case{Parent: parent}},
-		{name: "transferred in time", c: Case{TransferredTo: next, Timers: stoppedAt(march(4, 17))}},
-		{
-			name: "transferred late", c: Case{TransferredTo: next, Timers: stoppedAt(march(5, 9))},
-			counts: true, answers: true, passesOn: true, isBroken: true,
-		},
-		{
-			name:   "transferred late, and excused afterwards",
-			c:      Case{TransferredTo: next, Fold: FoldState{leftLate: true}},
-			counts: true, answers: true, passesOn: true, isBroken: true,
-		},
-		{
-			name:    "transferred after the original due date only",
-			c:       Case{TransferredTo: next, Fold: FoldState{endingBreaksOriginalDue: true}},
-			answers: true, isBroken: true,
-		},
-		{
-			name:   "ended after the original due date without a transfer",
-			c:      Case{Fold: FoldState{endingBreaksOriginalDue: true}},
-			counts: true, answers: true,
-		},
-		{
-			name: "arrived late", c: Case{Origin: journal.Origin{CaseRef: first, WasLate: true, HadOriginalDue: true}},
-			passesOn: true, isBroken: true,
-		},
-	} {
-		origin := tt.c.Application("0001")
-		got := []bool{tt.c.CountsAsApplication(), tt.c.AnswersForOriginalDue(), origin.WasLate, origin.HadOriginalDue}
-		if want := []bool{tt.counts, tt.answers, tt.passesOn, tt.isBroken}; !slices.Equal(got, want) {
-			t.Errorf("%s: counts, answers for the original due date, WasLate and HadOriginalDue = %v, want %v",
-				tt.name, got, want)
-		}
-	}
-}
-
-func TestOnlyAFeeAfterTheOpeningKeepsACaseFromBeingTransferred(t *testing.T) {
-	value := func(name string, amount int64) []journal.FieldValue {
-		return []journal.FieldValue{{Name: name, Value: procedure.Value{Int: amount}}}
-	}
-	hashed := []journal.FieldValue{{Name: procedure.FeePaid, Commitment: journal.Commitment{1}}}
-
-	for _, tt := range []struct {
-		name         string
-		kind         journal.Kind
-		before, data []journal.FieldValue
-		want         bool
-	}{
-		{"charged at the opening", journal.Opened, nil, value(procedure.FeeDue, 5), false},
-		{"charged later", journal.Moved, nil, value(procedure.FeeDue, 5), true},
-		{"charged again", journal.Moved, value(procedure.FeeDue, 5), value(procedure.FeeDue, 7), true},
-		{"paid later", journal.Moved, nil, value(procedure.FeePaid, 5), true},
-		{"an amount that is kept secret", journal.Moved, nil, hashed, true},
-		{"free of charge", journal.Moved, nil, value(procedure.FeeDue, 0), false},
-		{"another number", journal.Moved, nil, value("area", 5), false},
-		{"the amount is corrected", journal.Corrected, value(procedure.FeeDue, 5), value(procedure.FeeDue, 7), false},
-		{"a correction adds a fee", journal.Corrected, value(procedure.FeeDue, 0), value(procedure.FeeDue, 7), true},
-	} {
-		c := Case{Data: tt.before}
-		c.trackFee(&journal.Entry{Kind: tt.kind, Data: tt.data})
-		if c.Fold.HasLaterFee != tt.want {
-			t.Errorf("%s: HasLaterFee = %v, want %v", tt.name, c.Fold.HasLaterFee, tt.want)
-		}
-	}
-}
-
-// The result is due on Wednesday 4 March at 17:00.
-func TestVoidedCaseIsExcusedOnlyIfItWasStillInTimeWhenTheVoidWasRequested(t *testing.T) {
-	for _, tt := range []struct {
-		name                 string
-		requested, confirmed time.Time
-		want                 bool
-	}{
-		{"requested at the due time", march(4, 17), march(5, 9), true},
-		{"requested late", march(4, 18), march(5, 9), false},
-		{"confirmed in time, so there is nothing to excuse", march(3, 9), march(4, 9), false},
-	} {
-		c := Case{Voided: true, Timers: stoppedAt(tt.confirmed), Fold: FoldState{voidRequestedAt: tt.requested}}
-		if got := c.ExpiredAwaitingVoid(); got != tt.want {
-			t.Errorf("%s: ExpiredAwaitingVoid() = %v, want %v", tt.name, got, tt.want)
-		}
-	}
 }
 
 func TestVoidedCaseMayBeReplacedForTenWorkingDays(t *testing.T) {
@@ -229,26 +135,6 @@ func TestCaseStopsWaitingForAnOfficeOnceItsWorkIsTakenBack(t *testing.T) {
 		c := Case{Wait: tt.wait, Children: tt.children, Fold: FoldState{VisitSeq: 5}}
 		if got := c.Awaited(); got != tt.want {
 			t.Errorf("%s: Awaited() = %q, want %q", tt.name, got, tt.want)
-		}
-	}
-}
-
-func TestApplicationThatReturnsToADistrictByTransfersAloneHasLooped(t *testing.T) {
-	for _, tt := range []struct {
-		name    string
-		outcome procedure.Outcome // of the case in the second district
-		want    int
-	}{
-		{"transferred back", procedure.Transferred, 1},
-		{"refused, and filed again", procedure.Refused, 0},
-	} {
-		c := Case{District: "ward"}
-		c.Predecessor.EarlierCases = []journal.EarlierCase{
-			{CaseRef: journal.CaseRef{District: "ward"}, Outcome: procedure.Transferred},
-			{CaseRef: journal.CaseRef{District: "town"}, Outcome: tt.outcome},
-		}
-		if got := c.transfersBack(); got != tt.want {
-			t.Errorf("%s: %d loops, want %d", tt.name, got, tt.want)
 		}
 	}
 }

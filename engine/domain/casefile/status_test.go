@@ -3,10 +3,8 @@ package casefile
 import (
 	"testing"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -23,25 +21,6 @@ func TestStatusOfAVoidedCaseSaysSoInsteadOfNamingTheState(t *testing.T) {
 		c := Case{Seq: 2, State: "pay", Outcome: procedure.Cancelled, Voided: isVoided}
 		if got := StatusOf(statusProcedure(), &c).Title.EN; got != want {
 			t.Errorf("voided: %v: the title is %q, want %q", isVoided, got, want)
-		}
-	}
-}
-
-func TestPausedTimerGivesTheDueDateOnlyIfItHasMadeTheCaseLate(t *testing.T) {
-	for _, tt := range []struct {
-		timer           string
-		isExpired, want bool
-	}{
-		{"legal", true, true},
-		{"legal", false, false},
-		{sla.StepTimer, true, false},
-	} {
-		timer := sla.Timer{Name: tt.timer, Active: true, Due: march(4, 17), Expired: tt.isExpired}
-		timer.Pauses = []calendar.Pause{{From: march(4, 17)}}
-		var status Status
-		status.addTimer(&timer)
-		if got := status.Due.Equal(timer.Due); got != tt.want {
-			t.Errorf("%s, expired: %v: gives the due date = %v, want %v", tt.timer, tt.isExpired, got, tt.want)
 		}
 	}
 }

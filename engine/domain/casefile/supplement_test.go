@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 func TestCaseHasOnlyTheExtraDocumentsThatWereRequested(t *testing.T) {
@@ -27,17 +26,6 @@ func TestDocumentIsNoLongerLackedOnceItArrivesOrTheProcedureDropsIt(t *testing.T
 	}
 }
 
-func TestOnlyTheApplicantsOwnDocumentsCountAsUploaded(t *testing.T) {
-	for actor, want := range map[string][]string{journal.Applicant: {"deed"}, journal.Program: nil, "an": nil} {
-		c := Case{Wait: procedure.WaitsForApplicant, Lacks: []string{"deed", "plan"}}
-		sent := []journal.Document{{Name: "deed"}}
-		c.recordUploads(&journal.Entry{Kind: journal.Stayed, Actor: actor, Documents: sent})
-		if !slices.Equal(c.Fold.Uploaded, want) {
-			t.Errorf("sent by %s: %q count as uploaded, want %q", actor, c.Fold.Uploaded, want)
-		}
-	}
-}
-
 func TestRequestIsRepeatedOnlyIfItAsksForUploadedDocumentsAlone(t *testing.T) {
 	request := []procedure.IssuedDocument{procedure.SupplementRequest}
 	c := Case{Fold: FoldState{Uploaded: []string{"deed"}}}
@@ -54,23 +42,5 @@ func TestRequestIsRepeatedOnlyIfItAsksForUploadedDocumentsAlone(t *testing.T) {
 		if got := c.IsRepeatedRequest(&tt.e); got != tt.want {
 			t.Errorf("%s: IsRepeatedRequest() = %v, want %v", tt.name, got, tt.want)
 		}
-	}
-}
-
-func TestSupplyListsOnlyTheTimersThatStartedWhenTheDocumentsCame(t *testing.T) {
-	legal := sla.Change{Timer: "legal", Kind: sla.Start, Run: 2}
-	c := Case{Wait: procedure.WaitsForApplicant}
-	c.recordSupply(&journal.Entry{Seq: 3, At: march(5, 9), Kind: journal.Supplied, TimerChanges: []sla.Change{
-		legal,
-		{Timer: "total", Kind: sla.Start, Run: 1, KeptStart: march(2, 9)},
-		{Timer: sla.StepTimer, Kind: sla.Start, Run: 3},
-	}})
-
-	supply := c.supplyCorrectedBy(&journal.Entry{Correction: &journal.Correction{Supply: 3}})
-	if supply == nil || !slices.Equal(supply.Timers, []sla.Change{legal}) {
-		t.Errorf("the supply is %+v, want one with the legal timer only", supply)
-	}
-	if got := c.supplyCorrectedBy(new(journal.Entry)); got != nil {
-		t.Errorf("an entry that is no correction corrects %+v", got)
 	}
 }

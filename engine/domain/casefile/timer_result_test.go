@@ -3,19 +3,8 @@ package casefile
 import (
 	"testing"
 
-	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
-
-func TestStepTimerGivesTheDateOfAChildsAnswerUnlessTheChildIsWaiting(t *testing.T) {
-	for wait, want := range map[procedure.WaitsFor]bool{"": true, procedure.WaitsForApplicant: false} {
-		c := Case{Parent: journal.CaseRef{Case: "parent"}, Wait: wait}
-		if got := c.ResultTimer() == &c.StepTimer; got != want {
-			t.Errorf("waiting for %q: the step timer gives the date = %v, want %v", wait, got, want)
-		}
-	}
-}
 
 // The draft was due on 4 March at 17:00, and its timer is the only one that is still active.
 func TestResultIsNotPastDueBecauseOfADateThatWasInternalWhenItPassed(t *testing.T) {

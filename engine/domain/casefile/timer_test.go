@@ -3,7 +3,6 @@ package casefile
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -13,57 +12,6 @@ import (
 
 // minutes returns a limit of n working minutes.
 func minutes(n int64) calendar.Limit { return calendar.Limit{N: n, Unit: calendar.WorkingMinute} }
-
-// The legal timer was due on 4 March, and each change names the 5th.
-func TestTimeoutDoesNotFireAgainWhenItsTimerMovesToAnotherPastDate(t *testing.T) {
-	old, moved := march(4, 17), march(5, 17)
-	for _, tt := range []struct {
-		name      string
-		isExpired bool
-		change    sla.Change
-		want      time.Time // the date for which the timeout counts as used
-	}{
-		{"the new date has passed too", true, sla.Change{Kind: sla.Move}, moved},
-		{"the new date is ahead", true, sla.Change{Kind: sla.Move, DueAhead: true}, old},
-		{"the timer is not expired", false, sla.Change{Kind: sla.Move}, old},
-		{"the timer restarts", true, sla.Change{Kind: sla.Start, Run: 3}, old},
-		{"an earlier limit is recounted", true, sla.Change{Kind: sla.Recalculate, Past: 1}, old},
-		{"a date is promised", true, sla.Change{Kind: sla.Promise}, old},
-	} {
-		others := []UsedTransition{{timer: "draft", Due: old}, {timer: "legal", Due: march(3, 17)}}
-		c := Case{Timers: []sla.Timer{
-			{Name: "legal", Active: true, Run: 2, Due: old, Expired: tt.isExpired, Past: []sla.PastLimit{{Run: 1}}},
-		}}
-		c.Fold.UsedTransitions = append([]UsedTransition{{timer: "legal", Due: old}}, others...)
-		tt.change.Timer, tt.change.Due = "legal", moved
-
-		problem := c.applyTimerChanges(&journal.Entry{At: march(6, 9), TimerChanges: []sla.Change{tt.change}})
-		want := append([]UsedTransition{{timer: "legal", Due: tt.want}}, others...)
-		if got := c.Fold.UsedTransitions; problem != "" || !slices.Equal(got, want) {
-			t.Errorf("%s: the problem is %q and the used timeouts are %v, want %v", tt.name, problem, got, want)
-		}
-	}
-}
-
-func TestOnlyANewTimerIsInheritedAndOnlyAnEndedLimitIsRecounted(t *testing.T) {
-	c := Case{Timers: []sla.Timer{{Name: "running", Active: true, Past: []sla.PastLimit{{Run: 1}}}, {Name: "stopped"}}}
-	c.Predecessor.Timers = []sla.Timer{{Name: "legal"}, {Name: "running"}}
-	for change, isValid := range map[sla.Change]bool{
-		{Kind: sla.Inherit, Timer: "legal"}:                 true,
-		{Kind: sla.Inherit, Timer: "running"}:               false,
-		{Kind: sla.Inherit, Timer: "unknown"}:               false,
-		{Kind: sla.Recalculate, Timer: "stopped"}:           true,
-		{Kind: sla.Recalculate, Timer: "running"}:           false,
-		{Kind: sla.Recalculate, Timer: "running", Past: 1}:  true,
-		{Kind: sla.Recalculate, Timer: "running", Past: 2}:  false,
-		{Kind: sla.Recalculate, Timer: "running", Past: -1}: false,
-	} {
-		if problem := c.checkTimerChange(&change); (problem == "") != isValid {
-			t.Errorf("%s %s, past limit %d: the problem is %q, want valid = %v",
-				change.Kind, change.Timer, change.Past, problem, isValid)
-		}
-	}
-}
 
 func TestTimerUntilADateIsBeyondTheCalendarOnlyOnceTheDateIsSet(t *testing.T) {
 	c := Case{

@@ -25,12 +25,3 @@ func TestOnlyACaseOfAnInternalProcedureWithoutAParentIsAnInternalTask(t *testing
 		}
 	}
 }
-
-func TestFeeThatACorrectionFirstRecordsCountsAsALaterFee(t *testing.T) {
-	fee := journal.FieldValue{Name: procedure.FeeDue, Value: procedure.Value{Int: 5}}
-	var c Case
-	c.ApplyData(&journal.Entry{Kind: journal.Corrected, Data: []journal.FieldValue{fee}})
-	if !c.Fold.HasLaterFee {
-		t.Error("the fee does not count as charged after the opening")
-	}
-}

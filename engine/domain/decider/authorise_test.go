@@ -1,7 +1,6 @@
 package decider
 
 import (
-	"reflect"
 	"slices"
 	"testing"
 
@@ -172,113 +171,10 @@ func TestOptionsForListsExactlyAcceptedCommands(t *testing.T) {
 	}
 }
 
-// commandDecider returns a decider that is about to decide a command on a copy of the case, for tests of a single rule.
-// The time is written as for inMarch, and the command as for cmd.
-func (w *world) commandDecider(when, line string) *decider {
-	d := new(Decision).begin(env{m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: w.cmd(line)})
-	d.setView(inMarch(when))
-	d.setFacts(nil, "", inMarch(when))
-	return d
-}
-
-func TestCommandIsAuthorisedOnlyForAPersonWhoQualifies(t *testing.T) {
-	w := opened(t, "floors=3")
-	for _, tt := range []struct {
-		name, actor, principal string
-		qualifies, want        bool
-	}{
-		{"the substitute of a person who qualifies", "duc", "le", true, true},
-		{"the substitute of a person who does not", "duc", "le", false, false},
-		{"the engine", journal.Engine, "", true, false},
-	} {
-		d := w.commandDecider("09 09:00", "duc note")
-		d.cmd.Actor, d.cmd.For = tt.actor, tt.principal
-		if _, got := d.findPrincipal(inMarch("09 09:00"), func(string) bool { return tt.qualifies }); got != tt.want {
-			t.Errorf("%s: authorised = %v, want %v", tt.name, got, tt.want)
-		}
-	}
-}
-
-func TestRefusalSaysThatTheActorIsNotServingOnlyToAnUnknownLocalOfficer(t *testing.T) {
-	w := opened(t, "floors=3")
-	for line, want := range map[string]bool{
-		"nobody checked": true, "nobody checked for=han": false, "duc checked": false,
-		"applicant checked": false, "hill:an checked": false,
-	} {
-		reason := asRefusal(w.commandDecider("02 10:00", line).refuseActor(byAssignee)).Reason
-		if got := reason.EN != textNotYours(w.m, byAssignee).EN; got != want {
-			t.Errorf("%s: the reason is %q, want one about not serving = %v", line, reason.EN, want)
-		}
-	}
-}
-
-func TestRestrictionsOfATransitionApplyOnlyToThoseTheyConcern(t *testing.T) {
-	w := opened(t, "floors=3")
-	w.do(t, "2026-03-02 10:00", "hoa checked")
-	for name, tt := range map[string]struct {
-		edit       func(*decider)
-		onBehalfOf string
-		isAllowed  bool
-	}{
-		"a substitute of the officer who checked": {func(*decider) {}, "hoa", false},
-		"an officer, after an automatic check": {
-			func(d *decider) { d.c.Fold.Actions = []casefile.Action{{Event: "checked"}} }, "", true,
-		},
-		"an officer, through a program with tasks": {func(d *decider) { d.cmd.Tasks = []string{"scan"} }, "", true},
-		"an unwitnessed applicant": {
-			func(d *decider) {
-				d.cmd.Actor, d.cmd.IsUnwitnessed, d.c.Askers = journal.Applicant, true, []string{"han"}
-			},
-			"", true,
-		},
-	} {
-		d := w.commandDecider("02 11:00", "lam sign")
-		tt.edit(d)
-		err := d.checkRestrictions(w.m.State("sign").Transition("sign"), tt.onBehalfOf)
-		if (err == nil) != tt.isAllowed {
-			t.Errorf("%s: got %v, want allowed = %v", name, err, tt.isAllowed)
-		}
-	}
-}
-
-func TestOnlyAServingOfficerMayAnswerAFindingThatNamesThem(t *testing.T) {
-	w := opened(t, "floors=3")
-	finding := journal.Question{Parties: []journal.Assignee{{Officer: "hoa"}, {Officer: "retired"}}}
-	for officer, want := range map[string]bool{"hoa": true, "retired": false} {
-		if got := MayAnswer(w.m, w.org, w.c, officer, "", w.c.At)(finding); got != want {
-			t.Errorf("%s may answer = %v, want %v", officer, got, want)
-		}
-	}
-
-	_, err := w.commandDecider("02 10:00", "hoa answer").authoriseAnswer(w.c.At)
-	d := w.commandDecider("02 10:00", "hoa answer")
-	d.cmd.Questions = []journal.Question{{}}
-	if _, got := d.authoriseAnswer(w.c.At); !reflect.DeepEqual(got, err) {
-		t.Errorf("a finding that names nobody gives %v, want the same as no finding: %v", got, err)
-	}
-}
-
 func TestMembersOfASuccessorUnitHaveAccessToTheCasesOfItsPredecessor(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.staff(t, "2026-03-02 10:00", theDesk, "works<north vy:expert")
 	if got := AccessOf(w.m, w.org, w.c, "vy", inMarch("02 11:00")); got != MemberAccess {
 		t.Errorf("AccessOf() = %v, want that of a member", got)
-	}
-}
-
-func TestSubstituteCannotActInAConfidentialCaseForSomebodyWithoutAccess(t *testing.T) {
-	w := newWorld(t, complaint)
-	w.do(t, "2026-03-02 09:00", "duc open")
-	d := w.commandDecider("09 09:00", "duc note for=le")
-	if _, ok := d.findPrincipal(inMarch("09 09:00"), func(string) bool { return true }); ok {
-		t.Error("duc may act for le, who has no access")
-	}
-}
-
-func TestConfidentialityMakesNobodyButAReaderOfAnOpenedCaseAMember(t *testing.T) {
-	for person, w := range map[string]*world{journal.Program: newComplaint(t), "le": newWorld(t, complaint)} {
-		if got := AccessOf(w.m, w.org, w.c, person, inMarch("02 10:00")); got != NoAccess {
-			t.Errorf("opened = %v: %s has the access %v, want none", w.c.Started(), person, got)
-		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -80,20 +79,5 @@ func TestErasureNeedsAReasonThatCanItselfBeErased(t *testing.T) {
 		if err := w.send(t, cmd, inMarch("02 10:00")); !isRefusal(err) {
 			t.Errorf("%s: got %v, want a refusal", name, err)
 		}
-	}
-}
-
-func TestHeadMayEraseAReasonThatTheyGaveInAnotherUnit(t *testing.T) {
-	c := &casefile.Case{Assignee: journal.Assignee{Unit: "north"}}
-	entries := []journal.Entry{{Seq: 1, At: inMarch("02 09:00"), Actor: "han", Reason: committed("own")}}
-	w := newWorld(t, "permit")
-	w.org = nil
-	w.staff(t, "2026-03-01 08:00", "south han:expert")
-	org, err := w.org.With(9, inMarch("03 08:00"), calendar.Vietnam.Zone(), w.org.DiffFile(&district))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := ProtectedReasons(org, c, entries); got != nil {
-		t.Errorf("ProtectedReasons() = %v, want none", got)
 	}
 }

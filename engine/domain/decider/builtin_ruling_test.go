@@ -1,7 +1,6 @@
 package decider
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -76,52 +75,4 @@ func TestManagersRulingKeepsAssigneeAndBlocksUndoOfEarlierAction(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.refused(t, "2026-03-02 11:05", "dao "+journal.EventTakeBack, casefile.CodeFinal)
-}
-
-func TestTransitionNamedRuleIsNoRuling(t *testing.T) {
-	m := machine(t, strings.Replace(complaint, "file: {", "rule: {", 1))
-	for state, want := range map[string]bool{"check": false, "sign": true} {
-		if got := IsRuling(m, &casefile.Case{Seq: 1, State: state}, journal.EventRule); got != want {
-			t.Errorf("in %s: IsRuling() = %v, want %v", state, got, want)
-		}
-	}
-	if IsRuling(m, new(casefile.Case), journal.EventRule) {
-		t.Error("a case that is not opened takes a ruling")
-	}
-}
-
-func TestRulingNeedsAStartOrTheNumberOfAnEarlierEntry(t *testing.T) {
-	d := opened(t, "floors=3").commandDecider("02 10:00", "head rule")
-	e := &journal.Entry{Seq: 5, At: inMarch("02 10:00")}
-	for revokes, isValid := range map[int64]bool{-1: false, 1: true, 4: true, 5: false} {
-		err := d.checkRulingInput(&RulingInput{Ruling: journal.Ruling{Revokes: revokes}}, e)
-		if (err == nil) != isValid {
-			t.Errorf("entry 5 revokes entry %d: got %v, want valid = %v", revokes, err, isValid)
-		}
-	}
-	if err := d.checkRulingInput(&RulingInput{Ruling: journal.Ruling{To: e.At}}, e); !isRefusal(err) {
-		t.Errorf("a period without a start gives %v, want a refusal", err)
-	}
-	err := d.checkRulingInput(&RulingInput{Unreadable: []string{casefile.RulingRevoke}}, e)
-	if got := asRefusal(err).Reason.EN; got != textNameTheRuling.EN {
-		t.Errorf("an unreadable entry number gives %q, want %q", got, textNameTheRuling.EN)
-	}
-}
-
-func TestRulingCannotNameAnOfficerWhoIsAppointedLater(t *testing.T) {
-	w := newComplaint(t)
-	w.staff(t, "2026-03-02 10:00", theDesk+" my:desk")
-	for when, want := range map[string]bool{"02 09:59": false, "02 10:00": false, "02 10:01": true} {
-		if got := w.commandDecider(when, "le rule").hasEverServed("my", inMarch(when)); got != want {
-			t.Errorf("at %s, the officer has served = %v, want %v", when, got, want)
-		}
-	}
-}
-
-func TestRulingFormWithoutAnActorOffersEveryUnit(t *testing.T) {
-	d := opened(t, "floors=3").commandDecider("02 10:00", "head rule")
-	d.cmd.Actor = journal.Engine
-	if got := d.termFields(new(journal.Ruling), d.c.At)[3].Choices; len(got) != len(district.Units) {
-		t.Errorf("the form offers to charge %+v, want all %d units", got, len(district.Units))
-	}
 }

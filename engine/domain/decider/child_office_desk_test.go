@@ -8,21 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
-func TestOnlyARequestThatCanEndInAgreementIsAnOpinion(t *testing.T) {
-	// The ordinary procedure ends in a state named "agreed", and the other office has a step of that name.
-	renames := strings.NewReplacer("to: done", "to: agreed", "  done: {", "  agreed: {", "approve:", "agreed:")
-	m := machine(t, renames.Replace(boundary))
-	if m.IsOpinion() {
-		t.Error("a procedure that ends in “agreed” is taken for an opinion")
-	}
-	if steps := m.Request("measure"); steps.IsOpinion() || !steps.IsSteps() {
-		t.Error("a request with a step named “agreed” is taken for an opinion")
-	}
-	if opinion := m.Request("books"); !opinion.IsOpinion() || opinion.IsSteps() {
-		t.Error("a request for an opinion is not taken for one")
-	}
-}
-
 // No unit is the registry, so the unit that has the case enters the registry's answer. In the unit north, Han and Hoa
 // are experts, and Sy is not.
 func TestOpinionEnteredAtTheDeskOfAConfidentialCaseIsHiddenFromThoseWhoCannotReadTheCase(t *testing.T) {

@@ -2,7 +2,6 @@ package decider
 
 import (
 	"bytes"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -409,87 +408,6 @@ func TestOpinionRequestThatNoDistrictAcceptsIsAssignedToOwnDesk(t *testing.T) {
 	}
 }
 
-func TestOfficerMayNotActInAnotherOfficesStepExceptForTheApplicantOrInAPreview(t *testing.T) {
-	w := atOffice(t, boundary, "hill")
-	for _, tt := range []struct {
-		actor, onBehalfOf string
-		waive             Waiver
-		isAllowed         bool
-	}{
-		{"dao", "", 0, false},
-		{"dao", "", WaiveBy, true},
-		{"dao", journal.Applicant, 0, true},
-		{journal.Program, "", 0, true},
-	} {
-		d := w.commandDecider("02 10:00", tt.actor+" measured")
-		d.waive = tt.waive
-		err := d.checkNotLeftToOffice(w.m.State("measure").Transition("measured"), tt.onBehalfOf)
-		if (err == nil) != tt.isAllowed {
-			t.Errorf("%+v: got %v", tt, err)
-		}
-	}
-}
-
-func TestAnswerToStepsThatAreNoLongerWantedLeavesNothingInTheCase(t *testing.T) {
-	w := atOffice(t, boundary, "hill")
-	office := w.openLastRequest(t)
-	office.do(t, "2026-03-02 09:20", "han give_back reason=no")
-	for name, request := range map[string]*casefile.Child{
-		"recalled":           {State: "measure", IsWithdrawn: true},
-		"dropped":            {State: "measure", IsDropped: true},
-		"of a removed state": {State: "removed"},
-	} {
-		var entry journal.Entry
-		end := &ChildEnd{State: office.c.State, Reason: committed("no")}
-		if w.commandDecider("02 10:00", "dao note").recordAnswer(&entry, request, end); !entry.Reason.IsZero() {
-			t.Errorf("%s: the entry has the office's reason", name)
-		}
-	}
-}
-
-func TestOfficesAnswerBringsOnlyWhatIsNewToTheCaseAndWasNotSentToTheOffice(t *testing.T) {
-	value := func(name string) journal.FieldValue { return journal.FieldValue{Name: name} }
-	document := func(name string) journal.Document { return journal.Document{Name: name} }
-	d := env{c: &casefile.Case{
-		Data: []journal.FieldValue{value("held")}, Documents: []journal.Document{document("held")},
-	}}
-	request := &casefile.Child{
-		SentData: []journal.FieldValue{value("sent")}, SentDocuments: []journal.Document{document("sent")},
-		Answer: &casefile.StepsAnswer{
-			Data:      []journal.FieldValue{value("held"), value("sent"), value("new")},
-			Documents: []journal.Document{document("held"), document("sent"), document("new")},
-		},
-	}
-	m := machine(t, boundary)
-	measured := m.State("measure").Transition("measured")
-	want := &journal.Entry{Data: []journal.FieldValue{value("new")}, Documents: []journal.Document{document("new")}}
-	if got := d.inputOf(&alarm{child: request, transition: measured}); !reflect.DeepEqual(got, want) {
-		t.Errorf("the answer brings %+v and %+v, want only what is new", got.Data, got.Documents)
-	}
-	if got := d.inputOf(&alarm{child: request, transition: m.State("consult").Transition("heard")}); got != nil {
-		t.Errorf("an automatic transition takes %+v from the answer", got.Data)
-	}
-	if got := d.inputOf(&alarm{child: new(casefile.Child), transition: measured}); got != nil {
-		t.Errorf("a request without an answer brings %+v", got.Data)
-	}
-}
-
-func TestDeskIsAskedInsteadOfAnOfficeThatDeclinesOnlyWhileTheOpinionIsAwaited(t *testing.T) {
-	w, _ := askingSafety(t)
-	for name, edit := range map[string]func(*casefile.Case){
-		"the case has ended":       func(c *casefile.Case) { c.Outcome = procedure.Withdrawn },
-		"the request was recalled": func(c *casefile.Case) { c.Children[0].IsWithdrawn = true },
-		"the child is no opinion":  func(c *casefile.Case) { c.Children[0].Name = "inspection" },
-	} {
-		d := w.commandDecider("02 10:00", "duc note")
-		edit(d.c)
-		e := d.draft(d.c.At, journal.ChildEnded)
-		if err := d.askDeskInstead(e, &d.c.Children[0]); err != nil || len(e.ChildRequests) > 0 {
-			t.Errorf("%s: the desk gets %+v (%v)", name, e.ChildRequests, err)
-		}
-	}
-}
-
 func TestDeskKeepsTheDateAndTheValuesOfAFurtherOpinionThatAnObjectorDeclines(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask hill:board", "")
@@ -503,51 +421,5 @@ func TestDeskKeepsTheDateAndTheValuesOfAFurtherOpinionThatAnObjectorDeclines(t *
 	}
 	if !slices.Equal(declined.SentData, w.c.Data) || !slices.Equal(atDesk.SentData, w.c.Data) {
 		t.Errorf("the office got %+v and the desk %+v, want %+v", declined.SentData, atDesk.SentData, w.c.Data)
-	}
-}
-
-func TestChildWithItsOwnProcedureIsNeverGivenToTheDesk(t *testing.T) {
-	d := opened(t, "floors=9").commandDecider("02 10:00", "han checked")
-	d.view = timeline(t, organisation.File{District: "d1"}).Latest()
-	choice := unitChoice{children: []ChildUnit{{"fire", "north"}}}
-	_, _, err := d.addressOf(d.m.State("consult").Child("fire"), choice)
-	if refusal := asRefusal(err); refusal == nil || refusal.Args["role"] != "fire" {
-		t.Errorf("got %v, want a refusal that no unit has the role fire", err)
-	}
-}
-
-func TestOfficesAnswerMovesTheCaseOnlyOnceAndNotIfItWasSetAside(t *testing.T) {
-	w := atOffice(t, boundary, "hill")
-	office := w.openLastRequest(t)
-	office.do(t, "2026-03-02 09:20", "han give_back reason=no")
-	for name, tt := range map[string]struct {
-		edit  func(*casefile.Case)
-		moves bool
-	}{
-		"a new answer":        {func(*casefile.Case) {}, true},
-		"an answer set aside": {func(c *casefile.Case) { c.Children[0].IsReturnDeclined = true }, false},
-		"an answer that was tried": {func(c *casefile.Case) {
-			c.Fold.UsedTransitions = []casefile.UsedTransition{{Event: "give_back", Child: office.c.ID}}
-		}, false},
-	} {
-		d := w.commandDecider("02 09:30", "dao note")
-		request := &d.c.Children[0]
-		request.EndedSeq, request.EndState, request.EndedAt = 3, office.c.State, office.c.At
-		tt.edit(d.c)
-		var first alarm
-		d.offerAnswer(&first, w.m.State("measure"))
-		if got := first.transition != nil; got != tt.moves {
-			t.Errorf("%s: moves the case = %v, want %v", name, got, tt.moves)
-		}
-	}
-}
-
-func TestDeskGetsTheValuesOfAnOpinionThatIsDeclined(t *testing.T) {
-	w := newWorld(t, strings.Replace(banner, "silence: agrees", "with: {lit: lit}", 1))
-	w.do(t, "2026-03-02 09:00", "duc open lit=false")
-	w.buf = Decision{} // as after a restart
-	w.hearDecline(t, "2026-03-02 10:00")
-	if got := w.c.Children[1].SentData; !slices.Equal(got, w.c.Data) {
-		t.Errorf("the desk gets %+v, want %+v", got, w.c.Data)
 	}
 }

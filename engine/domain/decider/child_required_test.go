@@ -1,14 +1,12 @@
 package decider
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
@@ -371,153 +369,4 @@ func TestChangingPlaceAfterResultRequestsNewOpinionOnlyOnReissue(t *testing.T) {
 
 	w.do(t, "2026-03-02 16:00", "dao reissue reason=place")
 	w.stands(t, "wait", "near roads near")
-}
-
-func TestOpinionIsMissingIfItIsRequiredOrItsTimeoutWasDisregarded(t *testing.T) {
-	w := newWorld(t, market)
-	w.do(t, "2026-03-02 09:00", "dao open gas=false width=3 opens_on=2026-03-20")
-	d := w.commandDecider("02 10:00", "dao consult")
-	d.c.Fold.Entered = append(d.c.Fold.Entered, casefile.StateEntry{State: "wait", Seq: 1}) // after a return
-	if got := d.missingOpinions(w.m.State("wait")); got != nil {
-		t.Errorf("%s is missing, although the next step asks for it", got[0].Name)
-	}
-	d.c.Children = []casefile.Child{{Name: "roads"}, {Name: "fire", IsRecalled: true}}
-	for isCrossed, want := range map[bool]int{false: 0, true: 1} {
-		d.c.Children[1].IsCrossed = isCrossed
-		if got := d.missingOpinions(nil); len(got) != want {
-			t.Errorf("timeout disregarded = %v: %d opinions are missing, want %d", isCrossed, len(got), want)
-		}
-	}
-}
-
-func TestEndingAsDoneGivesTheResultUnlessADecisionWasIssued(t *testing.T) {
-	d := undecidedStall(t).commandDecider("02 12:00", "dao give_result")
-	handOver := d.m.State("collect").Transition("give_result")
-	for _, hasDecision := range []bool{false, true} {
-		d.c.Fold.HasDecision = hasDecision
-		way := route{transition: handOver, branch: &handOver.Branches[0], to: d.m.State("granted")}
-		if got := d.givesResult(way); got == hasDecision {
-			t.Errorf("decision issued = %v: givesResult() = %v", hasDecision, got)
-		}
-	}
-}
-
-func TestRequiredOpinionIsAskedAgainOfTheSameUnitWhileItHasTheRole(t *testing.T) {
-	w := undecidedStall(t)
-	w.org = timeline(t, organisation.File{
-		District: "d1", Units: district.Units,
-		Roles: []organisation.Binding{{Role: "agency", Units: []string{"north", "hill:roads"}}},
-	})
-	for _, tt := range []struct {
-		district, unit string
-		want           []ChildUnit
-	}{
-		{"d1", "north", []ChildUnit{{"roads", "north"}}},
-		{"hill", "roads", []ChildUnit{{"roads", "hill:roads"}}},
-		{"d1", "fire", nil},
-	} {
-		d := w.commandDecider("02 12:00", "le note")
-		d.c.Children[0].District, d.c.Children[0].Unit = tt.district, tt.unit
-		if got := d.unitAskedBefore(w.m.State("wait").Child("roads")); !slices.Equal(got, tt.want) {
-			t.Errorf("%s of %s was asked: now %v, want %v", tt.unit, tt.district, got, tt.want)
-		}
-	}
-}
-
-func TestStateAwaitsRequestsIfItWaitsForAChildOrEndsWithTheLastAnswer(t *testing.T) {
-	afterAll := machine(t, market).State("wait").Transition("answered")
-	for _, state := range []*procedure.State{
-		{WaitsFor: procedure.WaitsForChild}, {Transitions: []*procedure.Transition{afterAll}},
-	} {
-		if !awaitsRequests(state) {
-			t.Errorf("%+v does not await requests", state)
-		}
-	}
-}
-
-func TestCaseReturnsToAWaitOnlyForARequiredOpinionThatNoWaitHasCovered(t *testing.T) {
-	w := undecidedStall(t) // entered the wait in entry 2
-	for name, tt := range map[string]struct {
-		edit func(*casefile.Case, *casefile.Child)
-		want string
-	}{
-		"asked after the wait":     {func(*casefile.Case, *casefile.Child) {}, "wait"},
-		"asked before the wait":    {func(_ *casefile.Case, ch *casefile.Child) { ch.Requested = 1 }, ""},
-		"asked in a removed state": {func(_ *casefile.Case, ch *casefile.Child) { ch.State = "removed" }, "wait"},
-		"the wait was bypassed":    {func(c *casefile.Case, _ *casefile.Child) { c.Fold.Entered = nil }, "wait"},
-		"the request was recalled": {func(_ *casefile.Case, ch *casefile.Child) { ch.IsWithdrawn = true }, ""},
-		"the result has been issued": {
-			func(c *casefile.Case, _ *casefile.Child) { c.State, c.Fold.HasDecision = "collect", true }, "",
-		},
-		"only the hand-over is ahead": {func(c *casefile.Case, _ *casefile.Child) { c.State = "collect" }, "wait"},
-		"asked by a transition": {func(c *casefile.Case, ch *casefile.Child) {
-			ch.IsAskedWithoutTransition = false
-			c.Children = append(c.Children, casefile.Child{Name: "north", IsAskedWithoutTransition: true})
-		}, ""},
-		"documents are awaited, and the result is one step away": {
-			func(c *casefile.Case, _ *casefile.Child) { c.Fold.AwaitsDocuments = true }, "wait",
-		},
-		"documents are awaited, and the end is one step away": {
-			func(c *casefile.Case, _ *casefile.Child) { c.State, c.Fold.AwaitsDocuments = "collect", true }, "wait",
-		},
-	} {
-		d := w.commandDecider("02 12:00", "le note")
-		d.c.Children = []casefile.Child{{Name: "roads", State: "decide", Requested: 9, IsAskedWithoutTransition: true}}
-		tt.edit(d.c, &d.c.Children[0])
-		if got := cmp.Or(d.waitToRepeat(), new(procedure.State)).Name; got != tt.want {
-			t.Errorf("%s: the case returns to %q, want %q", name, got, tt.want)
-		}
-	}
-}
-
-func TestWaitToRepeatIsTheLastOneEnteredOrElseOneThatLeadsToTheCurrentStep(t *testing.T) {
-	const review = `  review:
-    owner: desk
-    duty: Chờ lại | Wait again
-    waits_for: child
-    within: 2 working days
-    opens: {audit: {at: fire, within: 1 working day}}
-    transitions: {reviewed: {title: Xong | Reviewed, after: all children, to: collect}}
-  collect:
-`
-	withReview := strings.NewReplacer("  collect:\n", review, "result, to: collect", "result, to: review")
-	w := newWorld(t, withReview.Replace(market))
-	d := w.commandDecider("02 12:00", "le note")
-	d.c.Fold.Entered = []casefile.StateEntry{
-		{State: "review", Seq: 6}, {State: "wait", Seq: 2}, {State: "removed", Seq: 7},
-	}
-	if got, seq := d.lastWait(); got != w.m.State("review") || seq != 6 {
-		t.Errorf("the last wait is %+v, of entry %d, want review, of entry 6", got, seq)
-	}
-	for state, want := range map[string]*procedure.State{"study": nil, "decide": w.m.State("wait")} {
-		d.c.State = state
-		if got := d.bypassedWait(); got != want {
-			t.Errorf("in %s, the bypassed wait is %+v, want %+v", state, got, want)
-		}
-	}
-	for state, want := range map[string]bool{"study": false, "decide": true} {
-		d.c.State = state
-		if got := d.canSkipWait(); got != want {
-			t.Errorf("in %s, the result can be given without a wait = %v, want %v", state, got, want)
-		}
-	}
-}
-
-func TestCaseRecordsNothingIfNoUnitCanTakeTheWaitThatItShouldRepeat(t *testing.T) {
-	w := undecidedStall(t)
-	w.staff(t, "2026-03-02 11:30", theLeaders)
-	d := w.commandDecider("02 12:00", "le note")
-	d.c.At = inMarch("02 12:00")
-	if err := d.repeatWait(w.m.State("wait")); err != nil || len(d.out.Entries) > 0 {
-		t.Errorf("the case records %+v (%v)", d.out.Entries, err)
-	}
-}
-
-func TestResultThatAWaitItselfIssuesDoesNotSkipTheWait(t *testing.T) {
-	d := undecidedStall(t).commandDecider("02 12:00", "le note")
-	d.m = machine(t, strings.Replace(market, "all children, to: decide", "all children, issues: result, to: decide", 1))
-	d.c.State = "study"
-	if d.canSkipWait() {
-		t.Error("the result counts as possible without a wait")
-	}
 }

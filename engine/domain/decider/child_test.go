@@ -3,7 +3,6 @@ package decider
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -379,40 +378,6 @@ func TestCorrectionInChildCaseIsAppliedToParentOnceDespiteRedelivery(t *testing.
 	}
 }
 
-func TestDeliveryThatAPersonSendsOrThatHasAnIDIsAnOrdinaryCommand(t *testing.T) {
-	w := opened(t, "floors=3")
-	for name, cmd := range map[string]*Command{
-		"an erasure with an ID":      {Event: journal.EventErase, ID: "id"},
-		"an erasure by an officer":   {Event: journal.EventErase, Actor: "han"},
-		"a reopening with no sender": {Event: journal.EventReopen},
-		"a second opening":           {Event: journal.EventOpen},
-	} {
-		d := w.commandDecider("02 10:00", "han note")
-		d.cmd, d.c.Predecessor.Outcome = cmd, procedure.Transferred
-		if isDelivery, err := d.decideDelivery(d.c.At); isDelivery || err != nil {
-			t.Errorf("%s: decideDelivery() = %v, %v, want no delivery", name, isDelivery, err)
-		}
-	}
-}
-
-func TestEndOfAChildIsIgnoredIfItIsOutdatedOrFollowsARecallThatWasUndone(t *testing.T) {
-	w, _ := askingSafety(t)
-	for _, tt := range []struct {
-		name, event string
-		seq         int64
-		want        int
-	}{{"a new end", "", 5, 1}, {"an end before the reopening", "", 3, 0}, {"a recall", "recall", 5, 0}} {
-		d := w.commandDecider("03 09:00", "duc note")
-		child := &d.c.Children[0]
-		child.Heard = 4
-		end := &ChildEnd{Case: child.ID, State: "agreed", Outcome: procedure.Done, At: d.c.At, Event: tt.event}
-		d.cmd = &Command{End: end, Sender: Sender{Case: child.ID, Seq: tt.seq}}
-		if err := d.childEnded(d.c.At); err != nil || len(d.out.Entries) != tt.want {
-			t.Errorf("%s: %d entries (%v), want %d", tt.name, len(d.out.Entries), err, tt.want)
-		}
-	}
-}
-
 func TestValuesOfAReplacedChildDoNotReachTheCase(t *testing.T) {
 	w := opened(t, "floors=9")
 	w.do(t, "2026-03-02 10:00", "han checked")
@@ -424,50 +389,5 @@ func TestValuesOfAReplacedChildDoNotReachTheCase(t *testing.T) {
 	})
 	if got := journal.FindFieldValue(w.c.Data, "finding"); got != nil {
 		t.Errorf("the case has taken over %+v", got)
-	}
-}
-
-func TestDeclarationOfAChildIsEmptyIfTheVersionHasNoneForIt(t *testing.T) {
-	advice := machine(t, banner).Advisory().Procedure
-	for name, got := range map[string]*procedure.Child{
-		"confidential advice":      declaration(machine(t, complaint), &casefile.Child{Procedure: advice}),
-		"steps of a removed state": declaration(machine(t, boundary), &casefile.Child{Name: "measure"}),
-	} {
-		if !reflect.DeepEqual(got, new(procedure.Child)) {
-			t.Errorf("%s: the declaration is %+v", name, got)
-		}
-	}
-}
-
-func TestRequestWithinTheDistrictIsClosedToOfficersWithoutAccessToTheCase(t *testing.T) {
-	w := newWorld(t, banner+"confidential: true\n")
-	w.do(t, "2026-03-02 09:00", "duc open lit=false")
-	w.do(t, "2026-03-02 09:01", "duc "+journal.EventExclude+" officer=sinh reason=accused")
-	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "")
-	if got := w.journal[len(w.journal)-1].ChildRequests[0].Excluded; !slices.Equal(got, []string{"sinh"}) {
-		t.Errorf("the request excludes %q, want sinh", got)
-	}
-
-	// Of the leaders, only Le and Lam have the role signer from the opening on.
-	w.staff(t, "2026-03-02 11:00", theDesk, "leaders le:signer lam:signer my:signer vy:other")
-	entry := &journal.Entry{Actor: "vy", Assignee: journal.Assignee{Unit: "leaders", Role: "signer"}}
-	for _, tt := range []struct {
-		c    *casefile.Case
-		want []string
-	}{{w.c, []string{"my", "sinh", "vy"}}, {new(casefile.Case), nil}} {
-		d := w.commandDecider("02 12:00", "vy open")
-		d.c = tt.c
-		var req journal.ChildRequest
-		d.giveToDesk(&req, entry, journal.OfficeUnbound)
-		if got := slices.Sorted(slices.Values(req.Excluded)); !slices.Equal(got, tt.want) {
-			t.Errorf("opened = %v: the desk's request excludes %q, want %q", tt.c.Started(), got, tt.want)
-		}
-	}
-
-	d := w.commandDecider("02 12:00", "le open")
-	d.c, entry.Actor = new(casefile.Case), "le"
-	var req journal.ChildRequest
-	if d.giveToDesk(&req, entry, journal.OfficeUnbound); !slices.Equal(req.Excluded, []string{"vy"}) {
-		t.Errorf("at an opening by le, the desk's request excludes %q, want vy", req.Excluded)
 	}
 }

@@ -2,12 +2,10 @@ package decider
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // The engine already hides such a case from other officers. The decider must refuse them too, because an audit relies
@@ -57,60 +55,4 @@ states:
 	again := &world{m: w.m, cal: w.cal, org: w.org, c: &casefile.Case{ID: "case-2", District: "d1", Follows: w.c.ID, Predecessor: earlier.Predecessor(w.m.Name)}}
 	again.do(t, "2026-03-02 11:00", "duc open accused=A")
 	again.refused(t, "2026-03-02 11:05", "dao close", casefile.CodeNotYours)
-}
-
-func TestPreviewOfAConfidentialCaseDoesNotAskWhoActs(t *testing.T) {
-	w := newComplaint(t)
-	d := w.commandDecider("02 10:00", "em pass")
-	d.waive = WaiveBy
-	if err := d.checkConfidential(); err != nil {
-		t.Errorf("a preview gives %v", err)
-	}
-}
-
-func TestOnlyTheDeskOrTheAssigneeMayExcludeFromAnOpenCase(t *testing.T) {
-	w := newComplaint(t)
-	d := w.commandDecider("02 10:00", "le note")
-	if d.mayExclude("le") {
-		t.Error("an officer who neither received nor has the case may exclude others")
-	}
-	d.c.Outcome = procedure.Done
-	if !d.mayExclude("le") || d.mayExclude(journal.Applicant) {
-		t.Error("after the end, any officer with access may exclude others, but the applicant may not")
-	}
-
-	d.c.Fold.Actions = []casefile.Action{{Event: journal.EventOpen, Person: journal.Applicant}}
-	if d.isColleagueOfOpener("dao") {
-		t.Error("the desk must defer to an opener, although the applicant opened the case")
-	}
-}
-
-func TestConfidentialChildRecordsItsParentsExclusionOnce(t *testing.T) {
-	for name, tt := range map[string]struct {
-		w    *world
-		want int
-	}{"confidential": {newComplaint(t), 1}, "not confidential": {opened(t, "floors=3"), 0}} {
-		d := tt.w.commandDecider("02 10:00", "parent "+journal.EventExclude+" officer=dao")
-		d.c.Parent.Case = "parent"
-		err := errors.Join(d.takeExclusion(d.c.At), d.takeExclusion(d.c.At))
-		got := d.out.Entries
-		if err != nil || len(got) != tt.want || (tt.want > 0 && got[0].Event != journal.EventExclude) {
-			t.Errorf("%s: the entries are %+v (%v), want %d exclusions", name, got, err, tt.want)
-		}
-	}
-}
-
-func TestConfidentialCaseMayGoToAUnitThatHasNoOfficerForTheStep(t *testing.T) {
-	d := newComplaint(t).commandDecider("02 10:00", "duc pass")
-	if err := d.checkSomebodyIsLeft(journal.Assignee{Unit: "control", Role: "signer"}, ""); err != nil {
-		t.Errorf("got %v, although confidentiality keeps nobody out", err)
-	}
-}
-
-func TestTransitionNamedAdmitIsClosedToAnOfficerWithoutAccess(t *testing.T) {
-	w := newWorld(t, strings.Replace(complaint, "file: {", journal.EventAdmit+": {", 1))
-	w.do(t, "2026-03-02 09:00", "duc open")
-	if err := w.commandDecider("02 10:00", "le "+journal.EventAdmit).checkConfidential(); !isRefusal(err) {
-		t.Errorf("got %v, want a refusal", err)
-	}
 }

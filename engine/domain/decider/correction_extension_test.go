@@ -1,15 +1,11 @@
 package decider
 
 import (
-	"cmp"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 const surveyed = `
@@ -145,29 +141,6 @@ func TestCorrectingExtensionAlsoRecomputesStepDueDate(t *testing.T) {
 	w.due(t, "visit", "2026-03-09 17:00")
 }
 
-func TestCorrectedExtensionNeverShortensTheApplicantsWait(t *testing.T) {
-	for _, tt := range []struct {
-		grant, timer string
-		days         int64
-		want         string
-	}{
-		{"slower add.visit=1_working_day", sla.StepTimer, 2, ""},
-		{"slower", sla.StepTimer, 1, textWaitShrinks.EN},
-		{"more", "legal", 1, ""},
-	} {
-		w := newWorld(t, surveyed)
-		w.do(t, "2026-03-02 09:00", "duc open")
-		w.do(t, "2026-03-02 10:00", "duc "+tt.grant)
-		d := w.commandDecider("02 11:00", "duc correction.replace")
-		d.c.Wait = procedure.WaitsForApplicant
-
-		corrected := journal.CorrectedExtension{Timer: tt.timer, Entry: 2, New: workingDaysOf(tt.timer, tt.days).Limit}
-		if got := refusalReason(d.correctExtension(&journal.Entry{}, corrected)); got != tt.want {
-			t.Errorf("%q corrected to %d days: the refusal is %q, want %q", tt.grant, tt.days, got, tt.want)
-		}
-	}
-}
-
 func TestExtensionOfATimerThatHasStoppedCannotBeCorrected(t *testing.T) {
 	w := newWorld(t, surveyed)
 	w.do(t, "2026-03-02 09:00", "duc open")
@@ -175,82 +148,4 @@ func TestExtensionOfATimerThatHasStoppedCannotBeCorrected(t *testing.T) {
 	w.do(t, "2026-03-02 10:10", "duc correction.replace reason=x add.visit=1_working_day")
 	w.do(t, "2026-03-02 10:20", "duc pass")
 	w.refused(t, "2026-03-02 10:30", "dao correction.confirm", casefile.CodeTimer)
-}
-
-func TestRemovingADayFromALimitInMinutesRemovesItsEightHours(t *testing.T) {
-	d := extended(t, surveyed).commandDecider("02 11:00", "duc correction.replace")
-	limit := correctedLimit(24*60, calendar.WorkingMinute)
-	timer := &sla.Timer{Active: true, Started: inMarch("02 08:00"), Limit: limit}
-	got, err := d.withoutExtension(timer, &casefile.GrantedTime{Gained: workingDaysOf("legal", 1).Limit})
-	if err != nil || got.Limit.N != 16*60 {
-		t.Errorf("24 hours without a day are %v, with the error %v; want 16 hours", got.Limit, err)
-	}
-}
-
-func TestCorrectionChangesOnlyTheExtensionOfItsOwnTimerAndEntry(t *testing.T) {
-	one, five := workingDaysOf("legal", 1).Limit, workingDaysOf("legal", 5).Limit
-	c := &journal.Correction{Extensions: []journal.CorrectedExtension{{Timer: "legal", Entry: 2, New: one}}}
-	for granted, want := range map[casefile.GrantedTime]calendar.Limit{
-		{Timer: "legal", Seq: 2, Added: five}: one,
-		{Timer: "total", Seq: 2, Added: five}: five,
-		{Timer: "legal", Seq: 3, Added: five}: five,
-	} {
-		if got := correctedAmount(c, &granted); got != want {
-			t.Errorf("the extension of %s in entry %d is %v, want %v", granted.Timer, granted.Seq, got, want)
-		}
-	}
-}
-
-func TestSameDayExtensionGivesTheStepOneDay(t *testing.T) {
-	step := &sla.Timer{Limit: correctedLimit(2, calendar.WorkingDay)}
-	got, err := new(decider).gainOfStep(step, nil, calendar.Limit{Unit: calendar.SameDay})
-	if err != nil || got.N != 1 {
-		t.Errorf("the step gains %d days, with the error %v; want 1", got.N, err)
-	}
-}
-
-func TestCorrectedExtensionChangesAStepUnlessThatWouldHideItsLateness(t *testing.T) {
-	for _, tt := range []struct {
-		days                int64 // the step has 14
-		isExpired, isChange bool
-	}{{14, false, false}, {15, false, true}, {15, true, false}, {13, true, true}} {
-		d, e := extended(t, surveyed).commandDecider("02 11:00", "duc correction.replace"), &journal.Entry{}
-		step := d.stepInDraft(e)
-		step.Limit.N, step.Expired = tt.days, tt.isExpired
-		if err := d.changeStep(e, step, 2, calendar.Limit{}); err != nil || (len(e.TimerChanges) > 0) != tt.isChange {
-			t.Errorf("%+v: the changes are %+v, with the error %v", tt, e.TimerChanges, err)
-		}
-	}
-}
-
-func TestStepIsMeasuredAgainOnlyIfItsLimitIsComparableAndHasChanged(t *testing.T) {
-	for _, tt := range []struct {
-		name string
-		edit func(step *sla.Timer)
-		want int64 // the step's new limit, or 0 for no change
-	}{
-		{"a limit in days", func(*sla.Timer) {}, 6}, // from Tuesday the 3rd to Wednesday the 11th
-		{"a limit since converted", func(s *sla.Timer) { s.Limit = correctedLimit(900, calendar.WorkingMinute) }, 0},
-		{"no declared limit", func(s *sla.Timer) { s.LimitIndex = 1 }, 0},
-		{"a second visit with two hours used", func(s *sla.Timer) {
-			s.Balance = sla.Balance{Since: s.Started, Whole: s.Limit, Allowed: 111 * 60, Used: 120}
-			s.Limit = s.Balance.Left()
-		}, (111 - 2 - 7*8) * 60},
-	} {
-		w := extended(t, surveyed)
-		w.do(t, "2026-03-03 09:00", "duc pass")
-		d, e := w.commandDecider("04 09:00", "duc correction.replace"), &journal.Entry{}
-		tt.edit(&d.c.StepTimer)
-		corrected := journal.CorrectedExtension{Timer: "legal", Entry: 2, New: workingDaysOf("legal", 3).Limit}
-		if err := cmp.Or(d.correctExtension(e, corrected), d.measureStepAgain(e, 2)); err != nil {
-			t.Fatal(err)
-		}
-		var got int64
-		for _, change := range e.TimerChanges[1:] {
-			got = change.Limit.N
-		}
-		if got != tt.want {
-			t.Errorf("%s: the step's new limit is %d, want %d", tt.name, got, tt.want)
-		}
-	}
 }

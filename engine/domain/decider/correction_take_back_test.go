@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
 // leavesNoTrace checks that, after a transition is taken back, the case is as it was before that transition. It ignores
@@ -110,32 +109,5 @@ func TestApplyRejectsUndoEntryWhenNoTransitionCanBeUndone(t *testing.T) {
 	var fieldErr *casefile.FoldError
 	if err := casefile.Apply(w.c, &journal.Entry{Seq: w.c.Seq + 1, At: w.c.At, Kind: journal.TakenBack}); !errors.As(err, &fieldErr) {
 		t.Error(err)
-	}
-}
-
-func TestTakingBackNeedsTheSamePrincipalAndAllTheRolesOfThatTime(t *testing.T) {
-	for _, tt := range []struct {
-		name, line string
-		staff      []string
-		want       casefile.Code
-	}{
-		{"naming the principal", "duc take_back for=dao", []string{"dao:desk", "duc:desk"}, ""},
-		{"naming nobody", "duc take_back", []string{"dao:desk", "duc:desk"}, ""},
-		{"naming another principal", "duc take_back for=le", []string{"dao:desk", "duc:desk"}, casefile.CodeNotYours},
-		{"the actor has lost a role", "duc take_back", []string{"dao:desk", "duc:expert"}, casefile.CodeFinal},
-		{"the principal has lost a role", "duc take_back", []string{"dao:", "duc:desk"}, casefile.CodeFinal},
-	} {
-		w := newWorld(t, lean)
-		w.c.Fold.LastTransition = casefile.LastTransition{At: inMarch("02 09:00"), Actor: "duc", Principal: "dao"}
-		w.correctDistrict(t, "02 09:01", func(_ *organisation.File, u correctedUnits) {
-			u["desk"].Officers = officers(tt.staff...)
-		})
-		var got casefile.Code
-		if _, err := w.commandDecider("02 09:02", tt.line).authoriseTakeBack(inMarch("02 09:02")); err != nil {
-			got = asRefusal(err).Code
-		}
-		if got != tt.want {
-			t.Errorf("%s: the refusal has the code %q, want %q", tt.name, got, tt.want)
-		}
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
-	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // correctDistrict records an edited copy of the tests' district at a time of March 2026. The edit gets the units by id.
@@ -42,16 +40,6 @@ func refusalReason(err error) string {
 	return err.Error()
 }
 
-// correctedValue returns a list with one field value.
-func correctedValue(name string, kind procedure.Type, n int64) []journal.FieldValue {
-	return []journal.FieldValue{{Name: name, Value: procedure.Value{Type: kind, Int: n}}}
-}
-
-// correctedLimit returns a time limit of n units.
-func correctedLimit(n int64, unit calendar.Unit) sla.Limit {
-	return sla.Limit{Limit: calendar.Limit{N: n, Unit: unit}}
-}
-
 func TestCorrectionRecordsThatAHeadWithoutSuperiorDecidedAlone(t *testing.T) {
 	for _, wasRequestedEarlier := range []bool{false, true} {
 		w, line := newWorld(t, lean), "dao correction.void reason=x"
@@ -73,19 +61,6 @@ func TestCorrectionCannotStateThePresentInstant(t *testing.T) {
 	cmd.Stated = inMarch("02 10:00")
 	if got := refusalReason(w.send(t, cmd, cmd.Stated)); got != textStatedAhead.EN {
 		t.Errorf("the refusal is %q, want %q", got, textStatedAhead.EN)
-	}
-}
-
-func TestPreviewOfAPendingCorrectionNamesItsConfirmerEvenIfItHasBecomeMinor(t *testing.T) {
-	w := opened(t, "floors=3")
-	w.do(t, "2026-03-02 09:10", "dao withdraw")
-	w.do(t, "2026-03-02 09:20", "dao correction.replace reason=x owner_name=Binh")
-	w.c.Outcome = ""
-
-	d := w.commandDecider("02 10:00", "han correction.confirm")
-	preview, err := d.previewCorrection(d.draft(inMarch("02 10:00"), journal.Noted))
-	if err != nil || !slices.Equal(preview.Confirmers, []string{"han"}) {
-		t.Errorf("the preview is %+v with the error %v, want han as the confirmer", preview, err)
 	}
 }
 

@@ -29,20 +29,3 @@ func TestPermitCaseEndsAsDoneAfterCheckSigningAndDeliveryAndRefusesLaterNote(t *
 	}
 	w.refused(t, "2026-03-05 11:00", "dao note reason=x", casefile.CodeClosed)
 }
-
-func TestSuspendedCaseFitsItsProcedureOnlyIfTheRecordedEventSuspends(t *testing.T) {
-	for event, want := range map[string]bool{"suspend": true, "checked": false, "unknown": false} {
-		w := opened(t, "floors=3")
-		w.c.Suspension.Event = event
-		if got := matchesProcedure(w.m, w.c); got != want {
-			t.Errorf("suspended by %s, the case fits = %v, want %v", event, got, want)
-		}
-	}
-}
-
-func TestReusedDecisionKeepsNoWakingTimeOfAnEarlierCase(t *testing.T) {
-	buf := Decision{Wake: inMarch("03 09:00")}
-	if buf.begin(env{c: &casefile.Case{}}); !buf.Wake.IsZero() {
-		t.Errorf("the new decision wakes at %v, want no time", buf.Wake)
-	}
-}

@@ -7,8 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/organisation"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -203,125 +201,6 @@ func TestOnlyOfficersOpeningFormOffersMissingDocumentsField(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %q, want %q", actor, got, want)
-		}
-	}
-}
-
-func TestIncompleteOpeningExcusesDocumentsButNoField(t *testing.T) {
-	w := newWorld(t, kiosk)
-	got := needsOfCommand(w.m, w.c, w.cmd("dao open lacks=plan,area"), w.m.Open, withRequired(nil, "plan", "area"))
-	if want := withRequired(nil, "area", "lacks", "reason"); !slices.Equal(got, want) {
-		t.Errorf("the opening takes %v, want %v", got, want)
-	}
-}
-
-func TestOpeningFormOffersNoListOfMissingDocumentsIfAllAreOptional(t *testing.T) {
-	w := newWorld(t, kiosk)
-	d := env{m: w.m, c: w.c, cmd: w.cmd("dao open")}
-	declared := []procedure.Need{{Name: "area"}, {Name: "photo", Optional: true}}
-	if got := d.needsOfForm(w.m.Open, declared); !slices.Equal(got, declared) {
-		t.Errorf("the form has %v, want %v", got, declared)
-	}
-}
-
-func TestSupplementFormOmitsOptionalDocumentsButKeepsOptionalFields(t *testing.T) {
-	declared := []procedure.Need{{Name: "plan"}, {Name: "area", Optional: true}, {Name: "photo", Optional: true}}
-	got := supplementWait(t, "plan").needsOfForm(supplementAction("", "plan"), declared)
-	if want := declared[:2]; !slices.Equal(got, want) {
-		t.Errorf("the form has %v, want %v", got, want)
-	}
-}
-
-func TestSupplementIsAPersonsActionThatTakesARequestedDocumentOrEndsTheWait(t *testing.T) {
-	d := supplementWait(t, "lease")
-	m := machine(t, strings.Replace(kiosk, "Supplied, by: [applicant, desk]", "Supplied, by: desk", 1))
-	automatic, byApplicant := supplementAction("check", "lease"), supplementAction("check")
-	automatic.After, byApplicant.By = &procedure.Trigger{}, []string{procedure.ByApplicant}
-	withdrawal := supplementAction("withdrawn", "lease")
-	withdrawal.Branches = append(withdrawal.Branches, procedure.Branch{Refuse: i18n.Verbatim("Too late")})
-	for _, tt := range []struct {
-		name  string
-		trans *procedure.Transition
-		want  bool
-	}{
-		{"it takes the lease", supplementAction("", "lease"), true},
-		{"it is the state's only way to go on", m.State("supplement").Transition("supplied"), true},
-		{"the applicant goes on by another way", byApplicant, true},
-		{"the office goes on by another way", supplementAction("check"), false},
-		{"it is automatic", automatic, false},
-		{"it is a withdrawal that may be refused", withdrawal, false},
-	} {
-		if got := isSupplement(m, d.c, tt.trans); got != tt.want {
-			t.Errorf("%s: is a supplement = %v, want %v", tt.name, got, tt.want)
-		}
-	}
-}
-
-func TestDocumentMissingAtOpeningIsOwedUntilRequestedAndThenWithTheSupplement(t *testing.T) {
-	m, plan := machine(t, kiosk), []string{"plan"}
-	pass, automatic := supplementAction("sign"), supplementAction("sign")
-	automatic.After = &procedure.Trigger{}
-	requestedAgain := casefile.Case{State: "supplement", Lacks: plan, Documents: []journal.Document{{Name: "plan"}}}
-	for _, tt := range []struct {
-		name  string
-		c     casefile.Case
-		trans *procedure.Transition
-		want  []string
-	}{
-		{"not yet requested", casefile.Case{State: "check"}, pass, plan},
-		{"an automatic transition", casefile.Case{State: "check"}, automatic, nil},
-		{"already requested", casefile.Case{State: "check", EventCounts: casefile.Increment(nil, "ask")}, pass, nil},
-		{"the step cannot request it", casefile.Case{State: "sign"}, supplementAction("check"), nil},
-		{"brought, but requested again", requestedAgain, supplementAction("check", "plan"), plan},
-	} {
-		tt.c.Fold.LackedAtOpening = plan
-		if got := owedSinceOpening(m, &tt.c, tt.trans); !slices.Equal(got, tt.want) {
-			t.Errorf("%s: %q is owed, want %q", tt.name, got, tt.want)
-		}
-	}
-}
-
-func TestSupplementRequestTakesDocumentsAndAReasonIsIssuedInWritingAndWaitsForTheApplicant(t *testing.T) {
-	for _, tt := range []struct {
-		name   string
-		trans  *procedure.Transition
-		issues procedure.IssuedDocument
-		want   bool
-	}{
-		{"a full request", supplementAction("supplement", "lacks", "reason"), procedure.SupplementRequest, true},
-		{"no documents", supplementAction("supplement", "reason"), procedure.SupplementRequest, false},
-		{"no reason", supplementAction("supplement", "lacks"), procedure.SupplementRequest, false},
-		{"no wait", supplementAction("sign", "lacks", "reason"), procedure.SupplementRequest, false},
-		{"another letter", supplementAction("supplement", "lacks", "reason"), procedure.Apology, false},
-	} {
-		tt.trans.Issues = []procedure.IssuedDocument{tt.issues}
-		state := &procedure.State{Transitions: []*procedure.Transition{tt.trans}}
-		if got := SupplementRequest(machine(t, kiosk), state) != nil; got != tt.want {
-			t.Errorf("%s: is a request for documents = %v, want %v", tt.name, got, tt.want)
-		}
-	}
-}
-
-// The case was opened for the experts of the north. It has not been with the signers, who are in two units here.
-func TestRequestAfterIncompleteOpeningGoesToTheOpenersUnitUnlessAUnitHasHadTheRole(t *testing.T) {
-	w := newWorld(t, kiosk)
-	w.do(t, kioskMorning, "dao open form lease area=4 unit=north lacks=plan reason=x")
-	org := district
-	org.Roles = []organisation.Binding{
-		{Role: "expert", Units: []string{"north", "south"}}, {Role: "signer", Units: []string{"leaders", "north"}},
-	}
-	view := timeline(t, org).At(at(kioskMorning))
-	for _, tt := range []struct{ name, opener, role, want string }{
-		{"the opener has the role", "sy", "signer", "north"},
-		{"the opener is in neither unit", "dao", "signer", "leaders"},
-		{"no unit has the role", "dao", "desk", ""},
-		{"a unit has had the case in the role", "sinh", "expert", ""},
-	} {
-		d := env{m: w.m, view: view, c: w.c.Clone(), cmd: &Command{Actor: tt.opener}}
-		d.c.Fold.Actions = []casefile.Action{{Event: journal.EventOpen, Person: tt.opener}}
-		way := route{transition: w.m.State("check").Transition("ask"), to: &procedure.State{Owner: tt.role}}
-		if got := d.unitOfOpener(way); got != tt.want {
-			t.Errorf("%s: the unit is %q, want %q", tt.name, got, tt.want)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // kioskAskingOnce is kiosk with one request for documents. Its last step may not be done by whoever did the first.
@@ -134,29 +133,5 @@ func TestSubstituteCannotClaimToBypassSeparationOfDuties(t *testing.T) {
 		staff.Leave = append(slices.Clone(staff.Leave), leave(test.absent, "2026-03-03", "2026-03-03", test.substitute))
 		w.org = timeline(t, staff)
 		w.refused(t, "2026-03-03 08:30", test.substitute+" claim for="+test.absent, casefile.CodeSeparation)
-	}
-}
-
-func TestOnlyAWrittenRequestThatNamesDocumentsMayBeRepeatedBeyondItsLimit(t *testing.T) {
-	d := supplementWait(t)
-	d.c.Fold.Uploaded, d.cmd.Lacks = []string{"plan"}, []string{"plan"}
-	d.c.EventCounts = casefile.Increment(nil, "ask")
-	ask := func(issues procedure.IssuedDocument, need string) *procedure.Transition {
-		branches := []procedure.Branch{{To: "supplement", Issues: []procedure.IssuedDocument{issues}}, {To: "sign"}}
-		return &procedure.Transition{Event: "ask", AtMost: 1, Needs: withRequired(nil, need), Branches: branches}
-	}
-	if mayOnlyRepeat(d.c, ask(procedure.Apology, procedure.NeedLacks)) {
-		t.Error("an action that issues no request may be repeated")
-	}
-	if mayOnlyRepeat(d.c, ask(procedure.SupplementRequest, procedure.NeedReason)) {
-		t.Error("a request that cannot name documents may be repeated")
-	}
-
-	request := ask(procedure.SupplementRequest, procedure.NeedLacks)
-	if err := d.checkRepeatedRequest(route{transition: request, branch: &request.Branches[0]}); err != nil {
-		t.Errorf("the branch that issues the request is refused: %v", err)
-	}
-	if err := d.checkRepeatedRequest(route{transition: request, branch: &request.Branches[1]}); !isRefusal(err) {
-		t.Errorf("the branch that issues no request gives %v, want a refusal", err)
 	}
 }

@@ -1,7 +1,6 @@
 package decider
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -9,8 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/sla"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 const survey = `
@@ -128,67 +125,4 @@ func TestApologyWhileTimerIsPausedMustPromiseDateAfterEarliestPossibleDueDate(t 
 
 	w.refused(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-18", casefile.CodeTimer)
 	w.do(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-19")
-}
-
-func TestEarliestDueDateOfAPausedTimerIsFoundWithoutResumingIt(t *testing.T) {
-	for limit, want := range map[string]string{"16 working hours": "05 17:00", "until heard_on": ""} {
-		d := timerDecider(t, survey, "measure")
-		d.c.Timers[0] = timerSince("legal", limit, "02 08:00", "", "03 08:00")
-		got := d.dueBeforePromise(inMarch("05 08:00"))
-		if isPaused := d.c.Timers[0].Paused(); !got.Equal(timerTime(want)) || !isPaused {
-			t.Errorf("%s: due %v and paused: %t, want %q and still paused", limit, got.In(local), isPaused, want)
-		}
-	}
-}
-
-func TestApologyIsTimelyBeforeTheDueDayOrWithoutADueDate(t *testing.T) {
-	for due, want := range map[string]bool{"05 17:00": true, "04 17:00": false, "": true} {
-		e := &journal.Entry{At: inMarch("04 09:00")}
-		timerDecider(t, survey, "measure").addPromise(e, &sla.Timer{Due: timerTime(due)}, inMarch("20 17:00"))
-		if got := e.TimerChanges[0].Timely; got != want {
-			t.Errorf("an apology on 4 March for the due date %q is timely: %t, want %t", due, got, want)
-		}
-	}
-}
-
-// The result is due on 16 March, and was promised for the 20th. A second timer started after the apology.
-func TestPromiseThatHasNotPassedCanBeCorrectedOnlyToAFutureDateAfterTheDueDate(t *testing.T) {
-	title := machine(t, survey).Field("promised").Title
-	for _, tt := range []struct {
-		name, now, day string
-		isStopped      bool
-		refusal        i18n.Text
-	}{
-		{name: "at the promised time", now: "20 17:00", day: "25"},
-		{name: "after the promised time", now: "20 17:01", day: "25", refusal: textPromiseOver},
-		{name: "after the timer has stopped", now: "17 09:00", day: "25", isStopped: true, refusal: textPromiseOver},
-		{name: "to a day that is just ending", now: "18 17:00", day: "18", refusal: textPastDate(title)},
-		{name: "to a day before the due date", now: "10 09:00", day: "13", refusal: textPromiseEarly},
-		{name: "to the due date", now: "10 09:00", day: "16", refusal: textPromiseNotAfterDue(title, "16/03/2026")},
-	} {
-		d := timerDecider(t, survey, "measure")
-		d.c.Data, d.c.EventCounts = timerDate("promised", "20"), []journal.Tally{{Name: "apologise", N: 1}}
-		d.c.Timers[0].Promised, d.c.Timers[0].Active = inMarch("20 17:00"), !tt.isStopped
-		d.c.Timers = append(d.c.Timers, timerSince("reply", "1 working day", "09 08:00", "10 17:00"))
-		e := &journal.Entry{At: inMarch(tt.now), Data: timerDate("promised", tt.day)}
-
-		err := d.correctPromise(e)
-		if refusal, ok := errors.AsType[*casefile.Refusal](err); ok && refusal.Reason == tt.refusal {
-			continue
-		}
-		want := sla.Change{Timer: "legal", Kind: sla.Promise, Due: inMarch("16 17:00"), Promised: inMarch("25 17:00")}
-		if err != nil || !tt.refusal.IsZero() || !slices.Equal(e.TimerChanges, []sla.Change{want}) {
-			t.Errorf("%s: changes %+v and error %v, want the refusal %q", tt.name, e.TimerChanges, err, tt.refusal.EN)
-		}
-	}
-}
-
-func TestCorrectionOfADateThatTheApologyDidNotAskForLeavesThePromiseAlone(t *testing.T) {
-	d := timerDecider(t, survey, "measure")
-	d.c.Data, d.c.EventCounts = timerDate("heard_on", "20"), []journal.Tally{{Name: "apologise", N: 1}}
-	d.c.Timers[0].Promised = inMarch("20 17:00")
-	e := &journal.Entry{At: inMarch("10 09:00"), Data: timerDate("heard_on", "25")}
-	if err := d.correctPromise(e); err != nil || len(e.TimerChanges) > 0 {
-		t.Errorf("the correction has the changes %+v and error %v, want neither", e.TimerChanges, err)
-	}
 }

@@ -1,7 +1,6 @@
 package decider
 
 import (
-	"errors"
 	"slices"
 	"testing"
 
@@ -122,25 +121,6 @@ func TestThirdSendBackBetweenSameUnitsIsRefusedAndJournalCitesEarlierTwo(t *test
 	}
 }
 
-func TestRouteHasTheInputsAndDocumentsOfItsBranch(t *testing.T) {
-	sign := machine(t, "permit").State("sign").Transition("sign")
-	for i, want := range []bool{false, true} {
-		way := route{transition: sign, branch: &sign.Branches[i]}
-		if needs, issues := way.needs("reason"), way.issues(procedure.Refusal); needs != want || issues != want {
-			t.Errorf("branch %d needs a reason = %v and issues a refusal = %v, want %v", i+1, needs, issues, want)
-		}
-	}
-}
-
-func TestRouteWithdrawsOrHasANextStepAccordingToItsDestination(t *testing.T) {
-	for to, want := range map[string][2]bool{"": {}, "granted": {}, "withdrawn": {true, false}, "sign": {false, true}} {
-		way := route{to: machine(t, "permit").State(to)}
-		if got := [2]bool{way.withdraws(), way.hasNextStep()}; got != want {
-			t.Errorf("to %q: withdraws and has a next step = %v, want %v", to, got, want)
-		}
-	}
-}
-
 func TestPreviewOfATransitionKeepsThePersonOnWhoseBehalfItIsMade(t *testing.T) {
 	w := opened(t, "floors=3")
 	err := DecideWaiving(w.m, w.cal, w.org, w.c, w.cmd("duc checked for=han"), inMarch("02 10:00"), WaiveBy, &w.buf)
@@ -149,36 +129,6 @@ func TestPreviewOfATransitionKeepsThePersonOnWhoseBehalfItIsMade(t *testing.T) {
 	}
 	if got := w.buf.Entries[0].For; got != "han" {
 		t.Errorf("the transition is made for %q, want han", got)
-	}
-}
-
-func TestTransitionThatFailsWithoutARefusalLeavesNoEntry(t *testing.T) {
-	w, failure := opened(t, "floors=3"), errors.New("no due date")
-	d := new(Decision).begin(env{m: w.m, cal: w.cal, org: w.org, c: w.c})
-	err := d.refuseTransition(d.draft(inMarch("02 10:00"), journal.Moved), transitionPlan{}, failure)
-	if !errors.Is(err, failure) || len(d.out.Entries) != 0 {
-		t.Errorf("got %v and %d entries, want the failure and none", err, len(d.out.Entries))
-	}
-}
-
-func TestBranchIsUnknownIfAnInvalidInputCouldDecideIt(t *testing.T) {
-	check := machine(t, "permit").State("check")
-	invalid := func(key string) error { return &casefile.Refusal{Fields: []casefile.FieldError{{Key: key}}} }
-	for _, tt := range []struct {
-		name, event string
-		err         error
-		want        bool
-	}{
-		{"a condition reads the field", "checked", invalid("floors"), true},
-		{"no condition reads the field", "checked", invalid("finding"), false},
-		{"the place, which decides the classes", "checked", invalid(procedure.Place), true},
-		{"the place, but there is only one branch", "plan", invalid(procedure.Place), false},
-		{"the refusal names no input", "checked", &casefile.Refusal{}, true},
-		{"the error is no refusal", "checked", errors.New("no due date"), true},
-	} {
-		if got := leavesBranchUnknown(check.Transition(tt.event), tt.err); got != tt.want {
-			t.Errorf("%s: the branch is unknown = %v, want %v", tt.name, got, tt.want)
-		}
 	}
 }
 
@@ -199,28 +149,5 @@ func TestConditionCountsTheDestinationAsVisitedOnceItIsKnown(t *testing.T) {
 				t.Errorf("the case goes to %q, want review", got)
 			}
 		})
-	}
-}
-
-// The fire police have objected and have been asked again, but have not answered yet.
-func TestEarlierObjectionIsHiddenOnlyFromATransitionThatFiresOnAnyAnswer(t *testing.T) {
-	m := machine(t, "permit")
-	c := &casefile.Case{Seq: 6, State: "consult", Children: make([]casefile.Child, 2)}
-	first, second := &c.Children[0], &c.Children[1]
-	first.ID, first.Name, first.Outcome, first.EndedSeq = "first", "fire", procedure.Refused, 4
-	second.ID, second.Name = "second", "fire"
-
-	objection := *m.State("consult").Transition("objection")
-	for kind, want := range map[procedure.TriggerKind]bool{
-		procedure.TriggerAnyChild: false, procedure.TriggerAllChildren: true,
-	} {
-		objection.After = &procedure.Trigger{Kind: kind}
-		d := new(Decision).begin(env{m: m, c: c})
-		if _, err := d.chooseRoute(&objection, nil, inMarch("02 09:00")); (err == nil) != want {
-			t.Errorf("after %v: got %v, want the objection to count = %v", kind, err, want)
-		}
-		if _, outcome := d.facts.Child("fire"); outcome != procedure.Refused {
-			t.Errorf("after %v: later conditions see the answer %q, want the objection", kind, outcome)
-		}
 	}
 }

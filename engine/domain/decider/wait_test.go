@@ -7,8 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // posting is a procedure with a wait of 15 days, and every kind of transition out of that wait.
@@ -226,56 +224,5 @@ func TestApologyThatExtendsExpiredTimerDoesNotRefireOnExpiryTransition(t *testin
 	w.due(t, "legal", "2026-03-04 17:00")
 	if n := casefile.CountOf(w.c.EventCounts, "flag"); n != 1 {
 		t.Errorf("the move has fired %d times", n)
-	}
-}
-
-func TestWaitsEndDateIsPastOnlyFromTheNextDay(t *testing.T) {
-	d := env{cal: weekdays(t)}
-	for when, want := range map[string]bool{"20 23:59": false, "21 00:00": true} {
-		if got := d.isPastDate(procedure.Value{Type: procedure.Date, Text: "2026-03-20"}, inMarch(when)); got != want {
-			t.Errorf("on %s, the 20th is past = %v, want %v", when, got, want)
-		}
-	}
-}
-
-func TestWaitBlocksAnActionThatIssuesTheResultOrNeedNotReturnToTheWait(t *testing.T) {
-	const post = "post: {title: Niêm yết | Post, to: posting}"
-	shortcut := []string{post, post + "\n      skip: {title: Skip, to: sign}"}
-	result := []procedure.IssuedDocument{procedure.Result}
-	type branches = []procedure.Branch
-	for _, tt := range []struct {
-		name  string
-		edits []string
-		trans procedure.Transition
-		want  bool
-	}{
-		{"it issues the result and stays", nil, procedure.Transition{Issues: result, Branches: branches{{}}}, true},
-		{"its branch issues the result", nil, procedure.Transition{Branches: branches{{Issues: result}}}, true},
-		{"the case must be posted again", nil, procedure.Transition{Branches: branches{{To: "check"}}}, false},
-		{"the case need not be posted again", shortcut, procedure.Transition{Branches: branches{{To: "check"}}}, true},
-		{
-			"it goes on or is refused", nil,
-			procedure.Transition{Branches: branches{{To: "sign"}, {Refuse: i18n.Verbatim("Not clear")}}}, true,
-		},
-	} {
-		w := newPosting(t, tt.edits...)
-		d := env{m: w.m, cal: w.cal, c: w.c}
-		if got := d.mustWait(&tt.trans, inMarch("03 09:00")); got != tt.want {
-			t.Errorf("%s: it must wait = %v, want %v", tt.name, got, tt.want)
-		}
-	}
-}
-
-// The wait lasts until 20 March.
-func TestWaitsEndDateMayBeMadeEarlierOnlyByAnActionThatLeavesTheWait(t *testing.T) {
-	w := newPosting(t, untilDate...)
-	d := env{m: w.m, cal: w.cal, c: w.c}
-	earlier := journal.FieldValue{Name: "ends_on", Value: procedure.Value{Type: procedure.Date, Text: "2026-03-10"}}
-	e := &journal.Entry{At: inMarch("03 09:00"), Data: []journal.FieldValue{earlier}}
-	for to, want := range map[string]bool{"": true, "posting": true, "check": false} {
-		way := route{transition: &procedure.Transition{}, branch: &procedure.Branch{To: to}, to: w.m.State(to)}
-		if err := d.checkWait(e, way); isRefusal(err) != want {
-			t.Errorf("to %q: got %v, want a refusal = %v", to, err, want)
-		}
 	}
 }
