@@ -9,7 +9,7 @@ import (
 var (
 	// suggestion matches the name of a command that a message suggests, if the command uses a database.
 	suggestion = regexp.MustCompile(
-		`motcua ((case|catalogue|recover|token|webhook) [a-z]+|district (list|load|show)|audit replay|migrate|restore)`)
+		`motcua ((case|catalogue|recover|token|webhook) [a-z]+|district (cancel|list|load|show)|audit replay|migrate|restore)`)
 	// forOtherDB matches a suggestion that creates or fills another database, or that already has --db.
 	forOtherDB = regexp.MustCompile(`^motcua (migrate --virtual-clock|restore .* --(db|district) )`)
 )

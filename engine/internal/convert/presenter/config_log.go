@@ -541,10 +541,16 @@ func (r *changeDescriber) schedule(_ string, _, changes *configlog.Schedule) str
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(*changes)) {
 		_, id, _ := strings.Cut(key, "/")
-		on := r.zone.FormatDate(configlog.PlanDate(id))
+		date := configlog.PlanDate(id)
+		on := r.zone.FormatDate(date)
 
-		part := r.Tr("a change is scheduled for %s", on)
-		if (*changes)[key].Digest == "" {
+		var part string
+		switch {
+		case (*changes)[key].Digest != "":
+			part = r.Tr("a change is scheduled for %s", on)
+		case r.zone.DateOf(r.at) < date: // no change is applied before its date
+			part = r.Tr("the change scheduled for %s was cancelled", on)
+		default:
 			part = r.Tr("the change scheduled for %s has been either applied or discarded", on)
 		}
 

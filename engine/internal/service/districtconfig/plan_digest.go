@@ -191,13 +191,39 @@ func (svc *Service) scheduleChanges(ctx context.Context, old, plans []Plan) (map
 		if isNew := i >= len(old); isNew {
 			commitment = configlog.Plan{Digest: configlog.PlanDigest(plan.item().Value), By: plan.By}
 		}
-		district := states[i].District
-		if schedules[district] == nil {
-			schedules[district] = configlog.Schedule{}
+		districts, err := svc.recordingDistricts(ctx, &plan, states[i])
+		if err != nil {
+			return nil, err
 		}
-		schedules[district][plan.key()] = commitment
+		for _, district := range districts {
+			if schedules[district] == nil {
+				schedules[district] = configlog.Schedule{}
+			}
+			schedules[district][plan.key()] = commitment
+		}
 	}
 	return schedules, nil
+}
+
+// recordingDistricts returns the districts whose configuration logs record that plan is scheduled or cancelled. The
+// log in holder is the one against which the plan is verified. A merger into a new district is also recorded by each
+// district that it ends, so that all their histories show it.
+func (svc *Service) recordingDistricts(ctx context.Context, plan *Plan, holder *configlog.State) ([]string, error) {
+	districts := []string{holder.District}
+	if holder.District == plan.District {
+		return districts, nil
+	}
+
+	for _, former := range plan.Merges() {
+		state, err := svc.configLogToChange(ctx, former)
+		if err != nil {
+			return nil, err
+		}
+		if state.Position > 0 { // a record would create a district that does not exist
+			districts = appendNew(districts, former)
+		}
+	}
+	return districts, nil
 }
 
 // recordSchedule appends a record to a district's configuration log that says which plans have been scheduled or
