@@ -64,6 +64,7 @@ func (c *Case) AddMigration(
 		row.Code = cmp.Or(result.Refusal.Args["obstacle"], string(result.Refusal.Code))
 		row.Reason = new(result.Refusal.Reason.In(c.Lang))
 		c.countNotMigrated(doc, row.Code, *row.Reason)
+		c.adviseOnSteps(doc, row.Code, to)
 		if row.Code == "condition" {
 			doc.ChangedConditions = c.countInSteps(doc.ChangedConditions, result.Refusal.Names)
 		}
@@ -131,15 +132,37 @@ func addAdvice(doc *view.Migration, advice string) {
 func (c *Case) countNotMigrated(doc *view.Migration, code, reason string) {
 	doc.Stayed++
 	addAdvice(doc, c.tr("A case that does not migrate continues under the old version, even if that version is withdrawn; tell its assignee now."))
-	if code == "current_step" || code == "earlier_step" || code == "later_step" {
-		addAdvice(doc, c.tr("If a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map that step to an empty name."))
-	}
 
 	i := indexOrLen(doc.Reasons, func(r view.MigrationReason) bool { return r.Reason == reason })
 	if i == len(doc.Reasons) {
 		doc.Reasons = append(doc.Reasons, view.MigrationReason{Code: code, Reason: reason})
 	}
 	doc.Reasons[i].Cases++
+}
+
+// adviseOnSteps says in doc what to do if the steps of the version to keep the case from migrating. code identifies the
+// obstacle.
+func (c *Case) adviseOnSteps(doc *view.Migration, code string, to *procedure.Machine) {
+	// Only a step that the new version lacks can have been renamed, and each explains at most one new step.
+	removed := countStepsNotIn(c.Machine, to)
+	isRenameEnough := removed > 0 && removed >= countStepsNotIn(to, c.Machine)
+
+	isAboutSteps := code == "current_step" || code == "earlier_step"
+	if code == "later_step" || (isAboutSteps && removed > 0) {
+		addAdvice(doc, c.tr("If a step was renamed, map its old name to the new name. To waive a step that the case has yet to reach, map that step to an empty name."))
+	}
+	if code == "earlier_step" && !isRenameEnough {
+		addAdvice(doc, c.tr("A case cannot migrate past a step that it has not been through, so let such cases finish under the old version. If they need the other changes, adopt a higher version that has those changes but the old steps, and migrate the cases to it. Then adopt the version with the new steps again, under a still higher number."))
+	}
+}
+
+func countStepsNotIn(m, other *procedure.Machine) (count int) {
+	for _, state := range m.States {
+		if !state.Final() && other.State(state.Name) == nil {
+			count++
+		}
+	}
+	return count
 }
 
 // movedDues returns a line for each due date that migration entry e changes, in the form "title: old → new". If a
