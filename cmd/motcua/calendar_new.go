@@ -27,6 +27,7 @@ type calendarNew struct {
 func calendarNewCmd(app *app) *cobra.Command {
 	c := &calendarNew{app: app, firstYear: app.Now().Year()}
 	c.cmd = app.newFileCommand(app.Tr("Create NAME.yaml with a starter working calendar"), c.skeleton)
+	c.cmd.Long = c.cmd.Short + ".\n" + app.Tr("To add a year's holidays to a calendar that is in use, see motcua catalogue adopt --help.")
 
 	flags := app.Flags(c.cmd)
 	flags.Add(&c.firstYear, "--from YEAR", "Start the calendar in this year; the calendar covers two years, or ten years if you give --zone")

@@ -6,32 +6,29 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/admin"
 )
-
-// changeProgress starts a progress bar for a change to the configuration of districts, or for a dry run of such a
-// change.
-func (s *session) changeProgress(isDryRun bool) cli.Progress {
-	if isDryRun {
-		return s.app.Progress(1, s.app.Tr("Checking the change"))
-	}
-	return s.app.Progress(1, s.app.Tr("Checking and recording the change"))
-}
 
 // printEffect prints what a configuration change does to each district, preceded by any warnings.
 //
 // The change may take a procedure back to an earlier version, while open cases still follow the newer version.
 // printEffect then also suggests the command that migrates those cases.
 func (s *session) printEffect(effect admin.Effect) error {
-	s.warn(effect.Warnings)
 	for _, district := range effect.Districts {
 		for i, warning := range district.Warnings {
 			district.Warnings[i] = s.app.WithDB(warning)
 		}
 	}
-	if err := s.app.Print(effect); err != nil {
-		return err
+
+	// Do not repeat an effect that the user has just confirmed, unless some district could not follow it.
+	isBehind := func(d admin.DistrictEffect) bool { return d.Status == admin.EffectBehind }
+	if s.isConfirmed && !slices.ContainsFunc(effect.Districts, isBehind) {
+		fmt.Fprintln(s.app.Out, s.app.Tr("The change was recorded."))
+	} else {
+		s.warn(effect.Warnings)
+		if err := s.app.Print(effect); err != nil {
+			return err
+		}
 	}
 
 	// Going back to an earlier version usually means that the newer version is faulty, so suggest migrating its open

@@ -113,6 +113,7 @@ func districtNewCmd(app *app) *cobra.Command {
 			}
 			return procedures.PlainDistrictSkeleton(name, calendar, definitions...), "district load ", nil
 		})
+	cmd.Long = cmd.Short + ".\n" + app.Tr("The district is independent. For a province with two wards, see motcua district load --help.")
 
 	app.addStarterCalendarFlag(cmd, &chosen)
 	return cmd

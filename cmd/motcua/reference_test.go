@@ -51,7 +51,14 @@ func describeCommand(page *strings.Builder, heading string, c *cobra.Command) {
 		usage = c.CommandPath() + " COMMAND"
 	}
 	fmt.Fprintf(page, "\n%s %s\n\n%s.\n\n```\n%s\n```\n", heading, c.CommandPath(), c.Short, usage)
-	part("Description", markCode(c.Long))
+	paragraphs := strings.Split(c.Long, "\n\n")
+	for i, text := range paragraphs {
+		paragraphs[i] = markCode(text)
+		if isFile := strings.HasPrefix(text, "# "); isFile {
+			paragraphs[i] = "```yaml\n" + text + "\n```"
+		}
+	}
+	part("Description", strings.Join(paragraphs, "\n\n"))
 	var commands strings.Builder
 	for _, sub := range c.Commands() {
 		if name := sub.CommandPath(); sub.IsAvailableCommand() && sub.Name() != "completion" {

@@ -36,8 +36,7 @@ motcua catalogue adopt birth-registration@9 --on 2027-01-01
 motcua catalogue withdraw birth-registration@9
 motcua catalogue repeal certified-copy --on 2030-07-01
 
-sed 's/^edition: .*/edition: "2027"/' "$shipped/../calendars/vietnam.yaml" >vietnam-2027.yaml
-motcua catalogue adopt vietnam-2027.yaml
+motcua catalogue adopt vietnam
 
 # Importing the annex of a decision.
 restore loaded
