@@ -121,7 +121,7 @@ type Row struct {
 	RatioLowest  float64 `json:"ratio_lowest"`
 	RatioHighest float64 `json:"ratio_highest"`
 	// PerSecond is the median number of committed transitions per second. Lowest and Highest give the range. For the
-	// engine, the time includes updating the case summaries.
+	// engine, the time includes updating one case summary for each transition.
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
 	Highest   float64 `json:"highest"`
@@ -294,6 +294,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	if _, err := fix.summarise(ctx); err != nil {
 		return nil, err
 	}
+	fix.countChanged()
 
 	for round := range opts.Rounds {
 		for i := range contenders {
@@ -341,7 +342,7 @@ func (k *contender) measureSummaries(ctx context.Context, fix *fixture) error {
 		return fmt.Errorf("summaries: %w", err)
 	}
 	k.summaries = append(k.summaries, summaries)
-	k.samples[len(k.samples)-1].catchUp = summaries.duration
+	k.samples[len(k.samples)-1].chargeSummaries(summaries.duration, fix.countChanged())
 	return nil
 }
 

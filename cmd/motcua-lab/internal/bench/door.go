@@ -12,8 +12,8 @@ import (
 // TransitionRatio compares the throughput of transitions over HTTP with that of direct calls to the Go library. Ratio
 // is the median of the HTTP rate divided by the library's rate, over several rounds. Lowest and Highest give the range.
 //
-// Each rate includes the time to update the cached case summaries. The callers, the server and the database share one
-// machine.
+// Each rate includes the time to update one case summary for each transition. The callers, the server and the database
+// share one machine.
 type TransitionRatio struct {
 	Callers int     `json:"callers"`
 	Ratio   float64 `json:"ratio"`
@@ -45,6 +45,7 @@ func (s *ServerResult) compareTransitions(
 	if err := fix.engine.RunOnce(ctx); err != nil {
 		return err
 	}
+	fix.countChanged()
 
 	bare, stop := serveBare(fix.engine, web.http)
 	defer stop()
@@ -63,9 +64,11 @@ func (s *ServerResult) compareTransitions(
 				if err != nil {
 					return err
 				}
-				if measured.catchUp, err = catchUp(ctx, fix.engine); err != nil {
+				spent, err := catchUp(ctx, fix.engine)
+				if err != nil {
 					return err
 				}
+				measured.chargeSummaries(spent, fix.countChanged())
 				ways[next].samples = append(ways[next].samples, measured)
 			}
 			steps.step()

@@ -101,6 +101,7 @@ type benchCase struct {
 	district  string
 	id        string
 	isWaiting bool // whether the case is in the state "supply" rather than "check"
+	isChanged bool // whether the case has had a transition since the last call of countChanged
 }
 
 // openEngine opens an engine for the benchmark procedure, with new connections to the database p. The caller must close
@@ -253,6 +254,17 @@ func catchUp(ctx context.Context, eng *engine.Engine) (time.Duration, error) {
 	return time.Since(began), err
 }
 
+// countChanged returns how many cases have had a transition since its last call. No load may be running.
+func (c *fixture) countChanged() (count int) {
+	for i := range c.cases {
+		if c.cases[i].isChanged {
+			count++
+		}
+		c.cases[i].isChanged = false
+	}
+	return count
+}
+
 // mover sends a command to a benchmark case, either by calling the engine directly or over HTTP.
 type mover func(context.Context, *benchCase, engine.Command) error
 
@@ -296,6 +308,7 @@ func (k *benchCase) transition(ctx context.Context, do mover) error {
 		return err
 	}
 	k.isWaiting = !k.isWaiting
+	k.isChanged = true
 	return nil
 }
 

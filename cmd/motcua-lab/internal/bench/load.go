@@ -36,6 +36,16 @@ func (c costs) minus(b costs) costs {
 	}
 }
 
+// chargeSummaries sets l.catchUp to the time for updating one summary for each operation. spent is the time that it
+// took to update the summaries of the changed cases.
+//
+// In an office, a case's transitions are minutes apart, so each causes an update. A benchmark moves many cases twice
+// before it updates any summary. For example, if 1,000 transitions changed 800 cases, whose summaries took 0.4 seconds,
+// the transitions are charged 0.5 seconds.
+func (l *sample) chargeSummaries(spent time.Duration, changed int) {
+	l.catchUp = spent * time.Duration(l.total) / time.Duration(changed)
+}
+
 // rate returns the number of operations per second. The time includes the measured operations' share of l.catchUp, the
 // background work that ran afterwards. For example, if 80 of 100 operations were measured, 80% of l.catchUp is added to
 // l.duration.

@@ -30,12 +30,15 @@ func TestRunLoadExcludesSlowStartFromMeasuredRateAndLatency(t *testing.T) {
 	})
 }
 
-// Of 1,000 transitions, 800 were measured in one second. All summaries took 0.75 seconds, of which those 800 are
-// charged 0.6. The rate is therefore 800 in 1.6 seconds.
-func TestTransitionRateIncludesTimeSpentUpdatingCaseSummaries(t *testing.T) {
-	round := sample{measured: 800, total: 1000, duration: time.Second, catchUp: 750 * time.Millisecond}
-	if got := round.rate(); got != 500 {
-		t.Errorf("%v moves a second, want 500", got)
+// Of 1,000 transitions, 800 were measured in one second. Each summary takes 0.75 ms, so those 800 are charged 0.6
+// seconds, however many cases they changed. The rate is therefore 800 in 1.6 seconds.
+func TestTransitionRatePaysForOneSummaryWithEachTransition(t *testing.T) {
+	for changed, spent := range map[int]time.Duration{1000: 750 * time.Millisecond, 400: 300 * time.Millisecond} {
+		round := sample{measured: 800, total: 1000, duration: time.Second}
+		round.chargeSummaries(spent, changed)
+		if got := round.rate(); got != 500 {
+			t.Errorf("%d changed cases: %v transitions a second, want 500", changed, got)
+		}
 	}
 }
 
