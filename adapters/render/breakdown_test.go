@@ -22,21 +22,26 @@ func TestTableOfChargesHasOneNumberForEachPartyAndAddsUpAsShown(t *testing.T) {
 		want   string
 	}{
 		{640, []view.Share{land}, "Land 11 min;"},
-		{300, []view.Share{land}, "Land 11 min;" +
-			"These charges come to 11 min. Time to spare made up for 6 min, so the case is 5 min late."},
-		{0, []view.Share{land}, "Land 11 min;" +
-			"These charges come to 11 min. Time to spare made up for all of it."},
+		{300, []view.Share{land}, "Land 11 min;That is 11 min over the steps' limits. " +
+			"Other steps did not use all their time, so the case is only 5 min late."},
+		{0, []view.Share{land}, "Land 11 min;That is 11 min over the steps' limits. " +
+			"The limit for the whole case is longer, so the case has only just become late."},
 		{4240, []view.Share{nobody, land}, "Land 11 min;Nobody in particular 1 h;"},
-		{1280, []view.Share{land, urban}, "Land 11 min;Urban 11 min;" +
-			"These charges come to 22 min. Time to spare made up for 1 min, so the case is 21 min late."},
+		{0, []view.Share{share(view.PartyProcedure, "Nobody in particular", 0)}, "Nobody in particular 0 h;"},
+		{1280, []view.Share{land, urban}, "Land 11 min;Urban 11 min;"},       // only rounding makes these exceed 21 min
 		{1920, []view.Share{urban, land, land}, "Land 21 min;Urban 11 min;"}, // Land also delayed a request
 	} {
 		var got string
-		breakdown := &view.TimeBreakdown{LateSeconds: test.late, Shares: test.shares}
+		quick := view.BreakdownRow{UsedSeconds: 200, AllowedSeconds: new(int64(600))}
+		breakdown := &view.TimeBreakdown{LateSeconds: test.late, Shares: test.shares, Steps: []view.BreakdownRow{quick}}
+		breakdown.SavedSeconds = -test.late
+		for _, share := range test.shares {
+			breakdown.SavedSeconds += share.Seconds
+		}
 		for _, line := range render.ShareLines(breakdown, i18n.EN) {
 			got += fmt.Sprintf("%s %s;", line.Party, line.Hours)
 		}
-		got += render.SpareTime(breakdown, i18n.EN)
+		got += render.ExcessNote(breakdown, i18n.EN)
 		if got != test.want {
 			t.Errorf("late by %d s: the table is %q, want %q", test.late, got, test.want)
 		}

@@ -84,8 +84,8 @@ func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 	for _, want := range []string{
 		"Current assignee: Trần Văn Sang",
 		"Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)",
-		"h so far",
-		"Part of a day overdue counts as a whole day.",
+		"Overdue by 9 h",
+		"so the case is only 9 h late.",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 			t.Errorf("nothing says %q:\n%s", want, out)

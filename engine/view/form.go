@@ -89,6 +89,9 @@ type FormField struct {
 	// Current is the value that the case already has, in the format that commands accept, so that a form can show it
 	// instead of asking again. It is set only in the form of a transition, and only if the caller may read the value.
 	Current string
+	// IsReturned reports whether the field is a document that the officer may have corrected since the case was sent
+	// back. Help then names any file that is still attached.
+	IsReturned bool
 }
 
 // Choice is one of the values that a form field accepts, with its label.

@@ -24,7 +24,7 @@ func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 	}{
 		{
 			view.Case{Suspended: true, Result: view.Deadline{Running: true, Due: march(11, 17), Overdue: true}, AnyOverdue: true},
-			view.Overdue, "Overdue by 2 working days", "Quá hạn 2 ngày làm việc", "Result due 11/03",
+			view.Overdue, "Overdue by 9 h", "Quá hạn 9 giờ", "Result due 11/03",
 		},
 		{
 			view.Case{EarliestDue: march(5, 17), Result: view.Deadline{Running: true, Due: march(13, 8), Overdue: true}, AnyOverdue: true},

@@ -25,10 +25,10 @@ func TestDemoInABrowserShowsOverdueCaseInBothLanguagesAndScreensOfEachStaffRole(
 	for lang, story := range map[i18n.Lang][]string{
 		i18n.EN: {
 			"Trần Thị Mai’s application was sent back 3 times and is overdue.", "Trần Văn Sang", "Wednesday 9 Dec",
-			"Overdue by 2 working days", "Leaders of the Committee:",
+			"Overdue by 9 h", "Leaders of the Committee:",
 		},
 		i18n.VI: {
-			"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Quá hạn 2 ngày làm việc",
+			"Hồ sơ của Trần Thị Mai bị trả lại 3 lần và đã quá hạn.", "Trần Văn Sang", "09/12", "Quá hạn 9 giờ",
 			"Lãnh đạo Ủy ban nhân dân:",
 		},
 	} {

@@ -40,14 +40,14 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.T("%s left", Distance(cal, now, due))
 }
 
-// Overrun describes the [Distance] from a deadline that has passed, as a phrase to follow a word such as "Overdue": "by
-// 3 h" or "by 2 working days". If less than a working minute has passed, as when the office has been closed ever
-// since, Overrun names the deadline instead: "since 17:00" or "since 6 Mar".
+// Overrun describes the working hours since a deadline, as a phrase to follow a word such as "Overdue": "by 9 h". If
+// less than a working minute has passed, as when the office has been closed ever since, Overrun names the deadline
+// instead: "since 17:00" or "since 6 Mar".
 func Overrun(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if cal.Between(due, now) < time.Minute {
 		return i18n.T("since %s", describeMoment(cal, due, now))
 	}
-	return i18n.T("countdown::by %s", Distance(cal, due, now))
+	return i18n.T("countdown::by %s", calendar.DurationText(cal.Between(due, now)))
 }
 
 // describeMoment formats a deadline briefly. It returns the time of day, such as "17:00", if the deadline is today, and
@@ -59,7 +59,7 @@ func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return ShortDate(cal.DueDate(due))
 }
 
-// TimeSaved describes the [Distance] between a result and its due time, as in "2 h early" or "late by 3 working days".
+// TimeSaved compares a result with its due time, as in "2 working days early" or "late by 17 h".
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return i18n.T("late %s", Overrun(cal, due, result))

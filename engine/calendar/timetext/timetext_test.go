@@ -33,10 +33,10 @@ func TestTimeIsFormattedInEverydayWords(t *testing.T) {
 		}
 	}
 	for want, result := range map[string]time.Time{
-		"late since 17:00":       at(4, 20, 0),
-		"late since 4 Dec":       at(5, 15, 0),
-		"late by 1 h 30 min":     at(7, 9, 30),
-		"late by 3 working days": at(9, 9, 0),
+		"late since 17:00":   at(4, 20, 0),
+		"late since 4 Dec":   at(5, 15, 0),
+		"late by 1 h 30 min": at(7, 9, 30),
+		"late by 17 h":       at(9, 9, 0),
 	} {
 		if got := timetext.TimeSaved(cal, result, at(4, 17, 0)); got.EN != want {
 			t.Errorf("%v, want %q", got, want)

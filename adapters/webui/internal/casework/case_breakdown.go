@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// breakdownTable is the data for the template "caseBreakdown". The table shows how much time each step of a case used.
-// Shares says how much delay each party caused. Rulings lists decisions by unit heads about who, if anyone, is to blame
-// for a delay.
+// breakdownTable is the data for the template "caseBreakdown", which shows how much time each step of a case used, and
+// for "caseLateness", which says what happened in a late case. Rulings lists decisions by unit heads about who, if
+// anyone, is to blame for a delay.
 type breakdownTable struct {
 	Rows []breakdownRow
 	// Waiting is the row for waiting time that counts against nobody, or nil if there was none.
@@ -23,7 +23,7 @@ type breakdownTable struct {
 	// Late says how late the case is. It is "" if the case is on time.
 	Late    string
 	Shares  []render.ShareLine
-	Spare   string // why Shares come to more than the case's lateness, or ""
+	Excess  string // why Shares come to more than the case's lateness, or ""
 	Notes   []string
 	Rulings []forms.RulingLine
 }
@@ -80,7 +80,7 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 	if isLate {
 		table.Late = render.Lateness(breakdown, req.Lang)
 		table.Shares = render.ShareLines(breakdown, req.Lang)
-		table.Spare = render.SpareTime(breakdown, req.Lang)
+		table.Excess = render.ExcessNote(breakdown, req.Lang)
 	}
 	return table
 }

@@ -1,7 +1,6 @@
 package casework
 
 import (
-	"cmp"
 	"html/template"
 	"slices"
 
@@ -14,7 +13,6 @@ import (
 // picture is the data for the template "picture", a timeline chart that shows where a case spent its time.
 type picture struct {
 	Heading      string // omitted from the page if empty
-	Lateness     string // how the charges in Heading add up to the case's lateness; "" if the case is on time
 	Wide, Narrow template.HTML
 	Facts        []string // the chart's content as text, for screen readers
 }
@@ -39,25 +37,11 @@ func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture 
 
 	// Package render escapes the text in its drawings, so they are safe as HTML.
 	return &picture{
-		Heading:  timeline.Heading,
-		Lateness: describeLateness(req, c.Breakdown),
-		Facts:    render.TimelineFacts(&timeline, c.Calendar, req.Lang),
-		Wide:     template.HTML(render.Timeline(&timeline, c.Calendar, render.WideTimeline, req.Lang)),
-		Narrow:   template.HTML(render.Timeline(&timeline, c.Calendar, render.PhoneTimeline, req.Lang)),
+		Heading: timeline.Heading,
+		Facts:   render.TimelineFacts(&timeline, c.Calendar, req.Lang),
+		Wide:    template.HTML(render.Timeline(&timeline, c.Calendar, render.WideTimeline, req.Lang)),
+		Narrow:  template.HTML(render.Timeline(&timeline, c.Calendar, render.PhoneTimeline, req.Lang)),
 	}
-}
-
-// describeLateness returns a text such as "Late by 9 h of working time." If the charges come to more than that, the
-// text explains the difference. It returns "" if the case is on time, or if breakdown is nil.
-func describeLateness(req *ui.Request, breakdown *view.TimeBreakdown) string {
-	if len(ui.Deref(breakdown).Shares) == 0 {
-		return ""
-	}
-	text := cmp.Or(render.SpareTime(breakdown, req.Lang), render.Lateness(breakdown, req.Lang)+".")
-	if note := render.PartDayNote(breakdown, req.Lang); note != "" {
-		text += " " + note
-	}
-	return text
 }
 
 // isLateOrPassedRound reports whether c is late, has gone round in a loop, or shows signs of buck-passing between

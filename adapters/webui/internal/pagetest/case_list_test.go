@@ -125,7 +125,7 @@ func TestCaseListDescribesActiveFilters(t *testing.T) {
 	if got := strings.Count(page.text, "Trễ hạn: hạn trả là 23/11/2026"); got != 2 {
 		t.Errorf("%d rows give the missed due date in:\n%s", got, page.text)
 	}
-	if got := strings.Count(page.text, "Phân bổ thời gian chậm: "); got != 2 {
+	if got := strings.Count(page.text, "Vượt thời hạn của bước: "); got != 2 {
 		t.Errorf("%d rows say whose time it was in:\n%s", got, page.text)
 	}
 

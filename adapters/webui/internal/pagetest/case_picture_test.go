@@ -82,18 +82,21 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2 over at 1", "Một cửa 2-5 returned",
 		"Lãnh đạo 5-6 over at 5", "Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 56", "Một cửa 216-217 returned")
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
-		"<h2>Phân bổ thời gian chậm đến nay: Phạm Chi (Lãnh đạo) 27 giờ</h2>", `class="timeline is-overdue"`,
+		"<h2>Đến nay trễ hạn 2 giờ làm việc</h2>", "<b>Phạm Chi (Lãnh đạo): vượt 27 giờ.</b>",
+		`class="timeline is-overdue"`,
 		"<li>Lãnh đạo chiếm 42 giờ: bị tính 27 giờ</li>",
 		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
-		"Sent the case back for nothing (2 h); missed their own due date (25 h).",
-		"<p>These charges come to 27 h. Time to spare made up for 25 h, so the case is 2 h late.</p>", ">Charged</text>",
-		"These charges come to 27 h. Time to spare made up for 25 h, so the case is 2 h late.</p></figcaption>")
+		"Sent the case back, and it came back unchanged (2 h); missed their own due date (25 h).", ">Charged</text>",
+		"That is 27 h over the steps' limits. The limit for the whole case is longer, so the case is only 2 h late.")
 
-	act.check(act.Advance(t.Context(), hoursOn(241)))
-	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
-		"Overdue by 2 working days", "Late by 10 h", "Part of a day overdue counts as a whole day.</p></figcaption>")
+	// A week later, a list counts days, but the case's page still has only one measure.
+	act.check(act.Advance(t.Context(), hoursOn(217+7*24)))
+	act.expect(act.getInEnglish("an", "/cases"), http.StatusOK, "Overdue by 6 working days")
+	page := act.getInEnglish("an", "/cases/"+number)
+	act.expect(page, http.StatusOK, "Overdue by 42 h", "<h2>Late by 42 h of working time so far</h2>")
+	act.expectNone(page, "by 6 working days")
 
 	user := "chi"
 	b, site := act.browse(&user)

@@ -108,7 +108,7 @@ func TestTrialRunOfDraftLeavesWardDataUnchanged(t *testing.T) {
 	p.expect(page, 200, `name="value.owner"`, `<option value="an" selected>Nguyễn Văn An, Một cửa</option>`)
 	walk(page, url.Values{"sure": {"open"}}, `class="notice is-error"`, "Cần xem lại: ")
 	page = walk(page, url.Values{"sure": {"open"}, "value.owner": {"Trần Thị Nở"}}, "<b>Một cửa</b>", "<b>Kiểm tra, trình ký</b>", ">Trình ký</button>")
-	walk(page, url.Values{"wait": {"1"}, "at": {"2026-11-30T09:00"}}, "Chậm bước 7 ngày làm việc", "Chậm bước", "Chưa có thao tác xử lý")
+	walk(page, url.Values{"wait": {"1"}, "at": {"2026-11-30T09:00"}}, "Chậm bước 49 giờ", "Chậm bước", "Chưa có thao tác xử lý")
 	asked := walk(page, url.Values{"do": {"ask"}}, `name="lacks" value="drawing"`)
 	asked = walk(asked, url.Values{"sure": {"ask"}, "lacks": {"drawing"}, "value.reason": {"Thiếu mặt cắt"}}, "chờ người nộp", "thiếu: Bản vẽ")
 	walk(asked, url.Values{"do": {"bring"}}, `name="document.drawing" value="1" checked`)

@@ -93,7 +93,7 @@ func TestWorklistSortsCasesByUrgencyWhetherClaimedOrNot(t *testing.T) {
 	for _, address := range []string{"/", "/cases?q=hoa"} {
 		page := act.get("an", address)
 		act.expectRows(page, overdue, unclaimed, stepLate, claimed)
-		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 2 ngày làm việc`, "tôi đã từng xử lý")
+		act.expect(act.row(page, overdue), http.StatusOK, `class="danger">Quá hạn 9 giờ`, "tôi đã từng xử lý")
 	}
 	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Quay lại 1 lần")
 }

@@ -108,7 +108,7 @@ func TestOverviewOnMondayNamesStepThatCausedLastWeeksDelayAsBottleneck(t *testin
 func TestOverviewOfficerAndProcedurePagesStateThatDurationsAreInWorkingHours(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	for _, address := range []string{"/city", "/officers/chi"} {
-		p.expect(p.getInEnglish("chi", address), http.StatusOK, "Overdue by 3 working days", "hours are working hours")
+		p.expect(p.getInEnglish("chi", address), http.StatusOK, "Overdue by 17 h", "hours are working hours")
 	}
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "Hours are working hours.")
 }

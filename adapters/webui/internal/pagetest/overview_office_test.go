@@ -73,7 +73,7 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "- Survey office")
 	p.expect(p.getInEnglish("chi", "/cases?result_overdue"), http.StatusOK, "In this step since 16/11/2026")
 	p.expect(p.getInEnglish("chi", "/cases?missed_in=2026-W47"), http.StatusOK,
-		"Delay charged to: Field (Surveyors) 32 h")
+		"Over the steps' limits: Field (Surveyors) 32 h")
 
 	// The row and its list stay once the case has ended.
 	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})

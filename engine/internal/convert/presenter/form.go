@@ -44,7 +44,8 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
 		}
 		if fields[i].IsDocument() {
-			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, field.Name))
+			field.IsReturned = c.isReturned(option.Transition, field.Name)
+			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, &field))
 		}
 
 		if field.Name == procedure.NeedLacks && option.IsRepeat {

@@ -2,11 +2,14 @@ package presenter
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // IsSupplement reports whether an upload should be added to the named document's existing files, instead of replacing
@@ -25,25 +28,53 @@ func IsSupplement(m *procedure.Machine, file *casefile.Case, transition *procedu
 	return isOfApplication || isByApplicant(transition) || slices.Contains(file.Lacks, document)
 }
 
-// earlierFilesHelp returns help text for a form's upload field, for a document that already has files. The text says
-// whether new files are added to the existing files or replace them. The option parameter is the action that the form
-// performs.
+// isReturned reports whether transition submits the named document anew, in a step to which the case was sent back. The
+// document must be the draft of the result, which is often on paper, or one that the case already has. transition is
+// nil for a built-in command.
+func (c *Case) isReturned(transition *procedure.Transition, document string) bool {
+	isDoneAgain := c.File.Path.Loops > 0 && casefile.CountOf(c.File.StateCounts, c.File.State) > 1 && c.File.Wait == ""
+	if !isDoneAgain || transition == nil || IsSupplement(c.Machine, c.File, transition, document) {
+		return false
+	}
+	if slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool { return b.SendsBack }) {
+		return false
+	}
+
+	isFiled := journal.FindDocument(c.File.Documents, document) != nil
+	return document == procedure.Draft || (isFiled && document != procedure.Signed)
+}
+
+// earlierFilesHelp returns help text for the upload field of a document that already has files. The text says whether
+// new files are added to those files or replace them. After a return, it names the files.
 //
-// The result is "" if the document has no files. It is also "" if a single file would be replaced, which needs no
-// explanation.
-func (c *Case) earlierFilesHelp(option *decider.Option, document string) string {
-	i := slices.IndexFunc(c.File.Documents, func(filed journal.Document) bool { return filed.Name == document })
-	if i < 0 {
+// The result is "" if the document has no files, or if there is nothing to explain.
+func (c *Case) earlierFilesHelp(option *decider.Option, field *view.FormField) string {
+	filed := journal.FindDocument(c.File.Documents, field.Name)
+	if filed == nil || filed.Files == "" {
 		return ""
 	}
 
-	files := len(c.File.Documents[i].Files.List())
-	switch {
-	case files > 0 && IsSupplement(c.Machine, c.File, option.Transition, document):
+	switch files := len(filed.Files.List()); {
+	case IsSupplement(c.Machine, c.File, option.Transition, field.Name):
 		return c.tr("New files are added to those sent earlier.")
+	case field.IsReturned && field.NeedsFile:
+		return c.stillAttached(filed)
+	case field.IsReturned:
+		return c.stillAttached(filed) + " " +
+			c.tr("Attach the corrected version, or say that it was corrected on paper. Otherwise it counts as unchanged.")
 	case files > 1:
 		return c.tr("New files replace all %d earlier ones.", files)
-	default:
-		return ""
 	}
+	return ""
+}
+
+// stillAttached returns a sentence that names the files of a returned document, if the caller may read their names.
+func (c *Case) stillAttached(document *journal.Document) string {
+	// Ignore the error, because a list that was erased or is not loaded simply has no names.
+	files, _, _ := record.DecodeFiles(record.Find(c.Private, document.Commitment))
+	names := mapSlice(files, func(file record.File) string { return file.Name })
+	if len(names) == 0 || slices.Contains(names, "") {
+		return c.tr("The earlier version is still attached.")
+	}
+	return c.tr("The earlier version is still attached: %s.", strings.Join(names, ", "))
 }

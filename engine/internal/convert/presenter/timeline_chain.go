@@ -75,17 +75,19 @@ func (b *timelineBuilder) markTransfersBack() {
 	}
 }
 
-// heading returns the title of the timeline chart, which says where time was lost.
+// heading returns the title of the timeline chart, which says which steps took too long. The title of a late case
+// leaves that to the case's shares.
 //
 // If the application was transferred or filed again, the title begins with the time that its earlier cases took. Those
 // cases are not analysed for delays, so such a title never says that there was no delay.
 func (b *timelineBuilder) heading() string {
-	if len(b.c.EarlierCases) == 0 {
+	isLate := len(b.c.Shares()) > 0
+	switch isFirstCase := len(b.c.EarlierCases) == 0; {
+	case isFirstCase && isLate:
+		return b.c.tr("The course of the case")
+	case isFirstCase:
 		return b.c.timelineHeading()
-	}
-
-	hasLostTime := len(b.shown.Shares) > 0 || len(chargesOf(b.shown)) > 0
-	if !hasLostTime {
+	case isLate || len(chargesOf(b.shown)) == 0:
 		return b.chainHeading()
 	}
 	return b.c.tr("%s. Since then, %s", b.chainHeading(), i18n.Uncapitalise(b.c.timelineHeading()))

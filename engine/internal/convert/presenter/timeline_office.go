@@ -47,7 +47,7 @@ func (b *timelineBuilder) addStayAtOffice(previous, stay *attribution.Span) {
 }
 
 // markLoss marks lost more working time in segments as charged, from the last segment backwards. The bars of a request
-// already show how late the office was, but only the asking case knows that the office returned it for nothing.
+// already show how late the office was, but only the asking case knows that its return changed nothing.
 func (b *timelineBuilder) markLoss(segments []view.TimelineSegment, lost time.Duration) {
 	for i, segment := range slices.Backward(segments) {
 		end := calendar.Later(segment.From, cmp.Or(segment.OverAt, segment.To))

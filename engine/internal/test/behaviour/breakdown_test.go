@@ -105,9 +105,6 @@ func TestTimelineShowsSameRequestHoursAsBreakdown(t *testing.T) {
 	if diff := cmp.Diff(want, picture.Lanes); diff != "" {
 		t.Errorf("lanes of the timeline (-want +got):\n%s", diff)
 	}
-	if picture.Heading != "Delay charged so far to: Prevention (brigade) 18 h" {
-		t.Errorf("the heading is %q", picture.Heading)
-	}
 }
 
 func TestDelayBreakdownIsHiddenFromApplicantAndOtherDistrictsReceivingDesk(t *testing.T) {

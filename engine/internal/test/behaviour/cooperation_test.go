@@ -94,8 +94,8 @@ func TestDeadlineResumesFromArrivalOfMissingDocumentsAtEitherDistrictsDesk(t *te
 			if last := sheet.Handovers[len(sheet.Handovers)-1]; last.Result != "" || !strings.Contains(last.Note, "04/03/2026") {
 				t.Errorf("the control sheet ends with %+v", last)
 			}
-			if heading := c.Timeline.Heading; strings.Contains(heading, "(near)") == isWardsFault {
-				t.Errorf("the picture says %q", heading)
+			if said := fmt.Sprint(c.Timeline.Heading, c.Breakdown.Shares); strings.Contains(said, "(near)") == isWardsFault {
+				t.Errorf("the page says %s", said)
 			}
 			overview, err := report.For(d.InDistrict("ward")).Overview(t.Context(), report.OverviewQuery{Findings: true})
 			if err != nil || len(overview.Lost) != 1 || Deref(overview.Lost[0].Party.District) != home {

@@ -72,11 +72,16 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 }
 
 // asksForKnownPersonalValue reports whether the transition named event takes a personal value that the case already has.
+// The names of a document's files count as such a value.
 func asksForKnownPersonalValue(subject *presenter.Case, event string) bool {
 	transition := subject.Machine.State(subject.File.State).Transition(event)
-	return transition != nil && slices.ContainsFunc(subject.File.Data, func(value journal.FieldValue) bool {
-		return !value.Commitment.IsZero() && transition.AcceptsInput(value.Name)
-	})
+	if transition == nil {
+		return false
+	}
+
+	isAskedValue := func(v journal.FieldValue) bool { return !v.Commitment.IsZero() && transition.AcceptsInput(v.Name) }
+	isAskedFile := func(d journal.Document) bool { return d.Files != "" && transition.AcceptsInput(d.Name) }
+	return slices.ContainsFunc(subject.File.Data, isAskedValue) || slices.ContainsFunc(subject.File.Documents, isAskedFile)
 }
 
 // OpeningOptions returns the form for opening a case, with any reason why the opening would be refused and a preview of
