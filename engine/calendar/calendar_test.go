@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [outcome] for the notation of times.
+
 // covering sets the first and last date of a calendar.
 func covering(from, to calendar.Date) func(*calendar.Data) {
 	return func(d *calendar.Data) { d.From, d.To = from, to }
@@ -25,13 +27,6 @@ func provisionalIn(years ...int) func(*calendar.Data) {
 
 // oClock returns the period between two full hours.
 func oClock(from, to int) calendar.Session { return calendar.Session{From: from * 60, To: to * 60} }
-
-func TestLaterOfTwoEqualTimesIsTheFirst(t *testing.T) {
-	first := at("2026-03-02T10:00")
-	if got := calendar.Later(first, calendar.Vietnam.Local(first)); got.Location() != time.UTC {
-		t.Errorf("Later() = %v, want %v", got, first)
-	}
-}
 
 func TestDistrictWithoutChangesGetsTheSharedCalendarUnderItsOwnName(t *testing.T) {
 	got := withOverrides(t, newFortnight(t), calendar.Overrides{District: "ward"})

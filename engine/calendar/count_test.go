@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
+// See [row] for the notation of examples.
+
 func TestCalendarCountsUpToItsVeryEnd(t *testing.T) {
 	check(t, newFortnight(t), []row{
 		{"the last working minute", "7 working hours", "2026-03-13T10:00", "", "2026-03-13T17:00"},

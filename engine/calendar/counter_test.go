@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [row] for the notation of examples.
+
 // sessions parses items such as "mon-fri 08:00-12:00 13:00-17:00". An item may end in a season.
 func sessions(t *testing.T, items ...string) (list []calendar.Sessions) {
 	t.Helper()

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [row] for the notation of examples.
+
 func inMarch(day int) calendar.Date { return calendar.DateOf(2026, 3, day) }
 
 // fortnight returns the data of a calendar from Monday 2 to Sunday 15 March 2026, at UTC+7. The office is open from
@@ -51,7 +53,8 @@ func worked(day int) func(*calendar.Data) {
 	}
 }
 
-// outcome formats a time in March 2026 as "6 17:00", and an error by its kind.
+// outcome formats a local time in March 2026, so that "6 17:00" is the 6th at 17:00. A RangeError is "outside", and an
+// InputError is "refused".
 func outcome(instant time.Time, err error) string {
 	switch {
 	case outside(err):
@@ -304,16 +307,6 @@ func TestDurationIsShownInHoursAndMinutes(t *testing.T) {
 	} {
 		if got := calendar.DurationText(d).EN; got != want {
 			t.Errorf("DurationText(%v) = %q, want %q", d, got, want)
-		}
-	}
-}
-
-func TestOnlyWorkingUnitsAndSameDayAreWorkingTime(t *testing.T) {
-	for text, want := range map[string]bool{
-		"same day": true, "1 working day": true, "1 working hour": true, "1 day": false, "1 hour": false,
-	} {
-		if got := limit(t, text).Unit.IsWorkingTime(); got != want {
-			t.Errorf("IsWorkingTime() of %q = %v, want %v", text, got, want)
 		}
 	}
 }

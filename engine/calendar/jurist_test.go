@@ -5,6 +5,8 @@ import (
 	"time"
 )
 
+// See [row] for the notation of examples.
+
 // The calendar dates of twenty questions that a jurist answered by hand.
 func TestDueDatesMatchJuristsAnswers(t *testing.T) {
 	check(t, shipped(t, "vietnam"), []row{

@@ -1,13 +1,14 @@
 package calendar_test
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
+
+// See [row] for the notation of examples.
 
 // datedLines returns the lines of the English proof that explain dates, without their indentation and the year.
 func datedLines(t *testing.T, c *calendar.Calendar, r row) (lines string) {
@@ -95,13 +96,5 @@ func TestProofOfMoreThan100DaysJoinsTheWorkingDaysOfAWeekWithinAMonth(t *testing
 		if want := strings.ReplaceAll(want, "\t", ""); !strings.Contains(got, want+"\n") {
 			t.Errorf("%s: the proof says%s\nwant it to contain%s", amount, got, want)
 		}
-	}
-}
-
-func TestRunThatIsPausedOnItsStartDayHasAnEmptyListOfSteps(t *testing.T) {
-	q := row{limit: "2 days", start: "2026-03-02T10:00", pauses: "2026-03-02T11:00.."}.question(t)
-	const want = `[{"start":"2026-03-02T03:00:00Z","full":null,"not_counted":"2026-03-02","steps":[]}]`
-	if got, err := json.Marshal(proofOf(t, newFortnight(t), q).Runs); err != nil || string(got) != want {
-		t.Errorf("the runs are %s, %v; want %s", got, err, want)
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [row] and [outcome] for the notation of examples and times.
+
 // A proof counts the same days or minutes as the answer, on the dates that the oracle
 // names.
 func TestDueDateExplanationCountsSameDaysAndMinutesAsCalculation(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [row] for the notation of examples.
+
 func TestProofEndsWithTheCalendarItsZoneAndAnyWarning(t *testing.T) {
 	const warning = "PROVISIONAL: the days off of a year in this calculation have not been announced yet\n"
 	named := func(d *calendar.Data) { d.Zone = "Asia/Bangkok" }

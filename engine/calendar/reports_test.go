@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
+// See [row] for the notation of examples.
+
 // These are bugs that users of other systems reported, each with the correct due date. The dates are in March 2026, in
 // the calendar "weekdays".
 func TestDueDatesAreCorrectAroundLunchBreaksClosedHoursAndPausesThatBrokeOtherSystems(t *testing.T) {

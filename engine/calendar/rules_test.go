@@ -2,6 +2,8 @@ package calendar_test
 
 import "testing"
 
+// See [row] for the notation of examples.
+
 // Each row checks one rule for counting a time limit. 2 March 2026 is a Monday, and the calendar "weekdays" has no
 // holidays.
 func TestDueDateMatchesWorkedExamplesForEachTimeUnitAndCutOff(t *testing.T) {

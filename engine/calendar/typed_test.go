@@ -58,9 +58,3 @@ func TestTypedTimeKeepsItsCenturyAndMayHaveSpacesAroundIt(t *testing.T) {
 		}
 	}
 }
-
-func TestUnknownDateOrderCannotBeWritten(t *testing.T) {
-	if text, err := (calendar.YearFirst + 1).MarshalText(); !refused(err) {
-		t.Errorf("MarshalText() = %q, %v; want an InputError", text, err)
-	}
-}

@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [row] for the notation of examples.
+
 // zoned returns a calendar of weekdays from nine to five, as read back from a configuration log.
 func zoned(t *testing.T, zone string, rollForward bool) *calendar.Calendar {
 	t.Helper()

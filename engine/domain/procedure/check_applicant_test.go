@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestApplicantIsAskedOnlyForWhatTheyMayFillIn(t *testing.T) {
 	observe := func(l *licence) any {
 		l.Open.By, l.pass.By = []string{ByApplicant}, []string{ByApplicant}

@@ -7,6 +7,8 @@ import (
 	"testing"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestCaseMustBeAbleToEndWithDecision(t *testing.T) {
 	runLicence(t, reported("C09"), []licenceCase{
 		{"cancelling is no way out", func(l *licence) {

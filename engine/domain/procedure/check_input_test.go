@@ -5,6 +5,8 @@ import (
 	"testing"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestRestrictionsOfFieldMustSuitItsType(t *testing.T) {
 	for _, c := range []struct {
 		name  string

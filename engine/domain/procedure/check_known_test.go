@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestValueMustBeKnownWhereItIsUsed(t *testing.T) {
 	runLicence(t, reported("C21"), []licenceCase{
 		{"a step's limit", func(l *licence) {

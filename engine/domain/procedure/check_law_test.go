@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestVietnameseLawAppliesOnlyToVietnameseProcedures(t *testing.T) {
 	observe := func(l *licence) any {
 		l.pass.Issues = []IssuedDocument{SupplementRequest}

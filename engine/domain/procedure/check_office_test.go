@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestStateAtAnotherOfficeNeedsAnswerThatCannotFail(t *testing.T) {
 	observe := func(l *licence) any {
 		l.check.At = "police"

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestFinalStateHasNoKeyOfOpenState(t *testing.T) {
 	const fault = "C06 final states.granted"
 	runLicence(t, reported("C48"), []licenceCase{

@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestCompileReportsInvalidTasks(t *testing.T) {
 	// withTask gives the signing to a program, and then makes a change.
 	withTask := func(change func(*Definition, *StateDef, *TransitionDef)) func(*Definition) {

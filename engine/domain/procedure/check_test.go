@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestEveryDeclarationNeedsTitleInBothLanguages(t *testing.T) {
 	runLicence(t, reported("C05"), []licenceCase{
 		{"a class", func(l *licence) { l.Classes = []Named{{Name: "remote"}} }, "C05 untitled classes.remote"},

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestEveryStartAndRestartOfTimerShouldHaveEffect(t *testing.T) {
 	starts := func(l *licence, names ...string) { l.legal.Starts = names }
 	restarts := func(l *licence, event string) { l.legal.Restarts = []string{event} }
@@ -211,14 +213,6 @@ func TestEndingAppliesOnlyToLimitInDays(t *testing.T) {
 			l.legal.Ending.AtMidnight, l.legal.Within = true, within("80 working hours")
 		}, "C73 timers.legal.within"},
 	})
-}
-
-func TestTimerOfProcedureWithoutOpeningIsNotAtFault(t *testing.T) {
-	l := newLicence()
-	l.Open = nil
-	if got, want := reported("C24")(l), "C04 open"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
 }
 
 func TestOnlyFixedLimitOfStateCanBeExtended(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestSuspensionHasValidLimitAndIsMadeByPerson(t *testing.T) {
 	runLicence(t, reported("C27"), []licenceCase{
 		{"until a text", func(l *licence) {

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestParserDiagnosticHidesOnlyErrorsWithinUnreadableValue(t *testing.T) {
 	observe := func(l *licence) any {
 		l.sign.Owner = "nobody"

@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestDecimalIsComparedOnlyWithNumberOrDecimal(t *testing.T) {
 	const misuse = "C18 open.when [area can only be compared with a number or a decimal field]"
 	for guard, want := range map[string]string{

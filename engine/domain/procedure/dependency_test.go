@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func init() { testenv.FixProperties(20) }
 
 // catalogue holds definitions by name.

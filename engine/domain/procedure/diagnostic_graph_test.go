@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See [brief] for the notation of diagnostics.
+
 func TestCompileReportsInvalidStateGraph(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"no way to a state", func(d *Definition) { d.transitionDef("check", "request_supplement").To = "" }, `

@@ -33,7 +33,12 @@ func runDiagnostics(t *testing.T, cases []diagnosticCase) {
 	}
 }
 
-// brief lists diagnostics one per line, and marks warnings with a W.
+// brief lists diagnostics one per line, each as its code, the path of its key, and its arguments in brackets:
+//
+//	C22 open.when [yes] [urgent]    The error C22 at the key open.when, about the value yes and the field urgent.
+//	C47W states.check [check]       A W marks a warning.
+//
+// procedures/LANGUAGE.md says what each code means.
 func brief(diags []Diagnostic) string {
 	var lines []string
 	for _, f := range diags {

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [brief] for the notation of diagnostics.
+
 func TestCompileReportsInvalidStates(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"neither open nor final", func(d *Definition) { d.stateDef("granted").Outcome = "" }, `C06 states.granted`},

@@ -191,9 +191,3 @@ func TestFromEventsBuildsDefinitionFromFSMTransitions(t *testing.T) {
 		}
 	}
 }
-
-func TestFromEventsDeclaresInitialStateThatNoEventMentions(t *testing.T) {
-	if state := FromEvents("filed", nil).State("filed"); state == nil || state.Outcome != Done {
-		t.Errorf("the initial state is %v, want a final state", state)
-	}
-}

@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 // vector is one line of testdata/guard/vectors.jsonl: a guard, facts, and the expected result
 // (true, false or a GuardReason). An omitted field is unknown, and an omitted count is 0.
 type vector struct {

@@ -171,8 +171,9 @@ func runLicence(t *testing.T, observe func(*licence) any, cases []licenceCase) {
 	}
 }
 
-// reported observes the diagnostics that have one of the given codes, as brief lists them, but with their causes and
-// without the arguments of C04. It always includes the errors that would keep later checks from running.
+// reported observes the diagnostics that have one of the given codes, and the errors that would keep later checks from
+// running. They are written as by [brief], but without the arguments of C04. If a code has several causes, the cause
+// precedes the path, as "role" does in "C03 role states.sign.owner [nobody]".
 func reported(codes ...string) func(*licence) any {
 	return func(l *licence) any {
 		_, diags := l.compile()

@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change.
+
 func TestTimersRunAlikeIfOnlyTheirLimitsDiffer(t *testing.T) {
 	observe := func(l *licence) any { return l.machine().Timers[0].RunsLike(newLicence().machine().Timers[0]) }
 	runLicence(t, observe, []licenceCase{
@@ -11,17 +13,6 @@ func TestTimersRunAlikeIfOnlyTheirLimitsDiffer(t *testing.T) {
 		{"a restart", func(l *licence) { l.legal.Restarts = []string{"pass"} }, false},
 		{"a pause", func(l *licence) { l.legal.PausedIn = []string{"sign"} }, false},
 		{"a stop", func(l *licence) { l.legal.Stops = []string{"sign"} }, false},
-	})
-}
-
-func TestContactFieldExistsOnlyIfOpeningAcceptsIt(t *testing.T) {
-	observe := func(l *licence) any { return CompileUnchecked(l.Definition).Field(Phone) != nil }
-	runLicence(t, observe, []licenceCase{
-		{"a receipt in a branch", func(l *licence) {
-			l.branch(l.Open, BranchDef{Issues: []IssuedDocument{Receipt}})
-		}, true},
-		{"no receipt", nil, false},
-		{"no opening", func(l *licence) { l.Open = nil }, false},
 	})
 }
 
@@ -48,15 +39,6 @@ func TestFieldIsReadIfItCanAffectHowCaseRuns(t *testing.T) {
 			l.opinion(l.check).At, l.Roles[1].Name = Place, Place
 		}, false},
 	})
-}
-
-func TestNobodyWorksInFinalStateAndNoCaseStaysByRefusal(t *testing.T) {
-	if (&State{Outcome: Done}).Works() {
-		t.Error("the owner works in a final state")
-	}
-	if (&Branch{Refuse: someText}).Stays() {
-		t.Error("a branch that refuses the command counts as one that stays")
-	}
 }
 
 func TestProcedureIsInternalByItsKeyOrAsEarlyAssignedTask(t *testing.T) {

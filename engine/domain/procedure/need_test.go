@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change.
+
 func TestTransitionThatTakesResultNumberAlsoAcceptsReason(t *testing.T) {
 	sign := Transition{Needs: needs(ResultNumber)}
 	for input, want := range map[string]bool{ResultNumber: true, NeedReason: true, "plan": false} {

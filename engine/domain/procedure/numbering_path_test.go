@@ -5,8 +5,11 @@ import (
 	"testing"
 )
 
+// See [licence] for the procedure that these tests change.
+
 func TestEveryOpenStateIsInExactlyOnePath(t *testing.T) {
-	// observe lists each path as its steps and the state that follows them.
+	// observe lists the numbered steps of each path, and after an arrow the state that follows them. The main path has
+	// the steps 1, 2 and so on, and the side paths have A1, B1 and so on.
 	observe := func(l *licence) any {
 		var words []string
 		for _, path := range NewPaths(l.machine(), l.Definition) {

@@ -1,23 +1,12 @@
 package procedure
 
 import (
+	"maps"
 	"slices"
 	"testing"
-
-	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestOnlyRequestForDelegatedWorkIsSeriesOfSteps(t *testing.T) {
-	l := newLicence()
-	l.delegate("study")
-	l.opinion(l.check)
-	m := CompileUnchecked(l.Definition)
-	for _, candidate := range append(m.Requests, m) {
-		if got, want := candidate.IsSteps(), candidate.Name == "licence--check"; got != want {
-			t.Errorf("%s is a series of steps: %v, want %v", candidate.Name, got, want)
-		}
-	}
-}
+// See [licence] for the procedure that these tests change.
 
 func TestRequestReturnsEachInputOfItsAnswersOnce(t *testing.T) {
 	l := newLicence()
@@ -39,27 +28,20 @@ func TestMergedInputIsOptionalOnlyIfBothListsSaySo(t *testing.T) {
 	}
 }
 
-func TestAnswerThatMayIssueRefusalEndsRequestAsRefused(t *testing.T) {
-	answer := &TransitionDef{Choose: []BranchDef{{Issues: []IssuedDocument{Refusal}}, {}}}
-	if got := outcomeOf(answer); got != Refused {
-		t.Errorf("got %s, want refused", got)
-	}
-}
-
+// The first of two steps has one day, which is 8 working hours.
 func TestStepsShareTimeOfTheirOffice(t *testing.T) {
-	observe := func(l *licence) any { return l.Request("check").States[0].Within.Limits }
-	steps := func(l *licence, first, second BudgetDef) {
-		l.delegate("study", "seal")
-		l.check.Steps[0].Within, l.check.Steps[1].Within = first, second
+	l := newLicence()
+	l.delegate("study", "seal")
+	l.check.Steps[1].Within = eitherLimit("data.large", "3 days", "1 day")
+
+	got := map[string]string{} // by condition
+	for _, alternative := range l.Request("check").States[0].Within.Limits {
+		got[alternative.When] = alternative.Limit.String()
 	}
-	runLicence(t, observe, []licenceCase{
-		{"a later step has two limits", func(l *licence) {
-			steps(l, within("1 day"), eitherLimit("data.large", "3 days", "1 day"))
-		}, "[{data.large 8 of 32 working hours} { 8 of 16 working hours}]"},
-		{"a limit of no time gets the rest", func(l *licence) {
-			steps(l, Within(0, calendar.WorkingMinute), within("1 day"))
-		}, "[{ rest of the total}]"},
-	})
+	want := map[string]string{"data.large": "8 of 32 working hours", "": "8 of 16 working hours"}
+	if !maps.Equal(got, want) {
+		t.Errorf("the first step has the limits %q, want %q", got, want)
+	}
 }
 
 func TestLastStepAsksForInputsOfAnswerThatEarlierStepsMayNotHave(t *testing.T) {

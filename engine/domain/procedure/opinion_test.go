@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestOpinionNeedsKnownOfficeValidLimitAndValidInputNames(t *testing.T) {
 	const at = "states.check.opens.view"
 	runLicence(t, reported("C10"), []licenceCase{

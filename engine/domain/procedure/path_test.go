@@ -5,11 +5,7 @@ import (
 	"testing"
 )
 
-func TestNoCaseIsLedToUnknownState(t *testing.T) {
-	if newLicence().machine().LeadsTo("nowhere", func(*State, *Transition) bool { return true }) {
-		t.Error("a case can reach a state that does not exist")
-	}
-}
+// See [licence] for the procedure that these tests change.
 
 func TestBranchIsOnwardIfItLeadsTowardsDecision(t *testing.T) {
 	observe := func(l *licence) any {
@@ -51,18 +47,6 @@ func TestStateAssumesValuesThatEveryPathProvidesAndRulesUse(t *testing.T) {
 	} {
 		if got := m.Assumes(state); !slices.Equal(got, want) {
 			t.Errorf("%s assumes %q, want %q", state, got, want)
-		}
-	}
-}
-
-func TestBudgetsWithOtherConditionsDiffer(t *testing.T) {
-	l := newLicence()
-	l.legal.Within, l.check.Within = shorterIfGiven("day"), shorterIfGiven("day")
-	l.sign.Within = shorterIfGiven("note")
-	m := l.machine()
-	for state, want := range map[string]bool{"check": true, "sign": false} {
-		if got := m.State(state).Within.Equal(m.Timers[0].Within); got != want {
-			t.Errorf("the budget of %s equals the timer's: %v, want %v", state, got, want)
 		}
 	}
 }

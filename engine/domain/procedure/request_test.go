@@ -6,6 +6,8 @@ import (
 	"testing"
 )
 
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
 func TestProcedureIsGeneratedOnlyForRequests(t *testing.T) {
 	observe := func(l *licence) any {
 		names := []string{"check", "view", AdvisoryRequest}
@@ -23,13 +25,16 @@ func TestProcedureIsGeneratedOnlyForRequests(t *testing.T) {
 }
 
 func TestRequestHasNationalStatusesOnlyIfItsParentDoes(t *testing.T) {
-	// The states are asked, agreed, objected and recalled.
 	observe := func(l *licence) any {
-		return mapSlice(l.Request(AdvisoryRequest).States, func(s StateDef) int { return int(s.NationalStatus) })
+		statuses := map[string]int{}
+		for _, state := range l.Request(AdvisoryRequest).States {
+			statuses[state.Name] = int(state.NationalStatus)
+		}
+		return statuses
 	}
 	runLicence(t, observe, []licenceCase{
-		{"without", nil, "[0 0 0 0]"},
-		{"with", func(l *licence) { l.check.NationalStatus = 4 }, "[4 10 8 8]"},
+		{"without", nil, "map[agreed:0 asked:0 objected:0 recalled:0]"},
+		{"with", func(l *licence) { l.check.NationalStatus = 4 }, "map[agreed:10 asked:4 objected:8 recalled:8]"},
 	})
 }
 

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [brief] for the notation of diagnostics.
+
 // Compile never panics on a definition built in Go, is deterministic, and returns a machine
 // exactly when there is no error.
 func TestCompileIsDeterministicAndNeverPanics(t *testing.T) {

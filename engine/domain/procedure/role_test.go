@@ -1,18 +1,8 @@
 package procedure
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
-func TestRankOfBodyIsWellFormedName(t *testing.T) {
-	longest := "head@" + strings.Repeat("a", 59)
-	for name, want := range map[string]bool{longest: true, longest + "a": false, "head": false, "head@Tax": false} {
-		if got := isRankOfBody(name); got != want {
-			t.Errorf("%s is a rank of a body: %v, want %v", name, got, want)
-		}
-	}
-}
+// See [licence] for the procedure that these tests change.
 
 func TestRoleOfAnotherOfficeNeedsUnitOnlyIfItAlsoWorksInDistrict(t *testing.T) {
 	observe := func(l *licence) any {

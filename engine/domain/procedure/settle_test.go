@@ -2,6 +2,8 @@ package procedure
 
 import "testing"
 
+// See [licence] for the procedure that these tests change.
+
 func TestWaitForApplicantSettlesCaseUnlessOfficeWorkCanFollow(t *testing.T) {
 	runLicence(t, func(l *licence) any { return l.machine().Settles("wait") }, []licenceCase{
 		{"the case can only end", func(l *licence) { l.wait("granted") }, true},

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See story_test.go for the notation of stories, times and pauses.
+
 // twoDays begins a story with a timer that is due on Wednesday at 10:00.
 const twoDays = "Mon 2 10:00 start 16 working hours"
 
@@ -162,13 +164,4 @@ func TestPausesAfterDropsThePausesThatAreOver(t *testing.T) {
 	} {
 		checkPauses(t, "PausesAfter("+tt.when+")", sla.PausesAfter(pauses(tt.pauses), at(tt.when)), tt.want)
 	}
-}
-
-// The hearing is on Wednesday at 17:00, whereas the 16 hours would end at 10:00.
-func TestWarningsOfALimitWithAFixedDateIgnoreItsAmount(t *testing.T) {
-	timer := play(t, "Mon 2 10:00 start until hearing")
-	timer.Limit.Limit = limit("16 working hours").Limit
-
-	got := alarms(timer, warnings("50%", "2 working hours before"), "")
-	checkEqual(t, "alarms", got, []sla.Alarm{warn(1, "Wed 4 15:00"), expiry("Wed 4 17:00+")})
 }

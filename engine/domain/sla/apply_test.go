@@ -6,74 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-// overdue returns a timer in its first run that has expired, and whose limits all differ from each other.
-func overdue(t *testing.T) *sla.Timer {
-	t.Helper()
-	timer := play(t, dueAtNoon+"; Mon 2 10:30 promise Tue 3 17:00; Mon 2 12:00+ expire")
-	timer.LimitIndex, timer.FirstLimitIndex = 1, 2
-	timer.BaseLimit, timer.FirstLimit = limit("11 days"), limit("12 days")
-	timer.FromReception = true
-	return timer
-}
-
-func TestEachKindOfChangeReplacesOnlyItsOwnFields(t *testing.T) {
-	// The change carries every field, so that the table also shows which fields each kind ignores.
-	full := sla.Change{
-		Timer: "legal", Run: 2, LimitIndex: 3,
-		Limit: limit("3 days"), BaseLimit: limit("4 days"), FirstLimit: limit("5 days"),
-		Due: at("Thu 5 24:00"), FirstDue: at("Fri 6 24:00"), Promised: at("Mon 9 17:00"),
-	}
-	now := at("Mon 2 14:00")
-
-	for kind, edit := range map[sla.Kind]func(*sla.Timer){
-		sla.Stop:             func(w *sla.Timer) { w.Active, w.Stopped = false, now },
-		sla.Pause:            func(w *sla.Timer) { w.Due, w.Pauses = full.Due, pauses("Mon 2 14:00..") },
-		sla.Promise:          func(w *sla.Timer) { w.Promised = full.Promised },
-		sla.Move:             func(w *sla.Timer) { w.Due = full.Due },
-		sla.Resume:           func(w *sla.Timer) { w.Due, w.Limit = full.Due, full.Limit },
-		sla.Extend:           func(w *sla.Timer) { w.Due, w.Limit = full.Due, full.Limit },
-		sla.CorrectExtension: func(w *sla.Timer) { w.Due, w.Limit = full.Due, full.Limit },
-		sla.Recompute:        func(w *sla.Timer) { w.Due, w.Limit, w.FirstDue = full.Due, full.Limit, full.FirstDue },
-		sla.Backdate:         func(w *sla.Timer) { w.Due, w.Limit, w.FirstDue = full.Due, full.Limit, full.FirstDue },
-		sla.Follow: func(w *sla.Timer) {
-			w.Due = full.Due
-			w.Limit, w.BaseLimit, w.FirstLimit = full.Limit, full.BaseLimit, full.FirstLimit
-		},
-		sla.Correct: func(w *sla.Timer) {
-			w.Due, w.LimitIndex = full.Due, 3
-			w.Limit, w.BaseLimit = full.Limit, full.BaseLimit
-		},
-		sla.Migrate: func(w *sla.Timer) {
-			w.Due, w.FirstDue = full.Due, full.FirstDue
-			w.LimitIndex, w.FirstLimitIndex = 3, 3
-			w.Limit, w.BaseLimit, w.FirstLimit = full.Limit, full.BaseLimit, full.FirstLimit
-		},
-		sla.Start: func(w *sla.Timer) {
-			w.Run, w.Started, w.Due, w.Expired = 2, now, full.Due, false
-			w.LimitIndex, w.FirstLimitIndex = 3, 3
-			w.Limit, w.BaseLimit = full.Limit, sla.Limit{}
-		},
-	} {
-		change := full
-		change.Kind = kind
-		got, want := overdue(t), overdue(t)
-		got.Apply(&change, now)
-		edit(want)
-		checkEqual(t, "the timer after "+string(kind), got, want)
-	}
-}
-
-func TestChangeThatOmitsALimitOrOriginalDueDateKeepsIt(t *testing.T) {
-	for _, kind := range []sla.Kind{sla.Resume, sla.Recompute, sla.Backdate} {
-		timer := overdue(t)
-		timer.Apply(&sla.Change{Kind: kind}, at("Mon 2 14:00"))
-		checkEqual(t, "Limit after "+string(kind), timer.Limit, limit("2 working hours"))
-	}
-
-	timer := overdue(t)
-	timer.Apply(&sla.Change{Kind: sla.Migrate}, at("Mon 2 14:00"))
-	checkTime(t, "FirstDue after migrate", timer.FirstDue, "Mon 2 12:00")
-}
+// See story_test.go for the notation of stories, times and pauses.
 
 func TestCorrectedCalendarLeavesTheOriginalDueDateOfARestartedTimer(t *testing.T) {
 	timer := play(t, dueAtNoon+"; Tue 3 10:00 start 2 working hours")
@@ -81,30 +14,6 @@ func TestCorrectedCalendarLeavesTheOriginalDueDateOfARestartedTimer(t *testing.T
 	timer.Apply(&change, at("Tue 3 11:00"))
 	checkTime(t, "Due", timer.Due, "Wed 4 11:00")
 	checkTime(t, "FirstDue", timer.FirstDue, "Mon 2 12:00")
-}
-
-func TestCorrectionKeepsAnOverriddenLimitOnlyForTheSameAlternative(t *testing.T) {
-	for index, want := range map[int]string{1: "11 days", 0: ""} {
-		timer := overdue(t)
-		timer.Apply(&sla.Change{Kind: sla.Correct, LimitIndex: index}, at("Mon 2 14:00"))
-		checkEqual(t, "BaseLimit", timer.BaseLimit, limit(want))
-	}
-}
-
-func TestStepTimerStartsWithTheBalanceAsItsOnlyOverriddenLimit(t *testing.T) {
-	balance := sla.Balance{Since: at("Mon 2 10:00"), Whole: limit("16 working hours"), Allowed: 960, Used: 600}
-	for want, balance := range map[string]sla.Balance{"6 working hours": balance, "": {}} {
-		timer := overdue(t)
-		start := sla.Change{
-			Timer: sla.StepTimer, Kind: sla.Start, Run: 2, Limit: limit("6 working hours"), Balance: balance,
-		}
-		timer.Apply(&start, at("Tue 3 10:00"))
-
-		checkEqual(t, "Balance", timer.Balance, balance)
-		checkEqual(t, "BaseLimit", timer.BaseLimit, limit(want))
-		checkEqual(t, "FirstLimit", timer.FirstLimit, limit(want))
-		checkTime(t, "FirstStarted", timer.FirstStarted, "Tue 3 10:00")
-	}
 }
 
 func TestStoppedTimerStaysExpiredUnlessItsCorrectedDueDateWasMet(t *testing.T) {

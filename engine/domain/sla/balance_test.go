@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See story_test.go for the notation of stories, times and pauses.
+
 var (
 	ann   = sla.Holder{Unit: "planning", Officer: "ann"}
 	bob   = sla.Holder{Unit: "planning", Officer: "bob"}
@@ -180,38 +182,39 @@ func TestEachHolderUsesOnlyTheirOwnTimeAndABriefStayInTheQueue(t *testing.T) {
 	annsHour := held(ann, whole, "Mon 2 09:00..Mon 2 10:00")
 	brief := held(queue, whole, "Mon 2 10:00..Mon 2 14:00")
 
+	type used = map[sla.Holder]int64 // a holder who is not listed has used nothing
 	for _, tt := range []struct {
-		name            string
-		stays           []stay
-		ann, bob, queue int64
+		name  string
+		stays []stay
+		want  used
 	}{
 		{
 			"turns in one step",
 			[]stay{
 				annsHour, held(bob, whole, "Mon 2 10:00..Mon 2 15:00"), held(ann, whole, "Mon 2 15:00..Mon 2 17:00"),
 			},
-			3 * hour, 5 * hour, 0,
+			used{ann: 3 * hour, bob: 5 * hour},
 		},
-		{"another step", []stay{annsHour, held(ann, whole, "Mon 2 10:00..Mon 2 15:00").inStep("sign")}, hour, 0, 0},
-		{"nobody took the case from the queue", []stay{brief}, 0, 0, 4 * hour},
-		{"taken after a brief stay", []stay{brief.takenBy("ann")}, 4 * hour, 0, 0},
+		{"another step", []stay{annsHour, brief.takenBy("ann").inStep("sign")}, used{ann: hour}},
+		{"nobody took the case from the queue", []stay{brief}, used{queue: 4 * hour}},
+		{"taken after a brief stay", []stay{brief.takenBy("ann")}, used{ann: 4 * hour}},
 		{
-			"taken a minute later", []stay{held(queue, whole, "Mon 2 10:00..Mon 2 14:01").takenBy("ann")}, 0, 0,
-			4*hour + 1,
+			"taken a minute later", []stay{held(queue, whole, "Mon 2 10:00..Mon 2 14:01").takenBy("ann")},
+			used{queue: 4*hour + 1},
 		},
-		{"taken by somebody who has a turn", []stay{annsHour, brief.takenBy("ann")}, hour, 0, 4 * hour},
+		{"taken by somebody who has a turn", []stay{annsHour, brief.takenBy("ann")}, used{ann: hour, queue: 4 * hour}},
 		{
 			"taken after two stays that are brief together",
 			[]stay{
 				held(queue, whole, "Mon 2 09:00..Mon 2 11:00"),
 				held(queue, "14 working hours", "Tue 3 09:00..Tue 3 11:00").after(2 * hour).takenBy("bob"),
 			},
-			0, 4 * hour, 0,
+			used{bob: 4 * hour},
 		},
 	} {
-		for holder, want := range map[sla.Holder]int64{ann: tt.ann, bob: tt.bob, queue: tt.queue} {
+		for _, holder := range []sla.Holder{ann, bob, queue} {
 			checkEqual(t, fmt.Sprintf("%s: UsedBy(%v)", tt.name, holder),
-				counter.UsedBy(holder, "check", visits(tt.stays)), want)
+				counter.UsedBy(holder, "check", visits(tt.stays)), tt.want[holder])
 		}
 	}
 }

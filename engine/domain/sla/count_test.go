@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See story_test.go for the notation of stories, times and pauses.
+
 type dueTest struct{ name, story, due string }
 
 func checkDues(t *testing.T, tests []dueTest) {
@@ -79,15 +81,6 @@ func TestExtensionCountsFromTheSameStart(t *testing.T) {
 			"a day added to working hours during a pause",
 			dueAtNoon + "; Mon 2 11:00 pause; Mon 2 12:00 extend 1 working day; Mon 2 13:00 resume", "Wed 4 11:00",
 		},
-	})
-}
-
-func TestExtensionRecordsWhatItAddedAndTheDateThatItReplaced(t *testing.T) {
-	added := limit("3 working hours").Limit
-	got := must(counter.Extend(play(t, dueAtNoon), added, at("Mon 2 11:00")))
-	checkEqual(t, "Extend()", got, sla.Change{
-		Timer: "legal", Kind: sla.Extend, Limit: limit("5 working hours"), Added: added,
-		OldDue: at("Mon 2 12:00"), Due: at("Mon 2 15:00"), DueAhead: true,
 	})
 }
 

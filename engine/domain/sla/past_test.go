@@ -5,9 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
+
+// See story_test.go for the notation of stories, times and pauses.
 
 // replacedFourTimes misses two limits. Its steps 2 to 5 each replace a limit.
 const replacedFourTimes = "Mon 2 10:00 start 1 day" + // due on Tuesday 3
@@ -21,35 +22,6 @@ func added(limits []sla.PastLimit) (amounts []string) {
 		amounts = append(amounts, past.Added.String())
 	}
 	return amounts
-}
-
-func TestReplacedLimitIsKeptAsItWasWhenItEnded(t *testing.T) {
-	const paused = dueAtNoon + "; Mon 2 13:00 pause"
-	now := at("Mon 2 15:00")
-	hour := limit("1 working hour").Limit
-
-	for _, tt := range []struct {
-		name, story string
-		kind        sla.Kind
-		stopped     string
-		extendedBy  string
-		added       calendar.Limit
-	}{
-		{"extended", paused, sla.Extend, "Mon 2 15:00", "event", hour},
-		{"following another timer's extension", paused, sla.Follow, "Mon 2 15:00", "", calendar.Limit{}},
-		{"restarted after a stop", paused + "; Mon 2 14:00 stop", sla.Start, "Mon 2 14:00", "", calendar.Limit{}},
-	} {
-		timer := play(t, tt.story)
-		timer.KeepLimit(&sla.Change{Kind: tt.kind, Added: hour}, "event", 7, now)
-
-		want := play(t, tt.story)
-		want.Past = []sla.PastLimit{{
-			Run: 1, Limit: limit("2 working hours"), Started: at("Mon 2 10:00"), Due: at("Mon 2 12:00"),
-			Stopped: at(tt.stopped), Pauses: pauses("Mon 2 13:00.." + tt.stopped),
-			ExtendedBy: tt.extendedBy, Added: tt.added, Seq: 7,
-		}}
-		checkEqual(t, tt.name+": the timer", timer, want)
-	}
 }
 
 func TestCopiesOfATimerKeepTheirOwnPastLimits(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 //
 // All dates are in March 2026. The office is open from Monday to Friday, 09:00 to 17:00, and has no holidays. A time
 // with a plus sign, such as "12:00+", is one tick later. The empty string stands for no time, or no limit.
+// A pause is written "FROM..TO", or "FROM.." while it lasts.
 
 // counter counts on the office's calendar, for a case whose hearing is on Wednesday 4 March.
 var counter = sla.Counter{Calendar: office(), Fields: fieldDates{"hearing": at("Wed 4 17:00"), "unset": {}}}

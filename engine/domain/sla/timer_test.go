@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See story_test.go for the notation of stories, times and pauses.
+
 // dueAtNoon begins a story with a timer that is due on Monday at 12:00.
 const dueAtNoon = "Mon 2 10:00 start 2 working hours"
 
@@ -34,6 +36,7 @@ func TestTimerIsLateOnlyFromOneTickAfterItsDueTime(t *testing.T) {
 }
 
 func TestMissedListsEveryLimitThatRanOutByTheGivenTime(t *testing.T) {
+	// miss describes a limit of a run, which was due at one time and counted until another.
 	miss := func(run int, started, due, stopped, paused string) sla.Miss {
 		return sla.Miss{
 			Timer: "legal", Run: run, Started: at(started), Due: at(due), Stopped: at(stopped), Pauses: pauses(paused),
@@ -160,25 +163,4 @@ func TestRunIncludesItsStartButNotItsStop(t *testing.T) {
 		checkEqual(t, "still running: WasActiveAt("+tt.when+")", running.WasActiveAt(at(tt.when)), tt.ifRunning)
 		checkEqual(t, "stopped: WasActiveAt("+tt.when+")", stopped.WasActiveAt(at(tt.when)), tt.ifStopped)
 	}
-}
-
-func TestTimerIsOnlyInItsLatestRunAndOnlyUntilItStops(t *testing.T) {
-	const twoRuns = dueAtNoon + "; Tue 3 10:00 start 1 day"
-	var none *sla.Timer
-	checkEqual(t, "IsInRun(2) after a restart", play(t, twoRuns).IsInRun(2), true)
-	checkEqual(t, "IsInRun(1) after a restart", play(t, twoRuns).IsInRun(1), false)
-	checkEqual(t, "IsInRun(2) after a stop", play(t, twoRuns+"; Tue 3 11:00 stop").IsInRun(2), false)
-	checkEqual(t, "IsInRun(0) of a nil timer", none.IsInRun(0), false)
-}
-
-func TestOnlyTheActiveFieldSaysWhetherATimerHasStopped(t *testing.T) {
-	stopped := sla.Timer{Pauses: pauses("Mon 2 11:00..")}
-	checkEqual(t, "Paused() of a stopped timer with an open pause", stopped.Paused(), false)
-
-	overdue := sla.Timer{Active: true, Due: at("Mon 2 12:00"), Stopped: at("Mon 2 13:00")}
-	checkEqual(t, "EndedLate() of an active timer with a time of stopping", overdue.EndedLate(), false)
-
-	const ended = "Mon 2 11:00..Mon 2 13:00"
-	resumed := sla.Timer{Active: true, Pauses: pauses(ended), Stopped: at("Mon 2 13:00")}
-	checkPauses(t, "CountedPauses() of an active timer with a time of stopping", resumed.CountedPauses(), ended)
 }

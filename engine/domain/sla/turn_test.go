@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// See story_test.go for the notation of stories, times and pauses.
+
 // A step gets the rest of a total of 80 hours. The last holder has already had the case for 18.
 func ExampleBudget_Allowance() {
 	rest := sla.Budget{IsRest: true, Limit: 80 * time.Hour, TotalLeft: 30 * time.Hour}
