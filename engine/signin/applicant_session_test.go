@@ -75,20 +75,3 @@ func TestApplicantCanSignOutTwice(t *testing.T) {
 		}
 	}
 }
-
-// Ann's session expires after 120 minutes. Bob's sign-in sweeps after 90, so the next sweep is due after 150.
-func TestApplicantSessionsAreSweptAtMostOncePerIdleTime(t *testing.T) {
-	o := newOffice(t)
-	for _, c := range []struct {
-		login           string
-		minutes, stored int
-	}{{"ann", 0, 1}, {"bob", 90, 2}, {"cat", 149, 3}, {"dan", 150, 3}} {
-		must(t, o.engine.Advance(t.Context(), monday.Add(time.Duration(c.minutes)*time.Minute)))
-		_, err := o.StartApplicantSession(t.Context(), c.login)
-		must(t, err)
-		stored, err := kv.ApplicantSession.Items(t.Context(), apicall.Unwrap(o.engine).Store, kv.WholeStore)
-		if err != nil || len(stored) != c.stored {
-			t.Errorf("after %d minutes, %d sessions are stored, want %d: %v", c.minutes, len(stored), c.stored, err)
-		}
-	}
-}

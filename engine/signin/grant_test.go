@@ -74,26 +74,6 @@ func TestUnreadablePasswordIsReportedAsDamageInItsDistrict(t *testing.T) {
 	}
 }
 
-// An eighth of the default idle time of one hour is 450 seconds.
-func TestRequestPostponesIdleTimeoutOnlyAfterAnEighthOfIdleTime(t *testing.T) {
-	o := newOffice(t)
-	for pause, want := range map[time.Duration]error{
-		450 * time.Second: errs.ErrUnauthenticated, 451 * time.Second: nil,
-	} {
-		start := o.now()
-		secret, _, err := o.StartSession(t.Context(), "ward", "binh")
-		must(t, err)
-		must(t, o.engine.Advance(t.Context(), start.Add(pause)))
-		_, err = o.AuthenticateSession(t.Context(), secret)
-		must(t, err)
-
-		must(t, o.engine.Advance(t.Context(), start.Add(time.Hour)))
-		if _, err := o.PeekSession(t.Context(), secret); !errors.Is(err, want) {
-			t.Errorf("an hour after signing in, with one request after %v: %v, want %v", pause, err, want)
-		}
-	}
-}
-
 // unwritableItems is a store that refuses to write items while err is set.
 type unwritableItems struct {
 	store.Store

@@ -576,3 +576,23 @@ func TestPasswordIsHashedInTwoPassesOver19MiB(t *testing.T) {
 		t.Errorf("the password was hashed with %+v, %v; want %+v", got, err, want)
 	}
 }
+
+func TestPasswordNeedsTwelveCharactersFiveOfThemDistinctAndAtMost1000Bytes(t *testing.T) {
+	o := newOffice(t)
+	for _, c := range []struct {
+		name, password string
+		want           error
+	}{
+		{"eleven characters", "xoài tím ướ", errs.ErrInvalid},
+		{"twelve characters", "xoài tím ướt", nil},
+		{"four distinct characters", "zqxkzqxkzqxk", errs.ErrInvalid},
+		{"five distinct characters", "zqxkvzqxkvzq", nil},
+		{"1,000 bytes", strings.Repeat("zqxkv", 200), nil},
+		{"1,001 bytes", strings.Repeat("zqxkv", 200) + "z", errs.ErrInvalid},
+	} {
+		invitation := o.invite(o.operator(), "ward", "binh")
+		if _, err := o.SetPassword(t.Context(), invitation, "", c.password, ""); !errors.Is(err, c.want) {
+			t.Errorf("a password of %s: %v, want %v", c.name, err, c.want)
+		}
+	}
+}

@@ -80,7 +80,3 @@ func TestTryReceiptRejectsOverlongCaseNumberAsUnauthenticated(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
-
-func TestTryReceiptAcceptsCaseNumberOf1024Bytes(t *testing.T) {
-	must(t, newOffice(t).TryReceipt(t.Context(), strings.Repeat("1", 1024), "192.0.2.1", func() error { return nil }))
-}

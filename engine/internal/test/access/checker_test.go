@@ -16,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [ward] for who is who.
+
 // Each row lists all the callers who may perform an operation in the ward. The operator always may.
 func TestWhoMayDoWhat(t *testing.T) {
 	w := newTown(t)

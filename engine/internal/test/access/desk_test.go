@@ -17,6 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// See [ward] for who is who.
+
 func TestDeskReceivesOnlyForOtherDistrictsOfItsProvinceInThisDatabase(t *testing.T) {
 	w := newTown(t)
 	for district, province := range map[string]string{"near": "north", "gone": "north", "far": "south"} {

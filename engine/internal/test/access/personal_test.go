@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// See [ward] for who is who.
+
 // All three cases are at the ward's desk. The third was received by the desk of the neighbouring ward.
 func TestWhoMayLearnWhatAboutCase(t *testing.T) {
 	w := newTown(t)

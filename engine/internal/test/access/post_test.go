@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
+// See [ward] for who is who.
+
 func TestAdministratorOfMemberWardLeavesAdoptionAndMigrationToProvince(t *testing.T) {
 	w := newTown(t)
 	w.Load(`language: 1

@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// See [ward] for who is who.
+
 func TestSearchMatchesOnlyWhatCallerMayLearnOfConfidentialCase(t *testing.T) {
 	w := newTown(t)
 	w.open("ward", "licence")

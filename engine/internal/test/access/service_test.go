@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [ward] for who is who.
+
 func TestWorkerReadsCaseDuringItsTaskAndThenSeesOnlyProgress(t *testing.T) {
 	w := newTown(t)
 	key := w.open("ward", "licence")

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [matter.play] for the notation of stories.
+
 // Lea asks at hour 1, so the office's five days end with her step, at hour 48. She last touches the case at hour 40.
 func TestOfficerGetsNoIdleFindingWhileWaitingForLateAnswerOfConsultedOffice(t *testing.T) {
 	const asks = "1 lea request.ask request=county:police reason; "

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [matter.play] for the notation of stories.
+
 func TestCaseRowFilterAndAuditAgreeOnLoops(t *testing.T) {
 	const (
 		returnedOnce  = "1 lea submit draft=1; 2 sam back reason; 3 lea submit draft=2"

@@ -23,6 +23,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
+// See [matter.play] for the notation of stories.
+
 // Each kind of buck-passing is followed by similar stories that are honest. A step allows 48 hours, so sitting on a
 // case means keeping it for more than 24.
 func TestLateOrRepeatedHandoversAreReportedAsBuckPassingButLegitimateOnesAreNot(t *testing.T) {
@@ -113,7 +115,7 @@ func TestLateOrRepeatedHandoversAreReportedAsBuckPassingButLegitimateOnesAreNot(
 	}
 }
 
-// summarise lists the indicator of each finding, followed by its party if it has one.
+// summarise lists the indicator of each finding, followed by its party if it has one, as in "passed-on land/lea".
 func summarise(found []view.Finding) string {
 	var words []string
 	for _, f := range found {
@@ -360,7 +362,17 @@ func playMatter(t *testing.T, story string) *matter {
 	return m
 }
 
-// play sends commands that are separated by "; ", and follows the case if it is transferred.
+// play sends commands that are separated by "; ", and follows the case if it is transferred. Each has a working hour,
+// an officer, an event and its input:
+//
+//	25 lea forward unit=roads reason    At hour 25, Lea forwards the case to Roads. "reason" supplies some reason.
+//	3 lea submit draft=2                The draft is a file with the content 2, so that draft=1 is another file.
+//	9 south/dan open plan=1 unit=land   Dan of the southern ward opens the application's next case.
+//	2 lea ask roads                     Lea asks Roads for an opinion that the procedure does not require.
+//	5 county/pat @object reason         An event after "@" goes to the latest request.
+//	1 lea leave                         Leave is entered for Lea, from hour 8 to hour 32.
+//
+// [wardOfMatter] and [countyOfMatter] say who works where.
 func (m *matter) play(story string) {
 	for line := range strings.SplitSeq(story, "; ") {
 		m.do(strings.Fields(line))
@@ -377,8 +389,7 @@ func (m *matter) load(text string) {
 	m.must(err)
 }
 
-// do sends a command that is written "HOUR [DISTRICT/]ACTOR EVENT INPUT…". An event after "@" goes to the latest
-// request.
+// do sends one command of [matter.play].
 func (m *matter) do(words []string) {
 	hour, err := strconv.Atoi(words[0])
 	m.must(err)

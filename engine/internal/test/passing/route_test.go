@@ -16,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
+// See [matter.play] for the notation of stories.
+
 // Stories for playMatter. Sam heads the ward, Hal heads Land, and Ray heads Roads.
 const (
 	misrouted    = "1 lea forward unit=roads reason; 2 ray forward unit=parks reason"

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [matter.play] for the notation of stories.
+
 func TestRequestIsNotPiecemealIfEitherRequestRelaysObjection(t *testing.T) {
 	const (
 		objection = "4 lea consult; 5 county/pat @object reason; "
