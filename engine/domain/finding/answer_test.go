@@ -16,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
+// See [world.do] for the notation of stories.
+
 // An answer is attached to its finding, and changes no finding. The finding's ID stays valid whatever happens to the
 // case.
 func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
@@ -133,5 +135,46 @@ func TestAnswerStillAppliesToDelayThatCitesFewerEntries(t *testing.T) {
 	answers := []*journal.Entry{{Kind: journal.Answered, Questions: []journal.Question{asked}}}
 	if land, works := finding.IsAnswered(found, 0, answers), finding.IsAnswered(found, 1, answers); !land || works {
 		t.Errorf("the answer applies to Land: %t, and to Works: %t; want only Land", land, works)
+	}
+}
+
+// findingOn returns a finding of a built-in detector that names unit.
+func findingOn(detector, unit string, evidence ...int64) finding.Finding {
+	parties := []finding.Party{{Part: finding.Held, Unit: unit}}
+	return finding.Finding{Indicator: detector, Family: finding.FamilyOf(detector), Parties: parties, Evidence: evidence}
+}
+
+// The id "idle:2@works" names the indicator idle, entry 2 and the unit Works. want is an index of found, or -1.
+func TestIDLeadsToClosestFindingThatCitesItsEntries(t *testing.T) {
+	type findings = []finding.Finding
+	idle := func(evidence ...int64) finding.Finding { return findingOn("idle", "land", evidence...) }
+	apology := func(evidence ...int64) finding.Finding { return findingOn("missing-apology", "land", evidence...) }
+	for _, c := range []struct {
+		name, id string
+		found    []finding.Finding
+		want     int
+	}{
+		{"its own indicator before a related one", "idle:2", findings{idle(2, 3), findingOn("overdue", "land", 2)}, 0},
+		{"never another family", "idle:2", findings{apology(2)}, -1},
+		{"fewer entries, listed first", "idle:2", findings{idle(2), idle(2, 3)}, 0},
+		{"fewer entries, listed last", "idle:2", findings{idle(2, 3), idle(2)}, 1},
+		{"the earlier of equals", "idle:2", findings{idle(2, 3), idle(2, 4)}, 0},
+		{"a delay that begins with the entry", "idle:2", findings{idle(1, 2), idle(2, 3, 4)}, 1},
+		{"the first entry matters only to delays", "missing-apology:2", findings{apology(1, 2), apology(2, 3, 4)}, 0},
+		{"never another unit's delay", "idle:2@works", findings{idle(2)}, -1},
+		{"a duty to the applicant, whoever is named", "missing-apology:2@works", findings{apology(2)}, 0},
+	} {
+		wantEqual(t, c.name, finding.IndexByID(c.found, c.id), c.want)
+	}
+}
+
+func TestAnswerAboutLoopCoversLesserPassButNotDelay(t *testing.T) {
+	passed := findingOn("passed-on", "land", 2, 3)
+	passed.Passes = []finding.Pass{{Last: 3}}
+	for asked, want := range map[string]bool{"ping-pong": true, "passed-on": true, "idle": false} {
+		q := journal.Question{Indicator: asked, Parties: []journal.Assignee{{Unit: "land"}}}
+		given := []*journal.Entry{{Seq: 4, Questions: []journal.Question{q}}}
+		wantEqual(t, "answered by "+asked, finding.IsAnswered([]finding.Finding{passed}, 0, given), want)
+		wantEqual(t, "has an answer from "+asked, len(finding.AnswersTo([]finding.Finding{passed}, 0, given)) > 0, want)
 	}
 }

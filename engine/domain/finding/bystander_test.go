@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] and [world.wantFindings] for the notation of stories and findings.
+
 // The applicant comes on 5 May, and the desk enters that a week later. The expert has had the case for one hour.
 func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 	for name, entry := range map[string]string{

@@ -15,6 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] for the notation of stories.
+
 // looping returns the standard indicator set, reduced to the indicators of circulation.
 func looping(t testing.TB) string {
 	all := standard(t)

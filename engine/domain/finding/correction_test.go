@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 )
 
+// See [world.do] for the notation of stories.
+
 // Nobody can apologise in a case that has ended, so the missing apology is charged to the unit that ended the case by
 // mistake.
 func TestMissingApologyIsChargedToUnitThatEndedCaseByMistake(t *testing.T) {

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] and [world.wantFindings] for the notation of stories and findings.
+
 // wantLateResult checks that the case was resolved late.
 func (w *world) wantLateResult() {
 	w.t.Helper()

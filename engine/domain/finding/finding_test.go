@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] for the notation of stories.
+
 func TestCachedFindingsOfLateCaseExpireOneSecondAfterItChangesHands(t *testing.T) {
 	w := lateForSigning(t)
 	if _, next := finding.FindWithNext(w, w.historyNow()); !next.Equal(w.now.Add(time.Second)) {

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] for the notation of stories.
+
 // The step is due on Monday 18 May. Two days of leave extend the expert's own turn until Wednesday.
 func TestIdleOfficerIsNamedOnlyAfterTheirOwnTurnWithoutLeave(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
@@ -23,4 +25,14 @@ func TestIdleOfficerIsNamedOnlyAfterTheirOwnTurnWithoutLeave(t *testing.T) {
 	// A day that a head excuses extends the turn too.
 	w.entries = withRuling(w.entries, "21/05/2026 09:00", "07/05/2026 08:00", "07/05/2026 17:00")
 	w.wantParties("idle", "held expert")
+}
+
+// The step is due on 18 May, and the case on 1 June.
+func TestIdleFindingSaysWhetherTheStallGoesOn(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play("04/05/2026 08:00 desk open complex=true\n04/05/2026 08:00 expert claim\n19/05/2026 17:00")
+	w.wantSentence("idle", "(96 h of working time); by then the step was late. There is still no action")
+
+	w.do("20/05/2026 17:00 expert submit")
+	w.wantSentence("idle", "(104 h of working time); by then the step was late")
 }

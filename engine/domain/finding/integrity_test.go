@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [world.do] and [world.wantFindings] for the notation of stories and findings.
+
 // scenario is a story with the findings that one indicator must produce, in the format of world.wantFindings. No other
 // indicator of its family may find anything.
 type scenario struct {
@@ -299,5 +301,41 @@ func TestFindingNamesActorForActAndAssigneeForOmission(t *testing.T) {
 		if got := w.findings()[i].Parties; len(got) != 1 || got[0].Unit != x.unit || got[0].Officer != x.officer {
 			t.Errorf("%s: %v, want %s %s", x.indicator, got, x.unit, x.officer)
 		}
+	}
+}
+
+// The application comes on 4 May at 08:00. Documents must be requested by the 7th, and the case is due on the 25th. A
+// tenth of its 128 hours is left on the 22nd at 11:12.
+func TestLateRequestForDocumentsSaysWhereTheTimeWent(t *testing.T) {
+	const (
+		opened  = "04/05/2026 08:00 desk open"
+		tooLate = "later than the law allows"
+	)
+	enteredOn := func(day string) string { return earlier(day+"/05/2026 08:00", "04/05/2026_08:00") }
+	for _, c := range []struct{ name, story, asked, says string }{
+		{"the unit had the case", opened, "12/05/2026 08:00", tooLate},
+		{"half of the time passed on paper", enteredOn("07"), "12/05/2026 08:00", tooLate},
+		{"most of it did", enteredOn("08"), "12/05/2026 08:00", "before this case was opened for it"},
+		{"more than a tenth of the limit is left", opened, "22/05/2026 11:11", tooLate},
+		{"a tenth is left", opened, "22/05/2026 11:12", "had run out or nearly so"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t, "permit", standard(t))
+			w.play(c.story + "\n" + c.asked + " appraiser ask reason lacks=title")
+			w.wantSentence("improper-supplement", c.says)
+		})
+	}
+}
+
+// The apology is owed by 17:00 on 4 February, a day of 8 hours.
+func TestOfficerIsNamedForMissingApologyOnlyWithMoreThanHalfOfItsLastDay(t *testing.T) {
+	for handedOver, want := range map[string]string{"11:00": "held appraiser/appraiser2", "12:00": "held appraiser"} {
+		w := newWorld(t, "permit", standard(t))
+		w.play(`
+			15/01/2026 09:00 desk open title
+			15/01/2026 10:00 appraiser claim
+			04/02/2026 ` + handedOver + ` appraiser assign officer=appraiser2
+			06/02/2026 08:00`)
+		w.wantParties("missing-apology", want)
 	}
 }

@@ -19,6 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [world.do] for the notation of stories.
+
 // This is law 5, for every indicator of the standard set. The findings as of an instant are the same whatever has
 // happened since, and whether or not the case was swept. The configuration log keeps changing meanwhile.
 func TestFindingsAsOfInstantIgnoreLaterEventsAndSweeps(t *testing.T) {

@@ -15,6 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// See [world.do] for the notation of stories.
+
 // checkNews follows a journal as a subscriber does. At each entry, every party of every finding must have been reported
 // as new, then or earlier. Nothing may be reported as new twice, or the scheduler would flag it without end.
 func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entry) error {

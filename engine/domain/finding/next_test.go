@@ -16,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
+// See [world.do] for the notation of stories.
+
 // A case is left alone, while its officers go on leave. The findings must not change before the next time that
 // FindWithNext returns. This test fails for a detector that waits for a time without calling hasCome.
 func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -15,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
+
+// See [world.do] for the notation of stories.
 
 func isOverdue(f finding.Finding) bool { return f.Indicator == "overdue" }
 
@@ -344,4 +347,35 @@ func TestPeriodReportReadsAheadToApplyLaterRulingsToFinishedCases(t *testing.T) 
 	if len(s.Cases) != cases-1 || !slices.Equal(reads, []int{500}) {
 		t.Errorf("%d findings after reads of %v cases, want %d after one of 500", len(s.Cases), reads, cases-1)
 	}
+}
+
+// The case is due on 25 May, and its first step on the 20th.
+func TestOverdueFindingSaysHowTheTimeWasLost(t *testing.T) {
+	for _, c := range []struct{ name, story, says string }{
+		{"one officer is late", "26/05/2026 17:00", "an overrun of 32 h is charged to"},
+		{"two are", "22/05/2026 17:00 appraiser assign officer=appraiser\n15/06/2026 17:00", "is charged as follows"},
+		{"a mistaken ending", `
+			18/05/2026 09:00 desk2 withdraw
+			26/05/2026 09:00 desk2 correction.reopen reason
+			26/05/2026 09:00 appraiser correction.confirm`, "ended the case by mistake"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := claimedPermit(t)
+			w.play(c.story)
+			w.wantSentence("overdue", c.says)
+		})
+	}
+}
+
+// The appraiser's step is due on 20 May.
+func TestOverdueFindingRunsFromStartOfOverrunToDueDateOfCase(t *testing.T) {
+	w := claimedPermit(t)
+	w.do("26/05/2026 17:00")
+	found := w.findings()
+	f := found[slices.IndexFunc(found, isOverdue)]
+
+	wantEqual(t, "timer", f.Timer, "legal")
+	wantEqual(t, "from", f.From, at("20/05/2026 17:00"))
+	wantEqual(t, "to", f.To, at("25/05/2026 17:00"))
+	wantEqual(t, "lateness", f.Lateness, 8*time.Hour)
 }

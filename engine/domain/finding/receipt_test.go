@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 )
 
+// See [world.do] for the notation of stories.
+
 // earlier is the story of a case that was entered at an instant, and received on paper before.
 func earlier(entered, received string) string {
 	return entered + " desk2 open\n" +

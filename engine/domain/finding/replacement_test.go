@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] for the notation of stories.
+
 // void has the desk void the case, which a head confirms.
 func (w *world) void(when, head string) {
 	w.t.Helper()

@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] and [world.wantFindings] for the notation of stories and findings.
+
 // late returns who held the case after its timer was due, and for how long.
 func (w *world) late(timer, until string) map[string]string {
 	h, err := history.Of(w, w.machine, w.entries, at(until))

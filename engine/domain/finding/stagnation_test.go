@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// See [world.do] and [world.wantFindings] for the notation of stories and findings.
+
 func TestStagnantCasesGetFindingsButLegitimatelySlowCasesDoNot(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string

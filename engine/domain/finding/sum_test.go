@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 )
 
+// See [world.do] for the notation of stories.
+
 func TestQueueDatesFromItsOldestCase(t *testing.T) {
 	w := newTown(t)
 	w.open("a", "permit", at("03/03/2026 09:00"))
@@ -58,9 +60,8 @@ func TestResultThatWasReadyOnPaperLeavesQueueOfPastPeriod(t *testing.T) {
 }
 
 func TestApplicationsChildCasesAndTasksAreCountedApart(t *testing.T) {
-	// Each count is of the new cases and of those in the on-time rate.
 	counts := func(filed, children, tasks finding.Tally) string {
-		return fmt.Sprintf("filed %d %d, children %d, tasks %d %d",
+		return fmt.Sprintf("filed %d, on time %d; children %d; tasks %d, on time %d",
 			filed.New, filed.OnTime, children.New, tasks.New, tasks.OnTime)
 	}
 	licence := func(name string) *world {
@@ -70,9 +71,9 @@ func TestApplicationsChildCasesAndTasksAreCountedApart(t *testing.T) {
 		return w
 	}
 	for want, w := range map[string]*world{
-		"filed 1 1, children 0, tasks 0 0": licence("licence"),
-		"filed 0 0, children 1, tasks 0 0": newOpinion(t),
-		"filed 0 0, children 0, tasks 1 1": licence("assigned-task"), // internal by its name
+		"filed 1, on time 1; children 0; tasks 0, on time 0": licence("licence"),
+		"filed 0, on time 0; children 1; tasks 0, on time 0": newOpinion(t),
+		"filed 0, on time 0; children 0; tasks 1, on time 1": licence("assigned-task"), // internal by its name
 	} {
 		sum := w.surveyUntil(w, "04/05/2026 17:00").Sum
 		p := sum.Procedures[0]
@@ -115,5 +116,69 @@ func TestCaseThatExpiresWhileItsVoidAwaitsConfirmationIsNotLate(t *testing.T) {
 	w.nothingBut()
 	if n := w.surveyUntil(w, "29/05/2026 17:00").Sum.Filed.New; n != 0 {
 		t.Errorf("%d cases are counted, want none", n)
+	}
+}
+
+// The permit is due on 25 May, and the period ends on the 29th.
+func TestCaseIsCountedByHowItStandsToItsDueDate(t *testing.T) {
+	signedOn := func(day string) string {
+		return "05/05/2026 09:00 appraiser2 submit\n" + day + "/05/2026 09:00 signer sign"
+	}
+	for _, c := range []struct {
+		name, story string
+		want        finding.Outcomes
+		decided     int
+	}{
+		{"signed on the day before", signedOn("22"), finding.Outcomes{Early: 1}, 1},
+		{"signed on the day", signedOn("25"), finding.Outcomes{InTime: 1}, 1},
+		{"signed on the day after", signedOn("26"), finding.Outcomes{Late: 1}, 1},
+		{"refused on the day", "25/05/2026 09:00 appraiser2 refuse reason", finding.Outcomes{InTime: 1}, 1},
+		{"withdrawn in time", "22/05/2026 09:00 desk withdraw", finding.Outcomes{Stopped: 1}, 0},
+		{"withdrawn when late", "26/05/2026 09:00 desk withdraw", finding.Outcomes{Late: 1}, 0},
+		{"still open", "29/05/2026 09:00", finding.Outcomes{Overdue: 1}, 0},
+	} {
+		w := claimedPermit(t)
+		w.play(c.story)
+		filed := w.surveyUntil(w, "29/05/2026 17:00").Sum.Filed
+		wantEqual(t, c.name, filed.Due, c.want)
+		wantEqual(t, c.name+": decided", filed.Results, c.decided)
+	}
+}
+
+// The period is the week of 11 May.
+func TestPeriodsBalanceCountsCasesCarriedOverReceivedAndRemaining(t *testing.T) {
+	const (
+		open     = "/05/2026 08:00 desk open\n"
+		withdraw = "/05/2026 17:00 desk withdraw"
+		refuse   = "/05/2026 09:00 appraiser refuse reason"
+	)
+	for _, c := range []struct {
+		name, story string
+		want        finding.Flow
+	}{
+		{"received as it begins", "11" + open, finding.Flow{IsNew: true, IsRemaining: true}},
+		{"received before", "08" + open, finding.Flow{IsCarriedOver: true, IsRemaining: true}},
+		{"withdrawn as it ends", "08" + open + "15" + withdraw, finding.Flow{IsCarriedOver: true, IsDropped: true}},
+		{"withdrawn before", "07" + open + "08" + withdraw, finding.Flow{}},
+		{"refused", "11" + open + "12" + refuse, finding.Flow{IsNew: true, IsResolved: true}},
+	} {
+		w := newWorld(t, "permit", standard(t))
+		w.play(c.story)
+		row := finding.RowOf(w.historyNow(), finding.NotReplaced, at("11/05/2026 08:00"), at("15/05/2026 17:00"))
+		wantEqual(t, c.name, row.Flow, c.want)
+	}
+}
+
+func TestWaitsForOutsideBodyAreCountedWithTheirHours(t *testing.T) {
+	w := newWorld(t, "licence", standard(t))
+	w.play(`
+		04/05/2026 08:00 desk open
+		04/05/2026 09:00 expert ask
+		05/05/2026 09:00 expert answered
+		05/05/2026 10:00 expert submit
+		05/05/2026 11:00 leader sign`)
+	got := w.surveyUntil(w, "29/05/2026 17:00").Sum.Agencies
+	if len(got) != 1 || got[0].Asked != 1 || got[0].Late != 0 || got[0].Waited != 8*time.Hour {
+		t.Errorf("the waits are %+v, want one of 8 hours, which was not late", got)
 	}
 }

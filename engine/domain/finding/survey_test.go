@@ -20,6 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// See [world.do] for the notation of stories.
+
 // found lists the findings of an indicator in cases, as "case entry from-to".
 func found(s *finding.Survey, id string) (list []string) {
 	for _, x := range s.Cases {

@@ -1,7 +1,6 @@
 package finding_test
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -11,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
+
+// See [world.do] for the notation of stories.
 
 // The expert claims the case on Monday 4 May at 08:00, and the period ends 24 working hours later.
 func TestOwnersTimeIsSplitIntoWorkedWatchedAndOthers(t *testing.T) {
@@ -26,32 +27,33 @@ func TestOwnersTimeIsSplitIntoWorkedWatchedAndOthers(t *testing.T) {
 	}
 	unit, officer := finding.Owner{Unit: "expert"}, finding.Owner{Officer: "expert"}
 
+	type hours struct{ worked, watched, others float64 }
 	for _, c := range []struct {
 		name    string
 		tuesday func(*world)
 		owner   finding.Owner
-		want    string
+		want    hours
 	}{
-		{"a unit waits for another body", waits, unit, "16 8 0"},
-		{"an officer is on leave", isAway, officer, "16 0 8"},
-		{"a unit's officer is on leave", isAway, unit, "24 0 0"},
-		{"an officer is excused", isExcused, officer, "16 8 0"},
+		{"a unit waits for another body", waits, unit, hours{worked: 16, watched: 8}},
+		{"an officer is on leave", isAway, officer, hours{worked: 16, others: 8}},
+		{"a unit's officer is on leave", isAway, unit, hours{worked: 24}},
+		{"an officer is excused", isExcused, officer, hours{worked: 16, watched: 8}},
 		{"another unit is excused", func(w *world) {
 			w.do("04/05/2026 17:00 expert submit")
 			isExcused(w)
-		}, unit, "8 0 16"},
+		}, unit, hours{worked: 8, others: 16}},
 		{"a unit that never had the case is charged", func(w *world) {
 			isExcused(w)
 			w.entries[len(w.entries)-1].Ruling.Charge = "leader"
-		}, finding.Owner{Unit: "leader"}, "8 0 16"},
+		}, finding.Owner{Unit: "leader"}, hours{worked: 8, others: 16}},
 	} {
 		w := newWorld(t, "licence", standard(t))
 		w.play("04/05/2026 08:00 desk open\n04/05/2026 08:00 expert claim")
 		c.tuesday(w)
 
 		b := w.runSurvey(&finding.Survey{ConfigLog: w, To: at("06/05/2026 17:00"), Owner: c.owner}).Breakdowns[0]
-		if got := fmt.Sprint(b.Worked.Hours(), b.Watched.Hours(), b.Others.Hours()); got != c.want {
-			t.Errorf("%s on Tuesday: hours worked, watched and of others are %s, want %s", c.name, got, c.want)
+		if got := (hours{b.Worked.Hours(), b.Watched.Hours(), b.Others.Hours()}); got != c.want {
+			t.Errorf("%s on Tuesday: the hours are %+v, want %+v", c.name, got, c.want)
 		}
 	}
 }

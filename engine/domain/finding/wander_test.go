@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
+// See [world.do] for the notation of stories.
+
 func init() { testenv.FixProperties(20) }
 
 // commandsByState lists the commands that a task's assignee may send in each state: to every unit, with and without

@@ -205,9 +205,15 @@ func at(s string) time.Time {
 	return t.UTC()
 }
 
-// do executes a command that must be accepted, written "02/03/2026 09:00 officer event
-// name=value …". A name is a field, reason, lacks (a comma-separated list), unit or
-// officer; any other is a document. Without officer and event it only lets time pass.
+// do executes a command that must be accepted. A line has a local time, an officer, an event and its input:
+//
+//	04/05/2026 08:00 desk open floors=2 title           The field floors is 2, and the document title is on paper.
+//	05/05/2026 09:00 appraiser ask reason lacks=title   A bare "reason" supplies some reason.
+//	06/05/2026 09:00 applicant supplied title=scan      A document with a value is a file.
+//	07/05/2026 09:00                                    Time passes.
+//
+// The other inputs are unit, officer, duplicate_of, and stated, as in "stated=04/05/2026_07:00". [newWorld] says who
+// works where.
 func (w *world) do(line string) {
 	w.t.Helper()
 	day, rest, _ := strings.Cut(line, " ")
@@ -290,8 +296,8 @@ func (w *world) play(lines string) {
 	}
 }
 
-// wantFindings compares the findings of an indicator, written "entries local-time
-// working-time".
+// wantFindings compares the findings of an indicator. "2,5 19/05/2026 09:00 88h0m0s" cites the entries 2 and 5, is
+// dated 19 May at 09:00, and concerns 88 working hours.
 func (w *world) wantFindings(id string, want ...string) {
 	w.t.Helper()
 	var got []string
@@ -307,8 +313,8 @@ func (w *world) wantFindings(id string, want ...string) {
 	}
 }
 
-// wantParties compares the parties of an indicator's findings, written "held expert/an,
-// received leader".
+// wantParties compares the parties of an indicator's findings. "held expert/an, received leader" says that the officer
+// An of the unit expert held the case, and that the unit leader received it.
 func (w *world) wantParties(id string, want ...string) {
 	w.t.Helper()
 	var got []string
@@ -397,4 +403,12 @@ func standard(t testing.TB) string {
 		t.Fatal(err)
 	}
 	return string(b)
+}
+
+// wantEqual fails the test if got differs from want. what says what was compared, or in which situation.
+func wantEqual[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", what, diff)
+	}
 }

@@ -1,19 +1,19 @@
-package finding
+package finding_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/indicator"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // rule returns a valid indicator of the named detector or reading, with parameters that are written "name=value".
-func rule(id, name string, parameters ...string) Indicator {
-	ind := Indicator{ID: id, Reading: name, Message: i18n.Verbatim("Text")}
-	if FamilyOf(name) != "" {
-		ind.Reading, ind.Detector, ind.Severity = "", name, Note
+func rule(id, name string, parameters ...string) finding.Indicator {
+	ind := finding.Indicator{ID: id, Reading: name, Message: i18n.Verbatim("Text")}
+	if finding.FamilyOf(name) != "" {
+		ind.Reading, ind.Detector, ind.Severity = "", name, finding.Note
 	}
 	for _, parameter := range parameters {
 		name, value, _ := strings.Cut(parameter, "=")
@@ -22,9 +22,9 @@ func rule(id, name string, parameters ...string) Indicator {
 	return ind
 }
 
-func setOf(t *testing.T, rules ...Indicator) *IndicatorSet {
+func setOf(t *testing.T, rules ...finding.Indicator) *finding.IndicatorSet {
 	t.Helper()
-	set, diagnostics := NewIndicatorSet(IndicatorSetData{Name: "own", Edition: "1", Indicators: rules})
+	set, diagnostics := finding.NewIndicatorSet(indicator.Data{Name: "own", Edition: "1", Indicators: rules})
 	if set == nil {
 		t.Fatalf("the set is invalid: %+v", diagnostics)
 	}
@@ -32,12 +32,12 @@ func setOf(t *testing.T, rules ...Indicator) *IndicatorSet {
 }
 
 func TestInvalidIndicatorIsReportedAtItsKey(t *testing.T) {
-	easyFirst := func(hard, rest string) Indicator {
+	easyFirst := func(hard, rest string) finding.Indicator {
 		return rule("x", "easy-first", "easy=1", "hard="+hard, "rest="+rest)
 	}
 	for _, c := range []struct {
 		name string
-		rule Indicator
+		rule finding.Indicator
 		want []string
 	}{
 		{"the least count and percentage", easyFirst("1", "0%"), nil},
@@ -52,13 +52,13 @@ func TestInvalidIndicatorIsReportedAtItsKey(t *testing.T) {
 		{"a title for a procedure", rule("x", "tasks", "procedure=Assigned task"), []string{"with.procedure"}},
 		{"no procedure", rule("x", "tasks"), []string{"with"}},
 		{"an unknown parameter", rule("x", "overdue", "after=1"), []string{"with.after"}},
-		{"no message", Indicator{ID: "x", Reading: "flow"}, []string{"says"}},
+		{"no message", finding.Indicator{ID: "x", Reading: "flow"}, []string{"says"}},
 		{
 			"undeclared misconduct",
-			Indicator{ID: "x", Reading: "flow", Measures: []string{"W1"}}, []string{"measures", "says"},
+			finding.Indicator{ID: "x", Reading: "flow", Measures: []string{"W1"}}, []string{"measures", "says"},
 		},
 	} {
-		_, diagnostics := NewIndicatorSet(IndicatorSetData{Indicators: []Indicator{c.rule}})
+		_, diagnostics := finding.NewIndicatorSet(indicator.Data{Indicators: []finding.Indicator{c.rule}})
 		var got []string
 		for _, d := range diagnostics {
 			got = append(got, strings.TrimPrefix(d.Path, "indicators.x."))
@@ -69,34 +69,8 @@ func TestInvalidIndicatorIsReportedAtItsKey(t *testing.T) {
 
 func TestMisconductMayBeDeclaredOnlyOnce(t *testing.T) {
 	m := indicator.Manifestation{ID: "W1", Measured: indicator.Fully}
-	_, diagnostics := NewIndicatorSet(IndicatorSetData{Manifestations: []indicator.Manifestation{m, m}})
+	_, diagnostics := finding.NewIndicatorSet(indicator.Data{Manifestations: []indicator.Manifestation{m, m}})
 	if len(diagnostics) != 1 || diagnostics[0].Path != "manifestations.W1" {
 		t.Errorf("diagnostics = %+v, want one for W1", diagnostics)
 	}
-}
-
-func TestIndicatorSetListsRulesByIDAndReadingsInOrderOfReports(t *testing.T) {
-	rules := []Indicator{
-		rule("loop", "ping-pong"), rule("late", "overdue"), rule("easy", "easy-first", "easy=1", "hard=1", "rest=1%"),
-		rule("age", "ageing", "days=5"), rule("mean", "handling-time"),
-		rule("rate", "on-time", "among=due"), rule("old-rate", "on-time", "among=settled"),
-	}
-	set := setOf(t, rules...)
-	wantEqual(t, "the caller's first rule", rules[0].ID, "loop")
-	wantEqual(t, "rules on cases", set.CaseIndicators(), []string{"late", "loop"})
-	wantEqual(t, "rules on offices", set.OfficeIndicators(), []string{"easy"})
-	if !strings.HasPrefix(set.JSON(), `{"name":"own","edition":"1",`) {
-		t.Errorf("JSON = %s, want the set's definition", set.JSON())
-	}
-
-	var readings []string
-	for _, r := range set.Readings(&Sum{}) {
-		readings = append(readings, r.Indicator.ID)
-	}
-	wantEqual(t, "readings", readings, []string{"rate", "mean", "age"})
-}
-
-func TestOnlyDetectorsOfDelayAndApologyDependOnWhoUsedTheTime(t *testing.T) {
-	got := slices.DeleteFunc(append(DetectorNames(), "unknown"), func(name string) bool { return !UsesBreakdown(name) })
-	wantEqual(t, "detectors", got, []string{"idle", "missing-apology", "overdue"})
 }
