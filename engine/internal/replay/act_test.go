@@ -180,8 +180,9 @@ func (o *office) onBothStores(check func(store.Store)) {
 	}))
 }
 
-// lists checks that the audit passes, and that it lists exactly the given findings. Each is written as "CHECK by
-// AUTHOR: CASES", or as "CHECK: CASES" if it has no author.
+// lists checks that the audit passes, and that it lists exactly the given findings. Each has the check, the author
+// if there is one, and the names of the cases, as in "closure by chi: prompt, late". The guide to the audit's checks
+// says what each check means.
 func (o *office) lists(want ...string) {
 	o.Helper()
 	o.onBothStores(func(s store.Store) {
@@ -613,12 +614,14 @@ var acts = []attack{
 	}},
 }
 
-// newOfficeInMemory returns an office for a test that does not tamper with the database.
-func newOfficeInMemory(t *testing.T) *office {
-	s := &scene{ward: newWard(t, inMemory())}
+// newSceneInMemory returns a scene for a test that does not tamper with the database.
+func newSceneInMemory(t *testing.T) *scene {
+	s := &scene{ward: newWard(t, inMemory()), skipsCopies: true}
 	s.play(week()...)
-	return newOffice(s)
+	return s
 }
+
+func newOfficeInMemory(t *testing.T) *office { return newOffice(newSceneInMemory(t)) }
 
 func TestAuditListsLaxCopyOfAProcedureOnlyForCasesThatItSaved(t *testing.T) {
 	o := newOfficeInMemory(t)

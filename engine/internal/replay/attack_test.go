@@ -437,9 +437,7 @@ func TestAuditOfTheDatabaseItselfDetectsEveryAttack(t *testing.T) {
 func TestAuditListsEveryActThatImprovesTheFiguresAndNoHonestOne(t *testing.T) {
 	for _, act := range slices.Concat(acts, rulingActs, staffActs, ownWordActs) {
 		t.Run(act.name, func(t *testing.T) {
-			s := &scene{ward: newWard(t, inMemory()), skipsCopies: true}
-			s.play(week()...)
-			act.play(s)
+			act.play(newSceneInMemory(t))
 		})
 	}
 }

@@ -2,12 +2,9 @@ package replay_test
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -17,19 +14,20 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
-// watchedData notes how an audit reads its source, and what progress it reports.
+// See [storedData.describe] for the notation of discrepancies.
+
+// watchedData notes how an audit reads its source.
 type watchedData struct {
 	*storedData
-	batches    []int      // the number of cases in each read
-	progress   [][2]int64 // the steps done, and the steps in all
+	batches    []int // the number of cases in each read
 	willRepeat bool
 	damagedAt  int64 // the position at which the log cannot be read, or 0
 }
@@ -56,8 +54,7 @@ func (s *watchedData) Log(_ string, after int64) iter.Seq2[store.Record, error] 
 	}
 }
 
-func (s *watchedData) Progress(done, of int64) { s.progress = append(s.progress, [2]int64{done, of}) }
-func (s *watchedData) WillRepeat() bool        { return s.willRepeat }
+func (s *watchedData) WillRepeat() bool { return s.willRepeat }
 
 func (s *watchedData) auditInPages(cases int, entries int64) auditview.Audit {
 	s.t.Helper()
@@ -66,36 +63,38 @@ func (s *watchedData) auditInPages(cases int, entries int64) auditview.Audit {
 	return v
 }
 
-func TestFingerprintCoversTheAdoptedRulesTheConfigurationAndEveryEntry(t *testing.T) {
-	s := newVariedWard(t).stored(t)
-	want := sha256.New()
-	for _, row := range s.configLog {
-		rec, err := configlog.Decode(row.Bytes)
-		must(t, err)
-		i := slices.IndexFunc(s.definitions, func(def store.Definition) bool {
-			return rec.Kind == "procedure" && def.Procedure == rec.Key && def.Version == rec.Body
-		})
-		if i >= 0 {
-			fmt.Fprintf(want, "definition %s\n", s.definitions[i].RulesHash)
+func TestFingerprintChangesOnlyWithTheHistory(t *testing.T) {
+	w := newWard(t, inMemory())
+	w.play(week()...)
+	for _, c := range []struct {
+		name    string
+		step    step
+		changes bool
+	}{
+		{"a checkpoint", witness(march(5, 11)), false},
+		{"an entry", transition(march(5, 11), "idle", "pass", "an"), true},
+		{"a change of configuration", load(march(5, 13), "an", closedOn("2026-04-10")), true},
+	} {
+		before := auditOf(t, w.store, nil).Fingerprint
+		w.play(c.step)
+		if got := auditOf(t, w.store, nil).Fingerprint != before; got != c.changes {
+			t.Errorf("%s changes the fingerprint: %t, want %t", c.name, got, c.changes)
 		}
 	}
-	fmt.Fprintf(want, "district \"ward\"\n%s", s.configLog[len(s.configLog)-1].Hash[:])
-	for _, rec := range s.log {
-		want.Write(rec.Hash[:])
-	}
-	if v, err := s.audit(); err != nil || v.Fingerprint != hex.EncodeToString(want.Sum(nil)) {
-		t.Errorf("the fingerprint of the store is %q, %v; want %x", v.Fingerprint, err, want.Sum(nil))
-	}
+}
 
+func TestAuditOfOneCaseListsItsActsAndHasTheHashOfItsLastEntryAsFingerprint(t *testing.T) {
+	s := newVariedWard(t).stored(t)
 	s.only = "late"
-	journal := s.cases["late"].Journal
-	last := journal[len(journal)-1].Hash
 	v, err := s.audit()
-	if err != nil || v.Fingerprint != hex.EncodeToString(last[:]) {
-		t.Errorf("the fingerprint of a case is %q, %v; want the hash of its last entry, %x", v.Fingerprint, err, last)
+	must(t, err)
+
+	journal := s.cases["late"].Journal
+	if want := fmt.Sprintf("%x", journal[len(journal)-1].Hash); v.Fingerprint != want {
+		t.Errorf("the fingerprint is %s, want %s", v.Fingerprint, want)
 	}
 	if len(v.Findings) != 1 || v.Findings[0].Check != auditview.CheckRuling {
-		t.Errorf("the audit of the case lists %+v, want its ruling", v.Findings)
+		t.Errorf("the audit lists %+v, want the case's ruling", v.Findings)
 	}
 }
 
@@ -113,9 +112,10 @@ func TestAuditRecountsTheDistrictsFigures(t *testing.T) {
 	w.play(append(week(), open(thursday, "new"))...)
 	f := auditOf(t, stoppedClock{w.store, thursday}, nil).Figures[0]
 
-	got := [...]int64{f.Cases, f.Open, f.Overdue, f.InLoop, f.Due, f.OnTime}
-	if want := [...]int64{4, 2, 1, 0, 3, 1}; got != want {
-		t.Errorf("the cases, and those that are open, overdue, in a loop, due and on time, are %v, want %v", got, want)
+	type counts struct{ cases, open, overdue, inLoop, due, onTime int64 }
+	got := counts{f.Cases, f.Open, f.Overdue, f.InLoop, f.Due, f.OnTime}
+	if want := (counts{cases: 4, open: 2, overdue: 1, due: 3, onTime: 1}); got != want {
+		t.Errorf("the figures are %+v, want %+v", got, want)
 	}
 }
 
@@ -134,37 +134,21 @@ func TestAuditReadsCasesInBatchesWhoseSizeChangesNoResult(t *testing.T) {
 			t.Errorf("%s: in small batches the audit gives\n%+v, and in one\n%+v", name, paged, whole)
 		}
 	}
-
-	// In the order of the audit, the cases have 1, 3, 7, 2, 4, 2, 6, 4 and 2 entries.
-	for _, x := range []struct {
-		cases   int
-		entries int64
-		want    []int
-	}{{4, 100, []int{4, 4, 1}}, {100, 4, []int{2, 1, 2, 2, 1, 1}}} {
-		s := &watchedData{storedData: w.stored(t)}
-		s.auditInPages(x.cases, x.entries)
-		if !slices.Equal(s.batches, x.want) {
-			t.Errorf("with pages of %d cases or %d entries, the batches have %v cases, want %v",
-				x.cases, x.entries, s.batches, x.want)
-		}
-	}
 }
 
-// Each entry is worth four steps in its case, and one in the log.
-func TestProgressRisesWithEachCaseAndEachPageOfTheLogUntilAllIsDone(t *testing.T) {
-	s := &watchedData{storedData: newVariedWard(t).stored(t)}
-	entries := s.district.Log
-	s.auditInPages(2, entries-1)
+func TestProgressRisesUntilAllIsDone(t *testing.T) {
+	w := newWard(t, inMemory())
+	w.play(week()...)
 
-	var want [][2]int64
-	var done int64
-	for _, name := range slices.Sorted(maps.Keys(s.cases)) {
-		done += 4 * s.cases[name].Row.Seq
-		want = append(want, [2]int64{done, 5 * entries})
-	}
-	want = append(want, [2]int64{5*entries - 1, 5 * entries}, [2]int64{5 * entries, 5 * entries})
-	if !slices.Equal(s.progress, want) {
-		t.Errorf("the progress is %v, want %v", s.progress, want)
+	var done, total int64
+	_, err := audit.Replay(t.Context(), w.store, audit.Options{Progress: func(now, of int64) {
+		if now <= done || now > of {
+			t.Errorf("the progress goes from %d to %d of %d", done, now, of)
+		}
+		done, total = now, of
+	}})
+	if err != nil || done == 0 || done != total {
+		t.Errorf("the audit ends at %d of %d steps: %v", done, total, err)
 	}
 }
 

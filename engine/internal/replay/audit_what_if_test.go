@@ -7,11 +7,13 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
+// See [office.lists] for the notation of findings.
+
 // listsAt is like lists, for an audit that is made at the given time.
 func (o *office) listsAt(now time.Time, want ...string) {
 	o.Helper()
 	honest := o.store
-	o.store, o.skipsCopies = stoppedClock{honest, now}, true
+	o.store = stoppedClock{honest, now}
 	o.lists(want...)
 	o.store = honest
 }

@@ -456,6 +456,11 @@ var caseFaults = []fault{
 		s.hidesConfidential = true
 		s.private("late", "name").Value = nil
 	}, `late/1: the personal data stored as "name" is missing…`},
+	{"damage to the totals names no case, which might be confidential", func(s *storedData) {
+		s.hidesConfidential = true
+		damage := &store.CorruptError{Case: s.cases["late"].Row.Case, Seq: 3, Why: i18n.Verbatim("a wrong total")}
+		s.onRead = func(method string) error { return map[string]error{"CheckDistrict": damage}[method] }
+	}, "/0: a wrong total"},
 	{"a discrepancy in no case is shown to any reader", func(s *storedData) {
 		s.hidesConfidential = true
 		s.summaries++

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
+// See [office.lists] for the notation of findings.
+
 // waits holds the replacements that add two waits to the licence. The wait for a fee pauses the timer, and the wait for
 // the tax office does not.
 var waits = []string{

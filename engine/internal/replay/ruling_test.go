@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/service/storeaudit"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -103,13 +104,25 @@ func newOfficeThatAsksTown(t *testing.T) *office {
 	o := &office{&scene{ward: newWard(t, inMemory())}, map[string]string{}}
 	o.play(
 		publishText(march(6, 9), text),
-		load(march(6, 10), "an", strings.Replace(wardFile, "district: ward", "district: town\nanswers: [ward]", 1)),
+		load(march(6, 10), "an", townFile),
 		load(march(6, 11), "an", ward.Replace(wardFile)),
 	)
 	o.open(march(9, 9), "house")
 	consult := engine.Command{Event: "consult", Input: map[string]any{"unit-planning": "town:office"}}
 	o.play(command(march(9, 9), "house", "an", auth.SignedIn, consult))
 	return o
+}
+
+// answerInTown has the town's Chi answer the request of the case "house".
+func (o *office) answerInTown(at time.Time, event string) {
+	o.Helper()
+	o.now = at
+	house, err := o.engine.Operator().Case(o.Context(), id("house"))
+	must(o, err)
+	chi := o.engine.As(view.Identity{District: "town", Officer: "chi", Channel: auth.SignedIn})
+	_, err = chi.Do(o.Context(), house.Children[0].ID, engine.Command{Event: event})
+	must(o, err)
+	o.play(fireTimers(at))
 }
 
 // liveSource returns the source from which an audit reads the office's store.

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 )
 
+// See [office.lists] for the notation of findings.
+
 // consultation holds the replacements that let the licence ask for an opinion repeatedly.
 var consultation = []string{
 	"roles: {desk:", "roles: {boss: Lãnh đạo | Boss, desk:",

@@ -242,8 +242,9 @@ func (s *storedData) audit() (auditview.Audit, error) {
 	return replay.Audit(s, s.checkpoints, replay.Config{})
 }
 
-// describe returns the first discrepancy of an audit, as in "late/3: it is missing", or "" if there is none. The name
-// of the case is empty if the discrepancy is in no case.
+// describe returns the first discrepancy of an audit, or "" if there is none. "late/3: it is missing" is about entry 3
+// of the case "late". Without a case, the number is that of a definition or a record of the configuration log, and "/0"
+// stands for the whole district or store. A test compares the result with [matches].
 func (s *storedData) describe(v auditview.Audit) string {
 	d := v.FirstDiscrepancy
 	if d == nil {

@@ -5,16 +5,16 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
+
+// See [storedData.describe] for the notation of discrepancies.
 
 func TestRequestThatTheSummariesHaveNotReachedExcusesOnlyTheStatisticsOfTheWait(t *testing.T) {
 	const wrong = "house/…: in case lists, the case's stored statistics do not match…"
@@ -47,18 +47,13 @@ func TestRequestThatTheSummariesHaveNotReachedExcusesOnlyTheStatisticsOfTheWait(
 	}
 }
 
-func TestAuditListsStatisticsThatDependOnAnUnreadableCaseOfAnotherDistrict(t *testing.T) {
+// The town's opinion is due on 12 March, and comes only on the 17th. The ward is slow too, so both share the delay.
+func TestAuditPassesButListsStatisticsThatDependOnAnUnreadableOrChangedCaseOfAnotherDistrict(t *testing.T) {
 	o := newOfficeThatAsksTown(t)
 	o.play(fireTimers(march(9, 9)))
-	o.now = march(13, 9)
-	house, err := o.engine.Operator().Case(o.Context(), id("house"))
-	must(t, err)
-	chi := o.engine.As(view.Identity{District: "town", Officer: "chi", Channel: auth.SignedIn})
-	_, err = chi.Do(o.Context(), house.Children[0].ID, engine.Command{Event: "agree"})
-	must(t, err)
-	o.play(fireTimers(march(13, 9)))
-	o.do(march(13, 10), "house", "an", "grant")
-	o.play(fireTimers(march(13, 10)))
+	o.answerInTown(march(17, 9), "agree")
+	o.do(march(26, 10), "house", "an", "grant")
+	o.play(fireTimers(march(26, 10)))
 
 	wantListed := func(source replay.Source, want string) {
 		t.Helper()
@@ -66,7 +61,7 @@ func TestAuditListsStatisticsThatDependOnAnUnreadableCaseOfAnotherDistrict(t *te
 		must(t, err)
 		var got string
 		for _, found := range v.Findings {
-			if found.Check == auditview.CheckSummary {
+			if found.Check == auditview.CheckSummary && found.District == "ward" {
 				got += found.Message.EN
 			}
 		}
@@ -76,6 +71,9 @@ func TestAuditListsStatisticsThatDependOnAnUnreadableCaseOfAnotherDistrict(t *te
 	}
 	wantListed(o.liveSource(), "")
 	wantListed(unreadableRelatives{o.liveSource()}, "time breakdowns that could not be recomputed…: 1")
+
+	o.play(load(march(27, 9), "an", townFile+`closures: [{date: "2026-03-10", title: Storm, basis: [Notice]}]`))
+	wantListed(o.liveSource(), "cases whose recomputed time breakdown differs from the stored one…: 1")
 }
 
 // changedReplacement is a source in which the replacement of every voided case has the given status, and every summary

@@ -75,6 +75,9 @@ roles: {desk: [desk], boss: [office]}
 procedures: {permit: {version: 1}}
 `
 
+// townFile is another district, which is organised like the ward and answers its requests.
+var townFile = strings.Replace(wardFile, "district: ward", "district: town\nanswers: [ward]", 1)
+
 // closedOn returns the district's file with closed days.
 func closedOn(dates ...string) string {
 	file := wardFile + "closures:\n"
