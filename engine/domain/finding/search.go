@@ -189,7 +189,7 @@ func (s *search) noteUnrecordedLeave() {
 		// A finding with shares charges time from the whole case. Any other is only about its own period.
 		bearsOnFinding := func(leave calendar.Pause) bool {
 			from, to := calendar.Later(leave.From, f.From), calendar.Earliest(leave.To, f.To)
-			return len(f.Shares) > 0 || (from.Before(to) && s.Calendar.Between(from, to) > 0)
+			return len(f.Shares) > 0 || s.Calendar.Between(from, to) > 0
 		}
 		for _, party := range f.Parties {
 			if party.Officer != "" && slices.ContainsFunc(s.breakdown().UnrecordedLeave(party.Officer), bearsOnFinding) {
