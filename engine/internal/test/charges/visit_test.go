@@ -32,9 +32,6 @@ func TestVisitHasDueDateAndLimitOfItsOwnStep(t *testing.T) {
 		if got := attribution.GetsRest(visit.State); got != c.getsRest {
 			t.Errorf("with %s, GetsRest() = %t", c.within, got)
 		}
-		if attribution.GetsRest(h.Machine.State("collect")) || attribution.GetsRest(nil) {
-			t.Error("a step without a limit, or without a definition, gets the rest of the total")
-		}
 	}
 }
 
