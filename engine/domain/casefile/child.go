@@ -269,7 +269,7 @@ func (c *Case) Objection(name string) *Child {
 	for i := len(c.Children) - 1; i >= 0; i-- {
 		child := &c.Children[i]
 		hasName := name == "" || child.Name == name
-		if hasName && child.Outcome == procedure.Refused && c.Objects(child) {
+		if hasName && c.Objects(child) {
 			return child
 		}
 	}

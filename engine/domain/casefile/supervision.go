@@ -52,7 +52,7 @@ func (c *Case) applySupervision(e *journal.Entry) {
 	case journal.AnswerAccepted, journal.AnswerReturned:
 		c.closeAnswer(e)
 	default:
-		if len(c.Prompts) > 0 && c.endsReminder(e) {
+		if c.endsReminder(e) {
 			c.endPrompts(journal.Reminded, "")
 		}
 	}

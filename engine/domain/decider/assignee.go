@@ -130,7 +130,7 @@ func (d *env) pickUnit(key string, bound []string, named, last, role string, cho
 		return bound[0], nil
 	case named != "":
 		return named, nil
-	case last != "" && slices.Contains(bound, last):
+	case slices.Contains(bound, last):
 		return last, nil
 	case choice.isAutomatic, d.cmd.Actor == journal.Applicant:
 		return bound[0], nil

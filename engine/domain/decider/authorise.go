@@ -128,7 +128,7 @@ func (d *env) overseesAny(by []string, officer string) bool {
 func (d *env) isAssignee(officer string) bool {
 	assignee := d.c.Assignee
 	isLockedToOther := assignee.IsLocked() && assignee.Officer != officer
-	return !isLockedToOther && assignee.Unit != "" && d.view.HasRole(officer, assignee.Unit, assignee.Role)
+	return !isLockedToOther && d.view.HasRole(officer, assignee.Unit, assignee.Role)
 }
 
 // hasRole reports whether the officer has the given role in one of the units that can handle this case. If the case is
@@ -178,7 +178,7 @@ func (d *env) checkRestrictions(transition *procedure.Transition, onBehalfOf str
 	// NotBy bars whoever has made one of the listed transitions.
 	for _, earlier := range d.c.Fold.Actions {
 		byActor := earlier.Person == d.cmd.Actor
-		byPrincipal := onBehalfOf != "" && earlier.Person == onBehalfOf
+		byPrincipal := earlier.Person == onBehalfOf
 		if (byActor || byPrincipal) && slices.Contains(transition.NotBy, earlier.Event) {
 			refusal := d.refuseWithNames(casefile.CodeSeparation, textSeparation(d.m, earlier), earlier.Event)
 			return withArg(refusal, "officer", earlier.Person)

@@ -28,7 +28,7 @@ func (d *env) checkOpen(time.Time) error {
 // checkActive refuses the command if the case has ended or is suspended, or if the case has changed since the sender
 // read it.
 func (d *env) checkActive(now time.Time) error {
-	if !d.c.Ended() && d.c.Suspended() {
+	if d.c.Suspended() {
 		return d.refuse(casefile.CodeSuspended, textSuspended)
 	}
 	return d.checkOpen(now)
@@ -134,7 +134,7 @@ func (d *env) authoriseAssign(now time.Time) (string, error) {
 func (d *env) checkAssignee(now time.Time) error {
 	assignee := d.c.Assignee
 	officer := d.cmd.Officer
-	if officer == "" || d.isShutOut(officer) || !d.view.HasRole(officer, assignee.Unit, assignee.Role) {
+	if d.isShutOut(officer) || !d.view.HasRole(officer, assignee.Unit, assignee.Role) {
 		reason := textBadAssignee(d.unitTitle(assignee.Unit), d.assigneeRoleTitle(), d.presentOfficers(now))
 		return d.refuseWithNames(casefile.CodeNeeds, reason, casefile.OfficerName)
 	}
@@ -226,7 +226,7 @@ func (d *env) checkForward(time.Time) error {
 func (d *env) forwardAssignee() (journal.Assignee, error) {
 	state := d.m.State(d.c.State)
 	unit := d.cmd.Unit
-	if unit != "" && d.c.MayGoTo(unit) {
+	if d.c.MayGoTo(unit) {
 		for _, role := range rolesToForwardTo(state) {
 			if slices.Contains(d.c.UnitsFor(d.m, d.view, role), unit) {
 				// If an outside office is doing the step, it continues to do so. If the case is confidential, somebody

@@ -263,8 +263,7 @@ func (d *env) inheritedObjection(district, unit string) string {
 
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		isDissolved := child.District == district && d.view.Unit(child.Unit) == nil
-		isSucceeded := isDissolved && slices.Contains(d.view.Successors(child.Unit), unit)
+		isSucceeded := child.District == district && slices.Contains(d.view.Successors(child.Unit), unit)
 		isOwnAnswer := child.AtDesk == "" // otherwise child.Unit only recorded another office's objection
 		if child.IsBinding && isOwnAnswer && isSucceeded && d.c.Objects(child) {
 			return child.Name

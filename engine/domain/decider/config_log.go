@@ -154,7 +154,7 @@ func (d *env) reorganisedAssignee() journal.Assignee {
 func (d *env) pickSuccessor(successors []string) string {
 	assignee := d.c.Assignee
 	for _, unit := range successors {
-		if assignee.Officer != "" && d.view.HasRole(assignee.Officer, unit, assignee.Role) {
+		if d.view.HasRole(assignee.Officer, unit, assignee.Role) {
 			return unit
 		}
 	}

@@ -43,7 +43,7 @@ func (d *env) checkNoNewWrongTurn(corrected *env) error {
 // For an officer's transition, a correction counts even while it is awaiting approval.
 func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
 	// Once the office has issued the result or any other file, it is too late to change course.
-	if !d.c.Started() || d.c.Fold.HasResult {
+	if d.c.Fold.HasResult {
 		return nil
 	}
 	if turns := d.wrongTurns(); len(turns) > 0 && d.goesBeyondRemedy(draft, way) {

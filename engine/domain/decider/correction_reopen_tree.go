@@ -193,7 +193,7 @@ func (d *decider) parentReopened(now time.Time) error {
 	draft := d.draft(now, journal.Notified)
 	draft.Event = journal.EventParentReopened
 	draft.Child = journal.RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
-	if !d.c.Ended() || d.c.Fold.Ending.Actor != journal.Parent {
+	if !d.c.WasEndedByParent() {
 		return d.emit(draft)
 	}
 

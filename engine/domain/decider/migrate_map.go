@@ -54,7 +54,7 @@ func textNoSuchState(m *procedure.Machine, name string) i18n.Text {
 // stateMap returns the mapping from old to new state names in the command's migration, or nil if the command is not a
 // migration.
 func (d *env) stateMap() journal.StateMap {
-	if d.cmd == nil || d.cmd.Migration == nil {
+	if d.cmd.Migration == nil {
 		return nil
 	}
 	return d.cmd.Migration.States
@@ -63,7 +63,7 @@ func (d *env) stateMap() journal.StateMap {
 // waivesConditionsOf reports whether the command is a migration that accepts changed conditions in step, which is named
 // as in the old version.
 func (d *env) waivesConditionsOf(step string) bool {
-	if d.cmd == nil || d.cmd.Migration == nil || d.isBefore(journal.Edition9) {
+	if d.cmd.Migration == nil || d.isBefore(journal.Edition9) {
 		return false
 	}
 	return slices.Contains(d.cmd.Migration.WaivedConditions, step)

@@ -76,7 +76,7 @@ func (d *env) refuse(code casefile.Code, reason i18n.Text, names ...string) erro
 //     may take, and only if the refused actor is an officer who may read the case.
 func (d *env) notYoursArgs(by []string) map[string]string {
 	args := map[string]string{"by": strings.Join(by, ",")}
-	if !slices.Contains(by, procedure.ByAssignee) || d.cmd == nil {
+	if !slices.Contains(by, procedure.ByAssignee) {
 		return args
 	}
 	if !journal.IsOfficer(d.cmd.Actor) || !d.isOpenTo(d.cmd.Actor) {

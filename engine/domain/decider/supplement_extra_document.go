@@ -39,7 +39,7 @@ func (d *env) copyExtraDocuments(e *journal.Entry) error {
 //   - the transition that continues the case after the wait;
 //   - any transition that accepts a declared document and need not end the case.
 func takesExtraDocuments(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) bool {
-	if c.ExtraDocuments == 0 || c.Wait != procedure.WaitsForApplicant || len(trans.Branches) == 0 {
+	if c.Wait != procedure.WaitsForApplicant {
 		return false
 	}
 	if trans == m.SupplementTransition(m.State(c.State)) {

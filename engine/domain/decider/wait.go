@@ -26,9 +26,8 @@ var (
 // refused.
 func (d *env) isInWaitingPeriod(now time.Time) bool {
 	// WaiveBy marks a preview, which simulates the case's transitions to predict its due date, and so must not wait.
-	// The test for an ended case is only a safeguard, because ending a case clears Wait.
 	isPreview := d.waive&WaiveBy != 0
-	if d.c.Wait != procedure.WaitsForDate || d.c.Ended() || isPreview {
+	if d.c.Wait != procedure.WaitsForDate || isPreview {
 		return false
 	}
 
