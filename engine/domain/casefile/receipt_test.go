@@ -3,18 +3,8 @@ package casefile
 import (
 	"testing"
 
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
-
-func TestApplicationWasReceivedAtTheEarlierOfItsFirstOpeningAndItsArrival(t *testing.T) {
-	for arrived, want := range map[int]int{9: 4, 3: 3} {
-		c := Case{Arrived: march(arrived, 9), Predecessor: journal.Predecessor{FirstOpened: march(4, 9)}}
-		if got := c.Received(); !got.Equal(march(want, 9)) {
-			t.Errorf("first opened on 4 March, arrived on %d March: Received() = %v, want day %d", arrived, got, want)
-		}
-	}
-}
 
 // The district adopted version 2 on 2 March, and version 3 on the 5th. The case was opened on the 6th with version 2.
 func TestOldVersionRestsOnAStatedReceiptOnlyIfNothingElseExplainsIt(t *testing.T) {

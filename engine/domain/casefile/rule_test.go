@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -105,36 +104,6 @@ func TestStartOfATimerFollowsACorrectedReceiptButNeverMovesTheOtherWay(t *testin
 
 		if got := c.StartByReceipt(&sla.Timer{FirstStarted: march(tt.started, 9)}, &e); !got.Equal(march(tt.want, 9)) {
 			t.Errorf("%s: StartByReceipt() = %v, want %d March", tt.name, got, tt.want)
-		}
-	}
-}
-
-// The case entered its state with entry 5.
-func TestCaseStopsWaitingForAnOfficeOnceItsWorkIsTakenBack(t *testing.T) {
-	recalled := func(requested int64, alter func(*Child)) []Child {
-		child := Child{Requested: requested, IsWithdrawn: true}
-		child.IsSteps = true
-		alter(&child)
-		return []Child{child}
-	}
-	asIs := func(*Child) {}
-	const agency, applicant = procedure.WaitsForAgency, procedure.WaitsForApplicant
-
-	for _, tt := range []struct {
-		name       string
-		children   []Child
-		wait, want procedure.WaitsFor
-	}{
-		{"taken back", recalled(5, asIs), agency, ""},
-		{"taken back in an earlier state", recalled(4, asIs), agency, agency},
-		{"not taken back", recalled(5, func(c *Child) { c.IsWithdrawn = false }), agency, agency},
-		{"taken back and sent again", recalled(5, func(c *Child) { c.IsDropped = true }), agency, agency},
-		{"an opinion was withdrawn", recalled(5, func(c *Child) { c.IsSteps = false }), agency, agency},
-		{"waiting for the applicant", recalled(5, asIs), applicant, applicant},
-	} {
-		c := Case{Wait: tt.wait, Children: tt.children, Fold: FoldState{VisitSeq: 5}}
-		if got := c.Awaited(); got != tt.want {
-			t.Errorf("%s: Awaited() = %q, want %q", tt.name, got, tt.want)
 		}
 	}
 }

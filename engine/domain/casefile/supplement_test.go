@@ -8,15 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-func TestCaseHasOnlyTheExtraDocumentsThatWereRequested(t *testing.T) {
-	c := Case{ExtraDocuments: 2}
-	for name, want := range map[string]bool{"item-1": true, "item-2": true, "item-3": false, "deed": false} {
-		if got := c.HasExtraDocument(name); got != want {
-			t.Errorf("after two requests, HasExtraDocument(%s) = %v, want %v", name, got, want)
-		}
-	}
-}
-
 func TestDocumentIsNoLongerLackedOnceItArrivesOrTheProcedureDropsIt(t *testing.T) {
 	m := procedure.Machine{Documents: []procedure.Document{{Name: "deed"}, {Name: "plan"}}}
 	c := Case{Documents: []journal.Document{{Name: "deed"}}}

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -70,28 +69,6 @@ func (w *world) newestRequest(t *testing.T) *world {
 	}
 	t.Fatal("the case has made no request")
 	return nil
-}
-
-// manage sends a command about a request, written "officer event name [date]", with a reason. The parameter want is the
-// code of the expected refusal, or "" for none.
-func (w *world) manage(t *testing.T, when, line string, want casefile.Code) {
-	t.Helper()
-	words := append(strings.Fields(line), "")
-	cmd := w.cmd(words[0] + " " + words[1] + " reason=so")
-	cmd.Request.Name = words[2]
-	if words[3] != "" {
-		cmd.Request.Due, _ = calendar.ParseDate(words[3])
-	}
-
-	var got casefile.Code
-	if err := w.send(t, cmd, at(when)); isRefusal(err) {
-		got = asRefusal(err).Code
-	} else if err != nil {
-		t.Fatal(err)
-	}
-	if got != want {
-		t.Fatalf("%s: the refusal is %q, want %q", line, got, want)
-	}
 }
 
 // deliver delivers to a request the nth change, such as a suspension, that its parent case has sent it. The first is
@@ -690,5 +667,37 @@ func TestWarningAtInstantOfSuspensionStillStatesRequestsDueDate(t *testing.T) {
 	}
 	if len(dates) != 1 || !dates[0].Equal(at("2026-03-06 17:00")) {
 		t.Errorf("the warnings are of %v, want one of Friday", dates)
+	}
+}
+
+func TestSuccessorOfADissolvedUnitCanLiftItsObjection(t *testing.T) {
+	w, _ := askingSafety(t)
+	w.askNorth(t, "2026-03-02 10:00", "duc", "object reason=ugly")
+	w.staff(t, "2026-03-02 11:00", theDesk, theLeaders, "works<north hoa:expert")
+
+	ask := func(unit string) {
+		w.manage(t, "2026-03-02 12:00", "duc request.ask "+unit, "")
+		w.answer(t, "2026-03-02 12:00", w.c.Children[len(w.c.Children)-1].Name, procedure.Done)
+	}
+	if ask("leaders"); w.c.Objection("") == nil {
+		t.Error("the agreement of an unrelated unit lifts the objection")
+	}
+	if ask("works"); w.c.Objection("") != nil {
+		t.Error("the objection stands although the successor has agreed")
+	}
+}
+
+func TestFormsOfferToExtendEveryOpenOpinionButToRecallOnlyAnOptionalOne(t *testing.T) {
+	w, _ := askingSafety(t) // the opinion power is required only for a lit banner
+	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "")
+
+	for event, want := range map[string][]string{
+		journal.EventRequestExtend: {"safety", "power"},
+		journal.EventRequestRecall: {"power"},
+	} {
+		form := w.forms(t, w.cmd("duc "+event), inMarch("02 11:00"))[0]
+		if got := choicesOf(form, casefile.RequestName); !slices.Equal(got, want) {
+			t.Errorf("%s offers %q, want %q", event, got, want)
+		}
 	}
 }

@@ -1,11 +1,13 @@
 package decider
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -83,6 +85,7 @@ func TestCorrectingTimeOfReceiptMovesDueDateOfStepLimitedToRestOfCaseTimeLimit(t
 	o.due(t, sla.StepTimer, "2026-03-17 17:00")
 }
 
+// The fee was billed on 3 March, and its payment was entered on the 5th. The calendar begins on 1 January 2020.
 func TestTimeOfReceiptMayBeTheFirstOrLastInstantOfItsRange(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept")
@@ -102,4 +105,37 @@ func TestApplicationMayBeReceivedNoLaterThanItsResultWasReady(t *testing.T) {
 	o.must(o.correctWith(journal.EventReadyEarlier, inMarch("09 15:00"), inMarch("10 09:20")))
 	o.refuses(o.correctWith(journal.EventReceivedEarlier, inMarch("09 15:01"), inMarch("10 09:30")), casefile.CodeNeeds)
 	o.must(o.correctWith(journal.EventReceivedEarlier, inMarch("09 15:00"), inMarch("10 09:30")))
+}
+
+// The district adopts the procedure on Monday 2 March, so the tenth working day after the adoption is 16 March.
+func TestTimeOfReceiptNeedsNoHeadAndIsChargedToNobodyInTheBacklog(t *testing.T) {
+	for _, tt := range []struct {
+		name, received, opened string
+		isBacklog              bool
+	}{
+		{"opened on the evening of the tenth day", "2026-02-20 09:00", "16 18:00", true},
+		{"opened on the eleventh day", "2026-02-20 09:00", "17 08:00", false},
+		{"received after the adoption", "2026-03-02 09:00", "03 09:00", false},
+	} {
+		w := newWorld(t, lean)
+		w.correctDistrict(t, "02 08:00", func(f *organisation.File, _ correctedUnits) {
+			f.Procedures = []organisation.Procedure{{Name: "lean", Version: 1}}
+		})
+		w.doAll(t, tt.opened+" duc open")
+
+		cmd := w.cmd("duc correction.received_earlier reason=x")
+		cmd.Stated = at(tt.received)
+		if err := w.sendConfirmed(t, tt.opened, cmd); err != nil {
+			t.Fatalf("%s: %v", tt.name, err)
+		}
+		i := slices.IndexFunc(w.journal, func(e journal.Entry) bool { return e.Kind == journal.ReceivedEarlier })
+		wantActor, wantCharged := "dao", "desk"
+		if tt.isBacklog {
+			wantActor, wantCharged = "duc", ""
+		}
+		if e := w.journal[i]; e.Actor != wantActor || e.Gap.Assignee.Unit != wantCharged {
+			t.Errorf("%s: %s records the time, and %q is charged; want %s and %q",
+				tt.name, e.Actor, e.Gap.Assignee.Unit, wantActor, wantCharged)
+		}
+	}
 }

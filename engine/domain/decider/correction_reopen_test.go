@@ -1,10 +1,12 @@
 package decider
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 const shed = `
@@ -55,52 +57,133 @@ states:
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
 `
 
-// sendConfirmed sends a correction, and has the desk's head confirm it if it is not refused.
-func (w *world) sendConfirmed(t *testing.T, when string, cmd *Command) error {
-	t.Helper()
-	if err := w.send(t, cmd, inMarch(when)); err != nil || w.c.Pending == nil {
-		return err
+const reopenByDesk = "duc correction.reopen reason=x"
+
+// The case is due on Monday 30 March.
+func TestCaseCanBeReopenedForTenWorkingDaysOrUntilItsDueDateIfThatIsLater(t *testing.T) {
+	for _, tt := range []struct {
+		withdrawn, reopened string
+		want                casefile.Code
+	}{
+		{"02 10:00", "30 17:00", ""},
+		{"02 10:00", "30 17:01", casefile.CodeFinal},
+		{"17 10:00", "31 17:00", ""},
+		{"17 10:00", "31 17:01", casefile.CodeFinal},
+	} {
+		w := newSurvey(t, edited(t, survey, "10 working days", "20 working days"))
+		w.doAll(t, tt.withdrawn+" duc withdraw")
+		if got := codeOfRefusal(t, w.sendConfirmed(t, tt.reopened, w.cmd(reopenByDesk))); got != tt.want {
+			t.Errorf("withdrawn on %s, reopened on %s: the refusal is %q, want %q", tt.withdrawn, tt.reopened, got, tt.want)
+		}
 	}
-	return w.send(t, w.cmd("dao "+journal.EventConfirm), inMarch(when))
+}
+
+func TestReopenedCaseGoesBackToItsOfficerOrToTheQueueIfTheyAreAway(t *testing.T) {
+	for reopened, want := range map[string]string{"03 09:00": "", "04 09:00": "hoa"} {
+		w := newSurvey(t, survey)
+		w.do(t, "2026-03-02 10:00", "duc withdraw")
+		w.correctDistrict(t, "02 11:00", func(f *organisation.File, _ correctedUnits) {
+			f.Leave = []organisation.Leave{leave("hoa", "2026-03-03", "2026-03-03", "")}
+		})
+		if err := w.sendConfirmed(t, reopened, w.cmd(reopenByDesk)); err != nil || w.c.Assignee.Officer != want {
+			t.Errorf("reopened on %s: the case is with %q (%v), want %q", reopened, w.c.Assignee.Officer, err, want)
+		}
+	}
+}
+
+// The inspection would have been skipped on 4 March, while the case was closed.
+func TestTimeoutThatFellDueWhileTheCaseWasClosedTakesEffectAtTheReopening(t *testing.T) {
+	w := newWorld(t, shed)
+	w.doAll(t, "02 09:00 duc open large=true", "02 10:00 duc pass", "02 11:00 duc withdraw")
+	if err := w.sendConfirmed(t, "09 10:00", w.cmd(reopenByDesk)); err != nil {
+		t.Fatal(err)
+	}
+	w.isIn(t, "sign", 0)
+	w.due(t, sla.StepTimer, "2026-03-11 17:00")
+}
+
+// The unsigned case would have lapsed on 4 March, while it was closed.
+func TestTimeoutThatWouldEndAReopenedCaseWaitsUntilTheEndOfTheNextWorkingDay(t *testing.T) {
+	w := newWorld(t, shed)
+	w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc pass", "02 11:00 duc withdraw")
+	if err := w.sendConfirmed(t, "09 10:00", w.cmd(reopenByDesk)); err != nil {
+		t.Fatal(err)
+	}
+	w.sweep(t, "2026-03-10 17:00")
+	w.isIn(t, "sign", 0)
+	w.sweep(t, "2026-03-10 17:01")
+	w.isIn(t, "lapsed", 0)
 }
 
 func TestLapsedCaseCannotBeReopenedIfTheSameLimitWouldEndItAgain(t *testing.T) {
 	w := newWorld(t, shed)
-	w.do(t, "2026-03-02 09:00", "duc open large=false")
-	w.do(t, "2026-03-02 10:00", "duc pass")
+	w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc pass")
 	w.sweep(t, "2026-03-05 09:00")
+	w.isIn(t, "lapsed", 0)
 
-	err := w.sendConfirmed(t, "05 10:00", w.cmd("duc "+journal.EventReopen+" reason=x"))
-	if !isRefusal(err) || asRefusal(err).Reason.EN != textWouldEndAgain(w.m.State("sign").Transition("drop").Title).EN {
-		t.Errorf("reopening gave %v, want a refusal which says that the case would end again", err)
+	refusal := w.refused(t, "2026-03-05 10:00", reopenByDesk, casefile.CodeTimer)
+	if !strings.Contains(refusal.Reason.EN, "“Drop” would end it again") {
+		t.Errorf("the reason is %q, want it to name the timeout", refusal.Reason.EN)
 	}
 }
 
-func TestLapsedCaseThatIsReopenedWithTheDocumentsMovesOnByItself(t *testing.T) {
-	w := newWorld(t, shed)
-	w.do(t, "2026-03-02 09:00", "duc open large=false")
-	w.do(t, "2026-03-02 10:00", "duc ask reason=x lacks=plan")
-	w.sweep(t, "2026-03-05 09:00")
+// The applicant was asked for the plan on 2 March at 10:00, and had until 4 March at 17:00.
+func TestLapsedCaseIsReopenedWithTheDocumentsOnlyIfTheyCameDuringTheWait(t *testing.T) {
+	for came, wantState := range map[string]string{
+		"02 09:59": "lapsed",
+		"02 10:00": "check",
+		"04 17:00": "check",
+		"04 17:01": "lapsed",
+	} {
+		w := newWorld(t, shed)
+		w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc ask reason=x lacks=plan")
+		w.sweep(t, "2026-03-05 09:00")
 
-	reopen := w.cmd("duc " + journal.EventReopen + " reason=x plan")
-	reopen.Stated = inMarch("04 09:00")
-	if err := w.sendConfirmed(t, "05 10:00", reopen); err != nil || w.c.State != "check" {
-		t.Errorf("reopening gave the error %v and the state %q, want no error and the state check", err, w.c.State)
-	}
-}
-
-func TestCorrectionThatShowsAWrongTurnIsAcceptedOnceCaseHasEndedAndBlocksResultAfterReopening(t *testing.T) {
-	const correct = "duc " + journal.EventCorrect + " reason=x large=true"
-	w := newWorld(t, shed)
-	w.do(t, "2026-03-02 09:00", "duc open large=false")
-	w.do(t, "2026-03-02 10:00", "duc pass")
-	w.refused(t, "2026-03-02 10:30", correct, casefile.CodeGuard)
-
-	w.do(t, "2026-03-02 11:00", "duc withdraw")
-	for _, line := range []string{correct, "duc " + journal.EventReopen + " reason=x"} {
-		if err := w.sendConfirmed(t, "03 09:00", w.cmd(line)); err != nil {
-			t.Fatalf("%q in the withdrawn case gave %v, want it to be accepted", line, err)
+		cmd := w.cmd(reopenByDesk + " plan")
+		cmd.Stated = inMarch(came)
+		if err := w.sendConfirmed(t, "05 10:00", cmd); w.c.State != wantState {
+			t.Errorf("the plan came on %s: the case is in %s (%v), want %s", came, w.c.State, err, wantState)
 		}
 	}
+}
+
+// A large shed must be inspected, so the case has skipped a step.
+func TestClosingAndReopeningACaseDoesNotLetItSkipAStepThatACorrectedValueRequires(t *testing.T) {
+	const correct = "duc correction.replace reason=x large=true"
+	w := newWorld(t, shed)
+	w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc pass")
+	w.refused(t, "2026-03-02 10:30", correct, casefile.CodeGuard)
+
+	w.doAll(t, "02 11:00 duc withdraw",
+		"03 09:00 "+correct, "03 09:00 dao correction.confirm",
+		"03 09:00 "+reopenByDesk, "03 09:00 dao correction.confirm")
 	w.refused(t, "2026-03-03 10:00", "duc sign", casefile.CodeGuard)
+}
+
+func TestParentThatStillWaitsForgetsTheAnswerOfAReopenedChild(t *testing.T) {
+	w, fire, _ := consulting(t)
+	fire.do(t, "2026-03-03 09:00", "phuc agree finding=safe")
+	w.ended(t, "2026-03-03 09:00", fire)
+	if got := w.c.Value("finding").Text; got != "safe" {
+		t.Fatalf("after the answer, the finding is %q, want safe", got)
+	}
+
+	w.reopenedBy(t, "2026-03-03 10:00", fire)
+	if got := w.c.Value("finding").Text; got != "" || w.c.Pending != nil {
+		t.Errorf("the finding is %q and a head is asked %+v, want neither", got, w.c.Pending)
+	}
+}
+
+// The opinion is reopened on 3 March, after the case has gone to the signer.
+func TestHeadHasTenWorkingDaysToSendAParentBackToWaitForItsReopenedChild(t *testing.T) {
+	for confirmed, wantState := range map[string]string{"17 17:00": "consult", "17 17:01": "sign"} {
+		w, safety := askingSafety(t)
+		safety.do(t, "2026-03-02 10:00", "phuc agree")
+		w.hear(t, "2026-03-02 10:00", safety)
+		w.reopenedBy(t, "2026-03-03 09:00", safety)
+
+		if err := w.send(t, w.cmd("le correction.confirm"), inMarch(confirmed)); w.c.State != wantState {
+			t.Errorf("confirmed on %s: the case is in %s (%v), want %s", confirmed, w.c.State, err, wantState)
+		}
+	}
 }

@@ -305,24 +305,67 @@ states:
 	}
 }
 
-// formNeeds describes the fields of a form, such as "plan:required:file reason:optional".
-func formNeeds(fields []Field) string {
-	var words []string
-	for _, f := range fields {
-		word := f.Name + ":" + string(f.Need)
-		if f.NeedsFile {
-			word += ":file"
-		}
-		words = append(words, word)
+// fieldOf returns the named field of a form, or the zero Field if the form has none.
+func fieldOf(form Option, name string) Field {
+	if i := slices.IndexFunc(form.Fields, func(f Field) bool { return f.Name == name }); i >= 0 {
+		return form.Fields[i]
 	}
-	return strings.Join(words, " ")
+	return Field{}
 }
 
-func TestFormWithAnInvalidInputStillShowsTheFieldsOfItsBranches(t *testing.T) {
-	w := opened(t, "floors=3")
-	w.do(t, "2026-03-02 10:00", "han checked")
-	got := formNeeds(w.forms(t, w.cmd("lam sign proposal=perhaps"), inMarch("02 11:00"))[0].Fields)
-	if want := "proposal:required reason:depends"; got != want {
-		t.Errorf("the form has %q, want %q", got, want)
+// choicesOf returns the values that a field of a form offers.
+func choicesOf(form Option, name string) (values []string) {
+	for _, choice := range fieldOf(form, name).Choices {
+		values = append(values, choice.Value)
 	}
+	return values
+}
+
+// Only a kiosk of more than 10 square metres needs an opening day.
+func TestFormAsksForTheInputOfABranchOnceItsConditionIsKnown(t *testing.T) {
+	const notAsked FieldNeed = ""
+	for input, want := range map[string]FieldNeed{
+		"":          Conditional,
+		"area=many": Conditional,
+		"area=11":   Required,
+		"area=10":   notAsked,
+	} {
+		w := kioskAfter(t, kiosk)
+		form := w.forms(t, w.cmd("han pass "+input), at(kioskMorning))[0]
+		if got := fieldOf(form, "opens_on").Need; got != want {
+			t.Errorf("with %q, the opening day is %q, want %q", input, got, want)
+		}
+	}
+}
+
+func TestFormsOfAllActionsShareOneInputWithoutRefusingEachOthersValues(t *testing.T) {
+	w := kioskAfter(t, kiosk)
+	cmd := w.cmd("han any reason=x lacks=plan promised=2026-03-20 add.legal=1_working_day area=4 draft")
+	cmd.Event = "" // asks for the forms of all actions
+	for _, form := range w.forms(t, cmd, at(kioskMorning)) {
+		isExperts := slices.Contains([]string{"ask", "later", "pass"}, form.Event)
+		if isExperts && form.Refusal != nil {
+			t.Errorf("the form of %s is refused: %v", form.Event, form.Refusal)
+		}
+	}
+}
+
+func TestFormOfARepeatedRequestOffersOnlyTheDocumentsThatWereSentOnline(t *testing.T) {
+	w := kioskAfter(t, kioskAskingOnce, askForPlanAndPhoto, "applicant supplied plan photo")
+	form := w.forms(t, w.cmd("han ask"), at(kioskMorning))[0]
+	if got, want := choicesOf(form, procedure.NeedLacks), []string{"photo", "plan"}; !slices.Equal(got, want) {
+		t.Errorf("the form offers %q, want %q", got, want)
+	}
+}
+
+func TestDateWithTheMaximumTodayIsBoundedByTheDayOfItsEntry(t *testing.T) {
+	w := newWorld(t, edited(t, posting, "ends_on: {type: date,", "ends_on: {type: date, min: 2026-01-01, max: today,"))
+	field := fieldOf(w.forms(t, w.cmd("duc open"), inMarch("02 09:00"))[0], "ends_on")
+	if field.Min != "2026-01-01" || field.Max != "2026-03-02" {
+		t.Errorf("the form allows %s to %s, want 1 January to 2 March", field.Min, field.Max)
+	}
+
+	w.refused(t, "2026-03-02 09:00", "duc open ends_on=2025-12-31", casefile.CodeNeeds)
+	w.refused(t, "2026-03-02 09:00", "duc open ends_on=2026-03-03", casefile.CodeNeeds)
+	w.do(t, "2026-03-02 09:00", "duc open ends_on=2026-03-02")
 }

@@ -2,6 +2,7 @@ package decider
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -28,5 +29,15 @@ func TestRequestedDocumentsAreRecordedSortedAndOnce(t *testing.T) {
 	e := kioskAfter(t, kiosk).do(t, kioskMorning, "han ask reason=x lacks=plan,form,plan")
 	if want := []string{"form", "plan"}; !slices.Equal(e.Lacks, want) {
 		t.Errorf("requested are %q, want %q", e.Lacks, want)
+	}
+}
+
+func TestApplicantWhoMistypesAnInputIsToldOnlyOfInputsThatTheyMayGive(t *testing.T) {
+	for mistyped, wantHint := range map[string]bool{"seats": true, "inspect": false} { // only the office inspects
+		line := "applicant open seats=2 " + mistyped + "x=1"
+		reason := newWorld(t, limitedKiosk).refused(t, filingTime, line, casefile.CodeNeeds).Reason.EN
+		if got := strings.Contains(reason, "“"+mistyped+"”"); got != wantHint {
+			t.Errorf("the reason is %q, want it to suggest %s = %v", reason, mistyped, wantHint)
+		}
 	}
 }

@@ -57,16 +57,3 @@ func TestResubmittedCaseKeepsTimeOfReceiptOfFirstApplication(t *testing.T) {
 		t.Errorf("another procedure goes on from %+v", got)
 	}
 }
-
-func TestInheritedTimerRunsOnFromTheOpeningUnlessTheNewCaseEndsAtOnce(t *testing.T) {
-	for opening, want := range map[string]bool{"open unit=desk-1": true, "open large=true": false} {
-		o := newDesk(t, "stops: [asked,", "stops: [arrived, asked,",
-			"to: arrived}", `choose: [{when: "has(data.large) && data.large", to: done}, {to: arrived}]}`)
-		o.play("02 09:00", "open", "accept")
-		o.must(o.replace(nil, inMarch("03 09:00"), inMarch("04 09:00")))
-		o.must(o.enter(o.cmd("desk-1-b "+opening), inMarch("04 09:00")))
-		if got := o.c.Timer("legal").Active; got != want {
-			t.Errorf("after %q the inherited timer runs = %v, want %v", opening, got, want)
-		}
-	}
-}

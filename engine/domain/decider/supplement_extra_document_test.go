@@ -34,18 +34,3 @@ func TestApplicantIsOfferedOnlyATransitionOfTheirOwnThatTakesJustTheRequestedDoc
 		}
 	}
 }
-
-func TestApplicantIsNotOfferedToSupplyDocumentsWhileSuspendedOrWithAUsedUpTransition(t *testing.T) {
-	o := newDesk(t, `needs: ["plan?", "deed?"]}`, `at_most: 1, needs: ["plan?", "deed?"]}`)
-	o.play("02 09:00", "open", "ask reason=x lacks=plan")
-	suspended := o.c.Clone()
-	suspended.Suspension.Event = "suspend"
-	if trans := SupplyTransition(o.m, suspended); trans != nil {
-		t.Errorf("%s is offered in a suspended case", trans.Event)
-	}
-
-	o.play("02 10:00", "bring deed")
-	if trans := SupplyTransition(o.m, o.c); trans != nil {
-		t.Errorf("%s is offered, although it is allowed only once", trans.Event)
-	}
-}

@@ -66,7 +66,8 @@ const (
 	kioskOpening = "dao open form plan lease area=4 unit=north"
 )
 
-// badInputs sends a command that must be refused with a code, and compares its bad inputs, written "key:problem".
+// badInputs sends a command that must be refused with a code, and compares its bad inputs with want. For example,
+// "area:invalid plan:missing" means that the area is invalid and the plan is missing.
 func (w *world) badInputs(t *testing.T, line string, code casefile.Code, want string) {
 	t.Helper()
 	if got := listBadInputs(w.refused(t, kioskMorning, line, code)); got != want {

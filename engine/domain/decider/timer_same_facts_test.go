@@ -80,12 +80,13 @@ states:
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
 `
 
-// newDesk returns an office that runs the procedure "accepted", with the given replacements in its text.
+// newDesk returns an office that runs the procedure "accepted", edited by pairs of an old and a new text.
 func newDesk(t *testing.T, edits ...string) *office {
 	return newOffice(t, machine(t, strings.NewReplacer(edits...).Replace(accepted)), nil)
 }
 
-// try sends a command of the desk on a day of March 2026, such as "02 09:00". came is the stated time, if any.
+// try sends a command of the desk's clerk, so line has no actor: "ask reason=x lacks=plan". when is a time of March, such
+// as "02 09:00". came is the earlier time at which the applicant is stated to have come, if any.
 func (o *office) try(when, line string, came ...string) error {
 	cmd := o.cmd("desk-1-b " + line)
 	if !o.c.Started() {
@@ -97,8 +98,6 @@ func (o *office) try(when, line string, came ...string) error {
 	return o.enter(cmd, inMarch(when))
 }
 
-func inMarch(s string) time.Time { return at("2026-03-" + s) }
-
 func (o *office) must(err error) {
 	o.tb.Helper()
 	if err != nil {
@@ -106,7 +105,7 @@ func (o *office) must(err error) {
 	}
 }
 
-// play sends each of the commands at the same time.
+// play sends commands that must be accepted, all at the same time. They are written as for try.
 func (o *office) play(when string, lines ...string) {
 	o.tb.Helper()
 	for _, line := range lines {

@@ -120,34 +120,3 @@ func TestThirdSendBackBetweenSameUnitsIsRefusedAndJournalCitesEarlierTwo(t *test
 		t.Errorf("north never handed over to the leaders: %+v", e.Handover)
 	}
 }
-
-func TestPreviewOfATransitionKeepsThePersonOnWhoseBehalfItIsMade(t *testing.T) {
-	w := opened(t, "floors=3")
-	err := DecideWaiving(w.m, w.cal, w.org, w.c, w.cmd("duc checked for=han"), inMarch("02 10:00"), WaiveBy, &w.buf)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := w.buf.Entries[0].For; got != "han" {
-		t.Errorf("the transition is made for %q, want han", got)
-	}
-}
-
-func TestConditionCountsTheDestinationAsVisitedOnceItIsKnown(t *testing.T) {
-	const small = "{when: data.area < 9, to: review}, {to: sign}"
-	const firstVisit = "{when: visits.review == 1, to: review}, {to: done}"
-	for name, transition := range map[string]string{
-		"the only destination":   "when: visits.review == 1, to: review",
-		"one of several":         "when: visits.review == 0, choose: [" + small + "]",
-		"a branch's destination": "choose: [{when: data.area > 9, to: sign}, " + firstVisit + "]",
-	} {
-		t.Run(name, func(t *testing.T) {
-			const back = ", back: {needs: [reason], sends_back: true, to: draft}"
-			draft := "draft desk submit: {" + transition + "}, skip: {to: sign}"
-			w := newWorld(t, migrationSource(draft, "review desk approve: {to: sign}"+back, migrationSign))
-			w.do(t, "2026-03-02 09:00", "dao open area=4")
-			if got := w.do(t, "2026-03-02 10:00", "dao submit").To; got != "review" {
-				t.Errorf("the case goes to %q, want review", got)
-			}
-		})
-	}
-}

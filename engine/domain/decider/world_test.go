@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,24 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// Most tests of this package are stories about one case in a world. For example,
+//
+//	w.do(t, "2026-03-02 10:00", "han request reason=x lacks=drawings")
+//
+// means that at 10:00 on 2 March, the officer Han sends the event "request", gives a reason, and names the drawings as
+// missing. The stories take place in March 2026, in an office that works on weekdays from 08:00 to 12:00 and from 13:00
+// to 17:00:
+//
+//	Mo Tu We Th Fr Sa Su
+//	 2  3  4  5  6  7  8
+//	 9 10 11 12 13 14 15
+//	16 17 18 19 20 21 22
+//	23 24 25 26 27 28 29
+//	30 31
+//
+// Each notation has its legend at the function that parses it: at and inMarch for times, cmd and doAll for commands,
+// manage for commands about requests, and officers and staff for people. The variable district lists the usual cast.
+
 // local is the zone in which tests write their instants.
 var local = time.FixedZone("", 7*3600)
 
@@ -29,6 +48,9 @@ func at(s string) time.Time {
 	}
 	panic("instant " + s)
 }
+
+// inMarch parses a day of March 2026 and a local time, such as "02 09:00".
+func inMarch(s string) time.Time { return at("2026-03-" + s) }
 
 // world is one district with one procedure and one case at a time.
 type world struct {
@@ -92,7 +114,16 @@ func machine(tb testing.TB, name string) *procedure.Machine {
 // machines are those compiled so far; tests of this package run one at a time.
 var machines = map[string]*procedure.Machine{}
 
-// district is the organisation of the tests.
+// district is the organisation of the tests. Head leads the board, which is above all other units:
+//
+//	Unit     Head  Others    Role
+//	desk     Dao   Duc       desk
+//	north    Han   Hoa       expert (Sy is a member too, but no expert)
+//	south    Sinh            expert
+//	leaders  Le    Lam, Hoa  signer
+//	fire     Phuc            fire, agency
+//
+// Le is on leave from 9 to 13 March, and Duc stands in.
 var district = organisation.File{
 	District: "d1",
 	Units: []organisation.Unit{
@@ -110,7 +141,8 @@ var district = organisation.File{
 	},
 }
 
-// officers returns officers that are each written as "name:role".
+// officers parses officers that are each written as "name:role". Repeat a name to give it a second role, as in
+// "phuc:fire", "phuc:agency". The officer "head:" has no role.
 func officers(list ...string) []organisation.Officer {
 	var out []organisation.Officer
 	for _, s := range list {
@@ -160,8 +192,20 @@ func committed(s string) (c journal.Commitment) {
 	return c
 }
 
-// cmd parses a command that is written as "officer event key=value…". A key is a field or a document of the procedure,
-// or one of unit, officer, for, expect, lacks, add.TIMER and unit.CHILD.
+// cmd parses a command. Its first word is the actor, and its second the event. Each further word is one of these:
+//
+//	floors=3                  a value for a field of the procedure
+//	drawings                  a document of the procedure, which is handed in
+//	reason=x                  a written reason
+//	lacks=plan,photo          the documents that the applicant must still bring
+//	unit=north                the unit that gets the case
+//	unit.fire=south           the unit that gets the request "fire"
+//	officer=hoa               the officer whom the command concerns
+//	for=le                    the person on whose behalf the actor acts
+//	add.legal=2_working_days  an extension of the timer "legal"
+//	expect=4                  the last entry that the actor has seen
+//
+// An actor of another district is written with its name, as in "hill:an".
 func (w *world) cmd(line string) *Command {
 	words := strings.Fields(line)
 	c := &Command{ID: "id", Actor: words[0], Event: words[1]}
@@ -280,4 +324,98 @@ func (w *world) due(tb testing.TB, timer, want string) {
 	if got := w.c.Timer(timer).Due; !got.Equal(instant) {
 		tb.Errorf("%s due %v, want %v", timer, got.In(local), want)
 	}
+}
+
+// staff replaces the district's units at a given time. Each unit is written as its id, followed by its officers:
+//
+//	"desk duc:desk dao:desk"  the unit desk, in which Duc and Dao have the role desk
+//	"works<north han:expert"  the unit works, which succeeds the dissolved unit north, and in which Han is an expert
+//
+// A unit performs the role of its first officer. The district also gets the auditor Em. Duc is on leave on 3 March,
+// and Ma stands in.
+func (w *world) staff(tb testing.TB, when string, units ...string) {
+	tb.Helper()
+	f := organisation.File{District: "d1", Leave: []organisation.Leave{leave("duc", "2026-03-03", "2026-03-03", "ma")}}
+	for _, line := range append(units, "control em:auditor") {
+		words := strings.Fields(line)
+		u := organisation.Unit{Officers: officers(words[1:]...)}
+		id, old, isSuccessor := strings.Cut(words[0], "<")
+		if u.ID = id; isSuccessor {
+			u.Succeeds = []string{old}
+		}
+		f.Units, f.Roles = append(f.Units, u), append(f.Roles, organisation.Binding{Role: u.Officers[0].Roles[0], Units: []string{id}})
+	}
+	org, err := w.org.With(w.org.Latest().Position()+1, at(when), calendar.Vietnam.Zone(), w.org.DiffFile(&f))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	w.org = org
+}
+
+// correctDistrict records an edited copy of district at a time of March. The edit also gets the units by their ids.
+func (w *world) correctDistrict(t *testing.T, when string, edit func(*organisation.File, correctedUnits)) {
+	t.Helper()
+	file, units := district, correctedUnits{}
+	file.Units = slices.Clone(file.Units)
+	for i := range file.Units {
+		units[file.Units[i].ID] = &file.Units[i]
+	}
+	edit(&file, units)
+
+	var err error
+	w.org, err = w.org.With(w.org.Latest().Position()+1, inMarch(when), calendar.Vietnam.Zone(), file.Facts())
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+type correctedUnits map[string]*organisation.Unit
+
+// manage sends a command about a request, with a reason. The line gives the actor, the event, the name of a request or
+// of a unit to ask, and perhaps a due date: "duc request.extend safety 2026-03-10". want is the code of the expected
+// refusal, or "" for none.
+func (w *world) manage(t *testing.T, when, line string, want casefile.Code) {
+	t.Helper()
+	words := append(strings.Fields(line), "")
+	cmd := w.cmd(words[0] + " " + words[1] + " reason=so")
+	cmd.Request.Name = words[2]
+	if words[3] != "" {
+		cmd.Request.Due, _ = calendar.ParseDate(words[3])
+	}
+
+	if got := codeOfRefusal(t, w.send(t, cmd, at(when))); got != want {
+		t.Fatalf("%s: the refusal is %q, want %q", line, got, want)
+	}
+}
+
+// doAll sends commands that must be accepted. Each line is a day of March and a time, followed by a command for cmd:
+// "02 09:00 duc open".
+func (w *world) doAll(tb testing.TB, lines ...string) {
+	tb.Helper()
+	const timeLength = len("02 09:00")
+	for _, line := range lines {
+		w.do(tb, "2026-03-"+line[:timeLength], line[timeLength:])
+	}
+}
+
+// sendConfirmed sends a correction at a time of March, and has the right head confirm it at once.
+func (w *world) sendConfirmed(t *testing.T, when string, cmd *Command) error {
+	t.Helper()
+	if err := w.send(t, cmd, inMarch(when)); err != nil || w.c.Pending == nil {
+		return err
+	}
+	head := Confirmers(w.m, w.org, w.c, inMarch(when))[0]
+	return w.send(t, w.cmd(head+" "+journal.EventConfirm), inMarch(when))
+}
+
+// edited returns the text of a procedure with some changes. edits are pairs of an old text and its replacement.
+func edited(tb testing.TB, text string, edits ...string) string {
+	tb.Helper()
+	for pair := range slices.Chunk(edits, 2) {
+		if !strings.Contains(text, pair[0]) {
+			tb.Fatalf("the procedure does not contain %q", pair[0])
+		}
+		text = strings.ReplaceAll(text, pair[0], pair[1])
+	}
+	return text
 }
