@@ -25,7 +25,8 @@ func consultingCase(t *testing.T) *Case {
 			Opening:       &journal.Opening{Case: "0010", Version: 1, Parent: journal.CaseRef{Case: "parent"}},
 			ChildRequests: []journal.ChildRequest{{ID: "open", Name: "fire"}, {ID: "ended", Name: "tax"}},
 			TimerChanges: []sla.Change{
-				{Timer: "legal", Kind: sla.Start, Run: 1, Due: friday}, {Timer: "draft", Kind: sla.Start, Run: 1, Due: friday},
+				{Timer: "legal", Kind: sla.Start, Run: 1, Due: friday},
+				{Timer: "draft", Kind: sla.Start, Run: 1, Due: friday},
 			},
 		},
 		{Kind: journal.ChildEnded, Child: journal.RelativeEvent{ID: "ended"}},
@@ -66,9 +67,12 @@ func TestApplyRejectsTheOpeningOfAnotherCase(t *testing.T) {
 		id, district string
 		isValid      bool
 	}{{"0010", "ward", true}, {"0011", "ward", false}, {"0010", "town", false}} {
-		opening := journal.Entry{Kind: journal.Opened, To: "check", Opening: &journal.Opening{Case: tt.id, District: tt.district}}
+		opening := journal.Entry{
+			Kind: journal.Opened, To: "check", Opening: &journal.Opening{Case: tt.id, District: tt.district},
+		}
 		if err := applyNext(&Case{ID: "0010", District: "ward"}, opening); (err == nil) != tt.isValid {
-			t.Errorf("opening %s of %s as 0010 of ward: Apply() = %v, want valid = %v", tt.id, tt.district, err, tt.isValid)
+			t.Errorf("opening %s of %s as 0010 of ward: Apply() = %v, want valid = %v",
+				tt.id, tt.district, err, tt.isValid)
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // An works at the desk of the district hill, and takes in an application that d1 must decide.
 func TestDeskOfAnotherDistrictMayOnlyReceiveTheCaseAndServeTheApplicant(t *testing.T) {
 	w := newWorld(t, accepted)

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestSamePersonCannotCheckAndSign(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "hoa checked")

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // lean is the smallest procedure that reaches all code paths with an allocation budget.
 const lean = `
 language: 1

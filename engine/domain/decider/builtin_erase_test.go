@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestOnlyReasonsOfOtherUnitsAreProtectedFromTheHeadWhoHoldsTheCase(t *testing.T) {
 	org := timeline(t, district)
 	reason := committed("reason")

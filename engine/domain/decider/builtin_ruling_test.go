@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // ruling returns the command of a ruling, with a reason.
 func (w *world) ruling(actor string, ruling journal.Ruling) *Command {
 	cmd := w.cmd(actor + " rule reason=x")

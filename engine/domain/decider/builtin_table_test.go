@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // otherEvents names the event constants that are not built-in commands: the opening, which a procedure declares,
 // and what the engine itself records.
 var otherEvents = []string{

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestForwardedCaseDoesNotReturnToAnOfficerOnLeave(t *testing.T) {
 	onLeave := district
 	onLeave.Leave = []organisation.Leave{leave("hoa", "2026-03-03", "2026-03-03", "")}

@@ -18,6 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func init() { testenv.FixProperties(20) }
 
 // catalogue is where the shipped procedures are.

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // No unit is the registry, so the unit that has the case enters the registry's answer. In the unit north, Han and Hoa
 // are experts, and Sy is not.
 func TestOpinionEnteredAtTheDeskOfAConfidentialCaseIsHiddenFromThoseWhoCannotReadTheCase(t *testing.T) {

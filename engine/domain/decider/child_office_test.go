@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // boundary is a procedure in which the district in a field measures a plot, and a registry then gives its opinion.
 const boundary = `
 language: 1

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestResumptionPostponesAnExtendedRequestAndSkipsOneAnsweredBeforeTheSuspension(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "")

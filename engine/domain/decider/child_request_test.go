@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 const banner = `language: 1
 procedure: banner
 version: 1

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // market is a licence for a stall. The fire office is asked about gas, and the roads office about every stall.
 const market = `
 language: 1

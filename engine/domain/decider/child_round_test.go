@@ -5,6 +5,8 @@ import (
 	"testing"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestDelegatedStepsGoBackToTheUnitThatHadThem(t *testing.T) {
 	w := newWorld(t, strings.Replace(boundary, "at: place", "at: expert", 1))
 	w.do(t, "2026-03-02 08:00", "dao open place=hill")

@@ -14,6 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // child opens the named child as the engine would, at the instant of the entry that
 // requests it.
 func (w *world) child(tb testing.TB, name string) *world {

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // surveyProcedure gives remote places 10 working days instead of 5. Both tables add up to their total.
 const surveyProcedure = `language: 1
 procedure: survey

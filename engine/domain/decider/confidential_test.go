@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // The engine already hides such a case from other officers. The decider must refuse them too, because an audit relies
 // on its rules.
 func TestConfidentialCaseRefusesCommandsFromOfficersWhoDoNotWorkOnIt(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestTimersAndReorganisationsAreRecordedInTheOrderInWhichTheyHappened(t *testing.T) {
 	// The step's warning is due on Tuesday at 16:00, and the step on Wednesday at 09:00.
 	w := opened(t, "floors=3")

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // The case is with the unit north. Han heads that unit, and Head is above Han.
 func TestCorrectionIsConfirmedByTheNearestHeadAboveItsAuthorWhoIsAtWork(t *testing.T) {
 	hanIsAway := func(substitute string) []organisation.Leave {
@@ -49,7 +51,8 @@ func TestAuthorOfACorrectionMayWithdrawItButNotConfirmIt(t *testing.T) {
 func TestHeadWithNobodyAboveCorrectsAloneAndTheJournalSaysSo(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.correctDistrict(t, "02 09:30", func(_ *organisation.File, u correctedUnits) { u["board"].Head = "" })
-	if e := w.do(t, "2026-03-02 10:00", "han correction.void reason=x"); e.Kind != journal.Voided || !e.Correction.Alone {
+	e := w.do(t, "2026-03-02 10:00", "han correction.void reason=x")
+	if e.Kind != journal.Voided || !e.Correction.Alone {
 		t.Errorf("got a %s entry with %+v, want a void that was decided alone", e.Kind, e.Correction)
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/source"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // forked generates a procedure of three stages. Stage i needs the step extra<i> if the size is above thresholds[i], and
 // says so in one of the ways that the language has.
 func forked(random *rand.Rand) (text string, thresholds []int64) {

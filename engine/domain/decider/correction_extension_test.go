@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 const surveyed = `
 language: 1
 procedure: surveyed

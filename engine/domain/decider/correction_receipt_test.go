@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func (o *office) correctReceipt(now, stated, wantDue string, wantOverdue bool) {
 	o.tb.Helper()
 	o.must(o.correctWith(journal.EventReceivedEarlier, inMarch(stated), inMarch(now)))

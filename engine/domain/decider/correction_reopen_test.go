@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 const shed = `
 language: 1
 procedure: shed
@@ -73,7 +75,8 @@ func TestCaseCanBeReopenedForTenWorkingDaysOrUntilItsDueDateIfThatIsLater(t *tes
 		w := newSurvey(t, edited(t, survey, "10 working days", "20 working days"))
 		w.doAll(t, tt.withdrawn+" duc withdraw")
 		if got := codeOfRefusal(t, w.sendConfirmed(t, tt.reopened, w.cmd(reopenByDesk))); got != tt.want {
-			t.Errorf("withdrawn on %s, reopened on %s: the refusal is %q, want %q", tt.withdrawn, tt.reopened, got, tt.want)
+			t.Errorf("withdrawn on %s, reopened on %s: the refusal is %q, want %q",
+				tt.withdrawn, tt.reopened, got, tt.want)
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // leavesNoTrace checks that, after a transition is taken back, the case is as it was before that transition. It ignores
 // the bookkeeping fields, such as Seq and MinExpect.
 func leavesNoTrace(journalEntries []journal.Entry, apply fold) error {

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestReopeningFormRequiresTheTimeOfArrivalOnceADocumentIsGiven(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-04 10:00", "han request reason=x lacks=drawings")

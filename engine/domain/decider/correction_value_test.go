@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // plot has a time limit that depends on the area. The applicant brings the plan, and the office writes the draft.
 const plot = `
 language: 1

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestPermitCaseEndsAsDoneAfterCheckSigningAndDeliveryAndRefusesLaterNote(t *testing.T) {
 	w := newWorld(t, "permit")
 	e := w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An floors=3 unit=north")

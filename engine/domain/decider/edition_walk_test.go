@@ -23,6 +23,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/source"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // editionWalk plays a district at random under one edition of the rules. It opens cases of one procedure one after
 // another, sends commands to them and to their children, delivers the messages between them, and changes the district's
 // configuration. The same seed gives the same walk for ever, because the numbers come straight from a PCG, whose

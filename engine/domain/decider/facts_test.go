@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // factsWorld is the procedure facts, opened on Monday 2 March 2026 at 09:00.
 func factsWorld(tb testing.TB, more string) *world {
 	w := newWorld(tb, "facts")

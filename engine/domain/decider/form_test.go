@@ -17,6 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // fixedCalendar implements Calendars for a district whose calendar has never changed.
 type fixedCalendar struct{ cal *calendar.Calendar }
 

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // The branches of a machine are altered after it was compiled, so that they and its FSM
 // disagree. The case must follow the FSM.
 func TestNextStateComesFromCompiledFSMEvenIfProcedureBranchesAreAlteredLater(t *testing.T) {

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 const limitedKiosk = `language: 1
 procedure: kiosk
 version: 1

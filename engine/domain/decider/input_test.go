@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestReasonIsRefusedByATransitionThatTakesNone(t *testing.T) {
 	w := newWorld(t, kiosk)
 	w.badInputs(t, kioskOpening+" reason=x", casefile.CodeNeeds, "reason:"+string(casefile.NotAccepted))

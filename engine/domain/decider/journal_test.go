@@ -17,6 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 var update = flag.Bool("update", false, "rewrite golden files")
 
 // The golden file fixes the bytes of a journal for ever. A journal that an earlier release wrote must decode, fold and

@@ -15,6 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // Each law is a function that returns an error if a history breaks it. Each runs on random histories, and on a history
 // with a planted bug that it must find.
 

@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // stall is the version from which the tests migrate. Whoever drafts a case may not approve it.
 const stall = `
 language: 1
@@ -85,9 +87,11 @@ states:
 		obstacle string
 	}{
 		{"it becomes confidential", []string{"title: Stall", "title: Stall\nconfidential: true"}, "other_readers"},
-		{"it becomes internal", []string{"title: Stall", "title: Stall\ninternal: true", "issues: receipt, ", ""}, "internal"},
+		{"it becomes internal", []string{
+			"title: Stall", "title: Stall\ninternal: true", "issues: receipt, ", "",
+		}, "internal"},
 
-		{"the current step has another owner", []string{"draft: {owner: desk", "draft: {owner: expert"}, "current_step"},
+		{"the step has another owner", []string{"draft: {owner: desk", "draft: {owner: expert"}, "current_step"},
 		{"a step comes before the current one", []string{"to: draft}\nstates:", newFirstStep}, "earlier_step"},
 		{"a later step has another owner", []string{"owner: expert", "owner: signer"}, "later_step"},
 		{"a later step can be skipped", []string{"{submit:", "{skip: {title: Skip, to: sign}, submit:"}, "later_step"},
@@ -95,11 +99,11 @@ states:
 		{"a later step names its own role", []string{"not_by:", "by: expert, not_by:"}, ""},
 
 		{"the drafter may approve", []string{"not_by: submit, ", ""}, "transition"},
-		{"the drafter may approve by another name", []string{"not_by: submit, ", "", "approve:", "pass:"}, "transition"},
+		{"the drafter may approve, renamed", []string{"not_by: submit, ", "", "approve:", "pass:"}, "transition"},
 		{"the drafter's action is renamed", []string{"submit", "send"}, ""},
 		{"the opener is barred too", []string{"not_by: submit", "not_by: [submit, open]"}, ""},
 		{"a condition changes", []string{"> 100", "> 200"}, "condition"},
-		{"a condition has the opposite effect", []string{"to: refused}, {to: done}", "to: done}, {to: refused}"}, "condition"},
+		{"a condition is reversed", []string{"to: refused}, {to: done}", "to: done}, {to: refused}"}, "condition"},
 
 		{"the timer is renamed", []string{"legal: {title", "total: {title"}, "timer"},
 		{"the timer stops earlier", []string{"5 working days", "5 working days, stops: [sign]"}, "timer"},
@@ -114,7 +118,8 @@ states:
 		{"a document is renamed", []string{"plan", "sketch"}, "data"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := newStall(t).migrate(t, "02 10:00", edited(t, stall, tt.edits...), MigrationInput{}); got != tt.obstacle {
+			got := newStall(t).migrate(t, "02 10:00", edited(t, stall, tt.edits...), MigrationInput{})
+			if got != tt.obstacle {
 				t.Errorf("the obstacle is %q, want %q", got, tt.obstacle)
 			}
 		})
@@ -223,7 +228,8 @@ func TestMigrationRecomputesStepDueDateDerivedFromTotalTimeLimit(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			withTotal := func(days string) string {
-				return edited(t, accepted, "3 working days", tt.step, "5 working days, starts", days+" working days, starts")
+				return edited(t, accepted, "3 working days", tt.step,
+					"5 working days, starts", days+" working days, starts")
 			}
 			w := newWorld(t, withTotal(tt.oldDays))
 			w.doAll(t, "02 09:00 duc open", "02 09:00 duc accept")

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestDueDateLedgerTreatsApplicantEntrySentWithReceiptCodeAsAttestedByOffice(t *testing.T) {
 	for channel, want := range map[journal.Channel]journal.Attester{journal.ChannelService: journal.AttestedByApplicant, journal.ChannelReceipt: journal.AttestedByOffice} {
 		var ledger casefile.OriginalDueLedger

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // following is a world whose case follows that of another.
 func following(t *testing.T, w *world, procedure string) *world {
 	t.Helper()

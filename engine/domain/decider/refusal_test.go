@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestRefusalAsksToChooseADocumentIfARequestNamesNone(t *testing.T) {
 	r := opened(t, "floors=3").refused(t, "2026-03-02 10:00", "han request", casefile.CodeNeeds)
 	got := map[string]i18n.Text{}

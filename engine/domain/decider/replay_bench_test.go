@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // journalOf plays a case that is claimed and released n times and returns its
 // entries as a store keeps them.
 func journalOf(tb testing.TB, n int) (id, district string, links []canonical.Link) {

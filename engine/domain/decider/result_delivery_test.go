@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestResultThatIsSentOnlineCannotBeSignedWithoutItsFile(t *testing.T) {
 	online := Recipient{ResultBy: procedure.ResultOnline, MayDownload: true}
 	for _, tt := range []struct {

@@ -5,6 +5,8 @@ import (
 	"testing"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestApplicantIsOfferedOnlyATransitionOfTheirOwnThatTakesJustTheRequestedDocuments(t *testing.T) {
 	const bring = `by: [applicant, desk], needs: ["plan?", "deed?"]}`
 	const supplied = `Supplied, by: [applicant, desk], to: work}`

@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // kiosk is a procedure that is received by the desk, and examined in one of two units. Its transition "supplied" does
 // not list the lease.
 const kiosk = `

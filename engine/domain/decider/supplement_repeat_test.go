@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // kioskAskingOnce is kiosk with one request for documents. Its last step may not be done by whoever did the first.
 var kioskAskingOnce = strings.NewReplacer(
 	"needs: [reason, lacks],", "needs: [reason, lacks], at_most: 1,",

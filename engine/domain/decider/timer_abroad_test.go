@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // enquiry is a procedure whose timer reply gets its rules in place of RULES.
 const enquiry = `language: 1
 procedure: enquiry

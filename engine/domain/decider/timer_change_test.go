@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestResumptionAfterTheLastDocumentRunsTheCaseTimerButNotTheWait(t *testing.T) {
 	w := newWorld(t, strings.NewReplacer(
 		"stops: [asked, collect], paused_in: [pay]", "stops: [collect], paused_in: [asked, pay]",

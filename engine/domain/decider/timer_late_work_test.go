@@ -2,6 +2,8 @@ package decider
 
 import "testing"
 
+// For the notation of times and commands, see world_test.go.
+
 // The answer was due on the agreed day, Wednesday 4 March, and was given on Thursday.
 func TestClosureEnteredLateExcusesAMissedDateOnlyIfItCoversThatDay(t *testing.T) {
 	for closed, wantLate := range map[string]bool{"2026-03-03": true, "2026-03-04": false} {

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // noticeProcedure takes objections for 7 days, and grants nothing before they are over.
 const noticeProcedure = `language: 1
 procedure: notice

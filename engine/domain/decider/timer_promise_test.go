@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 const survey = `
 language: 1
 procedure: survey

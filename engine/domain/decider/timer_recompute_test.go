@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // correction is the Calendars of a district that has just replaced its calendar.
 type correction struct{ old, corrected *calendar.Calendar }
 

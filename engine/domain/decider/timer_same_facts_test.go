@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // The dates in this file were counted by hand. 2 March 2026 is a Monday, and the office works 08:00-12:00 and 13:00-17:00.
 
 const accepted = `
@@ -85,8 +87,8 @@ func newDesk(t *testing.T, edits ...string) *office {
 	return newOffice(t, machine(t, strings.NewReplacer(edits...).Replace(accepted)), nil)
 }
 
-// try sends a command of the desk's clerk, so line has no actor: "ask reason=x lacks=plan". when is a time of March, such
-// as "02 09:00". came is the earlier time at which the applicant is stated to have come, if any.
+// try sends a command of the desk's clerk, so line has no actor: "ask reason=x lacks=plan". when is a time of March,
+// such as "02 09:00". came is the earlier time at which the applicant is stated to have come, if any.
 func (o *office) try(when, line string, came ...string) error {
 	cmd := o.cmd("desk-1-b " + line)
 	if !o.c.Started() {

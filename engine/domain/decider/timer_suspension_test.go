@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestCaseReassignedWhileSuspendedKeepsNewAssigneeAfterResuming(t *testing.T) {
 	w := newSurvey(t, survey)
 	w.do(t, "2026-03-03 08:00", "hoa hold")

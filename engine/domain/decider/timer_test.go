@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // opened returns a permit that was opened on Monday 2 March 2026 at 09:00 and is assigned to the unit north.
 func opened(tb testing.TB, more string) *world {
 	w := newWorld(tb, "permit")

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // timedWorld runs the procedure "timed". Its role boss is bound to the leaders, or to
 // the given units.
 func timedWorld(tb testing.TB, more string, boss ...string) *world {

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // record has 40 working hours in all. Its check has 8, and its signing gets the rest.
 const record = `
 language: 1
@@ -149,7 +151,8 @@ func TestCaseKeepsComingBackAfterTwoLoopsThatBroughtNothingNew(t *testing.T) {
 		w := newRecord(t, "02 09:00 hoa submit pages=2", "02 10:00 le send_back",
 			"02 11:00 hoa submit "+tt.second, "02 14:00 le send_back")
 		if got := w.c.KeepsComingBack(); got != tt.want || w.c.Path.Loops != 2 {
-			t.Errorf("%s: KeepsComingBack() = %v after %d loops, want %v after 2", tt.name, got, w.c.Path.Loops, tt.want)
+			t.Errorf("%s: KeepsComingBack() = %v after %d loops, want %v after 2",
+				tt.name, got, w.c.Path.Loops, tt.want)
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // The date of a hearing is corrected from Wednesday to the next Tuesday, and the case is decided on the Friday between.
 func TestWhatIfWithoutACorrectionCountsToTheDateThatWasFirstEntered(t *testing.T) {
 	w := newWorld(t, `
@@ -120,7 +122,9 @@ func TestWhatIfSimulatesATimerFromTheStatesThatTheCaseVisited(t *testing.T) {
 // extension adds 10 working days, and the case is finished on Tuesday the 10th.
 func TestWhatIfCountsAnExtensionAsItWasCorrected(t *testing.T) {
 	correctedTo := func(amount string) []string {
-		return []string{"02 11:00 duc correction.replace reason=x add.legal=" + amount, "02 11:00 dao correction.confirm"}
+		return []string{
+			"02 11:00 duc correction.replace reason=x add.legal=" + amount, "02 11:00 dao correction.confirm",
+		}
 	}
 	for _, tt := range []struct {
 		name     string

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // inProvince returns a world whose district belongs to a province, so that it can transfer cases.
 func inProvince(t *testing.T, procedure string) *world {
 	w := newWorld(t, procedure)
@@ -97,7 +99,7 @@ func TestCaseCannotBeTransferredAfterADecisionOrALaterFeeOrWhileACorrectionIsPen
 		{"a later fee of nothing", []string{"open", "accept fee_due=0"}, ""},
 		{"a later fee", []string{"open", "accept fee_due=5000"}, casefile.CodeFinal},
 		{"a corrected fee", []string{"open fee_due=5000", "correction.replace reason=x fee_due=7000"}, ""},
-		{"a fee that a correction adds", []string{"open", "correction.replace reason=x fee_due=7000"}, casefile.CodeFinal},
+		{"a fee added afterwards", []string{"open", "correction.replace reason=x fee_due=7000"}, casefile.CodeFinal},
 		{"a result", []string{"open", "accept", "submit", "sign"}, casefile.CodeFinal},
 		{"a pending correction", []string{"open", "correction.void reason=x"}, casefile.CodePending},
 	} {

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 func TestCommandFieldsAndDocumentsAreValidatedAndRecorded(t *testing.T) {
 	w := newWorld(t, "permit")
 	r := w.refused(t, "2026-03-02 09:00", "dao open unit=north floors=3", casefile.CodeNeeds)

@@ -9,6 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // posting is a procedure with a wait of 15 days, and every kind of transition out of that wait.
 const posting = `language: 1
 procedure: posting

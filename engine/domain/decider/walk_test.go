@@ -13,6 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// For the notation of times and commands, see world_test.go.
+
 // step is one command or delivery sent to a case, or nil for a sweep.
 type step struct {
 	at  time.Time

@@ -35,6 +35,7 @@ import (
 //
 // Each notation has its legend at the function that parses it: at and inMarch for times, cmd and doAll for commands,
 // manage for commands about requests, and officers and staff for people. The variable district lists the usual cast.
+// Stories that need a whole office use newDesk, try and play, in timer_same_facts_test.go.
 
 // local is the zone in which tests write their instants.
 var local = time.FixedZone("", 7*3600)
@@ -343,7 +344,8 @@ func (w *world) staff(tb testing.TB, when string, units ...string) {
 		if u.ID = id; isSuccessor {
 			u.Succeeds = []string{old}
 		}
-		f.Units, f.Roles = append(f.Units, u), append(f.Roles, organisation.Binding{Role: u.Officers[0].Roles[0], Units: []string{id}})
+		f.Units = append(f.Units, u)
+		f.Roles = append(f.Roles, organisation.Binding{Role: u.Officers[0].Roles[0], Units: []string{id}})
 	}
 	org, err := w.org.With(w.org.Latest().Position()+1, at(when), calendar.Vietnam.Zone(), w.org.DiffFile(&f))
 	if err != nil {
