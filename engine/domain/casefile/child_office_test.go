@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/organisation"
 )
 
+// The units east and west make up the body land. The unit tax has an officer too, but is no part of it.
 func TestAskedUnitTakesTheStepOfABodyOnlyIfItBelongsToThatBody(t *testing.T) {
 	staff := []organisation.Officer{{ID: "an", Roles: []string{"officer"}}}
 	file := organisation.File{

@@ -7,6 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// The unit works entered its step with entry 2, and chose to ask the fire office with entry 3. Each row changes one
+// thing about that request.
 func TestStepAwaitsOnlyAnOpenOptionalOpinionThatItAskedOfAnotherUnit(t *testing.T) {
 	for _, tt := range []struct {
 		name string
@@ -30,6 +32,8 @@ func TestStepAwaitsOnlyAnOpenOptionalOpinionThatItAskedOfAnotherUnit(t *testing.
 	}
 }
 
+// The fire office objects in entry 5. A second request, made in entry 3, is agreed to in entry 7. Each row changes the
+// objection (o) or the agreement (a).
 func TestObjectionStandsUntilItsAuthorOrAUnitAskedAfterwardsAgrees(t *testing.T) {
 	for name, tt := range map[string]struct {
 		edit   func(objection, agreement *Child)

@@ -5,6 +5,7 @@ import (
 	"time"
 )
 
+// Ten working days cannot be counted from the last day that the calendar covers.
 func TestPeriodForReopeningEndsWithTheCalendarsLastDay(t *testing.T) {
 	cal := weekdays(t)
 	lastDay := cal.Midnight(cal.Data().To)

@@ -79,6 +79,8 @@ func TestOpinionWithoutAConditionIsRequiredOnceItsStateIsEntered(t *testing.T) {
 	}
 }
 
+// Guards count agreements and objections, for example to find a quorum. An extra opinion counts only if it objects, or
+// else an officer could reach the quorum by asking friendly offices.
 func TestGuardCountsOneOutcomeForEachRequestInOrderOfName(t *testing.T) {
 	const done, refused = procedure.Done, procedure.Refused
 	const required, extra = "permit--opinion", "permit--" + procedure.AdvisoryRequest

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
+// A migration merges the state check into assess. A request for steps is named after its state, but an opinion keeps
+// its own name.
 func TestRenamedStateKeepsItsVisitsAndTheRequestThatDoesItsSteps(t *testing.T) {
 	c := Case{
 		StateCounts: []journal.Tally{{Name: "assess", N: 2}, {Name: "check", N: 3}},

@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// A correction that moves the land to the district hill waits for confirmation. The confirmation names no place itself.
 func TestConfirmationConcernsThePlaceOfThePendingCorrection(t *testing.T) {
 	m := procedure.Machine{Fields: []procedure.Field{{Name: procedure.Place, Type: procedure.District}}}
 	toHill := &PendingCorrection{Data: []journal.FieldValue{

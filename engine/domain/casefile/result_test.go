@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
+// The applicant brought the deed, and the office made the permit.
 func TestReissueWithdrawsOnlyTheNumberAndTheOfficesOwnDocumentsOfAResult(t *testing.T) {
 	m := procedure.Machine{
 		Open:   &procedure.Transition{Needs: []procedure.Need{{Name: "deed"}}},

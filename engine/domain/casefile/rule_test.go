@@ -35,6 +35,7 @@ func stoppedAt(stopped time.Time) []sla.Timer {
 	}}
 }
 
+// The case was voided on Tuesday 3 March, so the period ends at closing time on Tuesday the 17th.
 func TestVoidedCaseMayBeReplacedForTenWorkingDays(t *testing.T) {
 	cal := weekdays(t)
 	for _, tt := range []struct {

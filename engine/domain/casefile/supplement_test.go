@@ -17,6 +17,7 @@ func TestDocumentIsNoLongerLackedOnceItArrivesOrTheProcedureDropsIt(t *testing.T
 	}
 }
 
+// The applicant has just uploaded the deed. Asking for it again, because it is unreadable, does not use up a request.
 func TestRequestIsRepeatedOnlyIfItAsksForUploadedDocumentsAlone(t *testing.T) {
 	request := []procedure.IssuedDocument{procedure.SupplementRequest}
 	c := Case{Fold: FoldState{Uploaded: []string{"deed"}}}

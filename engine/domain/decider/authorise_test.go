@@ -173,6 +173,7 @@ func TestOptionsForListsExactlyAcceptedCommands(t *testing.T) {
 	}
 }
 
+// The case is with the unit north, which the new unit works takes over. Vy was never in north.
 func TestMembersOfASuccessorUnitHaveAccessToTheCasesOfItsPredecessor(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.staff(t, "2026-03-02 10:00", theDesk, "works<north vy:expert")

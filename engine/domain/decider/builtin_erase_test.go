@@ -11,6 +11,8 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
+// The case is now with north, whose head is Han. Each row is an earlier entry with a reason. If it is protected, the
+// result names the unit that gave it, or "" if that unit is unknown.
 func TestOnlyReasonsOfOtherUnitsAreProtectedFromTheHeadWhoHoldsTheCase(t *testing.T) {
 	org := timeline(t, district)
 	reason := committed("reason")

@@ -8,6 +8,7 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
+// Hoa forwards the case on Monday, and is on leave when it comes back to her unit on Tuesday.
 func TestForwardedCaseDoesNotReturnToAnOfficerOnLeave(t *testing.T) {
 	onLeave := district
 	onLeave.Leave = []organisation.Leave{leave("hoa", "2026-03-03", "2026-03-03", "")}

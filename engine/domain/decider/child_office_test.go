@@ -410,6 +410,8 @@ func TestOpinionRequestThatNoDistrictAcceptsIsAssignedToOwnDesk(t *testing.T) {
 	}
 }
 
+// The board of the district hill objects, and is asked again, with time until 20 March. Its district declines the
+// second request, so the desk must get the answer on paper.
 func TestDeskKeepsTheDateAndTheValuesOfAFurtherOpinionThatAnObjectorDeclines(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask hill:board", "")

@@ -8,6 +8,7 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
+// The opinion safety is extended to 10 March, and the opinion power is given. Then the case is suspended for two days.
 func TestResumptionPostponesAnExtendedRequestAndSkipsOneAnsweredBeforeTheSuspension(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "")
@@ -20,6 +21,8 @@ func TestResumptionPostponesAnExtendedRequestAndSkipsOneAnsweredBeforeTheSuspens
 	}
 }
 
+// The parent sends three notices: a suspension, a resumption and a second suspension. The request gets the first and
+// the third, while the second is still on its way.
 func TestSecondSuspensionThatOvertakesAResumptionKeepsTheRequestSuspended(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 08:00", "duc halt reason=x")

@@ -7,6 +7,7 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
+// The unit south gives the steps back. They are sent again without naming a unit.
 func TestDelegatedStepsGoBackToTheUnitThatHadThem(t *testing.T) {
 	w := newWorld(t, strings.Replace(boundary, "at: place", "at: expert", 1))
 	w.do(t, "2026-03-02 08:00", "dao open place=hill")

@@ -380,6 +380,7 @@ func TestCorrectionInChildCaseIsAppliedToParentOnceDespiteRedelivery(t *testing.
 	}
 }
 
+// The fire office is asked a second time, and then answers the first request.
 func TestValuesOfAReplacedChildDoNotReachTheCase(t *testing.T) {
 	w := opened(t, "floors=9")
 	w.do(t, "2026-03-02 10:00", "han checked")

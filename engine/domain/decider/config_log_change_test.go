@@ -20,6 +20,7 @@ func TestTimersAndReorganisationsAreRecordedInTheOrderInWhichTheyHappened(t *tes
 	}
 }
 
+// The step lasts until the inspection on 10 March, and the case is due on the 16th. Then 4 March is made a day off.
 func TestNewDayOffPostponesALimitInWorkingDaysButNotALaterDate(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han plan inspect_on=2026-03-10")

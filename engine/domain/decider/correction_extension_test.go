@@ -143,6 +143,7 @@ func TestCorrectingExtensionAlsoRecomputesStepDueDate(t *testing.T) {
 	w.due(t, "visit", "2026-03-09 17:00")
 }
 
+// The step ends between the request to correct its extension and the confirmation.
 func TestExtensionOfATimerThatHasStoppedCannotBeCorrected(t *testing.T) {
 	w := newWorld(t, surveyed)
 	w.do(t, "2026-03-02 09:00", "duc open")

@@ -100,6 +100,8 @@ func TestTimeOfReceiptMayBeTheFirstOrLastInstantOfItsRange(t *testing.T) {
 	}
 }
 
+// The whole case is entered on 10 March. Corrections say that it was received on the 2nd, and ready on the 9th at
+// 15:00.
 func TestApplicationMayBeReceivedNoLaterThanItsResultWasReady(t *testing.T) {
 	o := newDesk(t)
 	o.play("10 09:00", "open", "accept", "submit", "sign")

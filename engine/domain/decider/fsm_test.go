@@ -39,11 +39,12 @@ func TestNextStateComesFromCompiledFSMEvenIfProcedureBranchesAreAlteredLater(t *
 	}
 }
 
-// The transitions are added after compiling, so the FSM lacks them. Nothing else about them may be looked at.
+// The state machine alone decides which events are allowed. To show this, the test adds transitions to a procedure
+// after compiling it, so that its state machine lacks them.
 func TestEventThatFSMDoesNotAllowIsRefusedBeforeItsActorInputOrTriggerIsChecked(t *testing.T) {
 	text := lean + "# altered\n"
 	w := newWorld(t, text)
-	delete(machines, text)
+	delete(machines, text) // no other test may get the altered procedure
 	toDone := []procedure.Branch{{To: "done"}}
 	receive := w.m.State("receive")
 	receive.Transitions = append(receive.Transitions,

@@ -9,6 +9,8 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
+// The case timer pauses while the applicant is asked for the plan. The plan arrives, and the case is then suspended for
+// a day. After that, the office has everything, so its own time runs.
 func TestResumptionAfterTheLastDocumentRunsTheCaseTimerButNotTheWait(t *testing.T) {
 	w := newWorld(t, strings.NewReplacer(
 		"stops: [asked, collect], paused_in: [pay]", "stops: [collect], paused_in: [asked, pay]",
