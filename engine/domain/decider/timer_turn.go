@@ -308,9 +308,4 @@ func setStepDue(e *journal.Entry, step *sla.Timer, limit sla.Limit, due time.Tim
 	}
 }
 
-// isRefit reports whether change replaces a timer's limit, extensions and all, as setStepDue does.
-func isRefit(change *sla.Change) bool {
-	return change.Kind != sla.Follow && change.Limit != sla.Limit{} && change.BaseLimit == change.Limit
-}
-
 func minutes(n int64) time.Duration { return time.Duration(n) * time.Minute }

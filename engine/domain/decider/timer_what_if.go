@@ -211,8 +211,8 @@ type recordedRun struct {
 	extensions []extension
 	replaced   []replacedLimit // earlier limits that migrations replaced; cleared when the timer is corrected
 
-	// hasMergedExtensions means that some extensions were added to recorded, and are no longer listed in extensions.
-	hasMergedExtensions bool
+	// ignoresLimit means that the limit in the journal includes the effect of a correction in Assumptions.Without.
+	ignoresLimit bool
 
 	// actual is this run as it really happened, including the corrections that Assumptions.Without tells WhatIf to
 	// ignore. It is nil for a simulated timer.
@@ -298,9 +298,14 @@ func (w *whatIfCounter) step(e *journal.Entry) error {
 
 // withoutIgnoredEffects lets [WhatIf] replay a journal as if some corrections had never been made. If
 // Assumptions.Without lists the entry, it returns a copy without the field values and timer changes. The entry itself
-// is not modified.
+// is not modified, but the runs whose limits it changed are marked.
 func (w *whatIfCounter) withoutIgnoredEffects(e *journal.Entry) *journal.Entry {
 	if slices.Contains(w.Without, e.Seq) {
+		for _, change := range e.TimerChanges {
+			if run := w.run(w.c.Timer(change.Timer)); run != nil && change.Limit != (sla.Limit{}) {
+				run.ignoresLimit = true
+			}
+		}
 		e = new(*e)
 		e.Data = nil
 		e.Place = "" // an entry that sets Place changes the district labels, such as "remote", that select limits
@@ -328,11 +333,41 @@ func (w *whatIfCounter) updateCurrentRuns() {
 		run.timer = timer
 		run.timer.Pauses = slices.Clone(timer.Pauses) // the case reuses this slice for the next run
 		run.end = timer.Stopped
+		if w.m == nil && !run.ignoresLimit {
+			run.fitToLimit()
+		}
 		if timer.Active {
 			run.calendar = w.c.Calendar
 			run.date = w.c.Value(timer.Limit.Until)
 		}
 	}
+}
+
+// fitToLimit adjusts run.recorded so that, with its extensions, it adds up to the timer's limit. For example, if a
+// limit that was extended by 2 days is corrected to 11 days, run.recorded becomes 9 days. It does nothing if the units
+// differ.
+//
+// The timer changes alone do not give that amount. A correction records only the whole limit, and a step that follows
+// the total can get a new limit with any change; see setStepDue.
+func (run *recordedRun) fitToLimit() {
+	whole := run.timer.Limit
+	if !run.isAllIn(whole.Unit) {
+		return
+	}
+
+	run.recorded = whole
+	for _, ext := range run.extensions {
+		run.recorded.N -= max(ext.added.N, 1) // an N of 0, as in "same day", means 1
+	}
+	if run.recorded.N < 1 { // less time is left than the extensions added
+		run.recorded, run.extensions = whole, nil
+	}
+}
+
+// isAllIn reports whether run.recorded and all its extensions are in the given unit.
+func (run *recordedRun) isAllIn(unit calendar.Unit) bool {
+	isInOther := func(ext extension) bool { return ext.added.Unit != unit }
+	return run.recorded.Unit == unit && !slices.ContainsFunc(run.extensions, isInOther)
 }
 
 // noteChange is part of the journal replay in [WhatIf]. It records one of the entry's timer changes in w.runs, which
@@ -364,15 +399,16 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 		}
 	}
 
-	// A step that follows the total may get a new limit with any change, and that limit includes all extensions.
-	followsTotal := change.Timer == sla.StepTimer && e.Rules >= journal.Edition8 && isRefit(change)
-	if run == nil || w.m != nil {
+	isExtension := change.Kind == sla.Extend || change.Kind == sla.Follow || change.Kind == sla.CorrectExtension
+	replacesLimit := change.Limit != sla.Limit{} && change.Kind != sla.Start && !isExtension
+	if run == nil || w.m != nil || !replacesLimit {
 		return
 	}
-	// Once extensions are merged, use the whole limit of a correction or migration too. Its BaseLimit would lose them.
-	replacesLimit := change.Kind == sla.Correct || change.Kind == sla.Migrate
-	if followsTotal || (replacesLimit && run.hasMergedExtensions) {
-		run.hasMergedExtensions = run.hasMergedExtensions || len(run.extensions) > 0
+	run.ignoresLimit = false
+
+	// The new limit includes the extensions. If nothing says how much of it they are, do not add them again.
+	hasBase := change.BaseLimit != sla.Limit{} && change.BaseLimit != change.Limit
+	if !hasBase && !run.isAllIn(change.Limit.Unit) {
 		run.recorded, run.extensions = change.Limit, nil
 	}
 }
@@ -419,12 +455,6 @@ func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *
 	case sla.Correct:
 		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
-		// BaseLimit is the limit without extensions. If it equals Limit, the correction has merged any earlier
-		// extensions into the limit (see refitRest), so do not add them again. Keep them if WhatIf is simulating
-		// another procedure version, because that version's limit does not include them.
-		if w.m == nil && change.BaseLimit == change.Limit {
-			run.extensions = nil
-		}
 	case sla.Migrate:
 		run.replaced = append(run.replaced, replacedLimit{run.recorded, e})
 		run.recorded = change.BaseLimit

@@ -15,8 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
-	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/internal/apicall"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/internal/test/testcity"
 )
 
@@ -108,32 +109,84 @@ func TestStepExtensionIsCountedOnceAfterCaseTimeLimitIsCorrected(t *testing.T) {
 	}
 }
 
-func TestWhatIfKeepsStepExtensionAfterClosureAndCorrectedTimeLimit(t *testing.T) {
-	procedure := edited(tightLicence, "12 working hours", "rest of the total")
+// In each story, the step gets the rest of the total. From Monday 9 March, five working days end at hour 88.
+func TestWhatIfCountsEachExtensionOnce(t *testing.T) {
+	for name, story := range map[string][]string{
+		"a corrected total": {"43 cuc prolong reason", "44 em correction.replace reason complex=true"},
+		"a closure and a corrected total": {
+			"42 em correction.replace reason complex=true", "43 cuc prolong reason", "49 close 2026-03-09",
+			"50 em correction.replace reason complex=false",
+		},
+		"a closure and a migration": {
+			"43 em correction.received_earlier reason stated=25", "49 close 2026-03-09", "50 cuc prolong reason",
+			"51 migrate 8 working days",
+		},
+		"a step that gains less than the total": {
+			"44 em correction.received_earlier reason stated=1", "45 cuc prolong reason",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			procedure := edited(tightLicence, "12 working hours", "rest of the total")
+			w := &walker{ward: newWard(t, procedure, wardFile), procedure: procedure, version: 1}
+			w.play("41 em open complex=false\n 42 em pass unit=land")
+			for _, line := range story {
+				hour, command, _ := strings.Cut(line, " ")
+				w.step(must(strconv.ParseFloat(hour, 64))+0.1, command)
+			}
+
+			if len(w.story) != len(story) {
+				t.Fatalf("only these commands were accepted: %q", w.story)
+			}
+			w.compareWhatIfDues()
+		})
+	}
+}
+
+// compareWhatIfDues checks that, with nothing undone, [decider.WhatIf] finds each running timer late from its due date.
+func (w *walker) compareWhatIfDues() {
+	h := w.history()
+	ctx, call, err := apicall.Begin(w.t.Context(), apicall.Unwrap(w.engine.Operator()), apicall.Query)
+	w.must(err)
+	entries := must(call.Read.Case(ctx, record.CaseKey("ward", w.id))).Entries
+	nothingUndone := decider.Assumptions{Without: []int64{0}}
+
+	for _, timer := range append([]sla.Timer{h.Case.StepTimer}, h.Case.Timers...) {
+		isWait := timer.Name == sla.StepTimer && h.Case.Wait != ""
+		if !timer.Active || timer.Paused() || timer.Due.IsZero() || timer.WasLate() || isWait {
+			continue
+		}
+		for margin, want := range map[time.Duration]bool{-time.Minute: false, time.Minute: true} {
+			var isLate bool
+			runs := must(decider.WhatIf(nothingUndone, h.ConfigLog, h.Case, entries, timer.Due.Add(margin)))
+			for _, run := range runs {
+				if run.Timer == timer.Name {
+					isLate = run.WouldBeLate
+				}
+			}
+			if isLate != want {
+				w.t.Errorf("%s is due at %v, but %v later WouldBeLate = %t", timer.Name, timer.Due, margin, isLate)
+			}
+		}
+	}
+}
+
+func TestClosureExcusesOverdueCaseThatWasExtendedAndEndedDuringOnePause(t *testing.T) {
+	procedure := edited(tightLicence, "stops: [lacking, ", "paused_in: [lacking, tax]\n    stops: [")
 	w := &walker{ward: newWard(t, procedure, wardFile), version: 1}
 
-	// From Monday 9 March, five working days and two more end on Wednesday 18 March, at hour 104. Closing that Monday
-	// shortens the step's limit, but moves no due date.
+	// From Monday 9 March, five working days end on Monday the 16th, at hour 88. The pause begins an hour late.
 	w.play(`
-		41 em open complex=true
+		41 em open complex=false
 		42 em pass unit=land
-		43 cuc prolong reason`)
-	w.step(49, "close 2026-03-09")
-	w.play(`
-		50 em correction.replace reason complex=false
-		50 head correction.confirm`)
-
-	h := w.history()
-	var entries []journal.Entry
-	for _, e := range h.Entries {
-		entries = append(entries, *e.Entry)
+		89 cuc refer
+		90 cuc prolong reason
+		91 em withdraw`)
+	if !w.history().Case.HasMissedLimit() {
+		t.Fatal("the case is on time before the closure")
 	}
-	nothingUndone := decider.Assumptions{Without: []int64{0}}
-	for hour, want := range map[int]bool{103: false, 105: true} {
-		runs := must(decider.WhatIf(nothingUndone, h.ConfigLog, h.Case, entries, instant(hour*60)))
-		if got := runs[len(runs)-1].WouldBeLate; got != want {
-			t.Errorf("at hour %d, WouldBeLate = %v, want %v", hour, got, want)
-		}
+	w.step(92, "close 2026-03-11")
+	if w.history().Case.HasMissedLimit() {
+		t.Error("the case is still late, although the closure makes it due at hour 96")
 	}
 }
 
@@ -162,6 +215,7 @@ func walk(t *testing.T, procedure string, seed int) {
 		ctx, call, err := apicall.Begin(t.Context(), apicall.Unwrap(w.engine.Operator()), apicall.Query)
 		w.must(err)
 		testcity.CompareReaders(ctx, t, call.Read.Case, "ward", w.id)
+		w.compareWhatIfDues()
 		if t.Failed() {
 			t.Fatalf("at hour %.1f, after:\n%s", hour, strings.Join(w.story, "\n"))
 		}
