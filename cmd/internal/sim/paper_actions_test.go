@@ -16,18 +16,20 @@ func drawPaper(w *world, d dice, s step) (step, bool) {
 	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool {
 		return c.Procedure == "permit" && c.Resolved == nil && c.Result.Running && c.Result.Due != nil
 	})...)
-	return s.with("case", label).with("given", d.maybe(2, "yes")).with("unconfirmed", d.maybe(4, "yes")), label != ""
+	s = s.with("case", label).with("later", pick(d, "", "", "48h", "96h", "168h"))
+	return s.with("given", d.maybe(2, "yes")).with("unconfirmed", d.maybe(4, "yes")), label != ""
 }
 
-// finishOnPaper enters the result of a permit on the morning after its due date, and with given=yes also its hand-over.
-// The desk then says that the result was ready an hour before that date. A head confirms, unless unconfirmed=yes.
+// finishOnPaper enters the result of a permit on the morning after its due date, or the duration "later" after that,
+// and with given=yes also its hand-over. The desk then says that the result was ready an hour before the due date,
+// which is refused if the entry came too late. A head confirms, unless unconfirmed=yes.
 func (w *world) finishOnPaper(s step) {
 	label := s.get("case")
 	due := deref(deref(w.cases[label]).Result.Due)
 	if due.IsZero() {
 		return
 	}
-	w.pass(max(0, due.Add(15*time.Hour).Sub(w.now)))
+	w.pass(max(0, due.Add(15*time.Hour+s.duration("later")).Sub(w.now)))
 	w.catchUp()
 
 	events := []string{"submit", "sign"}
@@ -60,6 +62,8 @@ func TestResultThatWasReadyOnPaperViolatesNoInvariant(t *testing.T) {
 		entered      time.Month
 	}{
 		{"alone", opened + "paper case=1", 1, time.November},
+		// The 24th is a holiday, so the third working day after the due date is Friday the 27th.
+		{"on the last day", opened + "paper case=1 later=72h", 1, time.November},
 		{"with a reopening", opened + `paper case=1 given=yes
 correct case=1 by=binh event=correction.reopen
 correct case=1 by=an event=correction.confirm`, 1, time.November},

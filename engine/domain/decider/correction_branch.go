@@ -120,14 +120,20 @@ func (d *env) effectiveTransitions() (effective []casefile.PastTransition) {
 			continue
 		}
 
-		sendsBack := func(b procedure.Branch) bool { return b.SendsBack && b.To == transition.To }
-		if declared := d.declaredTransition(transition); declared != nil && slices.ContainsFunc(declared.Branches, sendsBack) {
+		if d.sentBack(transition) {
 			effective = effective[:first]
 		} else {
 			effective = slices.DeleteFunc(effective, isFromDestination)
 		}
 	}
 	return effective
+}
+
+// sentBack reports whether the procedure declares that a transition which the case made earlier is a return.
+func (d *env) sentBack(transition casefile.PastTransition) bool {
+	sendsBack := func(b procedure.Branch) bool { return b.SendsBack && b.To == transition.To }
+	declared := d.declaredTransition(transition)
+	return declared != nil && slices.ContainsFunc(declared.Branches, sendsBack)
 }
 
 // declaredTransition returns the procedure's declaration of a transition that the case made earlier. It returns nil if

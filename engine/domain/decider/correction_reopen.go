@@ -16,15 +16,19 @@ import (
 // lastTimeToReopen returns the deadline for reopening the ended case; see [casefile.Case.ReopenUntil]. The deadline is
 // counted in working days, so it can move later if days off are added to the district's calendar after the case ends.
 func (d *env) lastTimeToReopen(now time.Time) time.Time {
-	latest := d.cal
-	if d.calendars != nil {
-		latest = cmp.Or(d.calendars.CalendarAt(now), d.cal)
-	}
-
+	latest := d.latestCalendar(now)
 	if d.isBefore(journal.Edition8) {
 		return d.c.TenDaysAfterEnding(d.cal, latest)
 	}
 	return d.c.ReopenUntil(d.cal, latest)
+}
+
+// latestCalendar returns the district's calendar at now. d.cal can be older if the case has ended.
+func (d *env) latestCalendar(now time.Time) *calendar.Calendar {
+	if d.calendars == nil {
+		return d.cal
+	}
+	return cmp.Or(d.calendars.CalendarAt(now), d.cal)
 }
 
 // checkReopen returns why c cannot be reopened, or a zero text if its ending allows that. The deadline for reopening is
@@ -292,7 +296,7 @@ func (d *env) correctedWaitDue(c *casefile.Case, now time.Time) time.Time {
 	if d.calendars == nil || c.StepTimer.Due.IsZero() {
 		return c.StepTimer.Due
 	}
-	counter := env{cal: cmp.Or(d.calendars.CalendarAt(now), d.cal), c: c}
+	counter := env{cal: d.latestCalendar(now), c: c}
 	due, _ := counter.endedLimitDue(&c.StepTimer) // zero after an error
 	return calendar.Later(c.StepTimer.Due, due)
 }

@@ -37,3 +37,18 @@ func (m *Machine) settles(name string, seen []string) bool {
 	}
 	return true
 }
+
+// CanFollowResult reports whether a case that has its result can still be in this kind of wait, as until the result is
+// collected or the time to appeal has run out.
+func (w WaitsFor) CanFollowResult() bool { return w == WaitsForApplicant || w == WaitsForDate }
+
+// IsAppealWindow reports whether the named state is a wait from which a case can end as granted or refused without more
+// work by an office. Unlike [Machine.Settles], it allows that somebody may cause such work, as by an appeal.
+func (m *Machine) IsAppealWindow(name string) bool {
+	if state := m.State(name); state == nil || !state.WaitsFor.CanFollowResult() {
+		return false
+	}
+	needsNoWork := func(from *State, _ *Transition) bool { return from.WaitsFor.CanFollowResult() }
+	isDecision := func(s *State) bool { return s.Outcome == Done || s.Outcome == Refused }
+	return slices.ContainsFunc(m.Ahead(name, needsNoWork), isDecision)
+}

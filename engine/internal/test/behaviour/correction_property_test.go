@@ -72,6 +72,8 @@ func (w *erring) complete(actor string, o *view.Option) engine.Command {
 			cmd.Input[engine.KeyLacks] = []string{"plan"}
 		case "size":
 			cmd.Input[f.Name] = oneOf(w, "size", "3", "9")
+		case "fee_paid":
+			cmd.Input[f.Name] = "50000"
 		case "name", engine.KeyReason:
 			cmd.Input[f.Name] = "Trần Thị " + oneOf(w, "name", "C", "D")
 		case engine.KeyStated:
