@@ -311,7 +311,7 @@ type turn struct {
 	stays  []stay
 	// used is the holder's own time. clock also includes absences, and the time in the queue after a release.
 	used, clock, allowed time.Duration
-	// lost is the time in which the holder did not work on the case, apart from vacancies.
+	// lost is the time in which the holder did not work on the case, apart from vacancies and waits for opinions.
 	lost time.Duration
 	// isUnfinished is true if the task went to somebody else.
 	isUnfinished bool
@@ -364,9 +364,9 @@ func (p *process) addStay(t *turn, s stay, stepLimit time.Duration) {
 
 	if !s.awaitsOpinion {
 		t.clock += p.cal.Between(s.from, s.to)
+		t.lost += runningTime(p.cal, s.from, s.to, vacancies) - own
 	}
 	t.used += own
-	t.lost += runningTime(p.cal, s.from, s.to, vacancies) - own
 }
 
 // ledger adds up who is to blame for a late case.
@@ -376,8 +376,6 @@ type ledger struct {
 	total time.Duration
 	// doubtful is the excess of the steps that were repeated.
 	doubtful time.Duration
-	// losses lists the time that units have lost and not yet been charged for, in the order of charging.
-	losses []loss
 }
 
 type loss struct {
@@ -386,8 +384,8 @@ type loss struct {
 }
 
 // divideOverrun decides who is to blame for a step's overrun. A holder bears the time by which they outlasted their own
-// turn. The rest goes to vacancies, then to the units that have lost more than a quarter of a step's limit, and then to
-// nobody.
+// turn. The rest goes to vacancies, then to the units that have lost more than a quarter of that step's limit, and then
+// to nobody.
 func (p *process) divideOverrun(t *stepTime, book *ledger) {
 	if kind := t.stays[0].step.kind; (kind != work && kind != workInRest) || t.allowed == noLimit {
 		book.charge(party{unit: t.stays[0].assignee.Unit}, t.overrun)
@@ -397,7 +395,8 @@ func (p *process) divideOverrun(t *stepTime, book *ledger) {
 	excess := t.overrun
 	var units []string
 	lost := map[string]time.Duration{}
-	for _, turn := range p.turnsOf(t) {
+	turns := p.turnsOf(t)
+	for _, turn := range turns {
 		book.charge(turn.holder, turn.late())
 		excess -= turn.late()
 
@@ -406,18 +405,20 @@ func (p *process) divideOverrun(t *stepTime, book *ledger) {
 			units = append(units, unit)
 		}
 		lost[unit] += turn.lost
-		if turn.isUnfinished {
+		if turn.isUnfinished && !isPromptQueue(turn, turns) {
 			lost[unit] += turn.used - turn.late()
 		}
 	}
+
+	var losses []loss
 	for _, s := range t.stays {
 		for _, vacancy := range p.vacanciesOf(s) {
-			book.losses = slices.Insert(book.losses, 0, loss{p.unitAbove(s), p.cal.Between(vacancy.From, vacancy.To)})
+			losses = append(losses, loss{p.unitAbove(s), p.cal.Between(vacancy.From, vacancy.To)})
 		}
 	}
 	for _, unit := range units {
 		if lost[unit] > t.allowed/4 {
-			book.losses = append(book.losses, loss{unit, lost[unit]})
+			losses = append(losses, loss{unit, lost[unit]})
 		}
 	}
 
@@ -426,12 +427,23 @@ func (p *process) divideOverrun(t *stepTime, book *ledger) {
 		book.total += excess
 		return
 	}
-	for i := range book.losses {
-		part := min(excess, book.losses[i].time)
-		book.charge(party{unit: book.losses[i].unit}, part)
-		book.losses[i].time -= part
+	for _, lost := range losses {
+		part := min(excess, lost.time)
+		book.charge(party{unit: lost.unit}, part)
 		excess -= part
 	}
+}
+
+// isPromptQueue reports whether t, one of a step's turns, is a stay in the queue of a unit that went on to finish the
+// step within the limit.
+func isPromptQueue(t *turn, turns []*turn) bool {
+	var clock time.Duration
+	for _, other := range turns {
+		if other.holder.unit == t.holder.unit {
+			clock += other.clock
+		}
+	}
+	return t.holder.officer == "" && turns[len(turns)-1].holder.unit == t.holder.unit && clock <= t.allowed
 }
 
 func (l *ledger) charge(who party, amount time.Duration) {

@@ -24,6 +24,8 @@ type stay struct {
 	// assignee is who held the case. If the case was unclaimed and only one officer could do the work, it names that
 	// officer.
 	assignee journal.Assignee
+	// isUnclaimed is true if the case lay in the unit's queue.
+	isUnclaimed bool
 	// task changes whenever a step has to be done anew, as after a return.
 	task int
 	// awaitsOpinion is true if the assignee was waiting for an optional opinion of another unit.
@@ -70,6 +72,9 @@ func (p *process) noteStay(e *journal.Entry) {
 		at = calendar.Later(at, p.stays[n-1].from) // a backdated entry must not end a stay before it began
 		p.stays[n-1].to = at
 		p.stays[n-1].endsInPass = p.isPassBy(p.stays[n-1].assignee, e)
+		if casefile.AssignsToAnother(e) {
+			p.leaveInQueue(e.Assignee.Officer)
+		}
 	}
 
 	// The entry may report a past gap in the case's handling, such as the time between its end and its reopening. Add
@@ -94,6 +99,19 @@ func (p *process) noteStay(e *journal.Entry) {
 	if next, isOwed := p.stayFrom(at); isOwed {
 		next.task = p.tasks[next.state]
 		p.stays = append(p.stays, next)
+	}
+}
+
+// leaveInQueue handles a head's assignment of the case to officer. If the case lay in the queue until then, that time is
+// the unit's, even if no other officer could have taken the case.
+func (p *process) leaveInQueue(officer string) {
+	last := p.stays[len(p.stays)-1]
+	for i := range slices.Backward(p.stays) {
+		s := &p.stays[i]
+		if !s.isUnclaimed || s.assignee.Officer != officer || s.state != last.state || s.task != last.task {
+			return
+		}
+		s.assignee.Officer = ""
 	}
 }
 
@@ -139,7 +157,7 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		next.step.kind = waitForAgency
 		next.step.began = file.StepTimer.Started
 	case "":
-		next.assignee = file.Assignee
+		next.assignee, next.isUnclaimed = file.Assignee, file.Assignee.Officer == ""
 		next.awaitsOpinion = slices.ContainsFunc(file.Children, func(ch casefile.Child) bool {
 			return file.AwaitsOpinion(&ch)
 		})

@@ -35,9 +35,9 @@ func (s *Span) IsCoveredBy(r *journal.Ruling) bool {
 	return overlaps && (r.HeldBy == "" || r.HeldBy == s.partyAtTheTime().Officer)
 }
 
-// partyAtTheTime returns who was responsible for s, according to the leave that had been entered by then. Rulings use
-// it, so that leave which is entered later in the day neither lifts a ruling nor makes it fail its audit.
-func (s *Span) partyAtTheTime() Party { return cmp.Or(s.partyBeforeLeave, s.Unruled.Party) }
+// partyAtTheTime returns who was responsible for s, according to what had been recorded by then. Rulings use it, so
+// that later leave or a later assignment neither lifts a ruling nor makes it fail its audit.
+func (s *Span) partyAtTheTime() Party { return cmp.Or(s.formerParty, s.Unruled.Party) }
 
 // applyRulings sets the Cause of every span, taking account of rulings. In a ruling, a unit head decides who, if
 // anybody, is to blame for a period of delay. Where rulings overlap, the most recent wins.

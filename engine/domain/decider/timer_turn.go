@@ -78,18 +78,20 @@ func (d *decider) followRestart(e *journal.Entry) error {
 }
 
 // changesHolder reports whether e ends the current turn. A release does not. An officer who takes the case from the
-// queue takes over its due date, unless the case lay there for long and somebody else could have taken it.
+// queue takes over its due date, unless the case lay there for long, and either somebody else could have taken it or a
+// head has only now assigned it.
 func (d *decider) changesHolder(e *journal.Entry) bool {
 	current, next := d.c.Fold.Turn.Holder, d.holderOf(e.Assignee)
 	if e.Kind == journal.Reorganised { // a unit's successor carries on with its turns
 		current.Unit = next.Unit
 	}
+	isAssigned := e.Rules >= journal.Edition10 && casefile.AssignsToAnother(e)
 	switch {
 	case next == current || next == sla.Holder{Unit: current.Unit}:
 		return false
 	case current != sla.Holder{Unit: next.Unit}:
 		return true
-	case d.soleOfficer(e.Assignee) != "":
+	case d.soleOfficer(e.Assignee) != "" && !isAssigned:
 		return false
 	}
 
@@ -145,12 +147,27 @@ func (d *decider) usedOfTurn(e *journal.Entry, step string, isStart bool) int64 
 		holder, visits = casefile.HolderOf(e.Assignee), d.visitsUntil(e)
 	}
 
-	// An officer who alone can do the step holds the case even while it is in the queue.
-	if officer := d.soleOfficer(e.Assignee); officer != "" {
+	// An officer who alone can do the step holds the case even while it is in the queue, unless a head assigns it.
+	wasAssigned := e.Rules >= journal.Edition10 && beganAfterQueue(holder, step, visits)
+	if officer := d.soleOfficer(e.Assignee); officer != "" && !wasAssigned {
 		queued := d.counter().UsedBy(sla.Holder{Unit: holder.Unit}, step, visits)
 		return queued + d.counter().UsedBy(sla.Holder{Unit: holder.Unit, Officer: officer}, step, visits)
 	}
 	return d.counter().UsedBy(holder, step, visits)
+}
+
+// beganAfterQueue reports whether an officer's turn in step began when the case was taken from the unit's queue. The
+// holder has had the case since the last of visits.
+func beganAfterQueue(holder sla.Holder, step string, visits []sla.StateVisit) bool {
+	next := sla.StateVisit{Step: step, Holder: holder}
+	for _, visit := range slices.Backward(visits) {
+		isQueue := visit.Step == step && visit.Holder == sla.Holder{Unit: holder.Unit} && visit.TakenBy == ""
+		if isQueue && next.Step == step && next.Holder == holder && holder.Officer != "" {
+			return true
+		}
+		next = visit
+	}
+	return false
 }
 
 // followOpinions pauses the step timer if the holder is waiting for an optional opinion after e, and otherwise resumes

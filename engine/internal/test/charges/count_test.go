@@ -1,6 +1,7 @@
 package charges
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -11,7 +12,8 @@ import (
 
 // This file is a reference implementation that counts the time of a case minute by minute, as on a tally sheet. It uses
 // neither the time breakdown, package history nor the calendar. It reads no journal: the generator records on the sheet
-// what it has done. Only the verdicts on buck-passing, and when the step timer restarted, are copied from the engine.
+// what it has done. Only the verdicts on buck-passing, and when and for whom the step timer restarted, are copied from
+// the engine.
 
 // minute is one working minute of a case.
 type minute struct {
@@ -29,8 +31,9 @@ type minute struct {
 	// run is the run of the case timer, or 0 if the timer stood still. extension is what had been added to it by then.
 	run, extension int
 	// holder is whose turn it is, as "unit" or "unit/officer". stint changes whenever the step timer restarts.
-	holder string
-	stint  int
+	// timed is the holder whose date the step timer shows, which a release does not change.
+	holder, timed string
+	stint         int
 }
 
 // visit is one stay in a step.
@@ -43,12 +46,11 @@ type visit struct {
 	requests []*sheet
 	// isRecalled is set for the desk's time after a head has recalled the step from another office.
 	isRecalled bool
-	// began is its first minute. isSentBack is set if it ended in a return for nothing, and isCorrection if it mended
-	// returned work.
-	began                    int
-	isSentBack, isCorrection bool
-	// isInDoubt is set if it ended in a return that a finding cites, but that may have led to work on paper.
-	isInDoubt bool
+	// began is its first minute. isCorrection is set if it mended returned work.
+	began        int
+	isCorrection bool
+	// backAt is when the case came back, if the visit ended in a return that changed nothing.
+	backAt time.Time
 	// hasEnded is set if a transition ended the visit, and endedBy is the officer who then had the case, if any.
 	hasEnded bool
 	endedBy  string
@@ -164,10 +166,17 @@ type lostMinute struct {
 	row   any
 	party string
 	at    int
-	// sender is set if the minute was lost by a return for nothing.
+	// sender and backAt are set if the minute was lost by a return that changed nothing.
 	sender string
-	// isAhead is set for leave, and for a pass that a finding cites. Those pay before older losses.
+	backAt time.Time
+	// isAhead is set for such a return, and for a pass that a finding cites. Those pay before older losses.
 	isAhead bool
+}
+
+// countedTask is a unit's time on a visit. queued has the minutes before a claim that are not lost yet.
+type countedTask struct {
+	used, limit int
+	queued      []lostMinute
 }
 
 // counter applies the rule of the guide to one minute after another.
@@ -182,6 +191,7 @@ type counter struct {
 
 	used, limit map[any]int
 	lost        map[lostMinute]int // by row and party
+	tasks       map[*visit]map[string]*countedTask
 
 	first, free, chargeable, unpaid []lostMinute
 }
@@ -189,6 +199,7 @@ type counter struct {
 // charges divides the overrun of each row among the parties, for the minutes before end.
 func (s *sheet) charges(end int) map[any]tally {
 	c := counter{sheet: s, byRow: map[any]tally{}, used: map[any]int{}, limit: map[any]int{}, lost: map[lostMinute]int{}}
+	c.tasks = map[*visit]map[string]*countedTask{}
 	c.late = slices.DeleteFunc(slices.Clone(s.grants), s.isTimely)
 	for key, row := range s.rows(end) {
 		c.byRow[key] = tally{}
@@ -225,9 +236,19 @@ func (c *counter) add(m minute) {
 	turn.limit = limit
 
 	ruled := c.ruled(m)
-	spent := lostMinute{row: row, party: ruled.party, at: m.at, isAhead: m.reason == "leave"}
+	isFirst := ruled.reason == "ruled" || m.reason == "vacant"
+	task := c.taskOf(turn)
+	task.limit = max(task.limit, limit)
+	if !isFirst {
+		task.used++
+	}
+	if task.used > task.limit {
+		c.loseQueued(task)
+	}
+
+	spent := lostMinute{row: row, party: ruled.party, at: m.at}
 	switch {
-	case ruled.reason == "ruled" || m.reason == "vacant":
+	case isFirst:
 		c.first = append(c.first, spent)
 	case m.reason == "leave" || m.holder != turn.holder:
 		c.lose(spent)
@@ -249,6 +270,25 @@ func (c *counter) add(m minute) {
 	}
 }
 
+func (c *counter) taskOf(turn *countedTurn) *countedTask {
+	if c.tasks[turn.visit] == nil {
+		c.tasks[turn.visit] = map[string]*countedTask{}
+	}
+	tasks, unit := c.tasks[turn.visit], unitOf(turn.holder)
+	tasks[unit] = cmp.Or(tasks[unit], &countedTask{})
+	return tasks[unit]
+}
+
+func (c *counter) loseQueued(task *countedTask) {
+	for _, lost := range task.queued {
+		c.lose(lost)
+	}
+	if len(task.queued) > 0 {
+		c.settle()
+	}
+	task.queued = nil
+}
+
 // limitOf returns the limit of m's step. An extension counts for the past only in its own turn, and if it was timely.
 func (c *counter) limitOf(m minute) int {
 	for _, g := range c.grants {
@@ -263,16 +303,20 @@ func (c *counter) limitOf(m minute) int {
 func (c *counter) turnOf(m minute, limit int) *countedTurn {
 	last, previous := c.current, c.previous
 	isSameTimer := previous.visit == m.visit && previous.stint == m.stint && unitOf(previous.holder) == unitOf(m.holder)
-	i := slices.IndexFunc(c.turns, func(t *countedTurn) bool { return t.visit == m.visit && t.holder == m.holder })
+	holder := m.holder
+	if holder == unitOf(m.timed) && (!isSameTimer || last.holder == holder) { // it may have been released at once
+		holder = m.timed
+	}
+	i := slices.IndexFunc(c.turns, func(t *countedTurn) bool { return t.visit == m.visit && t.holder == holder })
 
 	switch {
-	case isSameTimer && m.holder == unitOf(m.holder): // the case is in the queue
+	case isSameTimer && holder == unitOf(holder): // the case is in the queue
 	case i >= 0:
 		c.current = c.turns[i]
 	case isSameTimer && last.holder == unitOf(m.holder) && 4*last.clock <= limit:
-		last.holder = m.holder
+		last.holder = holder
 	default:
-		c.current = &countedTurn{holder: m.holder, visit: m.visit}
+		c.current = &countedTurn{holder: holder, visit: m.visit}
 		c.turns = append(c.turns, c.current)
 	}
 	c.previous = m
@@ -281,31 +325,34 @@ func (c *counter) turnOf(m minute, limit int) *countedTurn {
 		return c.current
 	}
 
-	hasMoved := last.visit != m.visit
-	isSentBack := hasMoved && last.visit.isSentBack
-	isQueue := last.holder == unitOf(last.holder) && previous.reason != "outside"
-	wasLeftInQueue := hasMoved && last.visit.hasEnded && isQueue && 4*last.clock > last.limit
-	hasChangedHands := !hasMoved && last.holder != m.holder && !(last == c.current && c.isReclaimed(m, last.holder))
+	task, hasMoved := c.taskOf(last), last.visit != m.visit
+	isSentBack := hasMoved && !last.visit.backAt.IsZero()
+	isHeld := last == c.current && (last.holder == m.holder || c.isReclaimed(m, last.holder))
+	if !isSentBack && (hasMoved || isHeld) {
+		return c.current
+	}
+
 	isCited := slices.ContainsFunc(c.cited, func(pass citedPass) bool {
 		return pass.officer == last.holder && pass.at.After(instant(previous.at)) && !pass.at.After(instant(m.at))
 	})
-	isInDoubt := hasMoved && last.visit.isInDoubt
-	if isSentBack || isInDoubt || wasLeftInQueue || hasChangedHands {
-		for _, spent := range last.own {
-			spent.at = m.at
-			if isCited {
-				spent.party, spent.isAhead = last.holder, true
-			}
-			if isInDoubt {
-				spent.party, spent.isAhead = "procedure", true
-			}
-			if isSentBack {
-				spent.sender = last.holder
-			}
+	if isSentBack || unitOf(last.holder) != unitOf(m.holder) {
+		c.loseQueued(task)
+	}
+	for _, spent := range last.own {
+		spent.at, spent.isAhead = m.at, isCited || isSentBack
+		if isCited {
+			spent.party = last.holder
+		}
+		if isSentBack {
+			spent.sender, spent.backAt = last.holder, last.visit.backAt
+		}
+		if !hasMoved && last.holder == unitOf(m.holder) {
+			task.queued = append(task.queued, spent)
+		} else {
 			c.lose(spent)
 		}
-		last.own = nil
 	}
+	last.own = nil
 	return c.current
 }
 
@@ -343,6 +390,11 @@ func (c *counter) lose(lost lostMinute) {
 	if 4*(c.lost[key]-1) > c.limit[lost.row] {
 		return
 	}
+	c.settle()
+}
+
+// settle charges the excess that is still unpaid to the losses that came before it.
+func (c *counter) settle() {
 	c.unpaid = slices.DeleteFunc(c.unpaid, func(over lostMinute) bool {
 		return c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.at <= over.at && l.isAhead }) ||
 			c.chargeFirst(&c.chargeable, over, func(l lostMinute) bool { return l.at <= over.at })
@@ -361,9 +413,10 @@ func (c *counter) pay(over lostMinute, holder string) {
 	}
 }
 
-// chargeFirst charges over to the first of losses that matches, and reports whether there is one.
+// chargeFirst charges over to the first of losses that matches and can pay for it, and reports whether there is one.
 func (c *counter) chargeFirst(losses *[]lostMinute, over lostMinute, matches func(lostMinute) bool) bool {
-	i := slices.IndexFunc(*losses, matches)
+	at := instant(over.at)
+	i := slices.IndexFunc(*losses, func(l lostMinute) bool { return (l.row == over.row || at.Before(l.backAt)) && matches(l) })
 	if i < 0 {
 		return false
 	}

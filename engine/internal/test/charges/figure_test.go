@@ -88,22 +88,20 @@ func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
 	})
 }
 
-// Land leaves the case in its queue for 12 hours. Roads then takes 10 and 17 hours, where 24 are allowed.
-func TestUnitThatLostTimeCountsInStepOfAnotherOfficeWhoseExcessItBears(t *testing.T) {
-	w := newWard(t, licenceAtRoads, wardFile)
-	w.play(`
-		0 em open
-		0 em claim
-		4 em pass unit=land
-		16 binh claim
-		17 binh refer
-		27 minh assess in=tax
+// The chair returns the case after 12 hours, and it comes back unchanged. Roads takes 10 and 17 hours of its 24.
+func TestUnitWhoseReturnRepeatsStepOfAnotherOfficeCountsInThatStep(t *testing.T) {
+	w := newWard(t, edited(licenceAtRoads, "      refer: {", `      refer: {needs: ["area?"], `,
+		"documents:", "data: {area: {type: decimal, title: Area}}\ndocuments:"), wardFile)
+	w.play(reachesBinh + `
+		5 binh refer
+		15 minh assess in=tax
 		27 chair back reason
 		27 binh refer
 		44 minh assess in=tax
+		44 chair sign
 		90`)
 	wantLines(t, figuresOfStep(attribution.Of(w.history()), "tax"),
-		"all: 1 counted, 1 over, 3 hours\nland: 1 counted, 1 over, 3 hours")
+		"all: 1 counted, 1 over, 3 hours\nboard: 1 counted, 1 over, 3 hours")
 }
 
 func TestCaseFromBacklogIsNotComparedBetweenDistricts(t *testing.T) {

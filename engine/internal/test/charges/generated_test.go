@@ -186,6 +186,7 @@ func (g *generator) note(from int) {
 		}
 
 		m := minute{at: at, visit: g.visit, run: g.run, extension: g.extension, holder: holder, stint: g.stint}
+		m.timed = strings.TrimSuffix(c.Fold.Turn.Unit+"/"+c.Fold.Turn.Officer, "/")
 		switch {
 		case g.isSuspended || g.visit.step == "lacking":
 			m.reason = "waiting"
@@ -650,9 +651,10 @@ func (g *generator) copyVerdicts() {
 				return c.officer == "board/chair" && c.at.Equal(at)
 			})
 			couldShowWork := slices.ContainsFunc(h.Entries[pass.Seq:pass.Shown], takesInput)
-			previous.isSentBack = pass.IsEmpty && (couldShowWork || isCited)
+			if pass.IsEmpty && (couldShowWork || isCited) {
+				previous.backAt = h.Entries[pass.Shown-1].EffectiveAt()
+			}
 			m.visit.isCorrection = slices.ContainsFunc(h.Entries[pass.Seq:endOfDispute], changesArea)
-			previous.isInDoubt = isCited && !pass.IsEmpty && !m.visit.isCorrection
 		}
 		previous = m.visit
 	}

@@ -17,7 +17,7 @@ import (
 func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 	grounds := map[attribution.Ground]string{
 		attribution.Late: "late", attribution.Unfinished: "unfinished", attribution.SentBack: "sent back",
-		attribution.Corrected: "corrected", attribution.Consulted: "consulted",
+		attribution.Corrected: "corrected",
 	}
 	const returned = "4 binh claim\n34 binh submit area=7\n39 chair back reason\n"
 
@@ -45,9 +45,7 @@ func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 			"a return for nothing", "4 binh claim\n34 binh submit area=7\n49 chair back reason\n59 binh submit area=7",
 			"board sent back 8",
 		},
-		{"a cancelled opinion", "4 binh claim\n10 binh request.ask request=works reason\n" +
-			"50 binh request.recall request=works reason", "land consulted 14"},
-		{"a ruling on such a wait", "4 binh claim\n10 binh request.ask request=works reason\n" +
+		{"a ruling on the wait for an opinion", "4 binh claim\n10 binh request.ask request=works reason\n" +
 			"50 chair rule from=10 to=50 reason", "excused ruled 14"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -242,11 +240,11 @@ func TestEachReturnIsChargedOnItsOwnEvidence(t *testing.T) {
 	w.play(reachesBinh + `
 		34 binh submit area=7
 		49 chair back reason
-		51 binh submit area=7
-		51 chair sign
-		51 chair undo reason
-		59 binh submit area=8`)
-	w.wantStep("examine 40/32: board 8")
+		55 binh submit area=7
+		55 chair sign
+		55 chair undo reason
+		65 binh submit area=8`)
+	w.wantStep("examine 46/32: board 4, land 10")
 }
 
 // The desk acts for Roads, which takes 10 and 17 hours where 24 are allowed.

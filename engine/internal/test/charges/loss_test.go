@@ -1,6 +1,7 @@
 package charges
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -104,7 +105,7 @@ func TestLaterCorrectionJustifiesReturnOnlyIfSameUnitReturnedCaseFromSameStep(t 
 
 // Either of two signers could take the case. Pho returns it twice, each time after 12 hours, and never claims it.
 func TestOfficerWhomFindingNamesBearsEveryReturnThatItCites(t *testing.T) {
-	w := newWard(t, licence, edited(wardFile, "chair: [signer],", "chair: [signer], pho: [signer],"))
+	w := newWard(t, licence, twoSigners)
 	w.play(reachesBinh + `
 		34 binh submit
 		46 pho back reason
@@ -127,63 +128,64 @@ func TestOfficerWhomFindingNamesDoesNotBearTurnThatHeadEnded(t *testing.T) {
 	w.wantStep("examine 60/32: binh 18, land 10")
 }
 
-// The chair takes the case over from Pho after 12 hours, and needs 12. That leaves an excess of 8 in the step "sign".
-func TestOldestLossPaysForLaterExcess(t *testing.T) {
-	const (
-		queued  = "0 em open\n0 em claim\n4 em pass unit=land\n"
-		claimed = queued + "4 binh claim\n"
-	)
+// twoSigners lets Pho sign too, so that the step "sign" has a queue.
+var twoSigners = edited(wardFile, "chair: [signer],", "chair: [signer], pho: [signer],")
 
-	for _, c := range []struct{ name, story, want string }{
-		{"no loss", claimed + "34 binh submit", "board 8"},
-		{"a long queue and a claim", queued + "33 binh claim\n34 binh submit", "land 8"},
-		{"a long queue and no claim", queued + "34 binh submit", "land 8"},
-		{"a release for a minute", claimed + "29 binh release\n29.02 binh claim\n34 binh submit", "board 8"},
-		{"a release for an hour", claimed + "29 binh release\n30 binh claim\n34 binh submit", "board 8"},
-		{"a release and no new claim", claimed + "29 binh release\n34 binh submit", "board 8"},
-		{"a release to a colleague", claimed + "29 binh release\n30 cuc claim\n34 cuc submit", "binh 8"},
-		{"a release to a colleague who does not claim", claimed + "29 binh release\n34 cuc submit", "binh 8"},
+// Land finishes in 30 of its 32 hours. The chair then takes the case over from Pho after 12 hours, and needs 12.
+func TestStepThatIsFinishedInTimeNeverPaysForLaterStep(t *testing.T) {
+	for name, story := range map[string]string{
+		"no claim":                    "34 binh submit",
+		"a late claim":                "33 binh claim\n34 binh submit",
+		"a head covers an illness":    "4 binh claim\n24 an assign officer=cuc\n34 cuc submit",
+		"a pass that a finding cites": "4 binh claim\n29 binh release\n30 cuc claim\n34 cuc submit",
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			w := newWard(t, licence, edited(wardFile, "chair: [signer],", "chair: [signer], pho: [signer],"))
-			w.play(c.story + "\n34 pho claim\n46 chair assign officer=chair\n58 chair sign")
-			w.wantStep("sign 24/16: " + c.want)
+		t.Run(name, func(t *testing.T) {
+			w := newWard(t, licence, twoSigners)
+			w.play("0 em open\n4 em pass unit=land\n" + story + "\n34 pho claim\n46 chair assign officer=chair\n58 chair sign")
+			w.want("check 4/8\nexamine 30/32\nsign 24/16: board 8\nstamp 0/8")
 		})
 	}
 }
 
-// Land does its step in time without claiming the case. The chair is away on the hours 40 to 56, with a substitute. A
-// quarter of the limit for signing is 4 hours.
-func TestLeavePaysBeforeOlderLossOnceItIsNoLongerFree(t *testing.T) {
-	for _, c := range []struct{ name, story, want string }{
-		{"the excess begins 10 hours into the leave", "34 binh submit\n58 chair sign", "24/16: board 8"},
-		{"the excess begins with the leave", "24 binh submit\n56 chair sign", "32/16: board 12, land 4"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			w := newWard(t, licence, wardFile+"leave:\n"+leave("chair", 9, 10, "substitute: quan"))
-			w.play("0 em open\n0 em claim\n4 em pass unit=land\n" + c.story)
-			w.wantStep("sign " + c.want)
-		})
-	}
-}
-
-// Land does its step in 30 hours without claiming the case. The chair returns a draft on paper after 5 hours each time,
-// and Binh submits it again after 2. Only a third return brings a finding.
-func TestExcessFromCitedReturnsOfDraftOnPaperIsNobodys(t *testing.T) {
-	w := newWard(t, edited(licence, "title: Submit,", `title: Submit, needs: ["plan?"],`), wardFile)
-	w.play(`0 em open
-		0 em claim
+// Binh takes 30 of his 32 hours, and Pho returns the case after 15 of 16. Binh takes 10 more, and Pho 6.
+func TestClaimsDoNotChangeWhoPaysForReturn(t *testing.T) {
+	const story = `0 em open
 		4 em pass unit=land
-		34 binh submit plan
-		39 chair back reason
-		41 binh submit plan
-		46 chair back reason
-		48 binh submit plan`)
-	w.wantStep("examine 34/32: land 2")
+		%s
+		34 binh submit area=7
+		%s
+		49 pho back reason
+		59 binh submit area=%d
+		65 pho sign`
 
-	w.play("53 chair back reason\n55 binh submit plan\n60 chair sign")
-	w.wantStep("examine 36/32: procedure 4")
-	w.wantStep("sign 20/16: procedure 4")
+	for _, claims := range [][2]string{{"4", "34"}, {"4 binh claim", "34 pho claim"}, {"30 binh claim", "48 pho claim"}} {
+		for area, want := range map[int]string{
+			7: "examine 40/32: board 8\nsign 21/16: board 5",
+			8: "examine 40/32: land 8\nsign 21/16: procedure 5",
+		} {
+			w := newWard(t, licenceWithArea, twoSigners)
+			w.play(fmt.Sprintf(story, claims[0], claims[1], area))
+			w.want("check 4/8\n" + want + "\nstamp 0/8")
+		}
+	}
+}
+
+// Land changes officers after 24 hours, and takes 54 of its 32. A submission that comes back at once finishes nothing.
+func TestEmptySubmissionDoesNotCancelChangeOfOfficers(t *testing.T) {
+	for _, trick := range []string{"28", "28 cuc submit\n28 chair back reason"} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n28 an assign officer=cuc\n" + trick + "\n58 cuc submit")
+		w.wantStep("examine 54/32: land 22")
+	}
+}
+
+// Binh works for 6 hours, and waits 36 for Works, which has until hour 56.
+func TestWaitForOpinionIsNoLossHoweverItEnds(t *testing.T) {
+	for _, end := range []string{"46 hai agree in=works", "46 binh request.recall request=works reason", "46"} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n10 binh request.ask request=works reason\n" + end + "\n46 binh submit")
+		w.wantStep("examine 42/32: procedure 10")
+	}
 }
 
 // Binh gets the case at hour 4, and is away from Wednesday to Friday, which are the hours 16 to 40.

@@ -224,7 +224,7 @@ func TestExcusingChildRequestsDelayFromParentCaseIsRefused(t *testing.T) {
 const asksWorks = reachesBinh + `
 	10 binh request.ask request=works reason`
 
-func TestWaitForOptionalOpinionIsLossOnlyIfAskerCancelsOrOfficeIsLate(t *testing.T) {
+func TestWaitForOptionalOpinionIsChargedOnlyIfOfficeIsLate(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
 		{"is nobody's until its date", asksWorks + `
 			50 hai agree in=works`, `
@@ -248,14 +248,6 @@ func TestWaitForOptionalOpinionIsLossOnlyIfAskerCancelsOrOfficeIsLate(t *testing
 			10 binh request.ask request=nowhere:works reason
 			70`, `
 			examine 66/32: binh 34`},
-		{"is the unit's if it cancels the request", asksWorks + `
-			50 binh request.recall request=works reason`, `
-			examine 46/32: land 14`},
-		{"is nobody's while another opinion is needed too", asksWorks + `
-			10 binh request.ask request=registry reason
-			50 binh request.recall request=works reason
-			50 kim agree in=registry`, `
-			examine 46/32: procedure 14`},
 		{"is not part of an unfinished turn", asksWorks + `
 			40 hai agree in=works
 			41 an assign officer=cuc
@@ -266,11 +258,6 @@ func TestWaitForOptionalOpinionIsLossOnlyIfAskerCancelsOrOfficeIsLate(t *testing
 			70`, `
 			examine 62/32: procedure 30
 			examine 4: works 4`},
-		{"is the unit's if it cancels before an extended date", asksWorks + `
-			50 binh request.extend request=works due=2026-03-13 reason
-			60 binh request.recall request=works reason
-			70`, `
-			examine 66/32: land 34`},
 		{"excuses no later step", asksWorks + `
 			12 binh submit
 			70`, `
@@ -285,16 +272,6 @@ func TestWaitForOptionalOpinionIsLossOnlyIfAskerCancelsOrOfficeIsLate(t *testing
 			examine 10/32
 			opinions 28: works 4
 			opinions 18/0: procedure 18
-			sign 1/16`},
-		{"is the unit's where it prolongs a wait and is cancelled", asksWorks + `
-			14 binh consult
-			18 lam agree in=fire
-			18 minh agree in=roads
-			50 binh request.recall request=works reason
-			51`, `
-			examine 10/32
-			opinions 24
-			opinions 12/0: land 12
 			sign 1/16`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -196,3 +196,38 @@ func TestTableOfChargesAddsUpAndTimeAloneLowersNoCharge(t *testing.T) {
 		})
 	})
 }
+
+// A unit's steps are those in which it had the case, or had to fill a vacancy. The waits are short, so that many steps
+// change hands and are still finished in time.
+func TestUnitThatDidEachStepOnceAndInTimeIsChargedNothing(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		g := newGenerator(t, licenceWithSurvey)
+		wait := func() { g.note(g.pass(1 + g.number(max(g.visit.allowed, 60)*2/3))) }
+		g.wander(wait, func() { []func(){g.assign, g.assign, g.transition, g.act}[g.number(4)]() })
+		g.copyVerdicts()
+
+		mayPay := map[string]bool{"board": g.did["back"]}
+		for _, pass := range g.sheet.cited {
+			mayPay[unitOf(pass.officer)] = true
+		}
+		for _, ruling := range g.sheet.decisions {
+			mayPay[ruling.party] = true
+		}
+		for _, row := range g.sheet.rows(g.now) {
+			first, last := row[0].visit, row[len(row)-1].visit
+			isPunctual := first != nil && first == last && len(row) <= min(first.allowed, 60*allowedHours[first.step])
+			for _, m := range row {
+				mayPay[m.party] = mayPay[m.party] || !isPunctual
+			}
+		}
+
+		a := attribution.Of(g.history())
+		for _, row := range a.Rows {
+			for _, charge := range row.Charges {
+				if a.IsOwn(charge.Party) && !mayPay[charge.Party.Unit] {
+					t.Fatalf("%s was punctual, but is charged:\n%s", charge.Party.Unit, strings.Join(describe(a), "\n"))
+				}
+			}
+		}
+	})
+}

@@ -535,3 +535,49 @@ func TestStepAtAnotherOfficeIsTurnOfThatOffice(t *testing.T) {
 		}
 	}
 }
+
+// Kim is the only clerk, and has 8 hours from hour 6. She gets the case at hour 20, and needs 4.
+func TestOnlyOfficerGetsNewTurnIfHeadAssignsCaseLate(t *testing.T) {
+	for _, c := range []struct {
+		name, story string
+		due         int
+		want        string
+	}{
+		{"by a head", "20 chair assign officer=kim", 28, "registry 10"},
+		{"by herself", "20 kim assign officer=kim", 14, "kim 10"},
+		{
+			"by a head who had excused 4 of her hours",
+			"12 chair rule from=8 to=12 held_by=kim reason\n20 chair assign officer=kim", 28, "excused 4, registry 6",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWard(t, licence, wardFile)
+			w.play(reachesBinh + "\n5 binh submit\n6 chair sign\n" + c.story + "\n24")
+			w.wantDue(c.due)
+			w.wantStep("stamp 18/8: " + c.want)
+		})
+	}
+}
+
+// Binh is Land's only expert. He gets the case after 20 hours in the queue, and uses 6 of his 32 before a wait.
+func TestOnlyOfficerKeepsAssignedTurnAcrossWait(t *testing.T) {
+	w := newWard(t, edited(licence, "stops: [lacking, ", "paused_in: [lacking]\n    stops: ["),
+		edited(wardFile, "an: [expert], binh: [expert], cuc: [expert]", "an: [desk], binh: [expert]"))
+	w.play("0 em open\n4 em pass unit=land\n24 an assign officer=binh\n30 binh ask lacks=plan reason\n41 em supplied plan\n42")
+	w.wantDue(67)
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "land 20/32\nbinh 7/32")
+}
+
+// Land's queue is 4 hours late when the case is suspended. Cuc's turn of 32 hours runs from the resumption at hour 45.
+func TestAssignmentAndReleaseDuringSuspensionBeginNewTurn(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(`0 em open
+		4 em pass unit=land
+		40 an suspend reason
+		41 an assign officer=cuc
+		42 cuc release
+		45 an resume
+		50`)
+	w.wantDue(77)
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "land 36/32\ncuc 0/32")
+}

@@ -134,3 +134,29 @@ func isNamedBy(indicator, officer string, cases []view.CaseDetail) bool {
 	}
 	return slices.ContainsFunc(cases, func(c view.CaseDetail) bool { return slices.ContainsFunc(c.Findings, names) })
 }
+
+// Most officers never claim a case, so that must not decide who pays.
+func TestLateStoriesChargeTheSameUnitsWithoutTheirClaims(t *testing.T) {
+	testenv.NeedFull(t)
+
+	chargedUnits := func(s story) (units []string) {
+		cases, _ := play(t, s)
+		for p := range sharesOf(cases) {
+			if p.unit != "" && !slices.Contains(units, p.unit) {
+				units = append(units, p.unit)
+			}
+		}
+		slices.Sort(units)
+		return units
+	}
+	for _, s := range readStories(t) {
+		if s.innocent == nil {
+			continue
+		}
+		with := chargedUnits(s)
+		s.steps = slices.DeleteFunc(s.steps, func(next step) bool { return next.event == "claim" })
+		if without := chargedUnits(s); !slices.Equal(with, without) {
+			t.Errorf("%s charges %v, but %v without its claims", s.name, with, without)
+		}
+	}
+}
