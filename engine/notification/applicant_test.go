@@ -138,6 +138,17 @@ func TestApplicantGetsCorrectionWhenNotifiedTransitionIsTakenBack(t *testing.T) 
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
 }
 
+func TestApplicantIsToldOnceThatRequestWasTakenBack(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "request", "an")
+	c.expect(time.Hour, "applicant:supplement")
+	c.correct(id, engine.TakeBack, "an")
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "không cần bổ sung", "xin lỗi")
+	c.Act(id, "pass", "an")
+	c.expect(time.Hour, "")
+}
+
 func TestApplicantEmailAddressRejectedByMailServerIsNotRetriedUntilCorrected(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id, other := c.OpenWithContact("nobody@home.example"), c.OpenWithContact(citizen)

@@ -71,6 +71,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	switch {
 	case a.progress.IsVoided: // whatever the topic, a voided case has no date or result to report
 		return p.Tr("was entered in error, and is cancelled")
+	case a.owed.revokes:
+		return p.Tr("needs no more documents")
 	case !a.owed.cancels.IsZero():
 		return p.Tr("has its appointment postponed")
 	case topic == view.TopicStatus:

@@ -22,8 +22,8 @@ type status struct {
 	// TopicResult if the result is ready or the case has ended. It is TopicStatus for a case that is in progress,
 	// voided or transferred.
 	Topic view.Topic
-	// Seq is the sequence number of the journal entry that asked the applicant for something (TopicSupplement) or
-	// decided the case (TopicResult). It is 0 if there is no such entry.
+	// Seq is the sequence number of the journal entry that asked the applicant for something (TopicSupplement),
+	// decided the case (TopicResult) or revoked a request (TopicStatus). It is 0 if there is no such entry.
 	Seq int64 `json:",omitempty"`
 	// Part is the id of the child case that made the request, or "" if no child case did. If Part is set, Seq refers to
 	// the child's journal.
@@ -69,7 +69,7 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 	if request == 0 {
-		return status{Topic: view.TopicStatus, Due: deref(progress.Promised)}
+		return status{Topic: view.TopicStatus, Seq: d.Revocation(), Due: deref(progress.Promised)}
 	}
 
 	supplement := status{Topic: view.TopicSupplement, Seq: request, Due: waiting.File.StepTimer.Due}
@@ -205,6 +205,8 @@ type difference struct {
 	replaces view.Topic
 	// cancels is the date for the result that the applicant knows, if a pause has cancelled it. Otherwise it is zero.
 	cancels time.Time
+	// revokes reports that the office has taken back its request for documents.
+	revokes bool
 }
 
 // differenceTo decides which message would bring an applicant up to date, by comparing the last message with the case's
@@ -219,6 +221,11 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	// a plain status would not say that the printed date is wrong.
 	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {
 		owed.topic = view.TopicNewDate
+	}
+	// Always announce that a request was revoked. The applicant may have it on paper, even if no message was sent.
+	if current.isInProgress() && current.Seq > 0 && (current.Seq != i.Status.Seq || !i.Status.isInProgress()) {
+		owed.revokes = true
+		return owed
 	}
 	// A database restore may have lost the record of the last message, so say that this message replaces any earlier
 	// one.

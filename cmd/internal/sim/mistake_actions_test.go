@@ -110,6 +110,8 @@ func (w *world) misstep(s step) {
 	m, undo := mistake{index: w.index, label: label}, step("correct").with("case", label).with("by", s.get("by"))
 	switch {
 	case w.do(undo.with("event", engine.TakeBack)):
+	case s.get("event") == "request" && w.cases[label].State == "lacking" && len(w.cases[label].Children) == 0:
+		m.obstacle = "the request for documents cannot be taken back"
 	case !hasEnded, len(w.cases[label].Followers) > 0, w.lacksHead(label, unit):
 		return
 	case !slices.ContainsFunc(append([]string{s.get("by")}, staffOf(w.answersFor(w.cases[label].District), "")...), func(by string) bool {

@@ -13,14 +13,18 @@ import (
 const TakeBackWithin = 10 * time.Minute
 
 // LastTransition describes the transition that a person has just made, so that it can be taken back. It is cleared by
-// the next journal entry, unless that entry only records the passing of time, as a warning does. Seq is 0 if there is
-// no such transition.
+// the next journal entry, unless that entry only records the passing of time, as a warning does, or leaves a request
+// for documents unanswered, as a note does. Seq is 0 if there is no such transition.
 type LastTransition struct {
 	Seq       int64
 	At        time.Time
 	Actor     string
 	Principal string // on whose behalf Actor acted, or ""
 	IsFinal   bool   // the transition cannot be taken back; see isFinalAtOnce
+	// IsRequest reports that an officer made the case wait for documents from the applicant. Such a transition can be
+	// taken back until it is answered; see [journal.Entry.RevokesRequest].
+	IsRequest  bool
+	isFollowed bool // an entry other than the passing of time has come after the request
 	// Before is a snapshot of the case, taken just before the transition or just before the case ended. If there is
 	// nothing to undo, it is nil or an unopened case.
 	Before *Case
@@ -34,6 +38,13 @@ type LastTransition struct {
 func (c *Case) recordLastTransition(e *journal.Entry) {
 	isPassingOfTime := e.Kind == journal.Warned || e.Kind == journal.Expired || e.Kind == journal.Flagged
 	if isPassingOfTime || c.Ended() {
+		return
+	}
+	if last := &c.Fold.LastTransition; last.IsRequest && keepsRequestRevocable(e) {
+		last.isFollowed = true
+		if e.Kind == journal.Corrected {
+			c.correctSnapshot(last.Before, e)
+		}
 		return
 	}
 
@@ -64,9 +75,29 @@ func (c *Case) recordLastTransition(e *journal.Entry) {
 	if isTransitionByPerson {
 		c.Fold.LastTransition = LastTransition{
 			Seq: e.Seq, At: e.At, Actor: e.Actor, Principal: e.For, IsFinal: !mayBeTakenBack,
+			IsRequest: mayBeTakenBack && beginsWaitForDocuments(e),
 		}
 	}
 	c.Fold.LastTransition.Before = before
+}
+
+func beginsWaitForDocuments(e *journal.Entry) bool {
+	asks := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
+	return asks && e.ByOfficer() && e.Kind == journal.Moved && e.Wait == procedure.WaitsForApplicant
+}
+
+// keepsRequestRevocable reports whether a request for documents can still be taken back after e. That is so if the
+// effect of e can be carried over to the restored case, concerns only the wait, or is decided again afterwards, as the
+// effect of a new calendar is.
+func keepsRequestRevocable(e *journal.Entry) bool {
+	if e.Rules < journal.Edition10 {
+		return false
+	}
+	switch e.Kind {
+	case journal.Claimed, journal.Released, journal.Assigned, journal.Reorganised, journal.Recomputed, journal.Retracted:
+		return true
+	}
+	return e.OutlastsTakeBack()
 }
 
 // MayTakeBack reports whether the case's last transition can still be taken back at the given time. A person must have
@@ -75,7 +106,7 @@ func (c *Case) recordLastTransition(e *journal.Entry) {
 // back.
 func (c *Case) MayTakeBack(now time.Time) bool {
 	last := &c.Fold.LastTransition
-	return last.Seq > 0 && !last.IsFinal && !now.After(last.At.Add(TakeBackWithin))
+	return last.Seq > 0 && !last.IsFinal && !last.isFollowed && !now.After(last.At.Add(TakeBackWithin))
 }
 
 // takeBack applies e, a TakenBack entry, which undoes the last transition. It restores c from the snapshot taken before
@@ -89,18 +120,45 @@ func (c *Case) takeBack(e *journal.Entry) {
 		before.Children = slices.Clone(c.Children)
 	}
 
+	if e.RevokesRequest() {
+		c.carryOverRequest(before)
+	}
+
 	c.CopyFrom(before)
 	c.Assignee = e.Assignee
 	c.Seq = e.Seq
 	c.At = e.At
 	c.recordActivity(e)
+
+	if e.RevokesRequest() {
+		c.followTurn(e)
+		c.Fold.NotBefore = e.Gap.From // a limit that ran out during the wait expires as of its due date
+		c.Fold.Reopened = e.At
+		c.Fold.unfinished = e.At // or the office could state that the result was ready while it was asking
+	}
+}
+
+// carryOverRequest copies to snapshot, the case before its last request for documents, what must survive when that
+// request is revoked. The applicant has seen the request, so it still counts.
+func (c *Case) carryOverRequest(snapshot *Case) {
+	snapshot.EventCounts = slices.Clone(c.EventCounts)
+	snapshot.Fold.Uploaded = c.Fold.Uploaded
+	snapshot.Fold.hasRepeatedRequest = c.Fold.hasRepeatedRequest
+
+	snapshot.Pending = c.Pending
+	snapshot.Fold.HasLaterFee = c.Fold.HasLaterFee
+	c.carryOverSupervision(snapshot)
 }
 
 // checkTakenBackEntry validates e, an entry that takes back a transition. Only the case's most recent transition can be
 // undone, and only if it is not marked final. It returns a description of the problem, or "" if e is valid.
 func checkTakenBackEntry(c *Case, e *journal.Entry) string {
 	last := &c.Fold.LastTransition
-	if last.Seq == 0 || e.TakesBack != last.Seq || last.IsFinal {
+	isFinal := last.IsFinal || last.isFollowed
+	if e.RevokesRequest() {
+		isFinal = !last.IsRequest
+	}
+	if last.Seq == 0 || e.TakesBack != last.Seq || isFinal {
 		return "takes back a transition that is final"
 	}
 	return ""

@@ -8,6 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // This file decides when a transition can be taken back.
@@ -28,10 +30,15 @@ import (
 //     never becomes late, and taking back never makes a case lapse.
 //   - Later Warned, Expired and Flagged entries do not make a transition final, because they only record that time has
 //     passed. Any other entry does, such as a claim, a note, the end of a child case or a reorganisation.
+//
+// A request for documents that these rules no longer let anybody undo can still be revoked until it is answered, by the
+// officer who asked or by their head. That needs a reason. The timers run as if they had never stopped, even if that
+// makes the case late, and the request still counts towards at_most.
 
-// checkTakeBack returns a refusal unless the case's last transition can be taken back at now. A transition can be taken
-// back for ten minutes, unless the case has ended, somebody has acted since, or others already rely on the transition.
-// authoriseTakeBack checks who may do it.
+var titleRevoke = i18n.T("Take back the request for documents")
+
+// checkTakeBack returns a refusal unless the case's last transition can be taken back at now. authoriseTakeBack checks
+// who may do it.
 func (d *env) checkTakeBack(now time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(casefile.CodeClosed, textEndingIsFinal)
@@ -39,7 +46,42 @@ func (d *env) checkTakeBack(now time.Time) error {
 	if err := d.checkExpect(); err != nil {
 		return err
 	}
+	if d.revokesRequest(now) {
+		return d.checkRequestIsNeedless()
+	}
+	return d.checkUndo(now)
+}
 
+// hasRevocableRequest reports whether the last transition is a request for documents that can be revoked.
+func (d *env) hasRevocableRequest() bool {
+	return !d.isBefore(journal.Edition10) && d.c.Fold.LastTransition.IsRequest
+}
+
+// revokesRequest reports whether the command would take back a request for documents that its actor cannot simply undo.
+func (d *env) revokesRequest(now time.Time) bool {
+	if !d.hasRevocableRequest() {
+		return false
+	}
+	_, err := d.authoriseUndo()
+	isOtherActor := err != nil && d.cmd.Actor != journal.Engine // the engine stands for any actor; see Forms
+	return isOtherActor || d.checkUndo(now) != nil
+}
+
+// checkRequestIsNeedless refuses to revoke the request if the application was opened without a required document, and
+// still lacks it. The request is all that keeps such a case from going on.
+func (d *env) checkRequestIsNeedless() error {
+	for _, name := range d.c.StillLacked(d.m) {
+		if !slices.Contains(d.m.Open.Needs, procedure.Need{Name: name, Optional: true}) {
+			reason := i18n.T("the request cannot be taken back, because the application lacks “%s”, which the procedure requires",
+				d.titleOf(name))
+			return d.refuse(casefile.CodeFinal, reason)
+		}
+	}
+	return nil
+}
+
+// checkUndo returns a refusal unless the last transition is recent, nobody has acted since, and nobody relies on it.
+func (d *env) checkUndo(now time.Time) error {
 	last := &d.c.Fold.LastTransition
 	switch {
 	case last.Seq == 0:
@@ -85,10 +127,42 @@ func (d *env) checkRestorable(earlier *casefile.Case, now time.Time) error {
 	return d.refuse(casefile.CodeFinal, textRanOut(d.cal.Local(ranOut)))
 }
 
-// authoriseTakeBack returns a refusal unless the command's actor may take back the last transition. The actor must have
-// made that transition, and neither the actor nor the person for whom they acted may have lost a role since. It returns
-// the person for whom they acted, or "" if they acted for themselves.
-func (d *env) authoriseTakeBack(time.Time) (string, error) {
+// authoriseTakeBack returns a refusal unless the command's actor may take back the last transition. It returns the
+// person for whom they act, or "" if they act for themselves.
+func (d *env) authoriseTakeBack(now time.Time) (string, error) {
+	onBehalfOf, err := d.authoriseUndo()
+	if !d.hasRevocableRequest() || (err == nil && d.c.MayTakeBack(now)) {
+		return onBehalfOf, err
+	}
+
+	request, asker := &d.c.Fold.LastTransition, d.askersPost()
+	mayRevoke := func(officer string) bool {
+		hasAsked := officer == request.Actor || officer == request.Principal
+		return (hasAsked && d.view.IsServing(officer)) || d.view.Oversees(officer, asker.Unit)
+	}
+	if onBehalfOf, ok := d.findPrincipal(now, mayRevoke); ok {
+		return onBehalfOf, nil
+	}
+
+	reason := func(nameOf func(string) string) i18n.Text {
+		return i18n.T("only %s, who asked for the documents, or the head of %s can take the request back",
+			nameOf(request.Actor), d.unitTitle(asker.Unit))
+	}
+	return "", withArg(d.refuseWithNames(casefile.CodeNotYours, reason), "officer", request.Actor)
+}
+
+// askersPost returns the officer who made the last request for documents, with the unit and role that they had then.
+func (d *env) askersPost() journal.Assignee {
+	request := &d.c.Fold.LastTransition
+	if holder := request.Before.Assignee; holder.Officer == request.Actor {
+		return holder
+	}
+	return d.postAtEnding(request.Actor, request.Before.Assignee, request.At)
+}
+
+// authoriseUndo is authoriseTakeBack for a recent transition. The actor must have made that transition, and neither the
+// actor nor the person for whom they acted may have lost a role since.
+func (d *env) authoriseUndo() (string, error) {
 	last := &d.c.Fold.LastTransition
 	namesOtherPrincipal := d.cmd.For != "" && d.cmd.For != last.Principal
 	if d.cmd.Actor != last.Actor || namesOtherPrincipal {
@@ -130,6 +204,9 @@ func (d *decider) takeBack(e *journal.Entry) error {
 	if before.State != d.c.State {
 		e.To = before.State
 	}
+	if d.revokesRequest(e.At) {
+		return d.revokeRequest(e)
+	}
 
 	// If the transition suspended the case, its child cases were suspended too, so resume them. The time that they
 	// spent suspended still counts as a pause.
@@ -139,4 +216,45 @@ func (d *decider) takeBack(e *journal.Entry) error {
 		}
 	}
 	return d.emit(e)
+}
+
+// revokeRequest completes and emits e, which takes back a request for documents. The caller then fires the timers that
+// have fallen due during the wait.
+func (d *decider) revokeRequest(e *journal.Entry) error {
+	if e.Reason.IsZero() {
+		return d.refuseMissing(procedure.NeedReason)
+	}
+	asker := d.askersPost()
+	e.Gap = journal.Gap{From: d.c.Fold.LastTransition.At, To: e.At, Assignee: asker}
+
+	// An officer who asked without claiming the case gets it back, as they would when the documents came.
+	holder := &e.Assignee
+	if asker.Unit == holder.Unit && asker.Role == holder.Role && asker.Officer != holder.Officer {
+		*holder = holder.WithOfficer(asker.Officer)
+		holder.Returned = true
+	}
+	if !d.view.AwayUntil(holder.Officer, e.At).IsZero() || d.isShutOut(holder.Officer) {
+		*holder = holder.WithOfficer("")
+	}
+	if err := d.emit(e); err != nil {
+		return err
+	}
+
+	// The restored case has the calendar and the unit that it had before the request, and either may be out of date.
+	if d.calendars == nil {
+		return nil
+	}
+	_, err := d.applyConfigLogChange(e.At)
+	return err
+}
+
+// takeBackForm adds the reason to o if the command would revoke a request for documents. It returns refused.
+func (d *decider) takeBackForm(o *Option, refused error, now time.Time) error {
+	if d.revokesRequest(now) {
+		o.Title = titleRevoke
+		o.By = []string{ByMaker, ByLeader}
+		o.Needs = []procedure.Need{{Name: procedure.NeedReason}}
+		d.addNeedFields(o, now)
+	}
+	return refused
 }

@@ -29,7 +29,7 @@ func leavesNoTrace(journalEntries []journal.Entry, apply fold) error {
 		if err := apply(&c, e); err != nil {
 			return err
 		}
-		if e.Kind != journal.TakenBack {
+		if e.Kind != journal.TakenBack || e.RevokesRequest() { // a revoked request still counts
 			continue
 		}
 		was, is := taken[e.TakesBack], c.Clone()

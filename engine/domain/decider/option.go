@@ -113,7 +113,7 @@ func appendBuiltins(
 	list []Option, m *procedure.Machine, org *organisation.View, c *casefile.Case, now time.Time,
 ) []Option {
 	add := func(event string) { list = append(list, builtinOption(event)) }
-	if c.MayTakeBack(now) {
+	if c.MayTakeBack(now) || c.Fold.LastTransition.IsRequest {
 		add(journal.EventTakeBack)
 	}
 

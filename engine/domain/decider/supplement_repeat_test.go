@@ -106,7 +106,7 @@ func TestUndoingDocumentRequestRestoresDueDateAndAllowsNewRequest(t *testing.T) 
 		t.Error(err)
 	}
 	w.do(t, "2026-03-04 09:00", "han ask reason=x lacks=lease")
-	w.refused(t, "2026-03-04 09:11", "han take_back", casefile.CodeFinal)
+	w.refused(t, "2026-03-04 09:11", "han take_back", casefile.CodeNeeds) // it now needs a reason
 }
 
 func TestDocumentRequestThatAlsoIssuesNoticeCannotBeUndone(t *testing.T) {

@@ -31,6 +31,9 @@ type Entry struct {
 	// Reissues is true if the entry withdraws an incorrect result that was waiting for collection, so that the office
 	// has work to do again.
 	Reissues bool
+	// IsRevokedRequest is true if the entry is the placeholder of a request for documents that the applicant had seen
+	// before it was taken back.
+	IsRevokedRequest bool
 	// AttestedBy says whose word the entry rests on, such as the applicant's or only the office's. It is "" if the
 	// entry was undone and has been replaced by a blank placeholder.
 	AttestedBy journal.Attester

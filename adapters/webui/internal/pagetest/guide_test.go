@@ -47,7 +47,7 @@ func TestGuideQuotesOnlyLabelsThatPagesHave(t *testing.T) {
 		}
 		return all
 	}
-	var labels string
+	labels := `"Rút lại yêu cầu bổ sung" "Take back the request for documents" `
 	for _, event := range []string{engine.Claim, engine.Forward, engine.TakeBack} { // the engine names these buttons
 		title := journal.BuiltinTitle(event)
 		labels += `"` + title.VI + `" "` + title.EN + `" `

@@ -77,6 +77,23 @@ func (c *Case) AskReason() string {
 	return ""
 }
 
+// Revocation returns the sequence number of the entry that took back the office's latest request for documents. It
+// returns 0 if there is none, or if that is no longer news because the case has a result or needs something else.
+func (c *Case) Revocation() int64 {
+	if !c.History.Resolved.IsZero() || len(c.Asking()) > 0 {
+		return 0
+	}
+	for i := range slices.Backward(c.Entries) {
+		if c.Entries[i].RevokesRequest() {
+			return c.Entries[i].Seq
+		}
+		if len(c.History.Entries[i].Lacks) > 0 { // a later request, which stands
+			break
+		}
+	}
+	return 0
+}
+
 // FeeToPay returns the fee that the applicant must pay now, both as a number and formatted for display. It returns nil
 // and "" if the case is not waiting for a payment, or if the amount is not set.
 func (c *Case) FeeToPay() (amount *int64, text string) {

@@ -25,7 +25,7 @@ func (c *Case) Message() string {
 		slices.Reverse(sentences)
 	}
 
-	sentences = append(sentences, c.addressMessage(), c.remedyMessage(), c.onBehalfMessage())
+	sentences = append(sentences, c.revocationMessage(), c.addressMessage(), c.remedyMessage(), c.onBehalfMessage())
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
 }
 
@@ -209,6 +209,12 @@ func (c *Case) reissueMessage() string {
 	isReissue := func(e journal.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
 	return textIf(slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), isReissue),
 		c.tr("The office has withdrawn its first decision, so do not use any copy of that decision."))
+}
+
+// revocationMessage tells the applicant that the office has taken back its request for documents, or returns "".
+func (c *Case) revocationMessage() string {
+	return textIf(c.Revocation() > 0,
+		c.tr("We asked you for more documents by mistake, and apologise. You need not supply them."))
 }
 
 // remedyMessage returns a sentence that tells a refused applicant that they can apply again or complain. It returns ""

@@ -130,7 +130,7 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 	// The national portal counts a case as late after a second request for documents, so let the form warn that there
 	// was an earlier request.
 	if needs(procedure.NeedLacks) && c.History != nil {
-		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 }
+		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 || e.IsRevokedRequest }
 		if i := slices.IndexFunc(c.History.Entries, asksForDocuments); i >= 0 {
 			doc.AskedBefore = c.History.Entries[i].Seq
 		}
