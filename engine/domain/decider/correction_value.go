@@ -97,7 +97,7 @@ func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 }
 
 // isMinorCorrection reports whether the correction e can take effect without a unit head's confirmation. The case must
-// be open, must not be confidential, and must have no result yet. The correction must not change:
+// be open, must not be confidential, and must be neither signed nor have a result. The correction must not change:
 //
 //   - the extension of a deadline;
 //   - a field that a guard or time limit reads;
@@ -107,12 +107,29 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 	if d.c.Ended() || d.m.Confidential || d.c.Fold.HasResult || len(e.Correction.Extensions) > 0 {
 		return false
 	}
+	if !d.isBefore(journal.Edition10) && d.isSigned() {
+		return false
+	}
 
 	isReadByRules := func(fieldValue journal.FieldValue) bool { return d.m.Reads(fieldValue.Name) }
 	needsHead := func(doc journal.Document) bool {
 		return d.isProtected(doc.Name, e.Correction) || d.isSubjectOfAnswer(doc)
 	}
 	return !slices.ContainsFunc(e.Data, isReadByRules) && !slices.ContainsFunc(e.Documents, needsHead)
+}
+
+// isSigned reports whether the case has passed the last approval on its way. A case that is sent back is no longer
+// signed, because the signer will see it again.
+func (d *env) isSigned() bool {
+	approves := func(past casefile.PastTransition) bool {
+		from := d.m.State(past.From) // nil for the opening, and for a state of an earlier version
+		if from == nil {
+			return false
+		}
+		transition := from.Transition(past.Event)
+		return transition != nil && d.m.Approves(from, transition)
+	}
+	return slices.ContainsFunc(d.c.Fold.Transitions, approves) && !d.m.AwaitsApproval(d.c.State)
 }
 
 // isSubjectOfAnswer reports whether another office has already given an answer that may rest on doc. That is so if doc

@@ -122,6 +122,35 @@ func (m *Machine) Separates(event string) bool {
 	return slices.ContainsFunc(m.arcs(), func(t arc) bool { return slices.Contains(t.transition.NotBy, event) })
 }
 
+// Approves reports whether transition, which leaves the state from, approves the work on a case, as a review or a
+// signature does. It must lead onward, and one of these must hold:
+//
+//   - It separates duties; see [Transition.NotBy].
+//   - A signer makes it.
+//   - A head makes it, and passes the case to a registry clerk for the stamp.
+func (m *Machine) Approves(from *State, transition *Transition) bool {
+	rank, _ := SplitRole(from.Owner)
+	return slices.ContainsFunc(transition.Branches, func(b Branch) bool {
+		if !m.IsOnward(from, transition, &b) {
+			return false
+		}
+		next, _ := SplitRole(m.State(b.To).Owner)
+		return len(transition.NotBy) > 0 || rank == RankSigner || (rank == RankHead && next == RankClerk)
+	})
+}
+
+// AwaitsApproval reports whether a case in the named state has an approval ahead of it; see [Machine.Approves]. A case
+// that has passed its last approval is signed.
+func (m *Machine) AwaitsApproval(state string) bool {
+	leadsOnward := func(from *State, transition *Transition) bool {
+		isOnward := func(b Branch) bool { return m.IsOnward(from, transition, &b) }
+		return transition.Event != ReissueEvent && slices.ContainsFunc(transition.Branches, isOnward)
+	}
+	return slices.ContainsFunc(m.Ahead(state, leadsOnward), func(from *State) bool {
+		return slices.ContainsFunc(from.Transitions, func(t *Transition) bool { return m.Approves(from, t) })
+	})
+}
+
 // Equal reports whether two time budgets have the same limits under the same conditions. It ignores Reason.
 func (a Budget) Equal(o Budget) bool {
 	return slices.EqualFunc(a.Limits, o.Limits, func(x, y GuardedLimit) bool {

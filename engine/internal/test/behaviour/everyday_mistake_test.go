@@ -134,3 +134,25 @@ func TestRequestCannotBeTakenBackOnceAnsweredOrIfTheProcedureRequiresTheDocument
 	Must(t, err)
 	economyCase{c.City, opened.Case}.send(march(4, 9), "oanh", engine.TakeBack, byMistake, "final")
 }
+
+func TestCorrectionNeedsConfirmationFromTheSignatureOn(t *testing.T) {
+	permit := inputs{"floors": 3, "land_title": engine.OnPaper, "drawings": engine.OnPaper}
+	c := openInEconomyWard(t, economyWard, "house-construction-permit", permit)
+	var now time.Time
+	correctOwner := func(name string) view.CaseDetail {
+		return c.send(now, "oanh", engine.Correct, inputs{engine.KeyReason: "Mistyped", "owner_name": name}, "")
+	}
+
+	c.send(now, "kim", "checked", inputs{"near_infrastructure": false}, "")
+	c.send(now, "kim", "inspected", inputs{"site_record": engine.OnPaper}, "")
+	c.send(now, "son", "submit", nil, "")
+	if got := correctOwner("Âu Thị Hòa"); got.Pending != nil {
+		t.Fatal("a correction that the signer will see waits for a head")
+	}
+
+	c.send(now, "chair", "sign", nil, "")
+	if got := correctOwner("Bùi Văn Khác"); got.Pending == nil || got.Applicant != "Âu Thị Hòa" {
+		t.Errorf("the desk alone gave the signed permit to %s", got.Applicant)
+	}
+	c.CheckAudit()
+}
