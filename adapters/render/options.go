@@ -88,7 +88,8 @@ func (p *Printer) fieldChoices(field *view.FormField) []string {
 
 	var choices []string
 	for _, choice := range field.Choices {
-		choices = append(choices, choice.Value+textIf(choice.Title != choice.Value, " ("+choice.Title+")"))
+		title := strings.TrimSuffix(choice.Title, " ("+choice.Value+")") // a namesake's title repeats the value
+		choices = append(choices, choice.Value+textIf(title != choice.Value, " ("+title+")"))
 	}
 	return choices
 }

@@ -306,6 +306,23 @@ type Person struct {
 	Email string `json:"email,omitempty"`
 }
 
+// Namesakes returns a label for each of people who shares a name with another, such as "Trần Văn Hùng (hungtv2)". The
+// label adds the login, or else the id. Both maps are keyed by id.
+func Namesakes(people map[string]Person) map[string]string {
+	count := map[string]int{}
+	for _, person := range people {
+		count[strings.ToLower(person.Name)]++
+	}
+
+	labels := map[string]string{}
+	for id, person := range people {
+		if person.Name != "" && count[strings.ToLower(person.Name)] > 1 {
+			labels[id] = person.Name + " (" + cmp.Or(person.Login, id) + ")"
+		}
+	}
+	return labels
+}
+
 // Leave is a period in which an officer is absent. From and To are inclusive dates in the district's time zone.
 type Leave struct {
 	Officer string        `json:"officer"`

@@ -360,10 +360,7 @@ func (c *change) wholeUnits() (choices []view.Choice) {
 // their logins.
 func (c *change) posts() []view.Choice {
 	people := c.file.People()
-	namesakes := map[string]int{}
-	for _, person := range people {
-		namesakes[person.Name]++
-	}
+	namesakes := organisation.Namesakes(people)
 
 	var posts []view.Choice
 	for _, unit := range c.file.Units {
@@ -371,11 +368,7 @@ func (c *change) posts() []view.Choice {
 			continue
 		}
 		for _, officer := range unit.Officers {
-			person := people[officer.ID]
-			name := cmp.Or(person.Name, officer.ID)
-			if namesakes[name] > 1 {
-				name += " (" + cmp.Or(person.Login, officer.ID) + ")"
-			}
+			name := cmp.Or(namesakes[officer.ID], people[officer.ID].Name, officer.ID)
 			title := name + ", " + unit.Title.In(c.Lang)
 			posts = append(posts, view.Choice{Value: unit.ID + " " + officer.ID, Title: title})
 		}

@@ -246,7 +246,7 @@ func (w *workload) includes(item *Item) bool {
 	listed.Why = &why
 	if isSubstituting := owner > 0; isSubstituting {
 		listed.For = new(w.people[owner])
-		listed.ForName = w.names.Officer(w.people[owner])
+		listed.ForName = w.names.Label(w.people[owner])
 	}
 
 	// WhyAsked is the fallback if no other reason applies. It counts only if the officer owes an explanation or a

@@ -360,7 +360,10 @@ func (r *changeDescriber) lines(ch *configlog.Change, message string) (lines []s
 		return nil
 	case ch.Kind == configlog.NamesKind, ch.Kind == configlog.LoginsKind:
 		named := func(ids []string) []string { // add the id, because the name itself is what changed
-			return mapSlice(ids, func(id string) string { return r.officer(id) + textIf(r.officer(id) != id, " ("+id+")") })
+			return mapSlice(ids, func(id string) string {
+				name := strings.TrimSuffix(r.officer(id), " ("+id+")")
+				return name + textIf(name != id, " ("+id+")")
+			})
 		}
 		names := r.names[ch.Position]
 		names.Added = nil

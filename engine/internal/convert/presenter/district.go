@@ -28,10 +28,15 @@ type Names struct {
 	// Histories holds officers' earlier names too, keyed by id. An officer who is not listed has always had the same
 	// name.
 	Histories map[string]configlog.NameHistory
+	// Namesakes is the result of [organisation.Namesakes] for Officers.
+	Namesakes map[string]string
 }
 
 // Officer returns the latest name of an officer, or the id if the officer has no name.
 func (n *Names) Officer(id string) string { return cmp.Or(n.Officers[id].Name, id) }
+
+// Label is like [Names.Officer], but adds the login if another officer has the same name.
+func (n *Names) Label(id string) string { return cmp.Or(n.Namesakes[id], n.Officer(id)) }
 
 // District holds the configuration and names that are needed to display a district and its cases in one language.
 type District struct {
@@ -60,6 +65,7 @@ func (d *District) WithReceiver(receiver *District) *District {
 		District:  d.Names.District,
 		Officers:  map[string]organisation.Person{},
 		Histories: d.Names.Histories,
+		Namesakes: d.Names.Namesakes,
 	}
 	maps.Copy(next.Names.Officers, d.Names.Officers)
 
@@ -161,7 +167,7 @@ func (d *District) Document(procedures []*source.Summary) view.District {
 	for id, person := range d.Names.Officers {
 		// An officer may have a login and no name.
 		if person.Name != "" {
-			doc.Names[id] = person.Name
+			doc.Names[id] = d.Names.Label(id)
 		}
 	}
 

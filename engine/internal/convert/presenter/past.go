@@ -14,8 +14,22 @@ import (
 // district's configuration could shift the blame for those events. An entry or a finding uses the names of its own
 // time, and a report uses those at the end of its period.
 
-// NameAt returns the name that an officer had at the given time, or "" if the name is unknown or was erased.
+// NameAt returns the name that an officer had at the given time, or "" if the name is unknown or was erased. It adds
+// the login if another officer has the same name.
 func (d *District) NameAt(officer string, at time.Time) string {
+	name := d.bareNameAt(officer, at)
+	if name == d.Names.Officers[officer].Name {
+		return cmp.Or(d.Names.Namesakes[officer], name)
+	}
+	return name
+}
+
+// signerAt is like [District.OfficerAt], but never adds the login, which does not belong on an applicant's papers.
+func (d *District) signerAt(officer string, at time.Time) string {
+	return cmp.Or(d.bareNameAt(officer, at), officer)
+}
+
+func (d *District) bareNameAt(officer string, at time.Time) string {
 	if stored, ok := d.Names.Histories[officer]; ok {
 		return d.ConfigLog.NameAt(officer, stored, at)
 	}
@@ -25,7 +39,7 @@ func (d *District) NameAt(officer string, at time.Time) string {
 	name := d.Names.Officers[officer].Name
 	_, id, isForeign := strings.Cut(officer, ":")
 	if name != "" && isForeign && d.Receiver != nil {
-		return d.Receiver.OfficerAt(id, at) + " (" + d.Receiver.Title() + ")"
+		return d.Receiver.signerAt(id, at) + " (" + d.Receiver.Title() + ")"
 	}
 	return name
 }

@@ -189,7 +189,7 @@ func (c *Case) addIssuer(slip *view.Slip, e *history.Entry) {
 	case slip.HeadSigns && unit != nil && unit.Head != "":
 		slip.Signer = c.signerFor(unit.Head, e)
 	case !slip.HeadSigns && e.ByOfficer():
-		slip.Signer = c.OfficerAt(e.Actor, e.At)
+		slip.Signer = c.signerAt(e.Actor, e.At)
 	}
 }
 
@@ -225,7 +225,7 @@ func (c *Case) makeSignedRefusal(slip *view.Slip, signature *history.Entry) {
 	}
 
 	slip.HeadSigns = true
-	slip.Signer = c.OfficerAt(signature.Actor, signature.At)
+	slip.Signer = c.signerAt(signature.Actor, signature.At)
 	slip.SignerTitle = c.signerTitle(signature)
 	slip.Office = ""
 	// An officer in the role RankSigner signs for the whole agency. Any other officer signs for their unit, so print
@@ -258,12 +258,12 @@ func (c *Case) hasWithdrawnNumber() bool {
 func (c *Case) signerFor(head string, e *history.Entry) string {
 	org := c.ConfigLog.Timeline.At(e.At)
 	if e.Actor == head || org.AwayUntil(head, e.At).IsZero() {
-		return c.OfficerAt(head, e.At)
+		return c.signerAt(head, e.At)
 	}
 
 	for _, officer := range append([]string{e.Actor}, org.People()...) {
 		if org.IsSubstitute(officer, head, e.At) && org.AwayUntil(officer, e.At).IsZero() {
-			return c.OfficerAt(officer, e.At)
+			return c.signerAt(officer, e.At)
 		}
 	}
 	return ""

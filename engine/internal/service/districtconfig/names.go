@@ -64,6 +64,7 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 		fresh.Officers[item.Name] = name.Person
 		fresh.Histories[item.Name] = name.History()
 	}
+	fresh.Namesakes = organisation.Namesakes(fresh.Officers)
 
 	svc.names.Put(district, fresh)
 	return &fresh.Names, nil

@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -155,4 +156,26 @@ func TestCorrectionNeedsConfirmationFromTheSignatureOn(t *testing.T) {
 		t.Errorf("the desk alone gave the signed permit to %s", got.Applicant)
 	}
 	c.CheckAudit()
+}
+
+func TestOnlyOfficersWithTheSameNameAreShownWithTheirLogins(t *testing.T) {
+	const staff = `kim: {name: Kiều Kim, roles: [officer]}, one: {name: Trần Hùng, login: hungt, roles: [officer]},
+    two: {name: Trần Hùng, roles: [officer]}`
+	c := openBusiness(t, Replaced(economyWard, "kim: [officer]", staff))
+
+	options, err := c.Options(t.Context(), c.id, engine.Command{Actor: "son", Event: engine.Assign})
+	Must(t, err)
+	var choices []string
+	for _, choice := range options.Options[0].Form[0].Choices {
+		choices = append(choices, choice.Title)
+	}
+	if want := []string{"Kiều Kim", "Trần Hùng (hungt)", "Trần Hùng (two)"}; !slices.Equal(choices, want) {
+		t.Errorf("the head chooses among %q, want %q", choices, want)
+	}
+
+	c.send(march(2, 9), "son", engine.Assign, inputs{engine.KeyOfficer: "one"}, "")
+	got := c.send(march(6, 10), "one", "submit", inputs{"tax_reply": engine.OnPaper}, "")
+	if blamed := got.Breakdown.Shares[0].Party.Title; !strings.HasPrefix(blamed, "Trần Hùng (hungt)") {
+		t.Errorf("the delay is charged to %q", blamed)
+	}
 }

@@ -67,7 +67,7 @@ func BeginReassignment(
 		if err != nil {
 			return view.Person{}, err
 		}
-		return view.Person{ID: id, Name: names.Officer(id)}, nil
+		return view.Person{ID: id, Name: names.Label(id)}, nil
 	}
 
 	// Replace the operator's unlimited rights with the rights of the officer named in asked.Actor.

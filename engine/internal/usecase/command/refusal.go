@@ -150,7 +150,7 @@ func (x executor) useDisplayNames(ctx context.Context, sub *submission, refusal 
 
 	// Keep the IDs if the names cannot be loaded.
 	if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
-		refusal.UseDisplayNames(names.Officer)
+		refusal.UseDisplayNames(names.Label)
 	}
 
 	// The reason why a unit is invalid may quote the unit's title, which would let another district's desk look up
