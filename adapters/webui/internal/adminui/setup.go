@@ -471,7 +471,7 @@ func (s *setup) askProcedures() error {
 
 	firstRoleInput := len(s.All)
 	if s.staff != nil {
-		s.fillRoles(added, s.suggest)
+		s.fillRoles(added, s.suggest, s.registryClerks())
 	}
 	s.page.Roles = s.All[firstRoleInput:]
 	return nil

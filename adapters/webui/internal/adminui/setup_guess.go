@@ -18,18 +18,22 @@ import (
 var rolePatterns = map[string][]string{
 	"one_stop":  {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
 	"reception": {"tiepcongdan", "vanphong|office"},
-	"clerk":     {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
+	"clerk":     {registry, "vanphong|office", "motcua|hanhchinhcong|desk"},
 	// This entry finds the staff who record answers from bodies outside the district.
-	ui.OutsideUnit:   {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
+	ui.OutsideUnit:   {registry, "vanphong|office", "motcua|hanhchinhcong|desk"},
 	outsideSecond:    {"vanphong|office", leaders},
-	"van_phong":      {"hotich|tuphap|civil|justice", "vanphong|office"},
+	"van_phong":      {civilStatus, "vanphong|office"},
 	"kinh_te":        {"kinhte|^p?ktht|econom"},
 	"van_hoa_xa_hoi": {"vanhoa|xahoi|vhxh|social"},
 	"inspector":      {"thanhtra|inspect", "vanphong|office"},
 	"signer":         {leaders},
 }
 
-const leaders = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
+const (
+	leaders     = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
+	registry    = "vanthu|registry"
+	civilStatus = "hotich|tuphap|civil|justice"
+)
 
 // outsideRoles lists the roles that usually belong to a body outside the district, such as the land registry.
 var outsideRoles = []string{"van_phong_dang_ky"}
@@ -96,6 +100,21 @@ func (s *setup) likelyStaffFor(role string) []staffMember {
 		}
 	}
 	return nil
+}
+
+// registryClerks returns the logins of the staff who number and stamp documents, and so are not case officers. They are
+// known by their job title, or because the user chose them alone for the role "clerk". Somebody whose job title also
+// names civil status is left out.
+func (s *setup) registryClerks() (logins []string) {
+	clerkTitle, officerTitle := regexp.MustCompile(registry), regexp.MustCompile(civilStatus)
+	for _, member := range s.staff {
+		title := i18n.Fold(member.Post)
+		isClerk := clerkTitle.MatchString(title) || s.Posted.Get("role.clerk") == member.post()
+		if isClerk && !officerTitle.MatchString(title) {
+			logins = append(logins, member.Login)
+		}
+	}
+	return logins
 }
 
 // staffMatching returns the members of the staff list that match pattern. The cell function selects the text to match,

@@ -114,11 +114,12 @@ var outsideTitle = i18n.T("Outside bodies")
 //   - A unit id and an officer id, separated by a space.
 //   - ui.OutsideUnit, if a body outside the district performs the role.
 //
-// The suggest function returns the value to preselect for a role, or "".
-func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
+// The suggest function returns the value to preselect for a role, or "". clerks lists the registry clerks; see
+// [usualRank].
+func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string, clerks []string) {
 	// The built-in procedure for internal tasks can involve almost any unit, so fill its roles without asking.
 	if slices.ContainsFunc(list, func(d *procedure.Definition) bool { return d.Name == taskProcedure }) {
-		c.fillTaskRoles()
+		c.fillTaskRoles(clerks)
 	}
 
 	outside := view.Choice{Value: ui.OutsideUnit, Title: outsideTitle.In(c.Lang)}
@@ -170,7 +171,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			}
 		}
 		if c.boundTo(body) != nil { // nil until the user has chosen a unit in askBody
-			c.fillRanks(body, roles)
+			c.fillRanks(body, roles, clerks)
 		}
 	}
 
@@ -193,8 +194,8 @@ const taskProcedure = "assigned-task"
 
 // fillTaskRoles assigns the roles for the procedure that a district's leaders use to give tasks to units
 // (taskProcedure). Every unit, except the one that the leaders belong to, becomes eligible to take charge of a task or
-// to help with one. On such a task, the unit's head acts as "head" and its other staff act as "officer".
-func (c *change) fillTaskRoles() {
+// to help with one. On such a task, each of the unit's staff has their [usualRank].
+func (c *change) fillTaskRoles(clerks []string) {
 	var units []string
 	for i := range c.file.Units {
 		unit := &c.file.Units[i]
@@ -203,7 +204,9 @@ func (c *change) fillTaskRoles() {
 		}
 		units = append(units, unit.ID)
 		for _, officer := range unit.Officers {
-			c.addRank(unit.ID, officer.ID, usualRank(unit, officer.ID))
+			if rank := usualRank(unit, officer.ID, clerks); rank != "" {
+				c.addRank(unit.ID, officer.ID, rank)
+			}
 		}
 	}
 
@@ -252,7 +255,7 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 	label := c.Tr("Which unit has the role “%s”?", named.Title.In(c.Lang))
 	suggestion := suggest(neededRole{Named: procedure.Named{Name: body}})
 	in := c.Choose("role."+body, label, suggestion, "", units).Required()
-	in.WithHint(c.Tr("The unit's head gets the role of head, and its other staff get the role of officer"))
+	in.WithHint(c.Tr("The unit's head gets the role of head, and its other staff, except the registry clerk, get the role of officer"))
 
 	unit := in.Value()
 	if unit != "" && unit != ui.OutsideUnit {
@@ -265,9 +268,9 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 // before the "@" is the rank. The body must already be assigned to a unit. Roles that have an officer, or need none,
 // are skipped.
 //
-// Without asking, it gives the rank "head" to the unit's head, and the rank "officer" to the unit's other officers. For
-// any role that is then still unfilled, it adds a menu in which the user picks an officer.
-func (c *change) fillRanks(body string, roles []neededRole) {
+// Without asking, it gives the unit's staff their [usualRank]. For any role that is then still unfilled, it adds a menu
+// in which the user picks an officer.
+func (c *change) fillRanks(body string, roles []neededRole, clerks []string) {
 	units := c.boundTo(body)
 	for _, role := range roles {
 		// A body can span several units. Take the first in which somebody holds this role, or else the first of all.
@@ -279,7 +282,7 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 
 		rank, _ := procedure.SplitRole(role.Name)
 		for _, officer := range unit.Officers {
-			if rank == usualRank(unit, officer.ID) {
+			if rank == usualRank(unit, officer.ID, clerks) {
 				c.addRank(unit.ID, officer.ID, rank)
 			}
 		}
@@ -298,11 +301,15 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 	}
 }
 
-// usualRank returns an officer's default rank in a unit: "head" for the unit's head, and "officer" for everybody else.
-// A rank is the first part of a role such as "head@tax".
-func usualRank(unit *organisation.Unit, officer string) string {
-	if officer == unit.Head {
+// usualRank returns an officer's default rank in a unit: "head" for the unit's head, "" for one of the registry clerks,
+// and "officer" for everybody else. A rank is the first part of a role such as "head@tax". It holds for all of the
+// unit's work, so a clerk with the rank "officer" would be asked to draft birth certificates.
+func usualRank(unit *organisation.Unit, officer string, clerks []string) string {
+	switch {
+	case officer == unit.Head:
 		return procedure.RankHead
+	case slices.Contains(clerks, officer):
+		return ""
 	}
 	return procedure.RankOfficer
 }

@@ -104,7 +104,11 @@ func TestSetupCreatesWardThatRunsEveryShippedProcedure(t *testing.T) {
 	for _, unit := range f.Units {
 		takesTasks := !slices.Contains([]string{"committee", "lanh-dao-ubnd", "outside"}, unit.ID)
 		heads, officers := unit.OfficersInRole("head"), unit.OfficersInRole("officer")
-		if takesTasks && (len(heads) != 1 || len(officers) != len(unit.Officers)-1) {
+		wantOfficers := len(unit.Officers) - 1
+		if unit.ListsOfficer("lanmt") { // the registry clerk is not a civil-status officer
+			wantOfficers--
+		}
+		if takesTasks && (len(heads) != 1 || len(officers) != wantOfficers || slices.Contains(officers, "lanmt")) {
 			t.Errorf("%s has the heads %v and the officers %v", unit.ID, heads, officers)
 		}
 		for _, role := range []string{"chu_tri", "phoi_hop"} {
