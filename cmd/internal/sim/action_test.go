@@ -37,6 +37,7 @@ func init() { // set here to avoid an initialisation cycle: a paired run plays a
 		// mistake_actions_test.go
 		{"misstep", 3, drawMisstep, (*world).misstep},
 		{"misentry", 1, drawMisentry, (*world).misentry},
+		{"double", 2, drawDouble, (*world).enterTwice},
 		// paper_actions_test.go
 		{"paper", 3, drawPaper, (*world).finishOnPaper},
 		// round_actions_test.go

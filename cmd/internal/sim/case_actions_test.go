@@ -52,7 +52,8 @@ func isTransition(event string) bool {
 
 // nextLabel returns the label of the next case, and whether the run may open one more.
 func (w *world) nextLabel() (int, bool) {
-	opened := len(filter(w.steps, func(s step) bool { return s.action() == "open" || s.action() == "misentry" }))
+	opens := func(s step) bool { return slices.Contains([]string{"open", "misentry", "double"}, s.action()) }
+	opened := len(filter(w.steps, opens))
 	return opened + 1, opened < 2*maxCases && len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Parent == nil })) < maxCases
 }
 
@@ -206,6 +207,7 @@ func argumentFor(f *view.FormField) string {
 // value returns the value to enter in a field. For a stated time, the step gives a duration, which is subtracted from
 // the latest time allowed.
 func (w *world) value(wr *write, f *view.FormField, given string) string {
+	earlier := w.cases[cmp.Or(wr.step.get("follows"), wr.step.get("of"))]
 	switch {
 	case f.Name == engine.KeyStated:
 		latest, err := time.Parse(time.RFC3339Nano, cmp.Or(f.Max, w.now.Format(time.RFC3339Nano)))
@@ -232,8 +234,10 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return fmt.Sprint("extract of step ", w.index+1)
 	case f.Name == procedure.Phone: // the mail server knows no address that begins with "nobody"
 		return map[string]string{"unknown": "nobody."}[given] + w.mark(wr, f.Name) + "@mail.example"
-	case f.Name == "owner" && w.cases[wr.step.get("follows")] != nil: // the same person files again
-		owner := cmp.Or(w.cases[wr.step.get("follows")].Values.Text("owner"), "Unknown")
+	case f.Name == engine.KeyDuplicateOf:
+		return cmp.Or(deref(w.cases[given]).Number, "0000")
+	case f.Name == "owner" && earlier != nil: // the same person files again
+		owner := cmp.Or(earlier.Values.Text("owner"), "Unknown")
 		w.refiled[owner] = true
 		return owner
 	}

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -174,4 +177,67 @@ func (w *world) misentry(s step) {
 	}
 	m.after = w.cases
 	w.mistakes = append(w.mistakes, m)
+}
+
+func drawDouble(w *world, d dice, s step) (step, bool) {
+	label, ok := w.nextLabel()
+	original := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "permit" && c.Resolved == nil })...)
+	return s.with("case", label).with("of", original).with("for", pick(d, "5m", "2h", "20h")), ok && original != ""
+}
+
+// enterTwice enters the application of a permit again, and hands its result over. After a while, the desk asks to void
+// the second case as a duplicate, and a head confirms.
+func (w *world) enterTwice(s step) {
+	label := s.get("case")
+	if w.cases[label] != nil || w.cases[s.get("of")] == nil {
+		return
+	}
+	w.open(s.with("procedure", "permit").with("by", "binh"))
+	w.catchUp()
+	if w.cases[label] == nil {
+		return
+	}
+	w.makeTransitions(label, "waive", "give")
+	w.pass(s.duration("for"))
+	w.catchUp()
+
+	request := step("correct").with("case", label).with("by", "binh").with("event", engine.Void)
+	if w.do(request.with(engine.KeyDuplicateOf, s.get("of"))) {
+		w.confirm(label)
+	}
+}
+
+// makeTransitions has each event sent by some officer who may send it. It skips an event that nobody may send.
+func (w *world) makeTransitions(label string, events ...string) {
+	for _, event := range events {
+		isOffered := func(o view.Option) bool { return o.Event == event && o.Possible }
+		for _, by := range staffOf(w.answersFor(w.cases[label].District), "") {
+			if slices.ContainsFunc(w.options(by, w.cases[label]), isOffered) {
+				w.do(step("transition").with("case", label).with("by", by).with("event", event))
+				break
+			}
+		}
+	}
+}
+
+// isVoidedAfterEnding reports whether a transition had ended a case before it was voided, even if it was reopened.
+func isVoidedAfterEnding(c *view.CaseDetail) bool {
+	endings := filter(c.History, func(e view.Entry) bool { return e.Outcome != "" })
+	return isVoided(c) && len(endings) > 1 && endings[len(endings)-2].Kind == journal.Moved
+}
+
+func TestVoidOfEndedDuplicateViolatesNoInvariant(t *testing.T) {
+	testenv.NeedFull(t)
+	w := newWorld(t, checkedInvariants())
+	defer w.close()
+	w.replay(parseScript(`open case=1 procedure=permit by=an floors=1
+double case=2 of=1 for=20h
+look by=an case=2 part=1
+wait for=240h`))
+	for _, v := range w.violations {
+		t.Errorf("%s, after step %d: %s", v.invariant, v.step+1, v.message)
+	}
+	if !isVoidedAfterEnding(w.cases["2"]) {
+		t.Error("the second case was not voided after its ending")
+	}
 }

@@ -36,15 +36,7 @@ func (w *world) finishOnPaper(s step) {
 	if s.has("given") {
 		events = append(events, "give")
 	}
-	for _, event := range events {
-		isOffered := func(o view.Option) bool { return o.Event == event && o.Possible }
-		for _, by := range staffOf(w.answersFor(w.cases[label].District), "") {
-			if slices.ContainsFunc(w.options(by, w.cases[label]), isOffered) {
-				w.do(step("transition").with("case", label).with("by", by).with("event", event))
-				break
-			}
-		}
-	}
+	w.makeTransitions(label, events...)
 
 	request := step("correct").with("case", label).with("by", "binh").with("event", engine.ReadyEarlier)
 	if w.do(request.with(engine.KeyStated, w.now.Sub(due)+time.Hour)) && !s.has("unconfirmed") {

@@ -2,10 +2,12 @@ package casefile
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -16,10 +18,23 @@ var VoidedTitle = i18n.T("Voided as entered by mistake")
 
 // applyEndInPlace applies a Voided or Transferred entry. Such an entry ends the case without moving it to a final
 // state, so c.State is left unchanged.
+//
+// A duplicate may be voided after it has ended. It then keeps its stopped timers and its last unit, but can no longer
+// be reopened.
 func (c *Case) applyEndInPlace(e *journal.Entry) {
+	hadEnded := c.Ended()
 	c.Outcome = e.Outcome
 	c.Voided = e.Kind == journal.Voided
 	c.Fold.isDuplicate = c.Voided && e.Correction.DuplicateOf != ""
+	if c.Voided {
+		c.Fold.voidedAt = e.At
+	}
+	if hadEnded {
+		c.Fold.Ending = Ending{}
+		c.Fold.LastTransition = LastTransition{}
+		return
+	}
+
 	c.TransferredTo = e.TransferredTo
 	c.Fold.endingBreaksOriginalDue = e.BreaksOriginalDue
 	// The new case in the other district has recorded this answer, so it must be that of the entry's own rules.
@@ -36,6 +51,28 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 
 // IsDuplicate reports whether the case was voided because it duplicates another case.
 func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
+
+// VoidedAt returns when the void of the case took effect, or zero if the case is not voided.
+func (c *Case) VoidedAt() time.Time { return c.Fold.voidedAt }
+
+// AmountPaid returns the payment that the case records, formatted for a district in zone. The result is zero if nothing
+// was paid.
+func (c *Case) AmountPaid(zone calendar.Zone) i18n.Text {
+	paid := c.Value(procedure.FeePaid)
+	if paid.Type != procedure.Money || paid.Int <= 0 {
+		return i18n.Text{}
+	}
+	return MoneyText(strconv.FormatInt(paid.Int, 10), zone)
+}
+
+// MoneyText formats an amount of money, given in decimal digits. Amounts are stored without a currency, so MoneyText
+// adds "VND" if zone is that of Viet Nam, and otherwise shows only the number.
+func MoneyText(digits string, zone calendar.Zone) i18n.Text {
+	if zone.IsVietnam() {
+		return i18n.T("%s VND", i18n.Number(digits))
+	}
+	return i18n.Number(digits)
+}
 
 // ExpiredAwaitingVoid reports whether a voided case missed its due date only while the void was waiting for a head's
 // confirmation. Such a case does not count as late.

@@ -74,11 +74,15 @@ func ProtectedReasons(org *organisation.Timeline, c *casefile.Case, entries []jo
 }
 
 // ReasonsKeptUntil returns the time until which the ended case c keeps its [ProtectedReasons]. That is the end of the
-// period for reopening c, or for confirming a rollback that the engine has proposed. The result is zero for a voided
-// case, which cannot be reopened. A transferred case gets the period too, because the application can come back.
+// period for reopening c, or for confirming a rollback that the engine has proposed. A transferred case gets the
+// period too, because the application can come back. A voided case gets ten working days from the void.
 //
 // own is the calendar of c, and latest is the district's latest calendar.
 func ReasonsKeptUntil(c *casefile.Case, own, latest *calendar.Calendar) time.Time {
+	if c.Voided {
+		return calendar.Later(casefile.ReopenUntil(own, c.VoidedAt()), casefile.ReopenUntil(latest, c.VoidedAt()))
+	}
+
 	until := c.ReopenUntil(own, latest)
 	if c.Pending != nil && c.Pending.Child != "" {
 		until = calendar.Later(until, casefile.ReopenUntil(own, c.Pending.At))

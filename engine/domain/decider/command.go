@@ -114,6 +114,9 @@ type Command struct {
 	// HasOtherApplicant reports that this case and the case in DuplicateOf have different applicants. It is derived
 	// from personal data, so a replay does not repeat that check.
 	HasOtherApplicant bool
+	// IsAfterOriginal reports that the case in DuplicateOf already had its result when this case was opened. It is set
+	// only for the request, and a replay does not repeat that check.
+	IsAfterOriginal bool
 	// Similar holds the ids of the cases that resemble a case being opened. It is only recorded, in
 	// [journal.Opening.Similar].
 	Similar []string

@@ -50,6 +50,20 @@ func checkReopen(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
+// checkStillReopenable returns a refusal if the time for reopening the ended case has passed at now, or if something
+// has happened since the ending that rules a reopening out.
+func (d *env) checkStillReopenable(now time.Time) error {
+	switch until := d.lastTimeToReopen(now); {
+	case now.After(until): // until is zero if there is no ending to undo
+		return withUntil(d.refuse(casefile.CodeFinal, textReopenTooLate(d.minute(until))), until)
+	case d.cmd.IsFollowed: // a later case continues the application, so reopening would leave two cases for it
+		return d.refuse(casefile.CodeFinal, textFollowed)
+	case d.cmd.HasLostReasons:
+		return d.refuse(casefile.CodeFinal, textLostReasons)
+	}
+	return nil
+}
+
 // reopenNeeds returns the documents that can be handed in when case c is reopened. They are the ones that the applicant
 // still had to bring when c ended (Case.Lacks). It returns nil if c was not waiting for the applicant.
 //
@@ -136,13 +150,8 @@ func (d *decider) reopen(e *journal.Entry) error {
 	stated := e.Correction.Stated
 	before := d.c.BeforeEnding()
 
-	switch until := d.lastTimeToReopen(now); {
-	case now.After(until): // until is zero if there is no ending to undo
-		return withUntil(d.refuse(casefile.CodeFinal, textReopenTooLate(d.minute(until))), until)
-	case d.cmd.IsFollowed: // a later case continues the application, so reopening would leave two cases for it
-		return d.refuse(casefile.CodeFinal, textFollowed)
-	case d.cmd.HasLostReasons:
-		return d.refuse(casefile.CodeFinal, textLostReasons)
+	if err := d.checkStillReopenable(now); err != nil {
+		return err
 	}
 	if err := d.checkSupply(e, before); err != nil {
 		return err

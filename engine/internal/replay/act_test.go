@@ -343,7 +343,7 @@ var acts = []attack{
 		o.open(march(9, 9), "Mai first")
 		o.open(march(9, 10), "Mai twice")
 		o.do(march(10, 9), "Mai first", "an", "grant")
-		o.open(march(10, 10), "Mai anew")
+		o.open(march(11, 8), "Mai anew")
 		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
 		if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "was resolved before") {
 			o.Errorf("voiding a new application as a duplicate: %v", err)

@@ -6,10 +6,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // correct submits the form of a correction as a browser would, and follows the redirect.
@@ -203,4 +205,47 @@ func TestDeadlineExtensionCanBeCorrectedAndConfirmedInBrowser(t *testing.T) {
 	b.Open(site + "/cases/" + number)
 	b.Submit("Xác nhận")
 	b.Expect("26/11")
+}
+
+func TestClerkVoidsDoubledCopyWithoutLookingUpItsOriginal(t *testing.T) {
+	act := wardOnThursday(t)
+	user := "em"
+	b, site := act.browse(&user)
+	certify := func() {
+		b.Open(site + "/reception?procedure=certified-copy")
+		b.Type("Họ tên người yêu cầu", "Âu Văn Hai")
+		b.Type("Số bản sao", "2")
+		b.Click("Bản chính giấy tờ")
+		b.Click("Bản sao cần chứng thực")
+		b.Type("Người đã ký", "Trần Xuân Bách")
+		b.Type("Phí, lệ phí đã thu", "10.000")
+		b.Submit("Tiếp nhận và trả kết quả")
+	}
+	certify()
+	act.check(act.Advance(t.Context(), time.Date(2026, 12, 3, 1, 25, 0, 0, time.UTC)))
+	certify()
+	b.Expect("hãy bấm nút tiếp nhận lần nữa", "Đã trả kết quả hôm nay")
+	b.Inspect("double-warning")
+	b.Submit("Tiếp nhận và trả kết quả") // a second copy costs one more click
+
+	list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{Ended: true})
+	if act.check(err); len(list.Cases) != 2 {
+		t.Fatalf("%d cases have ended, want 2", len(list.Cases))
+	}
+	original, double := list.Cases[0].Number, list.Cases[1].Number
+	b.Open(site + "/cases/" + double)
+	b.Submit("Sửa sai sót")
+	b.Click("Hồ sơ bị nhập hai lần")
+	b.Expect("Hủy vì trùng với hồ sơ "+original, "10.000 đồng ở hồ sơ "+double)
+	b.Type("Lý do", "Bấm hai lần")
+	b.Inspect("double-request")
+	b.Submit("Gửi để xác nhận")
+
+	user = "diep"
+	b.Open(site + "/cases/" + double)
+	b.Expect("10.000 đồng ở hồ sơ " + double)
+	b.Submit("Xác nhận")
+	page := act.get("em", "/cases/"+double)
+	act.expect(page, http.StatusOK, "đã thu 10.000 đồng")
+	act.expectNone(page, "Sửa sai sót", "follows=") // a duplicate needs no replacement
 }

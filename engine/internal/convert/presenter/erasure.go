@@ -74,7 +74,7 @@ func (c *Case) ProtectedReasonsText(reasons []decider.ProtectedReason) i18n.Text
 	if c.File.Ended() && !c.File.WasEndedByParent() {
 		latest := c.Calendar()
 		until := decider.ReasonsKeptUntil(c.File, cmp.Or(c.ConfigLog.Calendar(c.File.Calendar), latest), latest)
-		return i18n.T("until the period for reopening the case ends at %s, the reasons that other units gave are kept: %v; after that, the head of the unit that held the case last can erase them",
+		return i18n.T("until %s, the reasons that other units gave are kept: %v; after that, the head of the unit that held the case last can erase them",
 			view.FormatTime(until, latest.Zone()), i18n.Join(list, ", "))
 	}
 	return i18n.T("while the case is open or can be reopened, the reasons that other units gave are kept: %v; a unit's head can erase its reasons while that unit holds the case, and once the case can no longer be reopened, the head of the unit that held it last can erase them all",

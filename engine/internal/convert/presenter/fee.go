@@ -3,9 +3,9 @@ package presenter
 import (
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Fee returns the case's fee as text for display. That is the amount that the office has set for this case or, if no
@@ -51,11 +51,7 @@ func (c *Case) Payment() (amount int64, at time.Time) {
 	return paid.Int, at
 }
 
-// Money formats an amount of money, given in decimal digits, for display. Amounts are stored without a currency. Money
-// adds "VND" if the district is in Viet Nam, and otherwise shows only the number.
+// Money formats an amount of money, given in decimal digits, for display; see [casefile.MoneyText].
 func (d *District) Money(digits string) string {
-	if d.Calendar().Zone().IsVietnam() {
-		return d.tr("%s VND", i18n.Number(digits))
-	}
-	return i18n.Number(digits).In(d.Lang)
+	return casefile.MoneyText(digits, d.Calendar().Zone()).In(d.Lang)
 }

@@ -45,8 +45,8 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 	return cs.eraseInChildren(ctx, loaded, entry, names)
 }
 
-// KeepsReasons reports whether c is open or can still be reopened at the given time, so that its
-// [decider.ProtectedReasons] must not be erased. A case that its parent closed can be reopened whenever the parent can.
+// KeepsReasons reports whether the [decider.ProtectedReasons] of c must not be erased at the given time, because c is
+// open or [decider.ReasonsKeptUntil] has not passed. A case that its parent closed keeps them as long as the parent.
 func (cs *Cases) KeepsReasons(ctx context.Context, c *casefile.Case, at time.Time) (bool, error) {
 	if !c.Ended() {
 		return true, nil

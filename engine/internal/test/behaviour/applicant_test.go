@@ -308,9 +308,7 @@ func TestNewApplicantWithSameNameInheritsNoDelayFromVoidedCase(t *testing.T) {
 			}
 			c.MustDo(namesake.ID, "sign", "an", march(10, 9))
 
-			if similar := similarNumbers(t, c.Client, tu.opening()); !slices.Equal(similar, []string{late.Number}) {
-				t.Fatalf("the true applicant's opening resembles %v, want %s", similar, late.Number)
-			}
+			wantSimilar(t, c.Client, tu.opening(), namesake.Number, late.Number)
 			if x.isReplaced {
 				late = tu.following(c, late.Number)
 				c.MustDo(late.ID, "sign", "an", march(10, 10))

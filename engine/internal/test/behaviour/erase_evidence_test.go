@@ -84,7 +84,7 @@ func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseCanBeReopened(t *testing.T)
 	c.Act(id, "withdraw", "binh")
 
 	// Ten working days after Monday 2 March end on Monday 16 March.
-	const kept = "until the period for reopening the case ends at 16/03/2026"
+	const kept = "until 16/03/2026"
 	wantProtected(c, "ward", "an", id, sentBack, kept)
 	wantProtected(c, "ward", "an", id, engine.KeyReason, kept)
 	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.ActorApplicant)))
@@ -96,6 +96,25 @@ func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseCanBeReopened(t *testing.T)
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
 	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
 	wantReasons(c, "ward", id)
+	c.CheckAudit()
+}
+
+func TestVoidKeepsReasonsOfAnotherUnitForTenWorkingDays(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	c.Act(id, "pass", "an")
+	say(c, "ward", "chi", id, "back", "Wrong date of birth")
+	say(c, "ward", "binh", id, engine.Void, "By mistake")
+	c.Act(id, engine.Confirm, "an")
+
+	// The head's own unit gave the reason for the void, which can go at once.
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 14)))
+	wantProtected(c, "ward", "an", id, engine.KeyReason, "until 16/03/2026")
+	wantReasons(c, "ward", id, "Wrong date of birth")
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
 	c.CheckAudit()
 }
 
@@ -260,7 +279,7 @@ func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyOnceParentCannotBeReopened
 	wantReasons(c, "ward", child, "It is not")
 
 	c.Act(id, "withdraw", "an")
-	wantProtected(c, "ward", "an", id, engine.KeyReason, "period for reopening")
+	wantProtected(c, "ward", "an", id, engine.KeyReason, "until 16/03/2026")
 	wantReasons(c, "ward", child, "It is not")
 
 	outlastReopening(c)

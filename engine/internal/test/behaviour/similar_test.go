@@ -116,10 +116,12 @@ func TestSharedAddressOrPhoneDoesNotMakeCasesSimilar(t *testing.T) {
 	wantSimilar(t, c.Client, ofHousehold("Lý Thị Mơ"))
 }
 
-func TestSimilarCaseSearchFindsOnlyOpenCasesAndThoseRecentlyEndedWithoutResult(t *testing.T) {
+func TestSimilarCaseSearchFindsOnlyOpenAndRecentlyEndedCases(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	tu := filer{name: "Hà Văn Tư"}
-	c.MustDo(tu.file(c, Monday).ID, "sign", "an", march(2, 10))
+	granted := tu.file(c, Monday)
+	c.MustDo(granted.ID, "sign", "an", march(2, 10))
+	wantSimilar(t, c.Client, tu.opening(), granted.Number) // until midnight
 	open := tu.file(c, march(2, 11))
 	voided := tu.file(c, march(2, 14))
 	Must(t, voidFiled(c, voided.ID, ""))

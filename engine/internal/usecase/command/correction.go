@@ -12,7 +12,7 @@ import (
 )
 
 // findOriginal handles a command that voids a case as a duplicate of another case, the original. It looks up the
-// original, and sets sub.duplicateOf and sub.hasOtherApplicant. It does nothing if the command names no original.
+// original, and records in sub how the two compare. It does nothing if the command names no original.
 //
 // It returns a refusal if the two cases cannot be duplicates. Only the later case may be voided, so that the applicant
 // keeps the earlier due date.
@@ -44,20 +44,25 @@ func (x executor) findOriginal(ctx context.Context, sub *submission) error {
 		return err
 	}
 	resolved := described.History.Resolved
-	wasResolvedBefore := !resolved.IsZero() && resolved.Before(duplicate.Opened)
+	sub.isAfterOriginal = !resolved.IsZero() && resolved.Before(duplicate.Opened)
+
+	// A case that is received after the original was resolved is a new application. The exception is a result that was
+	// given on the same day, because a copy that is certified at once is finished before it can be entered again.
+	cal := described.Calendar()
+	hasResultOfSameDay := described.HasResult() && cal.DateOf(resolved) >= cal.DateOf(duplicate.Arrived)
+	isNewApplication := sub.isAfterOriginal && !hasResultOfSameDay
 
 	// Compare confidentiality too, since it can differ between versions of a procedure. The duplicate's journal will
 	// name the original, and an ordinary case must not reveal a confidential one.
 	isSameProcedure := original.Procedure == duplicate.Procedure &&
 		original.Machine.Confidential == duplicate.Machine.Confidential
 
-	// A voided case cannot be the original, because the applicant would be left with no case. Nor can a case that was
-	// resolved before the duplicate was opened, because the applicant has then applied again.
+	// A voided case cannot be the original, because the applicant would be left with no case.
 	var why i18n.Text
 	switch number := original.Number; {
 	case originalKey == sub.key, original.Opened.After(duplicate.Opened):
 		why = i18n.T("case %s was not opened before this one; of two duplicate cases, void the one that was opened later", number)
-	case !isSameProcedure || original.Voided || wasResolvedBefore:
+	case !isSameProcedure || original.Voided || isNewApplication:
 		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was resolved before this one was opened", number)
 	default:
 		sub.duplicateOf = number
@@ -90,19 +95,24 @@ func (x executor) loadCorrectionInputs(ctx context.Context, sub *submission, cur
 			return errmap.Wrap(err)
 		}
 		sub.isFollowed, err = x.IsFollowed(ctx, sub.key)
-		return err
+		if err != nil {
+			return err
+		}
 	}
 
-	// A pending request to void the case as a duplicate is handled below. Otherwise only backdating needs a lookup,
-	// because another version of the procedure may have applied on the earlier date.
-	awaitsVoidAsDuplicate := current.Pending != nil && current.Pending.DuplicateOf != ""
-	if !awaitsVoidAsDuplicate {
-		return x.findReceiptVersions(ctx, sub, current)
+	switch {
+	case current.Pending != nil && current.Pending.DuplicateOf != "":
+		return x.recheckOriginal(ctx, sub, current)
+	case current.Ended():
+		return nil
 	}
+	// Backdating needs a lookup, because another version of the procedure may have applied on the earlier date.
+	return x.findReceiptVersions(ctx, sub, current)
+}
 
-	// A unit head has been asked to void this case as a duplicate of another, the original. Check whether the original
-	// has itself been voided since, because the applicant would be left with no case.
-	//
+// recheckOriginal is called while a request to void current as a duplicate awaits a unit head. It finds out whether the
+// original has itself been voided since, because the applicant would then be left with no case.
+func (x executor) recheckOriginal(ctx context.Context, sub *submission, current *casefile.Case) error {
 	// The head may not be allowed to see the original, so look it up with full rights. This reveals nothing, since the
 	// request already names it.
 	operator := x.With(x.Operator().ConfinedTo(sub.key.District))

@@ -44,7 +44,10 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 		journal.EventDecline:
 		return x.prepareCorrection(ctx, sub)
 	case journal.EventVoid:
-		return x.findOriginal(ctx, sub)
+		if err := x.findOriginal(ctx, sub); err != nil {
+			return err
+		}
+		return x.prepareCorrection(ctx, sub)
 	case journal.EventAnswer:
 		return x.prepareAnswer(ctx, sub)
 	case journal.EventRemind:

@@ -106,14 +106,14 @@ func (x executor) numberHolderIn(
 }
 
 // gotNumberInYearOf reports whether the case's result, such as a permit, has the given reference number and got it in
-// the same calendar year as now. A number that has since been corrected does not count. The number must be normalised
-// by [record.NormalResultNumber].
+// the same calendar year as now. A number that has since been corrected does not count, nor does that of a voided case.
+// The number must be normalised by [record.NormalResultNumber].
 func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 	year := h.Calendar.Local(now).Year()
 	givesNumber := func(e history.Entry) bool {
 		return resultNumberIn(e.Data) == number && h.Calendar.Local(e.At).Year() == year
 	}
-	return resultNumberIn(h.Case.Data) == number && slices.ContainsFunc(h.Entries, givesNumber)
+	return !h.Case.Voided && resultNumberIn(h.Case.Data) == number && slices.ContainsFunc(h.Entries, givesNumber)
 }
 
 // resultNumberIn returns the reference number of a result, such as a permit number, from a list of field values. The

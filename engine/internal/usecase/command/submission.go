@@ -88,6 +88,8 @@ type submission struct {
 	// hasOtherApplicant is true if a case that is to be voided as a duplicate names a different applicant from its
 	// original.
 	hasOtherApplicant bool
+	// isAfterOriginal is true if such a case was opened after its original was resolved.
+	isAfterOriginal bool
 	// inheritedApplicant is the applicant's ID from the voided case that the new case replaces, or "".
 	inheritedApplicant string
 	// isInTransit is true if the case was transferred but has not arrived yet, so that nothing may be erased.
@@ -334,6 +336,7 @@ func (s *submission) prepare(
 		DuplicateOf:       s.duplicateOf,
 		NumberTakenBy:     s.numberTakenBy,
 		HasOtherApplicant: s.hasOtherApplicant,
+		IsAfterOriginal:   s.isAfterOriginal,
 		Recipient:         s.recipient,
 		IsInTransit:       s.isInTransit,
 		IsFollowed:        s.isFollowed,

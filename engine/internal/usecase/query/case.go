@@ -164,6 +164,7 @@ func (c reader) addOfficeDetail(
 		return err
 	}
 	c.addChain(ctx, doc, described.File)
+	doc.Caveat = c.withEarlierPayment(ctx, doc.Caveat, described)
 	for i := range slices.Backward(described.Entries) {
 		if entry := &described.Entries[i]; entry.Kind == journal.Erased {
 			doc.CopiesAt = c.districtsWithCopies(ctx, described.File, entry)

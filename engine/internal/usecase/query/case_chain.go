@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
@@ -33,6 +35,48 @@ func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefi
 	if file.IsTransferred() {
 		doc.TransferredTo = new(c.linkToSuccessor(ctx, file))
 	}
+}
+
+// earlierPayment returns a warning if the described case has no payment of its own, but replaces a voided case that has
+// one, so that the applicant is not asked to pay twice. It looks through any replacements that were voided in between.
+// The result is "" otherwise, and also if the voided case is hidden from the caller or cannot be read.
+func (c reader) earlierPayment(ctx context.Context, described *presenter.Case) string {
+	zone := described.Calendar().Zone()
+	file := described.File
+	if file.Voided || !file.AmountPaid(zone).IsZero() {
+		return ""
+	}
+
+	for file.Predecessor.Outcome == procedure.Cancelled {
+		key := record.CaseKey(cmp.Or(file.Predecessor.District, file.District), file.Follows)
+		if !c.Answers(ctx, key.District) {
+			return ""
+		}
+		earlier, err := c.LoadCase(ctx, key)
+		if err != nil || !earlier.Voided || earlier.IsDuplicate() {
+			return ""
+		}
+		isHidden, err := c.Rights.IsHidden(ctx, earlier.Machine, earlier.Case)
+		if err != nil || isHidden {
+			return ""
+		}
+
+		if paid := earlier.AmountPaid(zone); !paid.IsZero() {
+			warning := i18n.T("%s was paid in the voided case %s. Unless it was refunded, include it in the payment that you record in this case, and do not collect it again", paid, earlier.Number)
+			return warning.In(c.Lang)
+		}
+		file = earlier.Case
+	}
+	return ""
+}
+
+// withEarlierPayment returns caveat, followed by the warning of [reader.earlierPayment] if there is one.
+func (c reader) withEarlierPayment(ctx context.Context, caveat string, described *presenter.Case) string {
+	warning := c.earlierPayment(ctx, described)
+	if caveat == "" || warning == "" {
+		return caveat + warning
+	}
+	return caveat + ". " + warning
 }
 
 // linkToSuccessor returns a link to the new case that was opened when a case was transferred to another district. The

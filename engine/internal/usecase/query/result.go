@@ -57,6 +57,7 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 	doc.Warning = command.SimilarNotice(ctx, call.Call, &result, doc.Warning)
 	doc.Warning = described.WithCalendarNotice(doc.Warning)
 	call.addChangesSince(ctx, described, &doc)
+	doc.Caveat = call.withEarlierPayment(ctx, doc.Caveat, described)
 	return doc, nil
 }
 
