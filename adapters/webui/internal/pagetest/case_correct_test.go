@@ -241,11 +241,14 @@ func TestClerkVoidsDoubledCopyWithoutLookingUpItsOriginal(t *testing.T) {
 	b.Inspect("double-request")
 	b.Submit("Gửi để xác nhận")
 
+	act.expect(act.get("em", "/register"), http.StatusOK, "20.000 đồng")
+
 	user = "diep"
 	b.Open(site + "/cases/" + double)
 	b.Expect("10.000 đồng ở hồ sơ " + double)
 	b.Submit("Xác nhận")
 	page := act.get("em", "/cases/"+double)
 	act.expect(page, http.StatusOK, "đã thu 10.000 đồng")
-	act.expectNone(page, "Sửa sai sót", "follows=") // a duplicate needs no replacement
+	act.expectNone(page, "Sửa sai sót", "follows=")           // a duplicate needs no replacement
+	act.expectNone(act.get("em", "/register"), "20.000 đồng") // the day's total has one fee
 }
