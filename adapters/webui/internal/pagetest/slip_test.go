@@ -73,11 +73,11 @@ func TestPrintedSlipsUseJournalDataAndTemplateInForceWhenCaseWasReceived(t *test
 	p.expect(p.get("an", "/register?on=2026-11"), http.StatusOK, "Mẫu số 08",
 		"<td>1</td><td>"+number+"</td>", "<td>2</td><td>"+other+"</td>",
 		"<td>Trần Thị Nở</td><td>12 Hàng Bông, 0912 345 678</td>", "<td>Đỗ Minh</td>",
-		"<td>27/11/2026</td>", "Đã rút")
+		"<td>23/11/2026<br>Hẹn lại: 27/11/2026</td>", "Đã rút", "từ ngày 01/11/2026 đến ngày 30/11/2026")
 	if day := p.get("chi", "/register?on=2026-11-16"); strings.Contains(day.text, "Đỗ Minh") || !strings.Contains(day.text, other) {
 		t.Errorf("the logbook names somebody to who may not read it:\n%s", day.text)
 	}
-	p.expect(p.get("an", "/register?on=2026-11-17"), http.StatusOK, "Không tiếp nhận hồ sơ nào")
+	p.expect(p.get("an", "/register?on=2026-11-17"), http.StatusOK, "tiếp nhận ngày 17/11/2026", "Không tiếp nhận hồ sơ nào")
 	p.expect(p.get("an", "/register?on=x"), http.StatusUnprocessableEntity)
 }
 

@@ -1,20 +1,29 @@
 package presenter
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// LogbookSlip returns an empty logbook, the official printed list of the cases that a district has received. It uses
-// the form that was in force on the given date. The caller adds a [Case.LogbookRow] for each case.
-func (d *District) LogbookSlip(on calendar.Date) view.Slip {
-	form, _ := d.formOf(view.SlipLogbook, on)
-	return view.Slip{SlipForm: form, DistrictTitle: d.Title()}
+// LogbookSlip returns an empty logbook, the official printed list of the cases that a district has received. It covers
+// the days from first to last, and uses the form that was in force on first. The caller adds a [Case.LogbookRow] for
+// each case.
+func (d *District) LogbookSlip(first, last calendar.Date) view.Slip {
+	form, _ := d.formOf(view.SlipLogbook, first)
+	zone := d.Calendar().Zone()
+	period := i18n.T("logbook::Cases received on %s", zone.FormatDate(first))
+	if last != first {
+		period = i18n.T("logbook::Cases received from %s to %s", zone.FormatDate(first), zone.FormatDate(last))
+	}
+	return view.Slip{SlipForm: form, DistrictTitle: d.Title(), Period: period.In(form.Language)}
 }
 
 // LogbookRow returns the case's row in the logbook, the official printed list of the cases that a district has
@@ -34,10 +43,17 @@ func (c *Case) LogbookRow() view.SlipCase {
 		HandedOver: day(c.History.HandedOver()),
 	}
 
-	// No date is promised if, for example, the procedure has no case timer or states its limit only in words.
-	if due, _ := promisedDue(c.File.Timers); !due.IsZero() {
+	dueDay := func(due time.Time) string {
+		if due.IsZero() { // the procedure has no case timer, for example, or states its limit only in words
+			return ""
+		}
 		note := timetext.ProvisionalNote(timetext.IsProvisional(cal, due)).In(c.Lang)
-		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
+		return cal.Zone().FormatDate(cal.DueDate(due)) + note
+	}
+	binding := c.bindingDue()
+	row.Due = dueDay(binding)
+	if promised, _ := promisedDue(c.File.Timers); promised.After(binding) && dueDay(promised) != row.Due {
+		row.NewDue = dueDay(promised)
 	}
 
 	if c.File.Ended() {
@@ -67,4 +83,20 @@ func (c *Case) LogbookRow() view.SlipCase {
 		}
 	}
 	return row
+}
+
+// bindingDue returns the date by which the case counts as on time or late: the first due date that it missed, or else
+// its legal due date. Unlike [promisedDue], it ignores apologies.
+func (c *Case) bindingDue() time.Time {
+	var missed time.Time
+	timers := slices.Clone(c.File.Timers)
+	for i := range timers {
+		for _, miss := range c.File.MissedResultDues(&timers[i], c.History.Until) {
+			missed = calendar.Earliest(missed, miss.Due)
+		}
+		timers[i].Promised = time.Time{}
+	}
+
+	legal, _ := promisedDue(timers)
+	return cmp.Or(missed, legal)
 }

@@ -201,7 +201,7 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		byReceipt := a.Case.File.CountsFrom().Compare(b.Case.File.CountsFrom())
 		return cmp.Or(byReceipt, cmp.Compare(a.Case.Number, b.Case.Number))
 	})
-	slip = district.LogbookSlip(query.From)
+	slip = district.LogbookSlip(query.From, query.Until-1)
 	for _, item := range page {
 		if !hasRow(item.Case) {
 			continue
