@@ -80,7 +80,7 @@ func (p *Printer) auditSection(section *AuditSection) {
 			rows.Row(count.Label, strconv.FormatInt(count.N, 10))
 		}
 		p.Table("  ", 1, rows...)
-		p.Line("  %s", section.Rate)
+		p.Line("  %s", section.Total)
 	}
 	if section.Figures != "" {
 		p.Line("\n%s", section.Figures)

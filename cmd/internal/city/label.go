@@ -139,6 +139,11 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, end time.Time) {
 		p.labelInactivity("after", idle.touchedAt, due, end, unit)
 	}
 
+	// Before the first timer starts, "urgent" also applies from the step's due time, whatever happened since.
+	if isStepOverdue && len(idle.Timers) == 0 && len(p.Deadlines()) > 0 {
+		p.labelInactivity("urgent", idle.Due, time.Time{}, end, unit)
+	}
+
 	if remindedAt, ok := p.firstReminder(idle, end); ok {
 		p.labelInactivity("urgent", remindedAt, due, end, unit)
 	}

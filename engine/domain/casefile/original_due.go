@@ -48,6 +48,10 @@ type OriginalDueLedger struct {
 	// OriginalDues has one element for each timer that has had a due date, in this case or in an earlier case that it
 	// continues.
 	OriginalDues []journal.OriginalDue
+	// IsWaitChosen may be set before Step, to say that the entry ends a wait for a date which the office could have
+	// avoided. The procedure then does not vouch for that wait. Leave it false for the dates that a later case
+	// inherits, because those are stored in its journal and must replay unchanged.
+	IsWaitChosen bool
 
 	cause   journal.Attester // attester of the latest command or child's answer
 	causeAt time.Time        // when that command or answer was recorded
@@ -157,6 +161,7 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	// The entry ends a waiting period, but c replaces a voided case that had already entered the same wait. The
 	// procedure prescribes the wait only once, so only the office vouches for the repetition.
 	case endsWaitForDate && l.isWaitRepeated:
+	case endsWaitForDate && l.IsWaitChosen:
 	case endsWaitForDate && !isUnanswered:
 		attester = journal.AttestedByProcedure
 	case isTimeout && isAnswerOverdue && !isUnanswered: // the wait for another district has timed out

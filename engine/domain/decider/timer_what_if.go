@@ -29,6 +29,9 @@ type Assumptions struct {
 	// Without holds the sequence numbers of correction entries to ignore: their field values and timer changes are not
 	// applied.
 	Without []int64
+	// Received is an earlier time of receipt. If it is after the case was opened, it is the time at which the applicant
+	// brought requested documents.
+	Received time.Time
 }
 
 // WhatIfRun is the result of [WhatIf] for one run of a timer, from its start to its stop. Each visit to a state is one
@@ -77,6 +80,10 @@ func WhatIf(
 
 	for i := range p.Timers {
 		counter.runOverVisits(i)
+	}
+
+	if !p.Received.IsZero() {
+		counter.moveToReceipt()
 	}
 
 	all := make([]WhatIfRun, len(counter.runs))
@@ -132,6 +139,22 @@ func (w *whatIfCounter) readJournal(entries []journal.Entry) error {
 		}
 	}
 	return nil
+}
+
+// moveToReceipt moves the runs that started or resumed with a receipt, as a confirmation of w.Received would have.
+func (w *whatIfCounter) moveToReceipt() {
+	e := &journal.Entry{Correction: &journal.Correction{}, Gap: journal.Gap{From: w.Received}}
+	for _, supplied := range w.c.Fold.Supplies {
+		if w.Received.After(w.c.Opened) && !w.Received.Before(supplied.Awaited) && w.Received.Before(supplied.Came) {
+			e.Correction.Supply = supplied.Seq
+		}
+	}
+
+	for _, run := range w.runs {
+		if e.Correction.Supply != 0 || (run.timer.FromReception && !w.Received.After(w.c.Opened)) {
+			w.c.MoveToReceipt(&run.timer, e)
+		}
+	}
 }
 
 // stateEntered returns the name of the state that the entry enters, translated into the procedure version that [WhatIf]

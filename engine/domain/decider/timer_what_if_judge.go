@@ -46,7 +46,7 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	//
 	// Also keep it if the limit is a date and the timer was paused, because the date alone then does not determine the
 	// due date; see untilDue in package sla.
-	changesCounting := w.Calendar != nil || len(w.Without) > 0
+	changesCounting := w.Calendar != nil || len(w.Without) > 0 || !w.Received.IsZero()
 	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
 	if isUnchanged || isPausedUntilDate {

@@ -46,8 +46,8 @@ const (
 	// does not count, because the office also knows that code.
 	AttestedByApplicant     Attester = "applicant"
 	AttestedByOtherDistrict Attester = "other_district" // another district answered a request
-	// AttestedByProcedure means that the procedure allows the time. Examples are a waiting period that ended on its
-	// date, and a timer that restarted because the case was transferred to another district soon after it was received.
+	// AttestedByProcedure means that the procedure allows the time. Examples are a waiting period that every grant
+	// needs, and a timer that restarted because the case was transferred to another district soon after it was received.
 	AttestedByProcedure Attester = "procedure"
 	AttestedByOffice    Attester = "office" // only the office itself, in all other situations
 )

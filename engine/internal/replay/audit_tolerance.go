@@ -311,6 +311,7 @@ func withoutRequests(summary store.Summary, a *attribution.Breakdown) store.Summ
 			figures[i].Excused = 0
 		}
 	}
+	figures = record.WithoutDelayed(figures) // requests can also decide whether the case has a finding of delay
 
 	summary.Figures = store.FiguresOf(figures)
 	// record.SetFigures leaves these fields empty in a summary without figures. Do the same, so that the two summaries

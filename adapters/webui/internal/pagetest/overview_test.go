@@ -82,7 +82,7 @@ func TestOverviewDownloadsAsExcelWorkbook(t *testing.T) {
 	defer book.Close()
 	// One signature came 41 working hours late, and another has been due for 89.
 	for name, want := range map[string][]string{
-		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0", "0", "0", "0"},
+		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0", "0", "0", "0", "0", "0"},
 		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00"},
 	} {
 		rows, err := book.GetRows(name)
@@ -107,7 +107,7 @@ func TestOverviewChatSummaryAndExcelExportReportSameOverdueCase(t *testing.T) {
 	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "<b>100,0%</b>", "1 hồ sơ đang quá hạn",
 		"\n1 hồ sơ quá hạn", overdue+" (")
 
-	p.expectSheet("2026-12", "Totals", "Total|3|2|0|2|2|1|1|0|0|0")
+	p.expectSheet("2026-12", "Totals", "Total|3|2|0|2|2|1|1|0|0|0|0|0")
 	p.expectSheet("2026-12", "Periodic report", "Total||4|0|3|1|2|2|0|0|2|1|1|0", "|Permit|4|0|3|1|2|2|0|0|2|1|1|0")
 	p.expectSheet("2026-12", "Cases", // five working days from Monday 16 November, and from Friday 4 December
 		overdue+"||Permit|Leaders|Sign|16/11/2026|23/11/2026|||1|||1|||||1||1",

@@ -93,9 +93,7 @@ func TestEveryMoveOfLegalDueDateIsListedAsPostponement(t *testing.T) {
 		"taken back":          {"10 binh refer\n30 binh assessed\n30.1 binh take_back\n50 binh assessed", "89 pending, 40 office"},
 		"another district":    {"10 binh consult\n11 lam agree in=fire\n30 son agree in=roads\n90", "89 confirmed, 20 other_district"},
 		"own unit":            {"10 binh consult\n11 son agree in=roads\n30 lam agree in=fire\n90", "89 unconfirmed, 20 office"},
-		"posted":              {"10 binh post\n27 binh posted\n90", "89 confirmed, 17 procedure"},
-		"left posted":         {"10 binh post\n50 binh posted\n90", "89 unconfirmed, 40 office"},
-		"parked, then posted": {"10 binh refer\n50 binh post\n67 binh posted\n90", "89 unconfirmed, 57 office"},
+		"posted by choice":    {"10 binh post\n27 binh posted\n90", "89 unconfirmed, 17 office"},
 		"corrected":           {"10 em correction.replace complex=true reason\n10 head correction.confirm\n90", "89 unconfirmed, 32 office"},
 		"withdrawn by desk":   {"10 em withdraw", "89 unconfirmed, 88 office"},
 		"withdrawn in person": {"10 applicant withdraw", "89 confirmed, 88 applicant"},
@@ -108,6 +106,23 @@ func TestEveryMoveOfLegalDueDateIsListedAsPostponement(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := originalDueFor89(t)
 			w.play(test.story)
+			w.wantOriginalDue(test.want)
+		})
+	}
+}
+
+func TestWaitingPeriodIsConfirmedOnlyIfEveryGrantNeedsIt(t *testing.T) {
+	// Every way to the signature now leads through the posting.
+	definition := strings.ReplaceAll(pausingLicence, "to: sign}", "to: posting}")
+	definition = edited(definition, "Posted, to: posting}", "Posted, to: sign}")
+	for name, test := range map[string]struct{ story, want string }{
+		"posted":              {"10 binh post\n27 binh posted\n90", "89 confirmed, 17 procedure"},
+		"left posted":         {"10 binh post\n50 binh posted\n90", "89 unconfirmed, 40 office"},
+		"parked, then posted": {"10 binh refer\n50 binh post\n67 binh posted\n90", "89 unconfirmed, 57 office"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWardAskingProvince(t, definition)
+			w.play("1 em open complex=false\n2 em pass unit=land\n" + test.story)
 			w.wantOriginalDue(test.want)
 		})
 	}

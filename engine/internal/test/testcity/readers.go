@@ -73,8 +73,8 @@ func (r readers) compareVerdicts() {
 	r.agrees("the case", h.Case.HasMissedLimit(), h.Until)
 	if original := h.OriginalDue(); original != nil {
 		r.agrees("the original due date", original.Status == casefile.OriginalDueLate, h.Until)
-		if shown := r.Progress().OriginalDue; shown == nil || !shown.Equal(original.Due) {
-			r.t.Errorf("the original due date is %v for the applicant, but %v for the office", shown, original.Due)
+		if shown := r.Progress().OriginalDue; shown == nil || !shown.Equal(original.Given) {
+			r.t.Errorf("the original due date is %v for the applicant, but %v for the office", shown, original.Given)
 		}
 	}
 }

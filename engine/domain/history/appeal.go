@@ -1,0 +1,64 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// trackAppeal updates h.Resolved for the last of entries, in a procedure that lets somebody cause more work after the
+// decision, as by an appeal. The case is resolved while it waits for that, and is pending again if an office gets work.
+//
+// For example, a request is answered on 12 May, and the applicant then has 40 working days to ask for a review. The
+// case counts as resolved on 12 May. If a review is asked for, it counts as resolved only when the review ends.
+func (h *History) trackAppeal(entries []Entry) {
+	e := &entries[len(entries)-1]
+	if e.Kind != journal.Moved || e.Machine == nil || h.leavesNoWork(e.Entry) {
+		return
+	}
+
+	switch {
+	case h.Resolved.IsZero() && opensAppealWindow(entries):
+		h.Resolved = e.EffectiveAt()
+		e.Settles = true
+	case !h.Resolved.IsZero() && !isAppealWait(e.Wait):
+		h.Resolved = time.Time{}
+		h.lastEntry(func(e *Entry) bool { return e.Settles }).Settles = false
+	}
+}
+
+// opensAppealWindow reports whether the last of entries leaves a decided case waiting, with no timer active, in a state
+// from which it can end as granted or refused without more work.
+func opensAppealWindow(entries []Entry) bool {
+	e := &entries[len(entries)-1]
+	staysActive := func(t sla.Timer) bool { return t.Active && e.change(t.Name, sla.Stop) == nil }
+	if !isAppealWait(e.Wait) || !hasFreshDecision(entries) || slices.ContainsFunc(e.Before.Timers, staysActive) {
+		return false
+	}
+
+	needsNoWork := func(from *procedure.State, _ *procedure.Transition) bool { return isAppealWait(from.WaitsFor) }
+	closes := func(s *procedure.State) bool { return isDecision(s.Outcome) }
+	return slices.ContainsFunc(e.Machine.Ahead(e.To, needsNoWork), closes)
+}
+
+// hasFreshDecision reports whether entries issue a result or a refusal after which the case has not come back to the
+// office, either from a wait or by being sent back.
+func hasFreshDecision(entries []Entry) bool {
+	for _, e := range slices.Backward(entries) {
+		if e.issuesDecision() {
+			return true
+		}
+		if e.Route.IsReturn() || isAppealWait(e.Before.Wait) {
+			return false
+		}
+	}
+	return false
+}
+
+// isAppealWait reports whether a procedure can use this kind of wait for the time in which a decision may be appealed.
+func isAppealWait(wait procedure.WaitsFor) bool {
+	return wait == procedure.WaitsForApplicant || wait == procedure.WaitsForDate
+}
