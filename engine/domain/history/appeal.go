@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -24,24 +23,19 @@ func (h *History) trackAppeal(entries []Entry) {
 	case h.Resolved.IsZero() && opensAppealWindow(entries):
 		h.Resolved = e.EffectiveAt()
 		e.Settles = true
-	case !h.Resolved.IsZero() && !isAppealWait(e.Wait):
+	case !h.Resolved.IsZero() && !e.Wait.CanFollowResult():
 		h.Resolved = time.Time{}
 		h.lastEntry(func(e *Entry) bool { return e.Settles }).Settles = false
 	}
 }
 
-// opensAppealWindow reports whether the last of entries leaves a decided case waiting, with no timer active, in a state
-// from which it can end as granted or refused without more work.
+// opensAppealWindow reports whether the last of entries takes a decided case, with no timer active, to an appeal
+// window.
 func opensAppealWindow(entries []Entry) bool {
 	e := &entries[len(entries)-1]
 	staysActive := func(t sla.Timer) bool { return t.Active && e.change(t.Name, sla.Stop) == nil }
-	if !isAppealWait(e.Wait) || !hasFreshDecision(entries) || slices.ContainsFunc(e.Before.Timers, staysActive) {
-		return false
-	}
-
-	needsNoWork := func(from *procedure.State, _ *procedure.Transition) bool { return isAppealWait(from.WaitsFor) }
-	closes := func(s *procedure.State) bool { return isDecision(s.Outcome) }
-	return slices.ContainsFunc(e.Machine.Ahead(e.To, needsNoWork), closes)
+	isDecided := e.Wait.CanFollowResult() && hasFreshDecision(entries)
+	return isDecided && !slices.ContainsFunc(e.Before.Timers, staysActive) && e.Machine.IsAppealWindow(e.To)
 }
 
 // hasFreshDecision reports whether entries issue a result or a refusal after which the case has not come back to the
@@ -51,14 +45,9 @@ func hasFreshDecision(entries []Entry) bool {
 		if e.issuesDecision() {
 			return true
 		}
-		if e.Route.IsReturn() || isAppealWait(e.Before.Wait) {
+		if e.Route.IsReturn() || e.Before.Wait.CanFollowResult() {
 			return false
 		}
 	}
 	return false
-}
-
-// isAppealWait reports whether a procedure can use this kind of wait for the time in which a decision may be appealed.
-func isAppealWait(wait procedure.WaitsFor) bool {
-	return wait == procedure.WaitsForApplicant || wait == procedure.WaitsForDate
 }
