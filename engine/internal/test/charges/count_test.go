@@ -335,7 +335,10 @@ func (c *counter) turnOf(m minute, limit int) *countedTurn {
 	isCited := slices.ContainsFunc(c.cited, func(pass citedPass) bool {
 		return pass.officer == last.holder && pass.at.After(instant(previous.at)) && !pass.at.After(instant(m.at))
 	})
-	if isSentBack || unitOf(last.holder) != unitOf(m.holder) {
+	if unitOf(last.holder) != unitOf(m.holder) {
+		for i := range task.queued {
+			task.queued[i].at = m.at
+		}
 		c.loseQueued(task)
 	}
 	for _, spent := range last.own {

@@ -179,6 +179,19 @@ func TestEmptySubmissionDoesNotCancelChangeOfOfficers(t *testing.T) {
 	}
 }
 
+// Land's queue has the case for 12 hours. Binh works for 2, and then waits 30 for an opinion, which Land did not lose.
+func TestForwardDoesNotMakeEarlierQueuePayForEarlierExcess(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(`0 em open
+		4 em pass unit=land
+		16 binh claim
+		18 binh request.ask request=registry reason
+		48 kim agree in=registry
+		48 chair forward unit=works reason
+		50`)
+	w.wantStep("examine 46/32: land 2, procedure 12")
+}
+
 // Binh works for 6 hours, and waits 36 for Works, which has until hour 56.
 func TestWaitForOpinionIsNoLossHoweverItEnds(t *testing.T) {
 	for _, end := range []string{"46 hai agree in=works", "46 binh request.recall request=works reason", "46"} {

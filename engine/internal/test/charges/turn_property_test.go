@@ -197,13 +197,19 @@ func TestTableOfChargesAddsUpAndTimeAloneLowersNoCharge(t *testing.T) {
 	})
 }
 
-// A unit's steps are those in which it had the case, or had to fill a vacancy. The waits are short, so that many steps
-// change hands and are still finished in time.
+// A unit's steps are those in which it had the case, or had to fill a vacancy. Most steps change hands once, and many
+// are still finished in time.
 func TestUnitThatDidEachStepOnceAndInTimeIsChargedNothing(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g := newGenerator(t, licenceWithSurvey)
-		wait := func() { g.note(g.pass(1 + g.number(max(g.visit.allowed, 60)*2/3))) }
-		g.wander(wait, func() { []func(){g.assign, g.assign, g.transition, g.act}[g.number(4)]() })
+		wait := func() { g.note(g.pass(1 + g.number(max(g.visit.allowed, 60)*3/4))) }
+		for i := 0; i < 8 && !g.isResolved; i++ {
+			g.assign()
+			wait()
+			g.assign()
+			wait()
+			[]func(){g.transition, g.transition, g.act}[g.number(3)]()
+		}
 		g.copyVerdicts()
 
 		mayPay := map[string]bool{"board": g.did["back"]}
