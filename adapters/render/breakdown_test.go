@@ -22,17 +22,17 @@ func TestTableOfChargesHasOneNumberForEachPartyAndAddsUpAsShown(t *testing.T) {
 		want   string
 	}{
 		{640, []view.Share{land}, "Land 11 min;"},
-		{300, []view.Share{land}, "Land 11 min;That is 11 min over the steps' limits. " +
+		{300, []view.Share{land}, "Land 11 min;Steps ran 11 min over their limits. " +
 			"Other steps did not use all their time, so the case is only 5 min late."},
-		{0, []view.Share{land}, "Land 11 min;That is 11 min over the steps' limits. " +
-			"The limit for the whole case is longer, so the case has only just become late."},
+		{0, []view.Share{land}, "Land 11 min;Steps ran 11 min over their limits. " +
+			"The case has more time than these steps together, so the case has only just become late."},
 		{4240, []view.Share{nobody, land}, "Land 11 min;Nobody in particular 1 h;"},
 		{0, []view.Share{share(view.PartyProcedure, "Nobody in particular", 0)}, "Nobody in particular 0 h;"},
 		{1280, []view.Share{land, urban}, "Land 11 min;Urban 11 min;"},       // only rounding makes these exceed 21 min
 		{1920, []view.Share{urban, land, land}, "Land 21 min;Urban 11 min;"}, // Land also delayed a request
 	} {
 		var got string
-		quick := view.BreakdownRow{UsedSeconds: 200, AllowedSeconds: new(int64(600))}
+		quick := view.BreakdownRow{UsedSeconds: 400, AllowedSeconds: new(int64(600))}
 		breakdown := &view.TimeBreakdown{LateSeconds: test.late, Shares: test.shares, Steps: []view.BreakdownRow{quick}}
 		breakdown.SavedSeconds = -test.late
 		for _, share := range test.shares {

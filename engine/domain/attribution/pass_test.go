@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/loop"
 )
 
-// Land forwards the case twice. Entry 6 shows that the second forward was for nothing, and entry 9 brings it back.
+// Land forwards the case twice. Entry 6 shows that the second forward changed nothing, and entry 9 brings it back.
 func TestPassesAreJudgedOnlyOnWhatJournalShowedByThen(t *testing.T) {
 	for _, c := range []struct {
 		name, secondTo string

@@ -89,7 +89,7 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hạn trả kết quả đến trước. Hạn riêng của bước này")
 	act.expect(act.getInEnglish("an", "/cases/"+number), http.StatusOK,
 		"Sent the case back, and it came back unchanged (2 h); missed their own due date (25 h).", ">Charged</text>",
-		"That is 27 h over the steps' limits. The limit for the whole case is longer, so the case is only 2 h late.")
+		"Steps ran 27 h over their limits. Other steps did not use all their time, so the case is only 2 h late.")
 
 	// A week later, a list counts days, but the case's page still has only one measure.
 	act.check(act.Advance(t.Context(), hoursOn(217+7*24)))

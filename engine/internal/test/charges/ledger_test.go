@@ -42,7 +42,7 @@ func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 		{"a queue and leave", "14 cuc claim\n54", "land leave 8\nland unassigned 10"},
 		{"a correction", returned + "49 binh submit area=8", "land corrected 8"},
 		{
-			"a return for nothing", "4 binh claim\n34 binh submit area=7\n49 chair back reason\n59 binh submit area=7",
+			"a return that changed nothing", "4 binh claim\n34 binh submit area=7\n49 chair back reason\n59 binh submit area=7",
 			"board sent back 8",
 		},
 		{"a ruling on the wait for an opinion", "4 binh claim\n10 binh request.ask request=works reason\n" +

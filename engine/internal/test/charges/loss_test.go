@@ -33,7 +33,7 @@ func TestReturnIsChargedOnlyOnEvidence(t *testing.T) {
 
 	for _, c := range []struct{ name, procedure, first, again, want string }{
 		{"a changed value is a correction", licenceWithArea, "area=7", "area=8", "land 8"},
-		{"an unchanged value shows a return for nothing", licenceWithArea, "area=7", "area=7", "board 8"},
+		{"an unchanged value shows that the return changed nothing", licenceWithArea, "area=7", "area=7", "board 8"},
 		{"so does a value that could have been given", licenceWithArea, "", "", "board 8"},
 		{"a draft that is not recorded shows neither", withPlan, "", "", "procedure 8"},
 		{"nor does a draft on paper", withPlan, "", "plan", "procedure 8"},
@@ -50,7 +50,7 @@ func TestReturnIsChargedOnlyOnEvidence(t *testing.T) {
 // Binh takes 30 of his 32 hours, and 10 more after the chair's return. He takes his new submission back, so the case
 // reaches the chair through the tax office. No transition on that way can record a value, so the excess of 8 hours is
 // nobody's.
-func TestSubmissionThatWasTakenBackIsNoEvidenceOfReturnForNothing(t *testing.T) {
+func TestSubmissionThatWasTakenBackIsNoEvidenceOfEmptyReturn(t *testing.T) {
 	w := newWard(t, licenceWithArea, wardFile)
 	w.play(reachesBinh + `
 		34 binh submit area=7
@@ -63,7 +63,7 @@ func TestSubmissionThatWasTakenBackIsNoEvidenceOfReturnForNothing(t *testing.T) 
 }
 
 // The chair asks for the plan after 15 hours, and the applicant brings nothing. Binh had taken 30 hours, and takes 10.
-func TestRequestForDocumentsIsNoReturnForNothingEvenIfItsTransitionSendsBack(t *testing.T) {
+func TestRequestForDocumentsIsNoEmptyReturnEvenIfItsTransitionSendsBack(t *testing.T) {
 	const ask = "      query: {title: Query, needs: [reason, lacks], at_most: 1, issues: supplement_request, " +
 		"sends_back: true, to: lacking}\n"
 	w := newWard(t, edited(licence,
@@ -98,7 +98,7 @@ func TestLaterCorrectionJustifiesReturnOnlyIfSameUnitReturnedCaseFromSameStep(t 
 			got = append(got, pass.IsEmpty)
 		}
 		if !slices.Equal(got, c.wantEmpty) {
-			t.Errorf("with a second return %s, the returns were for nothing: %v, want %v", c.name, got, c.wantEmpty)
+			t.Errorf("with a second return %s, the returns changed nothing: %v, want %v", c.name, got, c.wantEmpty)
 		}
 	}
 }
