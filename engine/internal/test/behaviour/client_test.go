@@ -453,8 +453,9 @@ func (p *probed) questions() []question {
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit"})
 		}},
-		{"Adopt, in the ward for a date", changing, func(ctx ctx, c client, _ string) (any, error) {
-			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit", Districts: []string{"ward"}, On: April})
+		{"Adopt, a withdrawal in the ward for a date", changing, func(ctx ctx, c client, _ string) (any, error) {
+			ending := admin.Adoption{Procedure: "permit", Version: 1, Withdraw: true, Districts: []string{"ward"}, On: April}
+			return admin.For(c).Adopt(ctx, ending)
 		}},
 		{"Publish", changing, func(ctx ctx, c client, _ string) (any, error) { return admin.For(c).Publish(ctx, national) }},
 	}
