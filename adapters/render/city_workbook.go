@@ -59,7 +59,7 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 
 	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	notes = append(notes,
-		p.Tr("Original due date met here: this district granted or refused the application by the first date that the applicant was given. A district that transfers an application counts as having missed that date, unless it transferred the application promptly."),
+		p.Tr("Original due date met here: this district granted or refused the application by the first date that the applicant was given, or would have been given without a late acceptance. A district that transfers an application counts as having missed that date, unless it transferred the application promptly."),
 		p.Tr("That figure covers the applications that were resolved or became late in the period. The audit instead covers those received in the period."),
 		p.Tr("Step late: cases that are past the limit of a step today, but not past the applicant's due date."),
 		p.Tr("A late request counts as step late at the office that was asked. The application is overdue only in its own district."),

@@ -178,7 +178,7 @@ func (d *env) checkRestrictions(transition *procedure.Transition, onBehalfOf str
 	// NotBy bars whoever has made one of the listed transitions.
 	for _, earlier := range d.c.Fold.Actions {
 		byActor := earlier.Person == d.cmd.Actor
-		byPrincipal := earlier.Person == onBehalfOf
+		byPrincipal := earlier.Person == onBehalfOf // Person is never ""
 		if (byActor || byPrincipal) && slices.Contains(transition.NotBy, earlier.Event) {
 			refusal := d.refuseWithNames(casefile.CodeSeparation, textSeparation(d.m, earlier), earlier.Event)
 			return withArg(refusal, "officer", earlier.Person)

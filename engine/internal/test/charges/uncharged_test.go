@@ -34,7 +34,7 @@ func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 		},
 		{
 			"the opinions that the procedure prescribes", "24 binh consult\n30 lam agree in=fire\n44 minh agree in=roads",
-			"Waited 20 h for Fire, Roads to answer, as the procedure requires.",
+			"Waited 20 h for Fire, Roads to answer, within the time that the procedure allows.",
 		},
 		{
 			"a brief loss", "10 an assign officer=cuc\n41",
