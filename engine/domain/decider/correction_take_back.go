@@ -72,7 +72,7 @@ func (d *env) revokesRequest(now time.Time) bool {
 func (d *env) checkRequestIsNeedless() error {
 	for _, name := range d.c.StillLacked(d.m) {
 		if !slices.Contains(d.m.Open.Needs, procedure.Need{Name: name, Optional: true}) {
-			reason := i18n.T("the request cannot be taken back, because the application lacks “%s”, which the procedure requires",
+			reason := i18n.T("the request cannot be taken back, because the application lacks “%s”, which the procedure requires; if the applicant did hand it in, record it as supplied, with the time at which it came",
 				d.titleOf(name))
 			return d.refuse(casefile.CodeFinal, reason)
 		}

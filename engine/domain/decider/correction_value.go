@@ -107,7 +107,7 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 	if d.c.Ended() || d.m.Confidential || d.c.Fold.HasResult || len(e.Correction.Extensions) > 0 {
 		return false
 	}
-	if !d.isBefore(journal.Edition10) && d.isSigned() {
+	if !d.isBefore(journal.Edition10) && d.c.IsSigned(d.m) {
 		return false
 	}
 
@@ -116,20 +116,6 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 		return d.isProtected(doc.Name, e.Correction) || d.isSubjectOfAnswer(doc)
 	}
 	return !slices.ContainsFunc(e.Data, isReadByRules) && !slices.ContainsFunc(e.Documents, needsHead)
-}
-
-// isSigned reports whether the case has passed the last approval on its way. A case that is sent back is no longer
-// signed, because the signer will see it again.
-func (d *env) isSigned() bool {
-	approves := func(past casefile.PastTransition) bool {
-		from := d.m.State(past.From) // nil for the opening, and for a state of an earlier version
-		if from == nil {
-			return false
-		}
-		transition := from.Transition(past.Event)
-		return transition != nil && d.m.Approves(from, transition)
-	}
-	return slices.ContainsFunc(d.c.Fold.Transitions, approves) && !d.m.AwaitsApproval(d.c.State)
 }
 
 // isSubjectOfAnswer reports whether another office has already given an answer that may rest on doc. That is so if doc

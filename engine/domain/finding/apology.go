@@ -193,6 +193,11 @@ func (s *search) owedApology(name string, deadline, due time.Time, e *history.En
 		return Party{}, false
 	}
 
+	// Nor did anybody know that while the limit was paused for a request that has since been taken back.
+	if s.wasInRevokedWait(deadline) {
+		return Party{}, false
+	}
+
 	// Find the span in which the deadline fell. There is none before the application was received or after the case was
 	// resolved, when nobody had work to do.
 	a := s.breakdown()
@@ -323,6 +328,18 @@ func (s *search) wasShortened(timer string, since time.Time, e *history.Entry) b
 	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(earlier history.Entry) bool {
 		isMigration := earlier.Kind == journal.Migrated
 		return isMigration && earlier.At.After(since) && slices.ContainsFunc(earlier.TimerChanges, shortens)
+	})
+}
+
+// wasInRevokedWait reports whether, at the given time, the case was waiting for documents that the office later said it
+// did not need.
+func (s *search) wasInRevokedWait(at time.Time) bool {
+	return slices.ContainsFunc(s.Entries, func(e history.Entry) bool {
+		if e.Kind != journal.TakenBack {
+			return false
+		}
+		request := &s.Entries[e.TakesBack-1]
+		return request.IsRevokedRequest && request.At.Before(at) && !e.At.Before(at)
 	})
 }
 

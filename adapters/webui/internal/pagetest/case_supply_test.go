@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/url"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 )
@@ -26,4 +27,18 @@ func TestClerkCanBackdateTimeWhenApplicantBroughtMissingDocuments(t *testing.T) 
 	act.expect(page, http.StatusOK, "Người nộp đã đến lúc", `min="`+day(0), `max="`+day(3))
 	act.press("an", page, opened.Number, "supplied", url.Values{"value.stated": {day(1) + "10:00"}, "paper.application": {"on"}})
 	act.expect(act.get("an", "/cases/"+opened.Number+"?history"), http.StatusOK, "Thời hạn đã dừng, nay tính lại từ đầu", "lúc người nộp đến bổ sung")
+}
+
+func TestOfficerTakesBackNeedlessRequestAndDeskIsToldWhoCan(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.fileMaritalStatus("em", "Đỗ Đức Tuấn", "em accept", "nga request_supplement")
+	now, err := act.Now(t.Context())
+	act.check(err)
+	act.check(act.Advance(t.Context(), now.Add(time.Hour)))
+	act.expect(act.get("em", "/cases/"+number), http.StatusOK, "Nếu thật ra không cần bổ sung")
+
+	page := act.get("nga", "/cases/"+number+"?do=take_back")
+	act.expect(page, http.StatusOK, "Rút lại yêu cầu bổ sung", "như chưa từng dừng")
+	act.press("nga", page, number, "take_back", url.Values{"value.reason": {"Không cần"}})
+	act.expect(act.get("nga", "/cases/"+number), http.StatusOK, "Trình ký")
 }

@@ -8,9 +8,11 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/domain/journal"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -105,6 +107,29 @@ func TestRequestThatIsTakenBackAfterTheDueDateLeavesTheCaseLate(t *testing.T) {
 	c.CheckAudit()
 }
 
+// An apology was due by the end of Wednesday 4 March. The case then showed no due date, and offered no apology.
+func TestHeadWhoTakesBackRequestInLateCaseIsListedAndAskerOwedNoApology(t *testing.T) {
+	c := openBusiness(t, economyWard)
+	c.send(march(2, 10), "kim", "request_supplement", needlessRequest, "")
+	c.Client = c.InLanguage("en")
+	got := c.send(march(9, 10), "son", engine.TakeBack, byMistake, "")
+	if why := got.Breakdown.Shares[0].Why; !strings.Contains(why, "a request for documents that was taken back") {
+		t.Errorf("the charge says only %q", why)
+	}
+	for _, found := range got.Findings {
+		if found.Indicator == "missing-apology" {
+			t.Errorf("the case has the finding %q", found.Message)
+		}
+	}
+
+	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{Calendars: procedures.Calendar})
+	Must(t, err)
+	namesHead := func(f auditview.AuditFinding) bool { return f.Check == auditview.CheckCorrection && f.By == "son" }
+	if !slices.ContainsFunc(verdict.Findings, namesHead) {
+		t.Errorf("the audit does not name the head: %v", verdict.Findings)
+	}
+}
+
 func TestTakingBackRequestKeepsWhatHappenedDuringTheWait(t *testing.T) {
 	c := openBusiness(t, economyWard)
 	c.send(march(3, 9), "kim", "request_supplement", needlessRequest, "")
@@ -154,6 +179,11 @@ func TestCorrectionNeedsConfirmationFromTheSignatureOn(t *testing.T) {
 	c.send(now, "chair", "sign", nil, "")
 	if got := correctOwner("Bùi Văn Khác"); got.Pending == nil || got.Applicant != "Âu Thị Hòa" {
 		t.Errorf("the desk alone gave the signed permit to %s", got.Applicant)
+	}
+	options, err := c.InLanguage("en").Options(t.Context(), c.id, engine.Command{Actor: "son", Event: engine.Confirm})
+	Must(t, err)
+	if says := options.Options[0].Preview.String(); !strings.Contains(says, "it must be issued again") {
+		t.Errorf("the head is told only %q", says)
 	}
 	c.CheckAudit()
 }
