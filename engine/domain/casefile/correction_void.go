@@ -55,14 +55,23 @@ func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
 // VoidedAt returns when the void of the case took effect, or zero if the case is not voided.
 func (c *Case) VoidedAt() time.Time { return c.Fold.voidedAt }
 
-// AmountPaid returns the payment that the case records, formatted for a district in zone. The result is zero if nothing
-// was paid.
+// AmountPaid returns the last payment that was recorded in the case, formatted for a district in zone. The result is
+// zero if nothing was paid.
+//
+// A payment counts even if a reopening has undone it. Most fees are recorded at the hand-over, which must be undone
+// before the case can be voided.
 func (c *Case) AmountPaid(zone calendar.Zone) i18n.Text {
-	paid := c.Value(procedure.FeePaid)
-	if paid.Type != procedure.Money || paid.Int <= 0 {
-		return i18n.Text{}
+	if paid := c.lastPayment(); paid > 0 {
+		return MoneyText(strconv.FormatInt(paid, 10), zone)
 	}
-	return MoneyText(strconv.FormatInt(paid.Int, 10), zone)
+	return i18n.Text{}
+}
+
+func (c *Case) lastPayment() int64 {
+	if paid := c.Value(procedure.FeePaid); paid.Type == procedure.Money {
+		return paid.Int
+	}
+	return c.Fold.undonePayment
 }
 
 // MoneyText formats an amount of money, given in decimal digits. Amounts are stored without a currency, so MoneyText

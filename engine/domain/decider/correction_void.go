@@ -75,7 +75,7 @@ func (d *decider) void(e *journal.Entry) error {
 	// Duplicates are left out of all statistics, and so are their fees. To stop an office from hiding a late or a
 	// finished case that way, the original must have the same applicant.
 	if d.cmd.HasOtherApplicant && (d.c.Ended() || d.cmd.IsAfterOriginal) {
-		reason := i18n.T("the two cases name different applicants, and one of them is finished, so they cannot be duplicates; check the number of the other case")
+		reason := i18n.T("the two cases were opened for different applicants, and one of them is finished, so they cannot be duplicates; check the number of the other case, or void this one without naming another, after reopening it if it has ended")
 		return d.refuse(casefile.CodeFinal, reason)
 	}
 	isLate := d.c.HasMissedLimit() || (d.isBefore(journal.Edition8) && d.c.WasLateUnderEdition7())

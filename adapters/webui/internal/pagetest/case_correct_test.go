@@ -249,6 +249,8 @@ func TestClerkVoidsDoubledCopyWithoutLookingUpItsOriginal(t *testing.T) {
 	b.Submit("Xác nhận")
 	page := act.get("em", "/cases/"+double)
 	act.expect(page, http.StatusOK, "đã thu 10.000 đồng")
+	act.expectNone(page, "khi chưa có kết quả")
+	act.expect(act.get("em", "/register"), http.StatusOK, "10.000 đồng (không tính vào tổng)")
 	act.expectNone(page, "Sửa sai sót", "follows=")           // a duplicate needs no replacement
 	act.expectNone(act.get("em", "/register"), "20.000 đồng") // the day's total has one fee
 }

@@ -78,8 +78,11 @@ func (c *Case) LogbookRow() view.SlipCase {
 			if !c.hasWithdrawnNumber() {
 				row.Notes = append(row.Notes, field.Title+": "+field.Value)
 			}
-		case procedure.PostalCode, procedure.FeePaid:
+		case procedure.PostalCode:
 			row.Notes = append(row.Notes, field.Title+": "+field.Value)
+		case procedure.FeePaid:
+			uncounted := textIf(c.File.Voided, " ("+c.tr("not in the total")+")")
+			row.Notes = append(row.Notes, field.Title+": "+field.Value+uncounted)
 		}
 	}
 	return row

@@ -199,6 +199,24 @@ func TestLinkToVoidedDuplicateDoesNotHideRefilingFromAudit(t *testing.T) {
 	d.wantAudited(d.handOver(mustOpen(d.City, again), march(3, 10)), "voided")
 }
 
+// A copy is paid for at the hand-over, so a copy under the wrong procedure must be reopened before it can be voided.
+func TestVoidSaysWhatWasPaidBeforeTheHandOverWasUndone(t *testing.T) {
+	d := newCopyDesk(t)
+	id := d.certify("Âu Văn Hai", march(2, 9))
+	for _, event := range []string{engine.Reopen, engine.Void} {
+		expect(d.City, "", id, because(event, "oanh", time.Time{}))
+		expect(d.City, "", id, engine.Command{Event: engine.Confirm, Actor: "nam"})
+	}
+
+	replacement := copyOpening("Âu Văn Hai", march(2, 10))
+	replacement.Follows = id
+	want := "10,000 VND was paid in the voided case " + d.CaseOf("ward", id).Number
+	if got := d.CaseOf("ward", mustOpen(d.City, replacement)).Caveat; !strings.HasPrefix(got, want) {
+		t.Errorf("the replacement warns %q, want %q", got, want)
+	}
+	d.wantAudited(id, "Voided; 10,000 VND was paid")
+}
+
 func TestVoidAndReplacementSayHowMuchWasPaid(t *testing.T) {
 	a, ctx := chargedSearch(t), t.Context()
 	a.Client = a.InLanguage("en")
