@@ -112,7 +112,8 @@ func TestTerminalAsksBeforeMergerButNotBeforeChangeToOneWard(t *testing.T) {
 	must(t, os.WriteFile("an-hoa.yaml", []byte(merger), 0o600))
 
 	status, screen := runOnTerminal(t, "district load an-hoa.yaml", decline)
-	if status != cli.StatusRejected || !strings.Contains(screen, "successor of the district Xã Bình An") {
+	isWarned := strings.Contains(screen, "successor of the district Xã Bình An") && strings.Contains(screen, "cannot be undone")
+	if status != cli.StatusRejected || !isWarned {
 		t.Errorf("exit %d:\n%s", status, screen)
 	}
 	if out := runOK(t, "district history binh-an"); strings.Contains(out, "Xã An Hòa") {

@@ -1,5 +1,12 @@
 package main
 
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/procedures"
+)
+
 // exampleProvince holds the files that `motcua district load --help` shows. A comment names each file. The lines
 // are not indented, so that they can be copied into the files as they are.
 //
@@ -58,7 +65,13 @@ func districtLoadHelp(app *app) string {
 	changes := app.Tr("To change a district, export its file with motcua district export, edit it, and load it again.\n" +
 		"To merge wards, load the file of the ward that takes over, with a line such as\n" +
 		"“continues: [an-hoa, binh-an]”. To add a year's holidays, see motcua catalogue adopt --help.")
-	return intro + "\n\n" + exampleProvince + "\n\n" + changes
+
+	var lines []string
+	for names := range slices.Chunk(procedures.Names(), 4) {
+		lines = append(lines, strings.Join(names, ", "))
+	}
+	builtIn := app.Tr("Built-in procedures:") + "\n" + strings.Join(lines, ",\n") + "."
+	return strings.Join([]string{intro, exampleProvince, builtIn, changes}, "\n\n")
 }
 
 // holidaysHelp says how to add a year's holidays. Users try to do that by adopting a calendar.
