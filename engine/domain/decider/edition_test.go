@@ -58,8 +58,7 @@ func TestEachRulesEditionDecidesAsRecorded(t *testing.T) {
 		})
 	}
 
-	// The newest edition can change until it is released, so it need not have walks.
-	for edition := journal.FirstRulesEdition; edition < journal.RulesEdition; edition++ {
+	for edition := journal.FirstRulesEdition; edition <= journal.RulesEdition; edition++ {
 		if !hasWalks[edition] {
 			t.Errorf("%s has no walk under edition %d", file, edition)
 		}

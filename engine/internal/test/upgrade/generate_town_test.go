@@ -258,6 +258,7 @@ func (g generator) fillTown() {
 	g.changeLimits()
 	g.finishOnPaper()
 	g.supplement()
+	g.mendSlips()
 	g.useOtherOffice()
 	g.changeRequests()
 	g.applyAndPay()
@@ -373,6 +374,25 @@ func (g generator) supplement() {
 	g.do(name, "my", "send", values{"drawing": engine.OnPaper})
 	g.do(name, "my", engine.HandBack, values{engine.KeyLacks: "drawing", "reason": "It shows another house"})
 	g.do(name, "my", "send", values{"drawing": engine.OnPaper})
+}
+
+// mendSlips takes back a request for a drawing after the applicant was told, and voids a permit that was granted twice.
+func (g generator) mendSlips() {
+	const name = "town/revoked"
+	g.openCase(name, "my", engine.Opening{Procedure: "signboard"}, nil)
+	g.do(name, "my", "ask", values{engine.KeyLacks: "drawing", "reason": "The drawing is missing"})
+	g.wait(15 * time.Minute)
+	g.do(name, "my", engine.TakeBack, because("No drawing is needed"))
+
+	for _, name := range []string{"town/original", "town/doubled"} {
+		g.openCase(name, "my", engine.Opening{Procedure: "signboard", Applicant: "Kim Văn Đôi"}, nil)
+		g.do(name, "my", "pass", values{engine.KeyUnit: "land"})
+		g.do(name, "hung", "grant", nil)
+		g.wait(time.Minute)
+	}
+	twice := values{engine.KeyDuplicateOf: g.want.Cases["town/original"], "reason": "Entered twice"}
+	g.do("town/doubled", "my", engine.Void, twice)
+	g.do("town/doubled", "ha", engine.Confirm, nil)
 }
 
 // useOtherOffice leaves one case between its two steps at the survey office, and recalls those of another.
@@ -520,6 +540,7 @@ var townTransitions = []transition{
 	{Case: "town/extended", Officer: "hung", Event: "grant"},
 	{Case: "town/postponed", Officer: "my", Event: "postpone", Values: values{"visit_on": "2026-11-18"}},
 	{Case: "town/supplemented", Officer: "my", Event: "supplied"},
+	{Case: "town/revoked", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
 	{Case: "survey/steps", Officer: "thu", Event: "confirm"},
 	{Case: "town/at-office", Officer: "son", Event: "sign"},
 	{Case: "town/recalled", Officer: "my", Event: "measure"},
