@@ -36,6 +36,8 @@ func TestDistrictWithoutChangesGetsTheSharedCalendarUnderItsOwnName(t *testing.T
 	}
 }
 
+// The closures, worked days and provisional years are given in descending order. The other lists are filled only so
+// that the caller has something to clear.
 func TestNewSortsItsOwnCopiesOfTheLists(t *testing.T) {
 	rest := func(d *calendar.Data) {
 		d.Counter = sessions(t, "sat 08:00-12:00")
@@ -122,13 +124,13 @@ func TestYearIsShownOnlyIfItIsCoveredInFullAndIsFrom1To9999(t *testing.T) {
 	}
 }
 
-func TestYearMarksClosuresWorkedDaysAndWhetherTheyAreFinal(t *testing.T) {
-	// Sunday 8 March is worked for a Sunday, which has no hours.
-	withoutHours := func(d *calendar.Data) {
+// Thursday 5 March is closed, and Friday for two hours. Saturday is worked. Sunday is worked too, but in exchange for
+// another Sunday, so it has no hours.
+func TestYearMarksAndListsClosuresAndWorkedDays(t *testing.T) {
+	workedSunday := func(d *calendar.Data) {
 		d.Worked = append(d.Worked, calendar.WorkedDay{Date: inMarch(8), For: inMarch(15)})
 	}
-	c := newFortnight(t, coveringYears(2026, 2027), provisionalIn(2027),
-		closed(5), closed(6, oClock(9, 11)), worked(7), withoutHours)
+	c := newFortnight(t, coveringYears(2026, 2026), closed(5), closed(6, oClock(9, 11)), worked(7), workedSunday)
 	year, err := c.Year(2026)
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +150,13 @@ func TestYearMarksClosuresWorkedDaysAndWhetherTheyAreFinal(t *testing.T) {
 	if !reflect.DeepEqual(year.Closures, c.Data().Closures) || !reflect.DeepEqual(year.Worked, c.Data().Worked[:1]) {
 		t.Errorf("2026 lists %v and %v, want both closures and only the worked Saturday", year.Closures, year.Worked)
 	}
-	if next, _ := c.Year(2027); year.Provisional || !next.Provisional {
-		t.Errorf("provisional: 2026 %v, 2027 %v; want only 2027", year.Provisional, next.Provisional)
+}
+
+func TestYearSaysWhetherItsDaysOffAreProvisional(t *testing.T) {
+	c := newFortnight(t, coveringYears(2026, 2027), provisionalIn(2027))
+	for number, want := range map[int]bool{2026: false, 2027: true} {
+		if year, err := c.Year(number); err != nil || year.Provisional != want {
+			t.Errorf("Year(%d) is provisional: %v, error %v; want %v", number, year.Provisional, err, want)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package calendar_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 )
@@ -19,15 +20,16 @@ func TestParseDateAcceptsOnlyDatesThatExistInTheStandardForm(t *testing.T) {
 }
 
 func TestParseMicrosAlsoAcceptsTimesOutsideTheYears1To9999(t *testing.T) {
+	startOf := func(year int) int64 { return time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro() }
 	for _, tt := range []struct {
 		text                string
 		micros              int64
 		isMicros, isInstant bool
 	}{
-		{"1970-01-01T07:00:01", 1_000000, true, true},
-		{"0001-01-01T00:00Z", -62135596800_000000, true, false},
-		{"9999-12-31T23:59:59.999999Z", 253402300799_999999, true, true},
-		{"9999-12-31T23:00-01:00", 253402300800_000000, true, false},
+		{"1970-01-01T07:00:01", startOf(1970) + time.Second.Microseconds(), true, true}, // at UTC+7
+		{"0001-01-01T00:00Z", startOf(1), true, false},
+		{"9999-12-31T23:59:59.999999Z", startOf(10000) - 1, true, true},
+		{"9999-12-31T23:00-01:00", startOf(10000), true, false},
 		{"2026-03-02T08:30:ss", 0, false, false},
 	} {
 		if got, ok := calendar.ParseMicros(tt.text, calendar.Vietnam.Zone()); got != tt.micros || ok != tt.isMicros {

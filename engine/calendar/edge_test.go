@@ -79,6 +79,7 @@ func TestDueDateIsNeverGuessedBeyondTheEndOfTheCalendar(t *testing.T) {
 	})
 }
 
+// One working day from Monday 2 March ends with Tuesday, at 00:00 on the 4th, unless Tuesday does not count.
 func TestLimitThatEndsAtMidnightCountsADayOnlyIfItIsNotPausedThen(t *testing.T) {
 	c := newFortnight(t)
 	oneDay := calendar.Limit{N: 1, Unit: calendar.WorkingDay, Ending: calendar.Ending{AtMidnight: true}}
@@ -96,6 +97,8 @@ func TestLimitThatEndsAtMidnightCountsADayOnlyIfItIsNotPausedThen(t *testing.T) 
 	}
 }
 
+// 6 March is a Friday, and the 7th and the 14th are Saturdays. The calendar covers the 2nd to the 15th, so it has no
+// open day after the 14th.
 func TestLimitUntilADateEndsWithThatDayOrTheNextOpenOne(t *testing.T) {
 	rolling, fixed := newFortnight(t), newFortnight(t, func(d *calendar.Data) { d.NoRollForward = true })
 	for _, tt := range []struct {
@@ -136,7 +139,10 @@ func TestWorkingTimeIsCountedBackOnlyWithinTheCalendar(t *testing.T) {
 			t.Errorf("BeforeDue(%s, %s) = %s, want %s", tt.amount, tt.due, got, tt.want)
 		}
 	}
+}
 
+func TestOpenDaysAreCountedOnlyWithinTheCalendar(t *testing.T) {
+	c := newFortnight(t)
 	for from, to := range map[string]string{
 		"2026-02-27T10:00": "2026-03-03T10:00",
 		"2026-03-13T10:00": "2026-03-16T10:00",
@@ -166,6 +172,7 @@ func TestCutOffMustBeATimeOfDay(t *testing.T) {
 	}
 }
 
+// Only 4, 6 and 8 March are the same in both calendars.
 func TestChangedDaysAreThoseWithAnotherClosureOrExtraWorkingDay(t *testing.T) {
 	morning, noon := calendar.Session{From: 9 * 60, To: 11 * 60}, calendar.Session{From: 11 * 60, To: 13 * 60}
 	before := newFortnight(t, closed(3), closed(4), closed(5, morning), closed(6, morning), worked(7), worked(8))
@@ -214,32 +221,40 @@ func TestCalendarIsRefusedIfItsClocksChangeTooOftenOrDuringOfficeHours(t *testin
 			}
 		}
 	}
-	formerHours := func(days ...int) func(*calendar.Data) {
-		return func(d *calendar.Data) {
-			for _, day := range days {
-				d.Earlier = append(d.Earlier, calendar.EarlierSessions{Until: inMarch(day), Sessions: d.Sessions})
-			}
-		}
-	}
 
 	for name, tt := range map[string]struct {
 		edit func(*calendar.Data)
 		want string
 	}{
-		"two days apart":        {changes("Test/Zone", "2026-03-03T02:00", "2026-03-05T02:00"), ""},
-		"less than two days":    {changes("Test/Zone", "2026-03-03T02:00", "2026-03-05T01:59"), "at least 48 hours"},
-		"no zone":               {changes("", "2026-03-03T02:00"), "needs the name of its time zone"},
-		"before opening time":   {changes("Test/Zone", "2026-03-03T07:59"), ""},
-		"up to opening time":    {changes("Test/Zone", "2026-03-03T08:00"), "during the office hours"},
-		"at closing time":       {changes("Test/Zone", "2026-03-03T17:00"), "during the office hours"},
-		"after closing time":    {changes("Test/Zone", "2026-03-03T17:01"), ""},
-		"former hours in order": {formerHours(3, 4), ""},
-		"former hours twice":    {formerHours(4, 4), "out of order"},
+		"two days apart":      {changes("Test/Zone", "2026-03-03T02:00", "2026-03-05T02:00"), ""},
+		"less than two days":  {changes("Test/Zone", "2026-03-03T02:00", "2026-03-05T01:59"), "at least 48 hours"},
+		"no zone":             {changes("", "2026-03-03T02:00"), "needs the name of its time zone"},
+		"before opening time": {changes("Test/Zone", "2026-03-03T07:59"), ""},
+		"up to opening time":  {changes("Test/Zone", "2026-03-03T08:00"), "during the office hours"},
+		"at closing time":     {changes("Test/Zone", "2026-03-03T17:00"), "during the office hours"},
+		"after closing time":  {changes("Test/Zone", "2026-03-03T17:01"), ""},
 	} {
 		_, err := calendar.New(fortnight(tt.edit))
 		if (err == nil) != (tt.want == "") || (err != nil && !strings.Contains(err.Error(), tt.want)) {
 			t.Errorf("%s: New() gives the error %v, want %q", name, err, tt.want)
 		}
+	}
+}
+
+func TestTwoSetsOfFormerOfficeHoursCannotEndOnTheSameDay(t *testing.T) {
+	endingOn := func(first, second int) calendar.Data {
+		d := fortnight()
+		d.Earlier = []calendar.EarlierSessions{
+			{Until: inMarch(first), Sessions: d.Sessions}, {Until: inMarch(second), Sessions: d.Sessions},
+		}
+		return d
+	}
+
+	if _, err := calendar.New(endingOn(3, 4)); err != nil {
+		t.Errorf("hours until 3 and 4 March give the error %v, want none", err)
+	}
+	if _, err := calendar.New(endingOn(4, 4)); err == nil || !strings.Contains(err.Error(), "out of order") {
+		t.Errorf("hours until 4 March, twice, give the error %v, want them out of order", err)
 	}
 }
 

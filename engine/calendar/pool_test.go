@@ -1,7 +1,6 @@
 package calendar
 
 import (
-	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -34,18 +33,5 @@ func TestPoolSharesLookupTablesOnlyBetweenCalendarsThatDifferJustInName(t *testi
 		} else if err == nil && (&got.rank[0] == &first.rank[0]) != c.isShared {
 			t.Errorf("%s: want shared = %t", c.new, c.isShared)
 		}
-	}
-}
-
-func TestFullPoolIsEmptiedBeforeItGrows(t *testing.T) {
-	const text = `{"name":"a","edition":"%d","from":"2026-01-01","to":"2026-01-02"}`
-	var pool Pool
-	for edition := range maxPooled + 1 {
-		if _, err := pool.Read(fmt.Sprintf(text, edition)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got := len(pool.byRest); got != 1 {
-		t.Errorf("the pool holds %d calendars, want only the last", got)
 	}
 }

@@ -75,7 +75,8 @@ func TestProofSaysHowEachDateWasTreated(t *testing.T) {
 	}
 }
 
-// The count starts on Monday 2 March at 09:00. Wednesday 10 June is 100 days later, and is the 72nd working day.
+// The count starts on Monday 2 March at 09:00. Wednesday 10 June is 100 days later, and is the 72nd working day. A
+// count in hours includes the start day, so it has 73 days of 8 hours by then, which is 584 hours.
 func TestProofOfMoreThan100DaysJoinsTheWorkingDaysOfAWeekWithinAMonth(t *testing.T) {
 	c := newFortnight(t, coveringYears(2026, 2026))
 	for amount, want := range map[string]string{

@@ -253,6 +253,7 @@ func proofOf(t *testing.T, c *calendar.Calendar, q calendar.Question) calendar.P
 	return p
 }
 
+// Nobody can write a limit of three "same days", but a running timer has one after two extensions.
 func TestOnlyTheTimerOfARealCaseMayHaveSeveralSameDays(t *testing.T) {
 	c := newFortnight(t)
 	for isRunning, want := range map[bool]string{true: "4 17:00", false: "refused"} {
@@ -297,6 +298,7 @@ func TestProofCitesTheLawOnPausesOnlyForAPauseInVietnam(t *testing.T) {
 	}
 }
 
+// The calendar covers 2 to 15 March. The 48 hours from Monday at 10:00 include 7, 8 and 1 office hours.
 func TestGrossTimeIsGivenOnlyIfTheCalendarCoversAllOfIt(t *testing.T) {
 	c := newFortnight(t)
 	hours := func(n int64) int64 { return n * time.Hour.Microseconds() }

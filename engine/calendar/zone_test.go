@@ -232,11 +232,15 @@ func TestDateStandsStillWhileTheClocksRepeatAnHour(t *testing.T) {
 	}
 }
 
-func TestOnlyAJumpOfTheClocksOverMidnightCountsAsMidnight(t *testing.T) {
+// The limit ends with Tuesday 3 March. At that midnight, the clocks jump to 01:00, and the timer is paused.
+func TestPauseAtAJumpOfTheClocksOverMidnightIncludesThatMidnight(t *testing.T) {
 	check(t, newFortnight(t, clocksChange("2026-03-04T00:00", 8)), []row{
 		{"paused as the last day ends", "1 day", "2026-03-02T10:00", "2026-03-04T00:00..", "-"},
 	})
+}
 
+// The office is open from 00:00 to 01:00. On Wednesday 4 March, the clocks jump from 02:00 to 03:00.
+func TestJumpOfTheClocksAfterMidnightLeavesTheOfficeHoursOfThatNightAndTheNext(t *testing.T) {
 	atNight := func(d *calendar.Data) { d.Sessions = sessions(t, "mon-fri 00:00-01:00") }
 	c := newFortnight(t, atNight, clocksChange("2026-03-04T02:00", 8))
 	for _, tt := range []struct {

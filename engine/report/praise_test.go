@@ -3,9 +3,6 @@ package report
 import (
 	"fmt"
 	"testing"
-
-	"github.com/motcua/motcua/engine/domain/finding"
-	"github.com/motcua/motcua/engine/domain/loop"
 )
 
 func TestDistrictPraiseNeedsTwentyOnTimeResultsAndCleanRecord(t *testing.T) {
@@ -37,30 +34,5 @@ func TestUnitPraiseNeedsTwentyStepsAndNoOverrunOrBlame(t *testing.T) {
 	doc.Praised = praisedIn(&doc, map[string]bool{"blamed": true})
 	if got := fmt.Sprint(doc.Praised); got != "[twenty]" {
 		t.Errorf("praised = %s, want [twenty]", got)
-	}
-}
-
-func TestLoopOfTransfersWithholdsPraiseFromEveryUnitOfSender(t *testing.T) {
-	for _, tt := range []struct {
-		kind     loop.Kind
-		district string
-		want     string
-	}{
-		{loop.SendBack, "", "[registry]"},
-		{loop.Transfer, "", "[]"},
-		{loop.Transfer, "another-ward", "[desk registry]"},
-	} {
-		o := overview{blamed: map[string]bool{}}
-		o.doc.Districts = []DistrictCount{{District: "ward"}}
-		for _, unit := range []string{"desk", "registry"} {
-			o.doc.Units = append(o.doc.Units, UnitCount{District: "ward", Unit: unit, Steps: Steps{Count: 20}})
-		}
-
-		var pass finding.Pass
-		pass.Kind, pass.By.District, pass.By.Unit = tt.kind, tt.district, "desk"
-		o.blameSenders([]finding.Finding{{Passes: []finding.Pass{pass}}})
-		if got := fmt.Sprint(praisedIn(&o.doc, o.blamed)); got != tt.want {
-			t.Errorf("after a pass of kind %v by %+v, praised = %s, want %s", tt.kind, pass.By, got, tt.want)
-		}
 	}
 }

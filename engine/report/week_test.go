@@ -41,13 +41,18 @@ func weekFigures(w report.WeekCount) string {
 	return fmt.Sprintf("%s: %d received, %d on time, %d missed", w.Week, w.Received, w.OnTime, w.Missed)
 }
 
-// workloads describes the units of an overview, each followed by its officers and any remainder.
+// workloads describes the units of an overview, each followed by its officers and any remainder:
+//
+//	desk: 1 of 2 overdue, 81 h overrun  The unit holds 2 pending cases, of which 1 is overdue. Its steps took 81 hours
+//	                                    more than they were allowed.
+//	- binh: 1 of 1 overdue              The cases that an officer of that unit holds.
+//	- rest: 0 of 1 overdue              The unit's remainder.
 func workloads(doc report.City) (rows []string) {
 	add := func(name string, held report.Workload, overrun string) {
-		rows = append(rows, fmt.Sprintf("%s %d/%d%s", name, held.ResultOverdue, held.Pending, overrun))
+		rows = append(rows, fmt.Sprintf("%s: %d of %d overdue%s", name, held.ResultOverdue, held.Pending, overrun))
 	}
 	for _, unit := range doc.Units {
-		add(unit.Unit, unit.Workload, fmt.Sprintf(" %d h", unit.OverrunSeconds/3600))
+		add(unit.Unit, unit.Workload, fmt.Sprintf(", %d h overrun", unit.OverrunSeconds/3600))
 		for _, officer := range unit.Officers {
 			add("- "+officer.Officer, officer.Workload, "")
 		}
@@ -90,11 +95,16 @@ func TestOverviewListsOpenCasesUnderCurrentAssigneeButDelayUnderWhoeverCausedIt(
 	c, _ := threeWeeks(t)
 	for period, want := range map[view.Period][]string{
 		"2026-W11": {
-			"desk 1/1 81 h", "- binh 1/1", "- an 0/0", "- rest 0/0",
-			"office 0/0 73 h", "- chi 0/0", "- dung 0/0", "- rest 0/0",
+			"desk: 1 of 1 overdue, 81 h overrun",
+			"- binh: 1 of 1 overdue", "- an: 0 of 0 overdue", "- rest: 0 of 0 overdue",
+			"office: 0 of 0 overdue, 73 h overrun",
+			"- chi: 0 of 0 overdue", "- dung: 0 of 0 overdue", "- rest: 0 of 0 overdue",
 		},
 		// No case counts in this week, but the desk holds an overdue one.
-		"2026-W12": {"desk 1/1 0 h", "- binh 1/1", "- an 0/0", "- rest 0/0"},
+		"2026-W12": {
+			"desk: 1 of 1 overdue, 0 h overrun",
+			"- binh: 1 of 1 overdue", "- an: 0 of 0 overdue", "- rest: 0 of 0 overdue",
+		},
 	} {
 		if diff := cmp.Diff(want, workloads(overviewIn(c, "ward", period))); diff != "" {
 			t.Errorf("workloads of %s (-want +got):\n%s", period, diff)
@@ -105,9 +115,14 @@ func TestOverviewListsOpenCasesUnderCurrentAssigneeButDelayUnderWhoeverCausedIt(
 	Must(t, err)
 	var queues []string
 	for _, q := range doc.Queues {
-		queues = append(queues, fmt.Sprint(q.Procedure, " ", q.Step, " ", q.Here, q.ResultOverdue, q.StepLate))
+		queues = append(queues, fmt.Sprintf("%s %s: %d here, %d overdue, %d late in the step",
+			q.Procedure, q.Step, q.Here, q.ResultOverdue, q.StepLate))
 	}
-	if !slices.Equal(queues, []string{"permit check 1 1 0", "permit ask 1 0 0"}) || doc.OtherWaits.Pending != 1 {
+	wantQueues := []string{
+		"permit check: 1 here, 1 overdue, 0 late in the step",
+		"permit ask: 1 here, 0 overdue, 0 late in the step",
+	}
+	if !slices.Equal(queues, wantQueues) || doc.OtherWaits.Pending != 1 {
 		t.Errorf("queues %q, other waits %+v", queues, doc.OtherWaits)
 	}
 	if held := c.FindCases("ward", view.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
@@ -127,7 +142,7 @@ func TestOverviewShowsOfficersRowOnlyToCallersAllowedToReadTheirWorkLog(t *testi
 		var got []string
 		for _, row := range workloads(doc) {
 			if fields := strings.Fields(row); fields[0] == "-" {
-				got = append(got, fields[1])
+				got = append(got, strings.TrimSuffix(fields[1], ":"))
 			}
 		}
 		if strings.Join(got, " ") != want {

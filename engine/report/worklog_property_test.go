@@ -184,6 +184,9 @@ func (m *randomMonth) compare(log *report.WorkLog, c *randomCase) {
 	m.seen["overrun"] += int(logged.overrun / 3600)
 }
 
+// An officer's work log and the time breakdown of a case must give the officer the same hours. For each seed, three
+// drafters each have 1 to 3 days of leave from 10 or 11 March, and work on the cases at random. The last checks make
+// sure that the histories are varied enough to test anything.
 func TestWorkLogAgreesWithBreakdownsOnRandomHistories(t *testing.T) {
 	seen := map[string]int{}
 	for seed := range uint64(8) {

@@ -83,7 +83,9 @@ func TestCheckpointExtendsAnEarlierOneOnlyIfBothLogsWereAppendedTo(t *testing.T)
 			}
 		}
 	}
+}
 
+func TestCheckpointDoesNotExtendOneThatWasSignedWithAnotherKey(t *testing.T) {
 	err := sign("abc", "r", "another secret").Extends(sign("abc", "r", "secret"), nil)
 	if err == nil || !strings.Contains(err.Error(), "signed with a different key") {
 		t.Errorf("Extends() with another key = %v, want an error about the key", err)

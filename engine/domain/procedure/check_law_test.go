@@ -25,6 +25,7 @@ func TestVietnameseLawAppliesOnlyToVietnameseProcedures(t *testing.T) {
 	})
 }
 
+// 80% of 5 days leaves exactly one day. The title is Vietnamese, because the rule comes from Vietnamese law.
 func TestTimerMustWarnOneDayBeforeApologyIsDue(t *testing.T) {
 	for _, c := range []struct {
 		name, limit string

@@ -33,6 +33,11 @@ func TestKeysOfOpenStateMustAgree(t *testing.T) {
 		{"a national status in only some states", func(l *licence) {
 			l.check.NationalStatus, l.granted.NationalStatus = 4, 10
 		}, "C44 states.sign [sign]"},
+	})
+}
+
+func TestUnreadableKeyOfStateCausesNoErrorAtKeysThatDependOnIt(t *testing.T) {
+	runLicence(t, reported("C07", "C44"), []licenceCase{
 		{"an unreadable wait is still a wait", func(l *licence) {
 			l.sign.Within = BudgetDef{Reason: someText}
 			l.unreadable("states.sign.waits_for")

@@ -73,6 +73,8 @@ func TestNamesMustBeWellFormedAndUnique(t *testing.T) {
 	})
 }
 
+// A procedure may have 64 states, and the licence has 3. A state may have 32 transitions, and check has 1. The other
+// lists start empty. Too many child cases are reported at "states".
 func TestListsMayReachTheirMaximumLengthButNotExceedIt(t *testing.T) {
 	for _, list := range []struct {
 		path string

@@ -79,6 +79,7 @@ func TestDeadlineShouldNotStopWhileOfficeWorks(t *testing.T) {
 	})
 }
 
+// The timer allows 10 days. The path through check and slow takes 2 and 11 days, which is too long.
 func TestOnlyNormalProgressMustFitTimerLimit(t *testing.T) {
 	// slow adds a state of 11 days, which ends the case.
 	slow := func(l *licence) string {
@@ -161,25 +162,26 @@ func TestSearchForLongestPathGivesUpAndSaysSo(t *testing.T) {
 }
 
 func TestLimitOfStateIsAmountOrShareOfTotal(t *testing.T) {
-	share := func(minutes int64, cutOff int, isRest bool) BudgetDef {
-		part := calendar.Limit{N: minutes, Unit: calendar.WorkingMinute, CutOff: cutOff}
-		return onlyLimit(sla.Limit{Limit: part, Of: 480, IsRest: isRest})
+	share := func(minutes int64) sla.Limit { // of a total of 8 working hours
+		return sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: 8 * 60}
 	}
+	withCutOff, alsoRest := share(60), share(60)
+	withCutOff.CutOff, alsoRest.IsRest = 15*60, true
 	const fault = "C04 states.sign.within"
 	runLicence(t, reported(), []licenceCase{
 		{"a reason as well", func(l *licence) { l.sign.Within.Reason = someText }, fault},
-		{"a share", func(l *licence) { l.sign.Within = share(1, 0, false) }, ""},
-		{"a share of nothing", func(l *licence) { l.sign.Within = share(0, 0, false) }, fault},
-		{"a share with a cut-off", func(l *licence) { l.sign.Within = share(60, 900, false) }, fault},
-		{"both a share and the rest", func(l *licence) { l.sign.Within = share(60, 0, true) }, fault},
+		{"a share", func(l *licence) { l.sign.Within = onlyLimit(share(1)) }, ""},
+		{"a share of nothing", func(l *licence) { l.sign.Within = onlyLimit(share(0)) }, fault},
+		{"a share with a cut-off", func(l *licence) { l.sign.Within = onlyLimit(withCutOff) }, fault},
+		{"both a share and the rest", func(l *licence) { l.sign.Within = onlyLimit(alsoRest) }, fault},
 		{"a share of an end date", func(l *licence) {
-			l.sign.Within, l.legal.Within = share(60, 0, false), onlyLimit(untilDay)
+			l.sign.Within, l.legal.Within = onlyLimit(share(60)), onlyLimit(untilDay)
 		}, fault},
 		{"a timer cannot have a share", func(l *licence) {
-			l.legal.Within = share(60, 0, false)
+			l.legal.Within = onlyLimit(share(60))
 		}, "C04 timers.legal.within"},
 		{"an extension cannot be a share", func(l *licence) {
-			l.pass.Extends = []Extension{{"legal", share(60, 0, false).Limits[0].Limit}}
+			l.pass.Extends = []Extension{{"legal", share(60)}}
 		}, "C04 states.check.transitions.pass.extends.legal"},
 	})
 }

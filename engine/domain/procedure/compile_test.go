@@ -8,6 +8,7 @@ import (
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
+// The state sign has an unknown owner. In each case, the parser has already reported another error.
 func TestParserDiagnosticHidesOnlyErrorsWithinUnreadableValue(t *testing.T) {
 	observe := func(l *licence) any {
 		l.sign.Owner = "nobody"
@@ -23,13 +24,15 @@ func TestParserDiagnosticHidesOnlyErrorsWithinUnreadableValue(t *testing.T) {
 }
 
 func TestReceiptAddsContactDetailsThatProcedureDoesNotDeclare(t *testing.T) {
-	runLicence(t, func(l *licence) any { return mapSlice(l.machine().Open.Contact, Need.form) }, []licenceCase{
-		{"no receipt", nil, "[]"},
-		{"a receipt", func(l *licence) { l.pass.Issues = []IssuedDocument{Receipt} }, "[address? phone? result_by?]"},
+	runLicence(t, func(l *licence) any { return l.machine().Open.Contact }, []licenceCase{
+		{"no receipt", nil, needs()},
+		{"a receipt", func(l *licence) {
+			l.pass.Issues = []IssuedDocument{Receipt}
+		}, needs("address?", "phone?", "result_by?")},
 		{"a field and a document of those names", func(l *licence) {
 			l.pass.Issues, l.Documents[1].Name = []IssuedDocument{Receipt}, Phone
 			l.declare(Address, String)
-		}, "[result_by?]"},
+		}, needs("result_by?")},
 	})
 }
 
@@ -40,6 +43,8 @@ func TestOnlyManualTransitionDefaultsToAssignee(t *testing.T) {
 	})
 }
 
+// The two procedures differ in whether "same day" has the amount 1 or 0, in the spaces around a condition, in how "ê"
+// is encoded, and in the order of a list.
 func TestEquivalentSpellingsGiveSameHashes(t *testing.T) {
 	spell := func(sameDay int64, guard string, issuers ...string) *Machine {
 		l := newLicence()

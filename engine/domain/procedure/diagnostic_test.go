@@ -172,7 +172,7 @@ C03 timers.legal.paused_in [supplements]`},
 // A time limit reads area_note, which the child returns from its field reply.
 func TestCompileReportsLimitThatApplicantCanChangeThroughAChildOnlyIfThatChildCanBeOpened(t *testing.T) {
 	d := permit()
-	d.Data[6].By = ""
+	d.field("area_note").By = ""
 	d.Open.Needs = needs("application", "drawings", "owner_name", "floors", "remote")
 	d.Timers[0].Within.Limits[0].When = "has(data.area_note)"
 

@@ -2,6 +2,7 @@ package procedure
 
 import "testing"
 
+// An amount is a whole number, and the fee that was paid cannot be negative. A personal number has 12 digits.
 func TestParseAcceptsOnlyValidAmountsAndPersonalNumbers(t *testing.T) {
 	for _, c := range []struct {
 		field Field

@@ -227,11 +227,14 @@ func TestBarInSyntaxErrorIsNotTakenForSeparatorOfLanguages(t *testing.T) {
 	}
 }
 
-func TestInvalidConditionIsReportedWhereverItAppears(t *testing.T) {
+func TestConditionOfMoreThan400CharactersIsReportedWhereverItAppears(t *testing.T) {
+	condition := func(length int, letter string) string {
+		return "data.note == '" + strings.Repeat(letter, length-len("data.note == ''")) + "'"
+	}
 	runLicence(t, reported("C19"), []licenceCase{
-		{"400 characters", func(l *licence) { l.Open.When = "data.note == '" + strings.Repeat("ế", 385) + "'" }, ""},
+		{"400 characters", func(l *licence) { l.Open.When = condition(400, "ế") }, ""},
 		{"401 characters in two places", func(l *licence) {
-			l.Open.When = "data.note == '" + strings.Repeat("a", 386) + "'"
+			l.Open.When = condition(401, "a")
 			l.pass.When = l.Open.When
 		}, "C19 open.when\nC19 states.check.transitions.pass.when"},
 	})

@@ -41,6 +41,7 @@ func TestFieldIsReadIfItCanAffectHowCaseRuns(t *testing.T) {
 	})
 }
 
+// Versions 1 to 3 of the procedure assigned-task were published before the key "internal" existed.
 func TestProcedureIsInternalByItsKeyOrAsEarlyAssignedTask(t *testing.T) {
 	runLicence(t, func(l *licence) any { return l.machine().IsInternal() }, []licenceCase{
 		{"an application", nil, false},

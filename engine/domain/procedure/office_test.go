@@ -28,7 +28,8 @@ func TestMergedInputIsOptionalOnlyIfBothListsSaySo(t *testing.T) {
 	}
 }
 
-// The first of two steps has one day, which is 8 working hours.
+// A day counts as 8 working hours. The first step has 1 day. The second has 3 days in a large case and otherwise 1, so
+// the office has 32 or 16 hours in all.
 func TestStepsShareTimeOfTheirOffice(t *testing.T) {
 	l := newLicence()
 	l.delegate("study", "seal")
@@ -44,6 +45,9 @@ func TestStepsShareTimeOfTheirOffice(t *testing.T) {
 	}
 }
 
+// The office answers with the transition pass, after its steps study and seal. By then, study has certainly supplied
+// the form, and has had its chance to add the optional note. The plan may still be missing, and a reason belongs to one
+// transition only.
 func TestLastStepAsksForInputsOfAnswerThatEarlierStepsMayNotHave(t *testing.T) {
 	l := newLicence()
 	l.delegate("study", "seal").Needs = needs("form", "plan?", "note?", "reason")

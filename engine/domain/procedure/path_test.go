@@ -36,6 +36,8 @@ func TestBranchIsOnwardIfItLeadsTowardsDecision(t *testing.T) {
 	})
 }
 
+// A child case uses the form, a condition uses large, and a limit uses day, which only pass provides. Nothing uses the
+// note, and urgent is optional.
 func TestStateAssumesValuesThatEveryPathProvidesAndRulesUse(t *testing.T) {
 	l := newLicence()
 	l.Open.Needs, l.pass.Needs = needs("form", "note", "large", "urgent?"), needs("day")

@@ -88,8 +88,10 @@ func TestAcceptedPatternsMatchSameTextsInJavaScript(t *testing.T) {
 	}
 }
 
-func TestInvalidPatternMatchesNothing(t *testing.T) {
-	if matchesPattern("(?i)a", "a") {
-		t.Error("a pattern that JavaScript rejects matches a text")
+// Go accepts the flag (?i), but browsers do not, so the pattern is invalid.
+func TestFieldWithInvalidPatternAcceptsNoText(t *testing.T) {
+	field := Field{Type: String, Pattern: "(?i)a", Help: someText}
+	if got, want := field.CheckLimits("a").EN, "is not in the expected form: Text"; got != want {
+		t.Errorf("CheckLimits() = %q, want %q", got, want)
 	}
 }

@@ -22,6 +22,7 @@ func lim(s string) sla.Limit {
 
 func within(s string) BudgetDef { return BudgetDef{Limits: []LimitDef{{Limit: lim(s)}}} }
 
+// needs returns the inputs with the given names. As in a procedure file, a name that ends in "?" is optional.
 func needs(names ...string) []Need {
 	var list []Need
 	for _, n := range names {

@@ -25,6 +25,7 @@ func TestProcedureIsGeneratedOnlyForRequests(t *testing.T) {
 }
 
 func TestRequestHasNationalStatusesOnlyIfItsParentDoes(t *testing.T) {
+	const inProgress, stopped, returned = 4, 8, 10 // codes of the national portal
 	observe := func(l *licence) any {
 		statuses := map[string]int{}
 		for _, state := range l.Request(AdvisoryRequest).States {
@@ -33,8 +34,10 @@ func TestRequestHasNationalStatusesOnlyIfItsParentDoes(t *testing.T) {
 		return statuses
 	}
 	runLicence(t, observe, []licenceCase{
-		{"without", nil, "map[agreed:0 asked:0 objected:0 recalled:0]"},
-		{"with", func(l *licence) { l.check.NationalStatus = 4 }, "map[agreed:10 asked:4 objected:8 recalled:8]"},
+		{"without", nil, map[string]int{"asked": 0, "agreed": 0, "objected": 0, "recalled": 0}},
+		{"with", func(l *licence) { l.check.NationalStatus = inProgress }, map[string]int{
+			"asked": inProgress, "agreed": returned, "objected": stopped, "recalled": stopped,
+		}},
 	})
 }
 

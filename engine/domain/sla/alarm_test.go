@@ -51,21 +51,24 @@ func alarms(timer *sla.Timer, list []sla.Warning, notBefore string) (all []sla.A
 
 func expiry(when string) sla.Alarm { return sla.Alarm{Kind: sla.Expiry, At: at(when)} }
 
+// warn returns the alarm of the warning with index i in the list that was given to alarms.
 func warn(i int, when string) sla.Alarm { return sla.Alarm{Kind: sla.Warn, At: at(when), Warning: i} }
 
+// The timer is due on Wednesday at 10:00. Half of its 16 hours are over on Tuesday at 10:00, when 8 are left.
 func TestAlarmsComeInTimeOrderAndOnlyOnce(t *testing.T) {
 	list := warnings("2 working hours before", "3 working hours after", "50%", "8 working hours before")
+	const twoBefore, threeAfter, half, eightBefore = 0, 1, 2, 3 // indexes in list
 	for _, tt := range []struct {
 		name, story, notBefore string
 		want                   []sla.Alarm
 	}{
 		{"running", twoDays, "", []sla.Alarm{
-			warn(2, "Tue 3 10:00"), warn(3, "Tue 3 10:00"), warn(0, "Tue 3 16:00"),
-			expiry("Wed 4 10:00+"), warn(1, "Wed 4 13:00"),
+			warn(half, "Tue 3 10:00"), warn(eightBefore, "Tue 3 10:00"), warn(twoBefore, "Tue 3 16:00"),
+			expiry("Wed 4 10:00+"), warn(threeAfter, "Wed 4 13:00"),
 		}},
 		{
 			"overdue, so too late to warn", twoDays, "Fri 6 10:00",
-			[]sla.Alarm{expiry("Fri 6 10:00"), warn(1, "Fri 6 10:00")},
+			[]sla.Alarm{expiry("Fri 6 10:00"), warn(threeAfter, "Fri 6 10:00")},
 		},
 		{"paused with time left", twoDays + "; Mon 2 11:00 pause", "", nil},
 		{"paused when overdue", twoDays + "; Wed 4 10:00+ expire; Wed 4 11:00 pause", "", nil},
@@ -122,7 +125,8 @@ func TestWarningFallsWithinOfficeHours(t *testing.T) {
 	}
 }
 
-// The warning falls on Tuesday at 10:00.
+// The warning falls on Tuesday at 10:00. forDue says that it was given for the current due date, and inRun that it was
+// given for any due date since the timer started.
 func TestWarningIsRepeatedForANewDueDateOnlyIfItsTimeIsStillAhead(t *testing.T) {
 	for _, tt := range []struct {
 		name, now     string

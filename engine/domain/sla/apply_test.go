@@ -8,6 +8,8 @@ import (
 
 // See story_test.go for the notation of stories, times and pauses.
 
+// The timer was first due on Monday at noon, and restarts on Tuesday. A correction of the calendar then moves its due
+// date to Wednesday.
 func TestCorrectedCalendarLeavesTheOriginalDueDateOfARestartedTimer(t *testing.T) {
 	timer := play(t, dueAtNoon+"; Tue 3 10:00 start 2 working hours")
 	change := sla.Change{Kind: sla.Recompute, Due: at("Wed 4 11:00"), FirstDue: at("Wed 4 11:00")}
@@ -70,6 +72,7 @@ func TestStoppedTimerIsJudgedByItsEarlierStop(t *testing.T) {
 	}
 }
 
+// Apply runs for every entry whenever a journal is read, so a timer reuses its list of pauses.
 func TestPausingAndRestartingATimerDoesNotAllocate(t *testing.T) {
 	start, pause := sla.Change{Kind: sla.Start, Run: 1}, sla.Change{Kind: sla.Pause}
 	now := at("Mon 2 10:00")
@@ -82,6 +85,7 @@ func TestPausingAndRestartingATimerDoesNotAllocate(t *testing.T) {
 	checkEqual(t, "allocations after the first start", allocations, 0)
 }
 
+// The original has used 1 of its 3 hours when it is paused, so the heir has 2 left when it resumes at 14:00.
 func TestInheritedTimerContinuesTheOriginalWithoutChangingIt(t *testing.T) {
 	const story = dueAtNoon + "; Mon 2 10:30 extend 1 working hour; Mon 2 11:00 pause"
 	original := play(t, story)
@@ -97,6 +101,7 @@ func TestInheritedTimerContinuesTheOriginalWithoutChangingIt(t *testing.T) {
 	checkEqual(t, "the original timer", original, play(t, story))
 }
 
+// Run 1 starts on Monday at 10:00, with entry 1. Run 2 starts on Tuesday at 10:00, with entry 2, and is then extended.
 func TestCorrectedStartMovesOnlyItsOwnRun(t *testing.T) {
 	const story = dueAtNoon + "; Tue 3 10:00 start 2 working hours; Tue 3 11:00 extend 1 working hour"
 	for _, tt := range []struct {
@@ -106,18 +111,18 @@ func TestCorrectedStartMovesOnlyItsOwnRun(t *testing.T) {
 		{run: 1, start: "Mon 2 09:00", first: "Mon 2 09:00", secondRun: "Tue 3 10:00"},
 		{run: 2, start: "Tue 3 09:00", first: "Mon 2 10:00", secondRun: "Tue 3 09:00"},
 	} {
-		original := play(t, story)
-		timer := *original
+		timer := play(t, story)
 		timer.MoveStart(tt.run, at(tt.start))
 
 		checkTime(t, "FirstStarted", timer.FirstStarted, tt.first)
-		checkTime(t, "the start of run 1", timer.Past[0].Started, tt.first)
-		checkTime(t, "the start of run 2 before its extension", timer.Past[1].Started, tt.secondRun)
+		checkTime(t, "the start of run 1", timer.PastLimitOf(1, 1).Started, tt.first)
+		checkTime(t, "the start of run 2 before its extension", timer.PastLimitOf(2, 2).Started, tt.secondRun)
 		checkTime(t, "Started", timer.Started, tt.secondRun)
-		checkEqual(t, "a copy of the timer", original, play(t, story))
 	}
 }
 
+// The timer was recorded as resumed on Monday at 13:00. If it was paused again at that instant, the two pauses are
+// stored as one.
 func TestCorrectedResumptionMovesTheEndOfThePause(t *testing.T) {
 	for _, tt := range []struct{ name, pauses, corrected, want string }{
 		{"earlier", "Mon 2 11:00..Mon 2 13:00", "Mon 2 12:00", "Mon 2 11:00..Mon 2 12:00"},

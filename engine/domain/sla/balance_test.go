@@ -20,6 +20,8 @@ var (
 type stay sla.StateVisit
 
 // held returns a stay of the case with holder in the step "check", during a period such as "Mon 2 10:00..Mon 2 12:00".
+// within is the limit that the stay was given. The method after says how many minutes were spent before the stay, and
+// takenBy names the officer who ended it by taking the case from the queue.
 func held(holder sla.Holder, within, period string) stay {
 	from, to, _ := strings.Cut(period, "..")
 	return stay{Step: "check", Holder: holder, Limit: limit(within).Limit, Started: at(from), Stopped: at(to)}
@@ -40,6 +42,7 @@ func visits(stays []stay) (list []sla.StateVisit) {
 
 const hour = 60 // in minutes
 
+// A day has 8 working hours, so tenHours has 7 on Monday and 3 on Tuesday. allowed and used are in minutes.
 func TestBalanceAddsUpTheEarlierVisitsToAStep(t *testing.T) {
 	const whole = "16 working hours"
 	tenHours := held(ann, whole, "Mon 2 10:00..Tue 3 12:00")
@@ -104,6 +107,8 @@ func TestStepWithoutALengthOfTimeHasNoBalance(t *testing.T) {
 	}
 }
 
+// The budget is 960 minutes, or 16 hours. After an overrun, Spent is 959, so that it adds up to the budget with the one
+// minute that is left.
 func TestReturningCaseGetsTheRestOfTheBudgetAndAtLeastAMinute(t *testing.T) {
 	for _, tt := range []struct {
 		used, spent int64
@@ -129,7 +134,7 @@ func TestCorrectedLimitOfAStepKeepsTheUsedTimeAndTheExtensions(t *testing.T) {
 		{"shorter", "12 working hours", 16 * hour, "2 working hours"},
 		{"shorter, after an extension by 4 hours", "12 working hours", 20 * hour, "6 working hours"},
 		{"used up", "8 working hours", 16 * hour, "1 working minute"},
-		{"in days", "2 working days", 16 * hour, "13 working hours"},
+		{"in days", "2 working days", 16 * hour, "13 working hours"}, // 23 hours until Wednesday 17:00
 		{"a fixed date", "until hearing", 16 * hour, "until hearing"},
 		{"no budget", "2 working days", 0, "2 working days"},
 	} {
@@ -144,7 +149,7 @@ func TestCorrectedLimitOfAStepKeepsTheUsedTimeAndTheExtensions(t *testing.T) {
 func TestCorrectedLimitOfAShortSameDayTurnDoesNotAddTheMinimum(t *testing.T) {
 	earlier := visits([]stay{held(ann, "same day", "Mon 2 10:00..Mon 2 14:00")})
 	balance := counter.Balance(earlier, limit("same day"))
-	balance.Used = 0
+	balance.Used = counter.UsedBy(bob, "check", earlier)
 	_, balance = counter.OfTurn(balance, bob, at("Mon 2 16:30"), earlier)
 
 	for corrected, want := range map[string]string{
@@ -156,6 +161,7 @@ func TestCorrectedLimitOfAShortSameDayTurnDoesNotAddTheMinimum(t *testing.T) {
 	}
 }
 
+// Earlier visits used 1 hour of the step's 3, so this visit has a limit of 2 hours.
 func TestVisitEndsThePauseButLeavesTheTimerAlone(t *testing.T) {
 	const paused = dueAtNoon + "; Mon 2 11:00 pause"
 	for _, tt := range []struct{ name, story, end, wantPauses string }{
@@ -219,7 +225,8 @@ func TestEachHolderUsesOnlyTheirOwnTimeAndABriefStayInTheQueue(t *testing.T) {
 	}
 }
 
-// A working day has 15 hours if it starts on Monday at 10:00, and 16 if it starts on Tuesday at 09:00.
+// A limit of 1 working day has 15 hours if it starts on Monday at 10:00, and 16 if it starts on Tuesday at 09:00. A
+// limit of 2 working days from Monday has 23. For example, Ann has 11 of her 15 hours left after annsFour.
 func TestTurnGetsTheWholeLimitLessTheHoldersOwnTime(t *testing.T) {
 	const day = "1 working day"
 	annsFour := held(ann, day, "Mon 2 10:00..Mon 2 14:00")

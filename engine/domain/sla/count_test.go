@@ -108,6 +108,8 @@ func TestOriginalDueDateSurvivesPausesExtensionsAndRestarts(t *testing.T) {
 	}
 }
 
+// Each timer starts on Wednesday at 10:00. first is the limit that the case originally had, if that was a different
+// one. A timer that has run before was originally due on Monday at noon.
 func TestStartSetsTheOriginalDueDateOfAFirstRunAndOfEveryStep(t *testing.T) {
 	earlier := sla.Timer{Name: "legal", Run: 1, FirstStarted: at("Mon 2 10:00"), FirstDue: at("Mon 2 12:00")}
 	earlierStep := earlier
@@ -136,6 +138,8 @@ func TestStartSetsTheOriginalDueDateOfAFirstRunAndOfEveryStep(t *testing.T) {
 	}
 }
 
+// The timer first started on Monday at 10:00, with 2 working hours. Its second run is paused for 3 hours, and so is due
+// on Tuesday at 15:00.
 func TestOriginalDueDateIsRecomputedFromTheFirstStartWithoutPauses(t *testing.T) {
 	timer := play(t, dueAtNoon+"; Tue 3 10:00 start 2 working hours; Tue 3 11:00 pause; Tue 3 14:00 resume")
 	for first, want := range map[string]string{"": "Mon 2 12:00", "16 working hours": "Wed 4 10:00"} {
@@ -156,9 +160,10 @@ func TestLimitInWorkingMinutesKeepsTheWorkingTimeOfTheOriginal(t *testing.T) {
 	const oneDay = "Mon 2 10:00 start 1 working day" // 7 hours on Monday, and 8 on Tuesday
 	for _, tt := range []struct{ name, story, want string }{
 		{"working days", oneDay, "15 working hours"},
-		{"days", "Thu 5 10:00 start 4 days", "23 working hours"},
+		{"days", "Thu 5 10:00 start 4 days", "23 working hours"}, // Thursday 7, Friday 8, Monday 8
 		{"part of a minute is rounded up", "Mon 2 10:00:59 start 1 working day", "15 working hours"},
 		{"a pause is deducted", oneDay + "; Mon 2 11:00 pause; Mon 2 13:00 resume", "13 working hours"},
+		// Wednesday adds 8 hours to the 15, and the pause takes away 2.
 		{"a pause that adds a day", oneDay + "; Tue 3 16:00 pause; Wed 4 10:00 resume", "21 working hours"},
 		{"a pause after the due date", oneDay + "; Wed 4 10:00 pause; Wed 4 12:00 resume", "15 working hours"},
 		{"an open pause", oneDay + "; Mon 2 11:00 pause", "15 working hours"},

@@ -41,16 +41,18 @@ func TestLimitIsWrittenAsInAProcedureAndShownAsInAnOffice(t *testing.T) {
 func TestOfficialTablesCountEveryDayAsEightHours(t *testing.T) {
 	for text, hours := range map[string]int64{
 		"5 working hours": 5,
-		"36 hours":        12,
+		"36 hours":        12, // a day and a half
 		"same day":        8,
 		"2 working days":  16,
 		"2 days":          16,
-		"2 months":        480,
+		"2 months":        480, // 60 days
 		"until hearing":   0,
 	} {
 		checkEqual(t, text+": OfficeMinutes()", limit(text).OfficeMinutes(), hours*60)
 	}
+}
 
+func TestShareIsPublishedAsItsOwnHoursAndTheRestAsTheWholeTotal(t *testing.T) {
 	total := limit("3 working days")
 	checkEqual(t, "PublishedMinutes() of 8 of 40 working hours", share(8*60, 40*60).PublishedMinutes(total), 8*60)
 	checkEqual(t, "PublishedMinutes() of the rest of 3 working days", rest.PublishedMinutes(total), 24*60)

@@ -11,6 +11,8 @@ import (
 // dueAtNoon begins a story with a timer that is due on Monday at 12:00.
 const dueAtNoon = "Mon 2 10:00 start 2 working hours"
 
+// EndedLate concerns only the latest limit, once the timer has stopped. WasLate also includes limits that were
+// replaced.
 func TestTimerIsLateOnlyFromOneTickAfterItsDueTime(t *testing.T) {
 	for _, tt := range []struct {
 		name, story        string

@@ -24,12 +24,15 @@ func ExampleBudget_Allowance() {
 	// 23h0m0s
 }
 
-func TestAllowanceIsInWholeMinutesAndDependsOnTheTotalOnlyForTheRest(t *testing.T) {
-	fixed := sla.Budget{Limit: 16 * time.Hour, TotalLeft: 30 * time.Hour}
-	checkEqual(t, "Allowance() of a step with its own limit", fixed.Allowance(3*time.Hour), 16*time.Hour)
+func TestTurnInAStepWithItsOwnLimitGetsThatLimitWhateverIsLeftOfTheTotal(t *testing.T) {
+	budget := sla.Budget{Limit: 16 * time.Hour, TotalLeft: 30 * time.Hour}
+	checkEqual(t, "Allowance() after 3 hours", budget.Allowance(3*time.Hour), 16*time.Hour)
+}
 
-	overdue := sla.Budget{IsRest: true, Limit: 90 * time.Minute, TotalLeft: -time.Hour}
-	checkEqual(t, "Allowance() for the rest of an overdue case", overdue.Allowance(0), 22*time.Minute)
+// A quarter of the total of 90 minutes is 22.5 minutes.
+func TestTurnInTheRestOfAnOverdueCaseGetsAQuarterOfTheTotalInWholeMinutes(t *testing.T) {
+	budget := sla.Budget{IsRest: true, Limit: 90 * time.Minute, TotalLeft: -time.Hour}
+	checkEqual(t, "Allowance()", budget.Allowance(0), 22*time.Minute)
 }
 
 // Ann's turn began on Monday at 10:00, so it has 7 hours, of which she has used 4.

@@ -33,6 +33,8 @@ func limitsText(within procedure.BudgetDef) string {
 	return strings.Join(items, "; ")
 }
 
+// The rows are named s1 to s5. A day (ngày) has 8 hours (giờ), so the two rows at the land office have 20 of the 40
+// hours of all rows.
 func TestConsecutiveStepsAtSameExternalOfficeBecomeOneState(t *testing.T) {
 	def := expanded(t, "",
 		"owner: officer, within: 1 ngày",
@@ -49,17 +51,31 @@ func TestConsecutiveStepsAtSameExternalOfficeBecomeOneState(t *testing.T) {
 		t.Errorf("the run has %s", got)
 	}
 
-	var steps []string
-	for _, step := range run.Steps {
-		steps = append(steps, fmt.Sprint(step.Name, " ", step.Owner, " ", step.Within.Limits[0].Limit.N))
+	type step struct {
+		name, owner string
+		minutes     int64
 	}
-	if got := strings.Join(steps, ", "); got != "s2 officer 960, s3 head@dat_dai 240" {
-		t.Errorf("its steps are %s", got)
+	var steps []step
+	for _, s := range run.Steps {
+		steps = append(steps, step{s.Name, s.Owner, s.Within.Limits[0].Limit.N})
+	}
+	wantSteps := []step{
+		{name: "s2", owner: "officer", minutes: 16 * 60},
+		{name: "s3", owner: "head@dat_dai", minutes: 4 * 60},
+	}
+	if !slices.Equal(steps, wantSteps) {
+		t.Errorf("its steps are %+v, want %+v", steps, wantSteps)
 	}
 
 	onward := run.Transitions[0]
-	if got := fmt.Sprint(onward.Event, onward.To, onward.Needs, onward.Issues); got != "s2s4[{order true}] [notice order?]" {
-		t.Errorf("its onward move is %s", got)
+	if onward.Event != "s2" || onward.To != "s4" {
+		t.Errorf("its onward transition %s leads to %s, want s2 to lead to s4", onward.Event, onward.To)
+	}
+	if want := []procedure.Need{{Name: "order", Optional: true}}; !slices.Equal(onward.Needs, want) {
+		t.Errorf("the transition needs %+v, want %+v", onward.Needs, want)
+	}
+	if want := []procedure.IssuedDocument{procedure.Notice, "order?"}; !slices.Equal(onward.Issues, want) {
+		t.Errorf("the transition issues %q, want %q", onward.Issues, want)
 	}
 	if indexOfNamed(def.Roles, "head@dat_dai") >= 0 || hasNeed(def.Open.Needs, "order") {
 		t.Errorf("the district must bind the office's head, or the applicant must bring the order:\n%s", Format(def))

@@ -205,18 +205,35 @@ func FuzzTable(f *testing.F) {
 }
 
 func TestAmendKeepsPublishedSettingsThatDraftOmits(t *testing.T) {
-	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}, b: {owner: signer, duty: Ký, decides: true}}\n"
-	for want, published := range map[string][]byte{
-		"every-key 7 [application proposal draft signed] 1.200.000 đồng false": shortFiles(t)[0],
-		"long 7 [a draft signed]  true":                                        []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),
+	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\n" +
+		"follows: one-stop-3\nwithin: 3 ngày\n" +
+		"steps: {a: {owner: officer, duty: Xét}, b: {owner: signer, duty: Ký, decides: true}}\n"
+	const longForm = "language: 1\nprocedure: long\nversion: 4\nconfidential: true\n" +
+		"documents: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"
+	const nextVersion = 7
+
+	// Documents are given by name. The template adds "draft" and "signed".
+	type settings struct {
+		name, documents, fee string
+		version              int
+		isConfidential       bool
+	}
+	for want, published := range map[settings][]byte{
+		{
+			name: "every-key", version: nextVersion, documents: "application proposal draft signed",
+			fee: "1.200.000 đồng",
+		}: shortFiles(t)[0],
+		{name: "long", version: nextVersion, documents: "a draft signed", isConfidential: true}: []byte(longForm),
 	} {
-		_, d, diags := source.Procedure("", source.Amend(published, nil, []byte(draft), 7).File, nil)
-		var attachments []string
-		for _, p := range d.Documents {
-			attachments = append(attachments, p.Name)
+		_, d, diags := source.Procedure("", source.Amend(published, nil, []byte(draft), nextVersion).File, nil)
+		var documents []string
+		for _, document := range d.Documents {
+			documents = append(documents, document.Name)
 		}
-		if got := fmt.Sprintf("%s %d %v %s %v", d.Name, d.Version, attachments, d.Fee.VI, d.Confidential); got != want || diags.ErrorCount() > 0 {
-			t.Errorf("got %s, want %s: %v", got, want, diags)
+
+		got := settings{d.Name, strings.Join(documents, " "), d.Fee.VI, d.Version, d.Confidential}
+		if got != want || diags.ErrorCount() > 0 {
+			t.Errorf("got %+v, want %+v: %v", got, want, diags)
 		}
 	}
 }
