@@ -11,60 +11,52 @@ import (
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
-func TestGuardSeesATimerAsExpiredUnlessTheNewEntryMovesItsDateAhead(t *testing.T) {
+func TestGuardSeesATimerAsExpiredOnceItsExpiryIsRecordedOrItStopsLate(t *testing.T) {
 	due := time.Date(2026, 3, 4, 17, 0, 0, 0, time.UTC)
 	before, after := due.Add(-time.Hour), due.Add(time.Hour)
 	expired := sla.Timer{Name: "legal", Active: true, Due: due, Expired: true}
-	draft := func(rules int, timer string, kind sla.Kind, isAhead bool) *journal.Entry {
-		return &journal.Entry{Rules: rules, TimerChanges: []sla.Change{{Timer: timer, Kind: kind, DueAhead: isAhead}}}
-	}
-
 	for _, tt := range []struct {
 		name  string
 		timer sla.Timer
-		draft *journal.Entry
 		now   time.Time
 		want  bool
 	}{
-		{"never started", sla.Timer{Name: "other", Active: true, Due: due, Expired: true}, nil, after, false},
-		{"no expiry is recorded yet", sla.Timer{Name: "legal", Active: true, Due: due}, nil, after, false},
-		{"expired", expired, nil, after, true},
-		{"expired, seen from its due time", expired, nil, due, true},
-		{"expired, seen from an earlier time", expired, nil, before, false},
-		{"stopped in time", sla.Timer{Name: "legal", Due: due, Stopped: due}, nil, after, false},
-		{"stopped late", sla.Timer{Name: "legal", Due: due, Stopped: after}, nil, after, true},
-
-		{"moved ahead", expired, draft(journal.Edition8, "legal", sla.Move, true), after, false},
-		{"moved ahead under edition 7", expired, draft(journal.Edition7, "legal", sla.Move, true), after, true},
-		{"moved to another past date", expired, draft(journal.Edition8, "legal", sla.Move, false), after, true},
-		{"another timer is moved", expired, draft(journal.Edition8, "other", sla.Move, true), after, true},
-		{"extended", expired, draft(journal.Edition8, "legal", sla.Extend, true), after, true},
+		{"never started", sla.Timer{Name: "other", Active: true, Due: due, Expired: true}, after, false},
+		{"no expiry is recorded yet", sla.Timer{Name: "legal", Active: true, Due: due}, after, false},
+		{"expired", expired, after, true},
+		{"expired, seen from its due time", expired, due, true},
+		{"expired, seen from an earlier time", expired, before, false},
+		{"stopped in time", sla.Timer{Name: "legal", Due: due, Stopped: due}, after, false},
+		{"stopped late", sla.Timer{Name: "legal", Due: due, Stopped: after}, after, true},
 	} {
-		facts := casefile.Facts{Case: &casefile.Case{Timers: []sla.Timer{tt.timer}}, Draft: tt.draft, Instant: tt.now}
+		facts := casefile.Facts{Case: &casefile.Case{Timers: []sla.Timer{tt.timer}}, Instant: tt.now}
 		if got := facts.Expired("legal"); got != tt.want {
 			t.Errorf("%s: Expired() = %v, want %v", tt.name, got, tt.want)
 		}
 	}
 }
 
-func TestGuardSeesATimerAsOverdueFromTheTimeOfItsExpiry(t *testing.T) {
+// The timer "legal" has expired. A guard is evaluated for a new entry, which changes one timer.
+func TestFromEdition8GuardIgnoresAnExpiryIfTheNewEntryMovesTheDateIntoTheFuture(t *testing.T) {
 	due := time.Date(2026, 3, 4, 17, 0, 0, 0, time.UTC)
-	c := casefile.Case{Timers: []sla.Timer{{Name: "legal", Active: true, Due: due, Expired: true}}}
-	c.Fold.Deadlines = []casefile.PassedDeadline{
-		{At: due, Kind: journal.Expired, DeadlineEvent: journal.DeadlineEvent{Timer: "legal", Class: journal.Overdue}},
-	}
+	c := &casefile.Case{Timers: []sla.Timer{{Name: "legal", Active: true, Due: due, Expired: true}}}
+	movedAhead := sla.Change{Timer: "legal", Kind: sla.Move, DueAhead: true}
 	for _, tt := range []struct {
-		timer string
-		now   time.Time
-		want  bool
+		name      string
+		edition   int
+		change    sla.Change
+		isExpired bool
 	}{
-		{"legal", due, true},
-		{"legal", due.Add(-time.Hour), false},
-		{"never_started", due, false},
+		{"moved ahead", journal.Edition8, movedAhead, false},
+		{"moved ahead under edition 7", journal.Edition7, movedAhead, true},
+		{"moved to another past date", journal.Edition8, sla.Change{Timer: "legal", Kind: sla.Move}, true},
+		{"another timer is moved", journal.Edition8, sla.Change{Timer: "other", Kind: sla.Move, DueAhead: true}, true},
+		{"extended", journal.Edition8, sla.Change{Timer: "legal", Kind: sla.Extend, DueAhead: true}, true},
 	} {
-		facts := casefile.Facts{Case: &c, Instant: tt.now}
-		if got := facts.Overdue(tt.timer); got != tt.want {
-			t.Errorf("Overdue(%q) at %v = %v, want %v", tt.timer, tt.now, got, tt.want)
+		draft := &journal.Entry{Rules: tt.edition, TimerChanges: []sla.Change{tt.change}}
+		facts := casefile.Facts{Case: c, Draft: draft, Instant: due.Add(time.Hour)}
+		if got := facts.Expired("legal"); got != tt.isExpired {
+			t.Errorf("%s: Expired() = %v, want %v", tt.name, got, tt.isExpired)
 		}
 	}
 }

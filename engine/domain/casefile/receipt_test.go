@@ -7,6 +7,7 @@ import (
 )
 
 // The district adopted version 2 on 2 March, and version 3 on the 5th. The case was opened on the 6th with version 2.
+// Unless a row gives another cause, that is because the officer stated that the application had arrived before the 5th.
 func TestOldVersionRestsOnAStatedReceiptOnlyIfNothingElseExplainsIt(t *testing.T) {
 	org := new(organisation.Timeline)
 	for i, day := range []int{2, 5} {

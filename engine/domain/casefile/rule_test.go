@@ -101,7 +101,7 @@ func TestStartOfATimerFollowsACorrectedReceiptButNeverMovesTheOtherWay(t *testin
 	} {
 		c := Case{Predecessor: journal.Predecessor{ReceivedAt: tt.inherited}}
 		e := journal.Entry{Kind: journal.ReceivedEarlier}
-		e.Gap.From, e.Gap.To = march(tt.corrected, 9), march(10, 9)
+		e.Gap.From, e.Gap.To = march(tt.corrected, 9), march(10, 9) // the corrected and the recorded receipt
 
 		if got := c.StartByReceipt(&sla.Timer{FirstStarted: march(tt.started, 9)}, &e); !got.Equal(march(tt.want, 9)) {
 			t.Errorf("%s: StartByReceipt() = %v, want %d March", tt.name, got, tt.want)

@@ -60,14 +60,15 @@ func TestOnlyReasonsOfOtherUnitsAreProtectedFromTheHeadWhoHoldsTheCase(t *testin
 	}
 }
 
+// The units north and south each give a reason. The case is back with north when it ends.
 func TestHeadWhoEndedTheCaseMayEraseTheReasonsOfTheirOwnUnit(t *testing.T) {
-	c := &casefile.Case{Outcome: procedure.Done, Fold: casefile.FoldState{FinalUnit: "north"}}
-	entries := []journal.Entry{
-		{Seq: 1, At: inMarch("02 09:00"), Actor: "sy", Reason: committed("own")},
-		{Seq: 2, At: inMarch("02 10:00"), Actor: "le", Reason: committed("other")},
-	}
-	want := []ProtectedReason{{Seq: 2, Text: committed("other"), Unit: "leaders"}}
-	if got := ProtectedReasons(timeline(t, district), c, entries); !slices.Equal(got, want) {
+	w := opened(t, "floors=3")
+	w.do(t, "2026-03-02 10:00", "hoa forward unit=south reason=own")
+	bySouth := w.do(t, "2026-03-02 11:00", "sinh forward unit=north reason=other").Seq
+	w.do(t, "2026-03-02 12:00", "dao withdraw")
+
+	want := []ProtectedReason{{Seq: bySouth, Text: committed("other"), Unit: "south"}}
+	if got := ProtectedReasons(w.org, w.c, w.journal); !slices.Equal(got, want) {
 		t.Errorf("ProtectedReasons() = %v, want only the other unit's reason, %v", got, want)
 	}
 }
@@ -80,8 +81,8 @@ func TestErasureNeedsAReasonThatCanItselfBeErased(t *testing.T) {
 	} {
 		cmd := w.cmd("han " + journal.EventErase + " application")
 		cmd.Inputs = []journal.Input{input}
-		if err := w.send(t, cmd, inMarch("02 10:00")); !isRefusal(err) {
-			t.Errorf("%s: got %v, want a refusal", name, err)
+		if err := w.send(t, cmd, inMarch("02 10:00")); codeOfRefusal(t, err) != casefile.CodeNeeds {
+			t.Errorf("%s: got %v, want %s", name, err, casefile.CodeNeeds)
 		}
 	}
 }

@@ -418,6 +418,7 @@ func TestDeskKeepsTheDateAndTheValuesOfAFurtherOpinionThatAnObjectorDeclines(t *
 	w.answer(t, "2026-03-02 11:00", "hill:board", procedure.Refused)
 	w.manage(t, "2026-03-02 12:00", "duc request.ask hill:board 2026-03-20", "")
 	w.hearDecline(t, "2026-03-02 13:00")
+	// The requests are the opinion safety, the objection, the declined request, and its replacement at the desk.
 	w.isIn(t, "consult", 4)
 	declined, atDesk := w.c.Children[2], w.c.Children[3]
 	if !atDesk.Due.Equal(inMarch("20 17:00")) || atDesk.Limit != declined.Limit {

@@ -394,3 +394,19 @@ func TestValuesOfAReplacedChildDoNotReachTheCase(t *testing.T) {
 		t.Errorf("the case has taken over %+v", got)
 	}
 }
+
+// The case is with the unit north, which chooses to ask for an opinion.
+func TestStepAwaitsAnOptionalOpinionOfAnotherUnitUntilItIsGiven(t *testing.T) {
+	for asked, want := range map[string]bool{"south": true, "hill:north": true, "north": false} {
+		w := opened(t, "floors=3")
+		w.manage(t, "2026-03-02 10:00", "han request.ask "+asked, "")
+		if got := w.c.AwaitsOpinion(&w.c.Children[0]); got != want {
+			t.Errorf("%s is asked: AwaitsOpinion() = %v, want %v", asked, got, want)
+		}
+
+		w.answer(t, "2026-03-02 11:00", asked, procedure.Done)
+		if w.c.AwaitsOpinion(&w.c.Children[0]) {
+			t.Errorf("the opinion of %s is still awaited after its answer", asked)
+		}
+	}
+}

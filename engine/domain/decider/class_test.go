@@ -117,6 +117,23 @@ func TestCorrectingPlaceToRemoteDistrictRecomputesCaseAndStepDueDates(t *testing
 	w.due(t, "visit", "2026-03-03 17:00")
 }
 
+// A correction that moves the land to the district hills waits for confirmation. No later command names a place itself.
+func TestConfirmationConcernsThePlaceOfThePendingCorrection(t *testing.T) {
+	w := newWorld(t, surveyProcedure)
+	w.doWithClasses(t, "2026-03-02 08:00", "duc open place=town")
+	if got := casefile.ForeignPlace(w.m, w.c, journal.EventConfirm, ""); got != "" {
+		t.Errorf("with nothing to confirm, ForeignPlace() = %q, want none", got)
+	}
+
+	w.doWithClasses(t, "2026-03-02 09:00", "duc correction.replace place=hills reason=slip", "remote")
+	const previewOfForms = ""
+	for event, want := range map[string]string{journal.EventConfirm: "hills", previewOfForms: "hills", "sign": ""} {
+		if got := casefile.ForeignPlace(w.m, w.c, event, ""); got != want {
+			t.Errorf("ForeignPlace() for the event %q = %q, want %q", event, got, want)
+		}
+	}
+}
+
 func TestCaseWithoutAPlaceTakesTheClassesOfItsDistrict(t *testing.T) {
 	classified := district
 	classified.Classes = []string{"island"}

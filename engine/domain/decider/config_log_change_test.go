@@ -24,7 +24,6 @@ func TestTimersAndReorganisationsAreRecordedInTheOrderInWhichTheyHappened(t *tes
 func TestNewDayOffPostponesALimitInWorkingDaysButNotALaterDate(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han plan inspect_on=2026-03-10")
-	w.buf = Decision{}
 	w.correct(t, "2026-03-03 09:00", "2026-03-04")
 	w.due(t, sla.StepTimer, "2026-03-10 17:00")
 	w.due(t, "legal", "2026-03-17 17:00")

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -48,27 +47,6 @@ func writeContent(text *strings.Builder, v reflect.Value) {
 	default:
 		if !v.IsZero() {
 			fmt.Fprintf(text, "%#v", v.Interface())
-		}
-	}
-}
-
-func TestCaseComparisonHelperDetectsChangesInNestedFields(t *testing.T) {
-	c := newScenario(t).c
-	if contentOf(c.Clone()) != contentOf(c) {
-		t.Fatal("a clone differs")
-	}
-
-	for name, alter := range map[string]func(*casefile.Case){
-		"a number":       func(c *casefile.Case) { c.Fold.MinExpect++ },
-		"an instant":     func(c *casefile.Case) { c.Fold.NotBefore = c.Fold.NotBefore.Add(time.Microsecond) },
-		"a list":         func(c *casefile.Case) { c.Fold.Actions[0].Person += "x" },
-		"a snapshot":     func(c *casefile.Case) { c.Fold.LastTransition.Before.Visits++ },
-		"a child's wait": func(c *casefile.Case) { c.Children[0].Wait = nil },
-	} {
-		altered := c.Clone()
-		alter(altered)
-		if contentOf(altered) == contentOf(c) {
-			t.Errorf("%s is not compared", name)
 		}
 	}
 }

@@ -87,7 +87,8 @@ func TestCorrectingTimeOfReceiptMovesDueDateOfStepLimitedToRestOfCaseTimeLimit(t
 	o.due(t, sla.StepTimer, "2026-03-17 17:00")
 }
 
-// The fee was billed on 3 March, and its payment was entered on the 5th. The calendar begins on 1 January 2020.
+// The fee was billed on 3 March, and its payment was entered on the 5th, so a correction may date the payment anywhere
+// between those times. It may date the application back to 1 January 2020, when the calendar begins.
 func TestTimeOfReceiptMayBeTheFirstOrLastInstantOfItsRange(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept")

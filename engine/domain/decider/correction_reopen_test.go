@@ -132,20 +132,24 @@ func TestLapsedCaseCannotBeReopenedIfTheSameLimitWouldEndItAgain(t *testing.T) {
 
 // The applicant was asked for the plan on 2 March at 10:00, and had until 4 March at 17:00.
 func TestLapsedCaseIsReopenedWithTheDocumentsOnlyIfTheyCameDuringTheWait(t *testing.T) {
-	for came, wantState := range map[string]string{
-		"02 09:59": "lapsed",
-		"02 10:00": "check",
-		"04 17:00": "check",
-		"04 17:01": "lapsed",
+	for _, tt := range []struct {
+		came, state string
+		refusal     casefile.Code
+	}{
+		{"02 09:59", "lapsed", casefile.CodeNeeds},
+		{"02 10:00", "check", ""},
+		{"04 17:00", "check", ""},
+		{"04 17:01", "lapsed", casefile.CodeNeeds},
 	} {
 		w := newWorld(t, shed)
 		w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc ask reason=x lacks=plan")
 		w.sweep(t, "2026-03-05 09:00")
 
 		cmd := w.cmd(reopenByDesk + " plan")
-		cmd.Stated = inMarch(came)
-		if err := w.sendConfirmed(t, "05 10:00", cmd); w.c.State != wantState {
-			t.Errorf("the plan came on %s: the case is in %s (%v), want %s", came, w.c.State, err, wantState)
+		cmd.Stated = inMarch(tt.came)
+		refusal := codeOfRefusal(t, w.sendConfirmed(t, "05 10:00", cmd))
+		if w.c.State != tt.state || refusal != tt.refusal {
+			t.Errorf("the case is in %s after the refusal %q, want %+v", w.c.State, refusal, tt)
 		}
 	}
 }
@@ -179,14 +183,21 @@ func TestParentThatStillWaitsForgetsTheAnswerOfAReopenedChild(t *testing.T) {
 
 // The opinion is reopened on 3 March, after the case has gone to the signer.
 func TestHeadHasTenWorkingDaysToSendAParentBackToWaitForItsReopenedChild(t *testing.T) {
-	for confirmed, wantState := range map[string]string{"17 17:00": "consult", "17 17:01": "sign"} {
+	for _, tt := range []struct {
+		confirmed, state string
+		refusal          casefile.Code
+	}{
+		{"17 17:00", "consult", ""},
+		{"17 17:01", "sign", casefile.CodeFinal},
+	} {
 		w, safety := askingSafety(t)
 		safety.do(t, "2026-03-02 10:00", "phuc agree")
 		w.hear(t, "2026-03-02 10:00", safety)
 		w.reopenedBy(t, "2026-03-03 09:00", safety)
 
-		if err := w.send(t, w.cmd("le correction.confirm"), inMarch(confirmed)); w.c.State != wantState {
-			t.Errorf("confirmed on %s: the case is in %s (%v), want %s", confirmed, w.c.State, err, wantState)
+		refusal := codeOfRefusal(t, w.send(t, w.cmd("le correction.confirm"), inMarch(tt.confirmed)))
+		if w.c.State != tt.state || refusal != tt.refusal {
+			t.Errorf("the case is in %s after the refusal %q, want %+v", w.c.State, refusal, tt)
 		}
 	}
 }

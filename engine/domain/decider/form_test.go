@@ -344,10 +344,14 @@ func TestFormsOfAllActionsShareOneInputWithoutRefusingEachOthersValues(t *testin
 	w := kioskAfter(t, kiosk)
 	cmd := w.cmd("han any reason=x lacks=plan promised=2026-03-20 add.legal=1_working_day area=4 draft")
 	cmd.Event = "" // asks for the forms of all actions
-	for _, form := range w.forms(t, cmd, at(kioskMorning)) {
-		isExperts := slices.Contains([]string{"ask", "later", "pass"}, form.Event)
-		if isExperts && form.Refusal != nil {
-			t.Errorf("the form of %s is refused: %v", form.Event, form.Refusal)
+	forms := w.forms(t, cmd, at(kioskMorning))
+
+	for _, event := range []string{"ask", "later", "pass"} {
+		i := slices.IndexFunc(forms, func(form Option) bool { return form.Event == event })
+		if i < 0 {
+			t.Errorf("there is no form for %s", event)
+		} else if refusal := forms[i].Refusal; refusal != nil {
+			t.Errorf("the form of %s is refused: %v", event, refusal)
 		}
 	}
 }

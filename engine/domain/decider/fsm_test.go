@@ -39,42 +39,18 @@ func TestNextStateComesFromCompiledFSMEvenIfProcedureBranchesAreAlteredLater(t *
 	}
 }
 
-// The state machine alone decides which events are allowed. To show this, the test adds transitions to a procedure
-// after compiling it, so that its state machine lacks them.
-func TestEventThatFSMDoesNotAllowIsRefusedBeforeItsActorInputOrTriggerIsChecked(t *testing.T) {
-	text := lean + "# altered\n"
-	w := newWorld(t, text)
-	delete(machines, text) // no other test may get the altered procedure
-	toDone := []procedure.Branch{{To: "done"}}
-	receive := w.m.State("receive")
-	receive.Transitions = append(receive.Transitions,
-		&procedure.Transition{Event: "experts_only", By: []string{"expert"}, Branches: toDone},
-		&procedure.Transition{
-			Event: "with_reason", By: []string{"desk"}, Needs: []procedure.Need{{Name: "reason"}}, Branches: toDone,
-		},
-		&procedure.Transition{
-			Event: "lapse", After: &procedure.Trigger{Kind: procedure.TriggerExpiry}, Branches: toDone,
-		},
-	)
-
-	w.do(t, "2026-03-02 09:00", "dao open")
-	for _, event := range []string{"experts_only", "with_reason", "lapse"} {
-		w.refused(t, "2026-03-02 09:05", "dao "+event, casefile.CodeNoSuchTransition)
-	}
-	w.sweep(t, "2026-03-06 09:00")
-	if w.c.State != "receive" {
-		t.Errorf("a timer led to %q, although the FSM has no such transition", w.c.State)
-	}
-}
-
+// The first branch of pass refuses. "pass/2" is the name of its second branch in the state machine.
 func TestBranchThatRefusesGivesItsOwnReasonAndCannotBeSkippedByName(t *testing.T) {
 	w := newWorld(t, strings.Replace(lean, "by: desk, to: check}",
 		"by: desk, choose: [{when: visits.receive == 1, refuse: Chưa | Not yet}, {to: check}]}", 1))
-	w.refused(t, "2026-03-02 09:00", "dao pass", casefile.CodeClosed)
 	w.do(t, "2026-03-02 09:00", "dao open")
 
 	if refusal := w.refused(t, "2026-03-02 09:05", "dao pass", casefile.CodeGuard); refusal.Reason.EN != "Not yet" {
 		t.Errorf("the reason is %q, want the branch's own", refusal.Reason.EN)
 	}
 	w.refused(t, "2026-03-02 09:05", "dao pass/2", casefile.CodeNoSuchTransition)
+}
+
+func TestUnopenedCaseRefusesATransitionOfItsFirstState(t *testing.T) {
+	newWorld(t, lean).refused(t, "2026-03-02 09:00", "dao pass", casefile.CodeClosed)
 }

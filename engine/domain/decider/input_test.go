@@ -22,8 +22,8 @@ func TestReasonMustBeGivenOnceAndWithItsHash(t *testing.T) {
 
 	cmd := w.cmd("han ask lacks=plan reason=x")
 	cmd.Inputs[0].Commitment = journal.Commitment{}
-	if err := w.send(t, cmd, at(kioskMorning)); !isRefusal(err) {
-		t.Errorf("a reason without a hash gives %v, want a refusal", err)
+	if err := w.send(t, cmd, at(kioskMorning)); codeOfRefusal(t, err) != casefile.CodeNeeds {
+		t.Errorf("a reason without a hash gives %v, want %s", err, casefile.CodeNeeds)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 )
 
+// The case waits for another office, whose answer is the transition "measured". The case's own officers are offered
+// that transition only if the procedure also gives it to one of their roles.
 func TestAnswerOfAnotherOfficeIsAnOptionOnlyIfSomebodyElseMayGiveItToo(t *testing.T) {
 	for by, want := range map[string]bool{"": false, " by: [holder, signer],": true} {
 		w := atOffice(t, strings.Replace(boundary, "| Measured,", "| Measured,"+by, 1), "d2")

@@ -7,6 +7,8 @@ import (
 
 // For the notation of times and commands, see world_test.go.
 
+// The office asks for the plan. The wait has two transitions, which each row rewrites: "bring" stays in the wait, and
+// "supplied" ends it.
 func TestApplicantIsOfferedOnlyATransitionOfTheirOwnThatTakesJustTheRequestedDocuments(t *testing.T) {
 	const bring = `by: [applicant, desk], needs: ["plan?", "deed?"]}`
 	const supplied = `Supplied, by: [applicant, desk], to: work}`

@@ -188,6 +188,19 @@ func TestMissingDocumentStaysRequiredWhenLaterRequestOmitsIt(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
+func TestDocumentIsNoLongerLackedOnceAMigrationDropsIt(t *testing.T) {
+	w := newWorld(t, kiosk)
+	w.do(t, kioskMorning, "dao open form area=4 unit=north lacks=plan,lease reason=x")
+
+	withoutLease := edited(t, edited(t, kiosk, " lease: Lease,", ""), " lease,", "")
+	if obstacle := w.migrate(t, "02 10:00", withoutLease, MigrationInput{}); obstacle != "" {
+		t.Fatalf("the migration is refused: %s", obstacle)
+	}
+	if got := w.c.StillLacked(w.m); !slices.Equal(got, []string{"plan"}) {
+		t.Errorf("StillLacked() = %q, want only the plan", got)
+	}
+}
+
 func TestOnlyOfficersOpeningFormOffersMissingDocumentsField(t *testing.T) {
 	w := newWorld(t, strings.Replace(kiosk, "draft: Draft}", "draft: Draft, spare: Spare}", 1))
 	for actor, want := range map[string]string{"dao": "optional form lease photo plan", journal.Applicant: ""} {

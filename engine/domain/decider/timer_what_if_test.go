@@ -155,7 +155,10 @@ func TestWhatIfFindsACaseLateIfOnlyAClosureKeptItsTimerRunningUntilAMigration(t 
 		w := newWorld(t, stall)
 		w.cal = weekdays(t, "2026-03-03")
 		w.do(t, "2026-03-02 09:00", "duc open area=4 goods=fruit plan")
-		w.migrate(t, migrated, edited(t, stall, "5 working days", "20 working days"), MigrationInput{})
+		longer := edited(t, stall, "5 working days", "20 working days")
+		if obstacle := w.migrate(t, migrated, longer, MigrationInput{}); obstacle != "" {
+			t.Fatalf("the migration on %s is refused: %s", migrated, obstacle)
+		}
 		w.do(t, "2026-03-11 09:00", "duc submit unit=north")
 
 		if got := w.wouldMiss(t, "legal", Assumptions{Calendar: weekdays(t)}); got != wantLate {
