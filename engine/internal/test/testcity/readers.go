@@ -3,7 +3,6 @@ package testcity
 import (
 	"cmp"
 	"context"
-	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -87,10 +86,9 @@ func (r readers) compareReports() {
 		ends = append(ends, entry.At.Add(-time.Second))
 	}
 
-	const endedLate = 3 // the value of the row's unexported field "due" for a late case; read by reflection below
 	for _, end := range ends {
 		if row := finding.RowOf(r.History, finding.NotReplaced, time.Time{}, end); row.IsCounted() {
-			r.agrees("the report", reflect.ValueOf(row).FieldByName("due").Uint() == endedLate, end)
+			r.agrees("the report", row.IsLate || row.RemainsLate(), end)
 		}
 	}
 }
