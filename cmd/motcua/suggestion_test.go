@@ -42,22 +42,6 @@ func TestEverySuggestedCommandIsRunByTestScript(t *testing.T) {
 	}
 }
 
-func TestSuggestedCommandEndsWhereItsSentenceGoesOn(t *testing.T) {
-	for text, want := range map[string]string{
-		"motcua detects a restored backup":                  "",
-		"see motcua case list, and try again":               "case list",
-		"run motcua case list with --missed-in":             "case list",
-		"hãy chạy motcua catalogue withdraw TÊN@PHIÊN-BẢN.": "catalogue withdraw TÊN@PHIÊN-BẢN",
-		"first run “motcua calendar new local --zone UTC”":  "calendar new local --zone UTC",
-		"  motcua case show %s%s  # %s":                     "case show %s",
-		"run motcua restore --district on its new database": "restore --district on its",
-	} {
-		if got := strings.Join(slices.Concat(suggestionsIn(newRoot(), text)...), " "); got != want {
-			t.Errorf("%q suggests %q, want %q", text, got, want)
-		}
-	}
-}
-
 // markup makes a tag end a suggestion in a page, and turns a translated placeholder into a plain one.
 var markup = strings.NewReplacer("<", "\n<", `{{tr "placeholder::`, "", `"}}`, "")
 

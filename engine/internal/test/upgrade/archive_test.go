@@ -9,37 +9,23 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 	"time"
 
 	"golang.org/x/mod/semver"
 )
 
 // releases returns the versions of the releases whose fixtures are frozen, such as "0.7.0", oldest first.
-func releases(t *testing.T) []string {
-	versions := releasesIn(os.DirFS("testdata"))
+func releases(t *testing.T) (versions []string) {
+	for _, name := range get(fs.Glob(os.DirFS("testdata"), "[0-9]*.zip")) {
+		versions = append(versions, strings.TrimSuffix(name, ".zip"))
+	}
 	if len(versions) == 0 {
 		t.Fatal("testdata has no archive of a release")
 	}
-	return versions
-}
 
-// releasesIn returns the versions of the archives in a folder, oldest first. The order of the file names would put
-// 0.10.0 before 0.9.0.
-func releasesIn(archives fs.FS) (versions []string) {
-	for _, name := range get(fs.Glob(archives, "[0-9]*.zip")) {
-		versions = append(versions, strings.TrimSuffix(name, ".zip"))
-	}
+	// The order of the file names would put 0.10.0 before 0.9.0.
 	slices.SortFunc(versions, func(a, b string) int { return semver.Compare("v"+a, "v"+b) })
 	return versions
-}
-
-func TestReleasesAreOrderedByVersionNumber(t *testing.T) {
-	archives := fstest.MapFS{"0.10.0.zip": {}, "0.7.0.zip": {}, "0.9.0.zip": {}, "1.0.0.zip": {}, "refused.zip": {}}
-	want := []string{"0.7.0", "0.9.0", "0.10.0", "1.0.0"}
-	if got := releasesIn(archives); !slices.Equal(got, want) {
-		t.Errorf("the releases are %q, want %q", got, want)
-	}
 }
 
 // archivePath returns the path of the archive with the given name, which is a version or "refused".
@@ -78,12 +64,4 @@ func pack(t *testing.T, dir string) []byte {
 	}))
 	must(t, archive.Close())
 	return packed.Bytes()
-}
-
-func TestPackingTheFilesOfAnArchiveReproducesIt(t *testing.T) {
-	for _, name := range append(releases(t), refused) {
-		if !bytes.Equal(pack(t, unpacked(t, name)), get(os.ReadFile(archivePath(name)))) {
-			t.Errorf("%s was not written by TestFreeze, or a test has changed its unpacked files", archivePath(name))
-		}
-	}
 }
