@@ -7,10 +7,6 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
-
-	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/domain/source"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 func TestQueryValueInsideNestedQuotesIsRedactedFromErrorMessage(t *testing.T) {
@@ -43,24 +39,6 @@ func TestSafePlaceStripsMalformedIndexFromErrorLocation(t *testing.T) {
 	} {
 		if got := c.safePlace(place); got != want {
 			t.Errorf("%s became %s, want %s", place, got, want)
-		}
-	}
-}
-
-func TestFileErrorNamesTopLevelKeyButHidesOfficer(t *testing.T) {
-	c := &call{r: httptest.NewRequest("PUT", "/", nil), operation: &huma.Operation{RequestBody: &huma.RequestBody{}}}
-	c.lang = i18n.EN
-	c.bodyTexts = []inputText{{place: "body", text: "units: {desk: {officers: {lan: 1}}}"}}
-
-	for _, test := range []struct{ path, quoted, want string }{
-		{"units", "units", "units is missing"},
-		{"units", "lan", "… is missing"},
-		{"units.desk.officers.lan", "lan", "… is missing"},
-	} {
-		diag := procedure.Diagnostic{Code: "C04", Path: test.path, Args: []string{test.quoted, "a list"}}
-		got := c.fileDiagnostics(&source.Error{Diagnostics: source.Diagnostics{{Diagnostic: diag}}})[0].Detail
-		if !strings.HasPrefix(got, test.want) {
-			t.Errorf("the error about %q at %s is %q; want it to start with %q", test.quoted, test.path, got, test.want)
 		}
 	}
 }

@@ -114,6 +114,25 @@ func TestProcedureIsRepealedOnlyByRequestThatSaysSo(t *testing.T) {
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", application).expect(http.StatusNotFound)
 }
 
+// An error hides what it quotes from an uploaded file, because that may be personal data. A top-level key is not.
+func TestFileErrorNamesTopLevelKeyButHidesOfficer(t *testing.T) {
+	w := newFixture(t)
+	errorAbout := func(from, to string) string {
+		file := strings.Replace(ward("xa-b", "Trần An"), from, to, 1)
+		answer := w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file)
+		answer.expect(http.StatusUnprocessableEntity)
+		return answer.Body.String()
+	}
+
+	if got := errorAbout("calendar: vietnam\n", ""); !strings.Contains(got, `"calendar `) {
+		t.Errorf("the error about a missing calendar does not begin with that key: %s", got)
+	}
+	got := errorAbout("binh: {name: Lê Thị Bình, roles: [desk]}", "binh: {email: binh.le, roles: [desk]}")
+	if !strings.Contains(got, "C04") || strings.Contains(got, "binh") {
+		t.Errorf("want the error C04 about Bình's e-mail address, without the address or her id: %s", got)
+	}
+}
+
 // A ward that lists another under "continues" takes over all its cases, so the change needs the other ward's
 // administrator.
 func TestTakingOverAnotherWardsCasesIsForbiddenWithoutBeingItsAdministrator(t *testing.T) {

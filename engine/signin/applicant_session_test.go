@@ -39,6 +39,7 @@ func TestExpiredSessionsOfApplicantsAreDeleted(t *testing.T) {
 	}
 }
 
+// The idle time is an hour by default.
 func TestApplicantSessionNeedsLatestSecretAndLastsTwiceTheIdleTime(t *testing.T) {
 	o := newOffice(t)
 	start := o.now()

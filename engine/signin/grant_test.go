@@ -12,13 +12,14 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
+// An invitation has five groups of four characters, without the look-alikes 0, 1, l and o. A token has 32 bytes in
+// base64, which is 43 characters.
 func TestOnlyInvitationHasShortSecretThatCanBeTypedFromPaper(t *testing.T) {
 	o := newOffice(t)
 	for pattern, secret := range map[string]string{
@@ -66,8 +67,9 @@ func TestServiceTokenEndsWhenItsDistrictIsMerged(t *testing.T) {
 }
 
 func TestUnreadablePasswordIsReportedAsDamageInItsDistrict(t *testing.T) {
-	o := newOffice(t)
-	must(t, kv.Credentials.PutBytes(t.Context(), apicall.Unwrap(o.engine).Store, "ward", "gam", []byte("{")))
+	st := memory.New(memory.Config{Virtual: true})
+	o := newOfficeIn(t, st)
+	must(t, kv.Credentials.PutBytes(t.Context(), st, "ward", "gam", []byte("{")))
 	_, err := o.PasswordInfo(t.Context(), gam)
 	if !errors.Is(err, errs.ErrCorrupt) || !strings.Contains(err.Error(), "the sign-in data of “ward” cannot be read") {
 		t.Errorf("PasswordInfo = %v, want ErrCorrupt for the ward", err)

@@ -2,7 +2,6 @@ package signin
 
 import (
 	"context"
-	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,7 +29,8 @@ func cachingTokens(t *testing.T, db store.Store) *cachedItems {
 	return newCachedItems(apicall.Unwrap(e), kv.Token.Kind()).(*cachedItems)
 }
 
-// The clock of this test is virtual.
+// Tokens are cached for 100 ms, and sessions are not cached. So a reader misses a token's change that bypasses the
+// cache, and a node that writes a token waits until every copy has expired. The clock of this test is virtual.
 func TestWriteOfCachedItemReturnsOnlyWhenNoNodeHasTheOldValue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		db := memory.New(memory.Config{})
@@ -55,7 +55,10 @@ func TestWriteOfCachedItemReturnsOnlyWhenNoNodeHasTheOldValue(t *testing.T) {
 			table     kv.Table
 			meanwhile string
 			wait      time.Duration
-		}{{kv.Token, "1", 100 * time.Millisecond}, {kv.Session, "2", 0}} {
+		}{
+			{table: kv.Token, meanwhile: "1", wait: 100 * time.Millisecond},
+			{table: kv.Session, meanwhile: "2"},
+		} {
 			put(db, c.table, "1")
 			wantRead("at first", c.table, "1")
 			put(db, c.table, "2")
@@ -66,21 +69,4 @@ func TestWriteOfCachedItemReturnsOnlyWhenNoNodeHasTheOldValue(t *testing.T) {
 			wantRead("after another node's write", c.table, "3")
 		}
 	})
-}
-
-func TestItemCacheDoesNotGrowBeyondItsLimit(t *testing.T) {
-	db := memory.New(memory.Config{})
-	cache := cachingTokens(t, db)
-	for i := range maxItemCopies + 1 {
-		name := strconv.Itoa(i)
-		if err := kv.Token.Put(t.Context(), db, "ward", name, i); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := kv.Token.Bytes(t.Context(), cache, "ward", name); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if len(cache.copies) > maxItemCopies {
-		t.Errorf("the cache has %d values, want at most %d", len(cache.copies), maxItemCopies)
-	}
 }

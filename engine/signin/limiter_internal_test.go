@@ -41,6 +41,7 @@ func TestOnlyIPv6AddressesOfOneNetworkShareRateLimit(t *testing.T) {
 	}
 }
 
+// The list has the seconds to wait before each attempt. takeCode counts a code as wrong until resetCodes is called.
 func TestWaitDoublesFromFourthWrongCodeUntilCodeIsRight(t *testing.T) {
 	var l limiter
 	source := codeSource{salt: "salt"}

@@ -19,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/view"
@@ -511,6 +510,7 @@ func TestLoginsOfMoreThan200BytesShareOneRateLimit(t *testing.T) {
 	}
 }
 
+// After five wrong passwords, the sixth attempt would be refused.
 func TestSuccessfulSignInsDoNotCountAgainstRateLimit(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
@@ -519,6 +519,8 @@ func TestSuccessfulSignInsDoNotCountAgainstRateLimit(t *testing.T) {
 	}
 }
 
+// After a fourth wrong code, the next would have to wait. Each code works only once, so the fifth is that of the next
+// 30 seconds.
 func TestRightCodeClearsCountOfWrongCodes(t *testing.T) {
 	o := newOffice(t)
 	factor := o.accept("an", "its code")
@@ -563,16 +565,18 @@ func TestSessionFromBeforeMergerChangesPasswordInNewDistrict(t *testing.T) {
 	o.signsIn("with the new password", signin.Credentials{District: "merged", Login: "binh", Password: another})
 }
 
+// This is the cost that OWASP recommends for argon2id. The memory is stored in KiB.
 func TestPasswordIsHashedInTwoPassesOver19MiB(t *testing.T) {
-	o := newOffice(t)
+	st := memory.New(memory.Config{Virtual: true})
+	o := newOfficeIn(t, st)
 	var err error
-	o.Access, err = signin.New(o.engine, signin.Config{})
+	o.Access, err = signin.New(o.engine, signin.Config{}) // without the cheap hashing of the other tests
 	must(t, err)
 	o.accept("binh", "")
 
 	type cost struct{ Passes, Memory int }
-	got, _, err := kv.Get[cost](t.Context(), apicall.Unwrap(o.engine).Store, kv.Credentials, "ward", "binh")
-	if want := (cost{2, 19456}); err != nil || got != want {
+	got, _, err := kv.Get[cost](t.Context(), st, kv.Credentials, "ward", "binh")
+	if want := (cost{Passes: 2, Memory: 19 * 1024}); err != nil || got != want {
 		t.Errorf("the password was hashed with %+v, %v; want %+v", got, err, want)
 	}
 }

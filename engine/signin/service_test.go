@@ -70,6 +70,8 @@ func TestServiceNeedsSomethingToDoAndProceduresUnlessItServesOnlyApplicants(t *t
 	}
 }
 
+// A token stores its service in a normal form. The lists are sorted and have no duplicates, ForHeads implies
+// ForOfficers, and a District that the caller supplies is ignored.
 func TestServiceTokenHasSortedListsAndActsForOfficersIfItActsForHeads(t *testing.T) {
 	asked := view.Service{
 		Name: "portal", Procedures: []string{"leaflet", "leaflet"}, Tasks: []string{"scan", "print", "scan"},

@@ -109,15 +109,21 @@ func TestOnlyOneOfTwoConcurrentInitialSetupsCreatesDistrict(t *testing.T) {
 	}
 }
 
-func TestSetupNeedsAttemptIDOfSixteenBytesAndLeavesNoLinkBehind(t *testing.T) {
-	st := memory.New(memory.Config{Virtual: true})
-	o := officeOver(t, engine.Config{Store: st})
+func TestSetupNeedsAttemptIDOfSixteenBytes(t *testing.T) {
+	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
 	must(t, o.engine.Advance(t.Context(), monday))
 	setup := setupOf(o.newSetupLink(), "xa-a")
 	setup.Attempt = "123456789012345"
 	o.wantSetup(setup, errs.ErrInvalid)
 	setup.Attempt += "6"
 	o.wantSetup(setup, nil)
+}
+
+func TestSetupLeavesNoLinkBehind(t *testing.T) {
+	st := memory.New(memory.Config{Virtual: true})
+	o := officeOver(t, engine.Config{Store: st})
+	must(t, o.engine.Advance(t.Context(), monday))
+	o.wantSetup(setupOf(o.newSetupLink(), "xa-a"), nil)
 	if links, err := kv.Setup.Items(t.Context(), st, "setup"); err != nil || len(links) > 0 {
 		t.Errorf("%d links are still stored: %v", len(links), err)
 	}

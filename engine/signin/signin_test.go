@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/signin"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/authview"
 	"github.com/motcua/motcua/procedures"
 )
@@ -78,8 +79,11 @@ type office struct {
 	engine *engine.Engine
 }
 
-func newOffice(t *testing.T) *office {
-	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Language: i18n.VI})
+func newOffice(t *testing.T) *office { return newOfficeIn(t, memory.New(memory.Config{Virtual: true})) }
+
+// newOfficeIn is like [newOffice], for a test that reads or damages what is stored. st must have a virtual clock.
+func newOfficeIn(t *testing.T, st store.Store) *office {
+	o := officeOver(t, engine.Config{Store: st, Language: i18n.VI})
 	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)
 	o.load(ward)
@@ -174,11 +178,12 @@ units:
   front: {title: Front, officers: {bob: auditor, cy@shire.example: {login: cy@county.example, roles: [auditor]}}}
 roles: {auditor: front}
 `)
-	for login, want := range map[string]string{
-		"cy@county.example": "cy@shire.example", "cy@shire.example": "", "": "",
-	} {
-		if who, err := o.FindByLogin(t.Context(), "shire", login); who.Officer != want || (err == nil) != (want != "") {
-			t.Errorf("the login %q belongs to %q, %v; want %q", login, who.Officer, err, want)
+	if who, err := o.FindByLogin(t.Context(), "shire", "cy@county.example"); who.Officer != "cy@shire.example" {
+		t.Errorf("Cy's login belongs to %q, %v; want Cy", who.Officer, err)
+	}
+	for _, login := range []string{"cy@shire.example", ""} {
+		if who, err := o.FindByLogin(t.Context(), "shire", login); !errors.Is(err, errs.ErrUnauthenticated) {
+			t.Errorf("the login %q belongs to %q, %v; want ErrUnauthenticated", login, who.Officer, err)
 		}
 	}
 }

@@ -148,6 +148,8 @@ func TestOperatorCannotUseServiceNameUntilAdministratorsTokenHasExpiredAndBeenDe
 	want("after another token was issued at the expiry", "portal", nil)
 }
 
+// The warning period is a third of the lifetime, up to 14 days: 14 days for a token of 90, and 10 for one of 30. A
+// token that lasts under a week has none.
 func TestTokenAlertIsDueForOneWarningPeriodOnEitherSideOfExpiry(t *testing.T) {
 	for _, c := range []struct {
 		lifetime, age time.Duration

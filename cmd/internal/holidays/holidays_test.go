@@ -73,6 +73,8 @@ func TestYearIsPartialIfFileBeginsOrEndsWithinIt(t *testing.T) {
 	}
 }
 
+// The file's only other holiday is in 2026, so a yearly one is listed from 2026 to 2034. Each row has the start and the
+// rest of the RRULE of an iCalendar event.
 func TestYearlyHolidayIsListedUntilEightYearsAfterFileEnds(t *testing.T) {
 	const moved = "\nEND:VEVENT\nBEGIN:VEVENT\nUID:a\nRECURRENCE-ID;VALUE=DATE:20270430\nDTSTART:20270503"
 	for _, test := range []struct{ start, rule, want string }{
@@ -102,6 +104,7 @@ func TestYearlyHolidayIsListedUntilEightYearsAfterFileEnds(t *testing.T) {
 	}
 }
 
+// The holidays of 2026 run from January to November. Those of 2027 end in January, apart from the yearly Christmas.
 func TestYearlyHolidayDoesNotMakePartialYearComplete(t *testing.T) {
 	text := published("DTSTART:20260102", "DTSTART:20261126", "DTSTART:20270104", "DTSTART:20001225\nRRULE:FREQ=YEARLY")
 	file, err := Read([]byte(text), 0, 2026)

@@ -168,6 +168,8 @@ func TestIDLeadsToClosestFindingThatCitesItsEntries(t *testing.T) {
 	}
 }
 
+// Land passed the case on in entry 3. In entry 4 it answers a question about one indicator, which is the key of the
+// map.
 func TestAnswerAboutLoopCoversLesserPassButNotDelay(t *testing.T) {
 	passed := findingOn("passed-on", "land", 2, 3)
 	passed.Passes = []finding.Pass{{Last: 3}}

@@ -13,6 +13,8 @@ import (
 
 // See [world.do] for the notation of stories.
 
+// The leader has only just got the late case. Who is named may change as soon as any of that time has passed, and time
+// is counted in whole seconds.
 func TestCachedFindingsOfLateCaseExpireOneSecondAfterItChangesHands(t *testing.T) {
 	w := lateForSigning(t)
 	if _, next := finding.FindWithNext(w, w.historyNow()); !next.Equal(w.now.Add(time.Second)) {

@@ -91,6 +91,7 @@ func TestPingPongFindingIsAnnouncedAsNewForEachOfficerWhoJoinsLoop(t *testing.T)
 	}
 }
 
+// One earlier finding accounts for only one current finding. The case had this finding once, and now has it twice.
 func TestSecondFindingThatCitesSameEntriesAsKnownOneIsNew(t *testing.T) {
 	w := lateForSigning(t)
 	known := w.findings()[0]

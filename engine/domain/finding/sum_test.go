@@ -48,10 +48,8 @@ func TestResultThatWasReadyOnPaperLeavesQueueOfPastPeriod(t *testing.T) {
 		04/05/2026 08:00 desk open
 		14/05/2026 09:00 expert submit draft
 		26/05/2026 09:00 leader sign
-		26/05/2026 10:00 leader2 correction.ready_earlier reason stated=25/05/2026_09:00`)
-	if w.c.Pending != nil {
-		w.do("26/05/2026 11:00 leader correction.confirm")
-	}
+		26/05/2026 10:00 leader2 correction.ready_earlier reason stated=25/05/2026_09:00
+		26/05/2026 11:00 leader correction.confirm`)
 	for end, want := range map[string]int{"22/05/2026 17:00": 1, "25/05/2026 16:00": 0} {
 		if got := len(w.surveyUntil(w, end).Sum.Queues); got != want {
 			t.Errorf("%d queues at %s, want %d", got, end, want)
@@ -100,6 +98,8 @@ func TestUnitsWorkIsNotCountedBeforeCaseIsResolvedOrLate(t *testing.T) {
 	}
 }
 
+// The case is due on 25 May, and is voided a day later. A survey of several districts calls Finish after each log, so a
+// second call stands for a further, empty log.
 func TestLateVoidedCaseIsCountedOnceHoweverManyLogsFollow(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("26/05/2026 16:00", "appraiser")

@@ -58,6 +58,7 @@ func TestOwnersTimeIsSplitIntoWorkedWatchedAndOthers(t *testing.T) {
 	}
 }
 
+// The expert has the case for 2 hours. For the other 6 of the day, it waits at the desk for the applicant.
 func TestUnitThatOnlyWaitedForApplicantHasWatchedCase(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))

@@ -8,8 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/domain/finding"
 )
 
-// Each letter of a route is an event at the unit of that name, on the next day from 2 March on. The indicator reports
-// a pair of units after some returns without progress, or after some returns of any kind.
+// Each letter of a route is an event at the unit of that name, on the next day from 2 March on. The indicator reports a
+// pair of units after some returns without progress, or after some returns of any kind. The first threshold is
+// "returns" and the second "worked"; 7 is out of reach. A finding cites the events by their position in the route, and
+// its period by days of March.
 func TestTraceReportsEachPairOfUnitsThatSendsCaseBackAndForth(t *testing.T) {
 	const (
 		anyReturn       = "returns=7 worked=1"

@@ -623,6 +623,8 @@ func newSceneInMemory(t *testing.T) *scene {
 
 func newOfficeInMemory(t *testing.T) *office { return newOffice(newSceneInMemory(t)) }
 
+// The copy has the national code of the original, but allows 15 days instead of 5. Under the original, the cases would
+// be due on the 16th. A procedure without that code is no copy.
 func TestAuditListsLaxCopyOfAProcedureOnlyForCasesThatItSaved(t *testing.T) {
 	o := newOfficeInMemory(t)
 	withCode := []string{"legal: {basis", "code: \"1.000001\"\nlegal: {basis"}
@@ -638,6 +640,7 @@ func TestAuditListsLaxCopyOfAProcedureOnlyForCasesThatItSaved(t *testing.T) {
 	o.lists("adoption by command line: saved")
 }
 
+// The case would be due on the 16th. The correction makes it large, which gives it until the 23rd.
 func TestAuditListsCaseSavedByACorrectionOnlyOnceAsAnUnconfirmedPromise(t *testing.T) {
 	o := newOfficeInMemory(t)
 	o.open(march(9, 9), "saved")
@@ -646,6 +649,7 @@ func TestAuditListsCaseSavedByACorrectionOnlyOnceAsAnUnconfirmedPromise(t *testi
 	o.lists("promise: saved")
 }
 
+// All three cases are due on the 16th. One duplicate is voided before that date, and one after it.
 func TestAuditListsVoidOfADuplicateAsACorrectionOnlyIfTheDuplicateWasLate(t *testing.T) {
 	o := newOfficeInMemory(t)
 	for _, name := range []string{"Mai first", "Mai early", "Mai late"} {

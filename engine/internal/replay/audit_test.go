@@ -185,7 +185,9 @@ func TestFailedAuditCountsTheCasesThatItVerifiedAndThoseThatItLeftOut(t *testing
 	}
 }
 
-func TestAuditThatWillBeRepeatedStopsAtItsFirstDiscrepancyAndReportsNoFigures(t *testing.T) {
+// The audit reads one case at a time, beginning with "again". Its caller will repeat a failed audit, so reading the
+// other cases would be wasted.
+func TestAuditThatWillBeRepeatedStopsAtItsFirstDiscrepancy(t *testing.T) {
 	s := &watchedData{storedData: newVariedWard(t).stored(t), willRepeat: true}
 	s.cases["again"].NumberResolves = false
 	v := s.auditInPages(1, 0)
@@ -195,6 +197,8 @@ func TestAuditThatWillBeRepeatedStopsAtItsFirstDiscrepancyAndReportsNoFigures(t 
 	}
 }
 
+// The audit reads nine cases, one at a time. The first, "again", has a discrepancy, and the second cannot be read.
+// After damage it verifies the other seven, and after an outage none.
 func TestAfterADiscrepancyAnAuditGoesOnPastDamageButStopsAtAnOutage(t *testing.T) {
 	w := newVariedWard(t)
 	for name, x := range map[string]struct {
@@ -256,6 +260,7 @@ func TestDamageToTheWholeStoreNamesTheDamagedCaseButNoDistrict(t *testing.T) {
 	}
 }
 
+// The case "good" has the number ward-260302-0001, and its opening is the first entry of the log.
 func TestDiscrepancyGivesTheNumberOfItsCase(t *testing.T) {
 	w := newVariedWard(t)
 	for name, alter := range map[string]func(*storedData){

@@ -826,6 +826,8 @@ func TestAuditHidesADiscrepancyInAConfidentialCaseFromAReaderWhoIsNoAuditor(t *t
 	}
 }
 
+// The witness has a checkpoint of the town, but the copy has only the ward. While the ward has no case, the audit
+// fails. Once it has one, the audit passes as partial.
 func TestAuditCopyMayLackACheckpointedDistrictOnlyIfItHasACase(t *testing.T) {
 	s := &scene{ward: newWard(t, inMemory())}
 	s.play(load(monday.Add(-time.Hour), "an", strings.Replace(wardFile, "district: ward", "district: town", 1)))

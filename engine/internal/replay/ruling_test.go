@@ -139,6 +139,8 @@ func (unreadableRelatives) Link(h *past.History) error {
 	}, h)
 }
 
+// An rules on time that the case spent waiting for the town. The audit cannot read the town's journal, so it cannot
+// know what the engine saw then, and must not accuse her.
 func TestAuditAcceptsRulingOnTheWaitForADistrictThatMayHaveBeenInAnotherDatabase(t *testing.T) {
 	o := newOfficeThatAsksTown(t)
 	o.play(forgeRuling(march(11, 9), "house", "an", march(9, 9), march(10, 9)))

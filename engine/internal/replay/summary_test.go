@@ -16,6 +16,8 @@ import (
 
 // See [storedData.describe] for the notation of discrepancies.
 
+// The case "house" awaits its requests in the step "measure". Summaries are updated in the background, so the
+// statistics of that step may lag behind a request. Each row adds a wrong figure to the stored summary.
 func TestRequestThatTheSummariesHaveNotReachedExcusesOnlyTheStatisticsOfTheWait(t *testing.T) {
 	const wrong = "house/…: in case lists, the case's stored statistics do not match…"
 	w := newVariedWard(t)

@@ -109,7 +109,8 @@ func TestVerifyTrustsOnlyACheckpointThatAgreesWithTheWitnessesEarlierOnes(t *tes
 	const contradicts = "the proof's checkpoint contradicts an earlier checkpoint that the witness has saved"
 	const notSaved = "the proof's checkpoint is not among those that the witness has saved"
 
-	// The proof uses the last of three checkpoints.
+	// The proof uses the last of three checkpoints. A checkpoint of another epoch shows that a restore followed it. The
+	// case's opening is the second entry of the log.
 	for name, tt := range map[string]struct {
 		alter        func(saved []checkpoint.Kept)
 		want         string
@@ -141,14 +142,16 @@ func TestVerifyTrustsOnlyACheckpointThatAgreesWithTheWitnessesEarlierOnes(t *tes
 	}
 }
 
-func TestVerifyRejectsAFieldOfTheWrongTypeAndRefusesAFileThatIsNoJSON(t *testing.T) {
+func TestVerifyRejectsAFieldOfTheWrongType(t *testing.T) {
 	malformed := []byte(`{"format":"` + auditview.ProofFormat + `","entries":7}`)
 	v, err := replay.Verify(malformed, nil)
 	if err != nil || v.OK || !matches(v.Message.EN, "the file has a field that is…") {
 		t.Errorf("Verify(%s) gives OK = %v, %q, %v; want a rejection", malformed, v.OK, v.Message.EN, err)
 	}
+}
 
-	_, err = replay.Verify([]byte("proof"), nil)
+func TestVerifyRefusesAFileThatIsNoJSON(t *testing.T) {
+	_, err := replay.Verify([]byte("proof"), nil)
 	if err == nil || !matches(err.Error(), "the file is not a motcua proof…") {
 		t.Errorf("Verify() of plain text gives the error %v, want one that says that it is no proof", err)
 	}

@@ -269,11 +269,10 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// The case was opened on Monday, passed on the same day, and signed on Thursday. The file begins with a byte order
-// mark, which editors such as Notepad add.
-func TestVerifiedProofShowsItsProcedureDueDatesAndValuesDespiteAByteOrderMark(t *testing.T) {
+// The case was opened on Monday, passed on the same day, and signed on Thursday.
+func TestVerifiedProofShowsItsProcedureDueDatesAndValues(t *testing.T) {
 	_, doc := proved(t)
-	v, err := replay.Verify(append([]byte("\ufeff"), marshal(t, doc)...), nil)
+	v, err := replay.Verify(marshal(t, doc), nil)
 	if must(t, err); !v.OK || v.Procedure != "permit" || v.Version != 1 {
 		t.Fatalf("the proof is of %q version %d, and OK = %v; want permit version 1", v.Procedure, v.Version, v.OK)
 	}
@@ -284,5 +283,13 @@ func TestVerifiedProofShowsItsProcedureDueDatesAndValuesDespiteAByteOrderMark(t 
 	}
 	if last.Due != nil {
 		t.Errorf("after the signature, a step is due at %v", last.Due)
+	}
+}
+
+// Editors such as Notepad add a byte order mark.
+func TestVerifyAcceptsAProofThatBeginsWithAByteOrderMark(t *testing.T) {
+	_, doc := proved(t)
+	if v, err := replay.Verify(append([]byte("\ufeff"), marshal(t, doc)...), nil); err != nil || !v.OK {
+		t.Errorf("Verify() gives OK = %v, %q, %v; want it to pass", v.OK, v.Message.EN, err)
 	}
 }

@@ -26,14 +26,6 @@ func TestTimelineShowsWaitForApplicantOrDateAsPausedAndWaitForRelatedCaseAsWaiti
 	}
 }
 
-func TestTimelineDoesNotShowWaitForOpinionAsOfficersWork(t *testing.T) {
-	span := &attribution.Span{AwaitsOpinion: true}
-	span.Party = attribution.Party{Kind: attribution.OfficerParty, Unit: "land", Officer: "cuc"}
-	if got := segmentKind(span); got != view.SegmentWaiting {
-		t.Errorf("a wait for an opinion has the kind %d, want %d", got, view.SegmentWaiting)
-	}
-}
-
 func TestRequestCancelledBeforeOpeningIsShownAsNotAcceptedRatherThanRecalled(t *testing.T) {
 	for endState, want := range map[string]string{"": "Not accepted", "recalled": "Recalled"} {
 		child := casefile.Child{

@@ -38,15 +38,25 @@ func TestOperatorWhoActsForOfficerLearnsOnlyThatOfficersPartOfConfidentialCase(t
 			t.Errorf("as %q, the operator learns only %q of an ordinary case", actor, got)
 		}
 	}
+}
+
+func TestOperatorWhoActsForApplicantIsRestrictedToNoOfficer(t *testing.T) {
+	w := newTown(t)
 	if got := w.actingAs(w.operator(), journal.Applicant).Actor(); got != "" {
 		t.Errorf("the operator acts for the applicant, but is restricted to the officer %q", got)
 	}
-	if got := w.learns(w.actingAs(w.officer("chi"), "lan"), confidential); got != nothing {
+}
+
+func TestOfficerLearnsNoMoreByClaimingToActForReader(t *testing.T) {
+	w := newTown(t)
+	if got := w.learns(w.actingAs(w.officer("chi"), "lan"), w.openReport()); got != nothing {
 		t.Errorf("Chi claims to act for Lan, and learns %q", got)
 	}
 }
 
 // The desk's time runs out on Tuesday evening, and the permit then asks the police. No engine has run to record that.
+// The request exists only in the memory of a query that has read its parent. It must still be hidden from a portal that
+// does not cover its procedure, "opinion".
 func TestChildThatIsDueButNotStoredIsHiddenInQueryAboutThePast(t *testing.T) {
 	permit := Replaced(ProcedureTexts["permit"], "Consult, to: ask", "Consult, after: expiry, to: ask")
 	c := CityRunning(t, permit)
@@ -122,6 +132,7 @@ func TestHiddenCasesDoNotCountTowardsLimitOfSearch(t *testing.T) {
 	}
 }
 
+// Lan may see the report, and Chi may not. A conflict would tell Chi that the case exists, but an outage would not.
 func TestFailedCommandDoesNotRevealHiddenCase(t *testing.T) {
 	w := newTown(t)
 	key := w.openReport()

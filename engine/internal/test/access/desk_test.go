@@ -8,10 +8,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -61,31 +60,30 @@ func TestDeskGetsOneDenialForOtherOperationsAndForMissingOrDamagedCases(t *testi
 	}
 }
 
+// In version 2 only a boss opens a case, and issues no receipt, so the licence no longer serves the public. An of the
+// neighbouring ward is a boss too, so it is not for want of a role that she can no longer receive an application.
 func TestDeskKeepsItsCaseWhenProcedureIsNoLongerReceivedAnywhere(t *testing.T) {
 	w := newTown(t)
-	w.Load(wardLike("near", "north"))
-	key := w.open("near", "licence")
-	desk := w.checker(w.officer("near:an").WithDesks())
-	received, err := desk.LoadCase(t.Context(), key)
-	Must(t, err)
-	anywhere, unopened := received.Machine, &casefile.Case{District: "ward"}
-	local := &procedure.Machine{Name: anywhere.Name, Open: anywhere.Open}
+	near := Replaced(wardLike("near", "north"), "an: [desk]", "an: [desk, boss]")
+	w.Load(Replaced(near, "boss: [office]", "boss: [office, desk]"))
+	received := w.open("near", "licence")
 
-	for name, c := range map[string]struct {
-		machine          *procedure.Machine
-		file             *casefile.Case
-		isAtDesk, tookIn bool
-	}{
-		"a new application":                         {anywhere, unopened, true, false},
-		"a new application for a local procedure":   {local, unopened, false, false},
-		"its case of a procedure that is now local": {local, received.Case, true, true},
-	} {
-		isAtDesk, err := desk.IsAtDeskOf(t.Context(), "near", "an", c.machine, c.file)
-		Must(t, err)
-		tookIn, err := desk.TookIn(t.Context(), c.machine, c.file)
-		if err != nil || isAtDesk != c.isAtDesk || tookIn != c.tookIn {
-			t.Errorf("%s: IsAtDeskOf = %t, TookIn = %t, %v; want %t, %t",
-				name, isAtDesk, tookIn, err, c.isAtDesk, c.tookIn)
-		}
+	local := Replaced(licence, "by: desk, needs: [owner], issues: receipt", "by: boss, needs: [owner]")
+	w.texts["licence"] = Replaced(local, "version: 1", "version: 2")
+	w.Load(Replaced(ward, "licence: {version: 1}", "licence: {version: 2}"))
+	migrated, err := w.Migrate(t.Context(), engine.Migration{Procedure: "licence", From: 1, To: 2, Reason: "new rules"})
+	Must(t, err)
+	if migrated.Migrated != 1 {
+		t.Fatalf("the case was not migrated: %+v", migrated.Reasons)
+	}
+
+	desk := w.AsOfficer("near", "an").InDistrict("ward")
+	if _, err := desk.Case(t.Context(), received.Case.String()); err != nil {
+		t.Errorf("the desk reads the case that it received: %v", err)
+	}
+	opening := engine.Opening{Procedure: "licence", Command: engine.Command{Input: map[string]any{"owner": "Le Van C"}}}
+	_, err = desk.OpenCase(t.Context(), opening)
+	if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Detail.Code != errs.CodeNotYours {
+		t.Errorf("the desk receives another application: %v, want the refusal %q", err, errs.CodeNotYours)
 	}
 }

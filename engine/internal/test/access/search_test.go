@@ -15,6 +15,8 @@ import (
 
 // See [ward] for who is who.
 
+// A search hands each case to a function that matches it, together with the personal values that the caller may read.
+// The test notes what that function is given. An received the report, and has since lost her role at the desk.
 func TestSearchMatchesOnlyWhatCallerMayLearnOfConfidentialCase(t *testing.T) {
 	w := newTown(t)
 	w.open("ward", "licence")
@@ -49,6 +51,8 @@ func TestSearchMatchesOnlyWhatCallerMayLearnOfConfidentialCase(t *testing.T) {
 	}
 }
 
+// The ward runs the confidential procedure "report", whose request for an opinion is "report--opinion". That request
+// can reach a district of the same province, or one that answers the ward.
 func TestDistrictMayHaveConfidentialCasesOfItsProceduresAndOfRequestsThatItAnswers(t *testing.T) {
 	w := newTown(t)
 	w.Load(hamlet("near") + "province: north")

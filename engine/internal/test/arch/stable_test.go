@@ -57,6 +57,8 @@ func TestStableAPIIsAsListed(t *testing.T) {
 	}
 }
 
+// A stable name must not change or disappear, a new one must be listed, and no stable signature may name a type that
+// can change. Each row breaks one of these rules in a package whose listed API is the type Row.
 func TestStableAPICheckReportsChangedAndLeakedNames(t *testing.T) {
 	const before = "type Row struct{ Due int }"
 	tests := map[string]struct{ code, want string }{

@@ -17,7 +17,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/apicall"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -119,12 +118,13 @@ func TestVoidKeepsReasonsOfAnotherUnitForTenWorkingDays(t *testing.T) {
 }
 
 func TestDayOffDeclaredAfterErasureOfReasonsDoesNotLetCaseBeReopened(t *testing.T) {
+	const sentBack = 3 // the entry in which Chi sends the case back
 	for name, test := range map[string]struct {
 		erases    any // on the day after the period
 		canReopen bool
 	}{
 		"all reasons":       {engine.KeyReason, false},
-		"the reason of one": {3, false},
+		"the reason of one": {sentBack, false},
 		"the applicant":     {engine.ActorApplicant, true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -172,24 +172,30 @@ func TestTransferDoesNotUnlockReasonsOfAnotherUnit(t *testing.T) {
 	wantReasons(c, "ward", id, "Wrong date of birth")
 }
 
+// Chi heads the office that is asked. Her superior Dao gives a reason in the request, which is another unit's reason.
 func TestRequestThatItsParentClosedKeepsReasonsWhileParentCanBeReopened(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})},
 		Replaced(ProcedureTexts["permit"], "within: 5 working days", "within: 30 working days"))
+	withBoard := Replaced(Ward, "units:\n", "units:\n  board: {title: Board, head: dao, officers: {dao: []}}\n")
+	c.Load(Replaced(withBoard, "head: chi,", "parent: board, head: chi,"))
 	id := c.Open("").Case
 	question := map[string]any{"request": "office", "due": "2026-03-09", engine.KeyReason: "Is it sound?"}
 	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, engine.Command{Event: engine.AskRequest, Input: question})))
 	Must(t, c.RunOnce(t.Context()))
+	child := c.Row("ward", id).Children[0].ID
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+	say(c, "ward", "dao", child, engine.Remind, "Answer today")
 	c.Act(id, "withdraw", "an")
 	Must(t, c.RunOnce(t.Context()))
-	child := c.Row("ward", c.Row("ward", id).Children[0].ID)
 
 	// The request's own period ends on 16 March, and the parent's with its due date in April.
-	cases := apicall.Unwrap(c.Engine).Node.Cases
-	for days, want := range map[int]bool{21: true, 60: false} {
-		if got, err := cases.KeepsReasons(t.Context(), child, Monday.AddDate(0, 0, days)); got != want || err != nil {
-			t.Errorf("after %d days, KeepsReasons = %t, %v; want %t", days, got, err, want)
-		}
-	}
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 21)))
+	wantProtected(c, "ward", "chi", child, engine.KeyReason, "(Board)")
+	wantReasons(c, "ward", child, "Answer today")
+
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 60)))
+	Must(t, ErrOf(eraseAs(c, "ward", "chi", child, engine.KeyReason)))
+	wantReasons(c, "ward", child)
 }
 
 func TestHeadCannotEraseReasonsOfAnotherUnitWhileCaseIsOpen(t *testing.T) {

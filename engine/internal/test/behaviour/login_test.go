@@ -154,6 +154,19 @@ func TestChangeOfLoginEndsSessionsAndTokensOnEveryNode(t *testing.T) {
 				if there.accepts(ErrOf(there.access.FindByLogin(t.Context(), "", "an.ho"))) {
 					t.Error("the old login still signs in on the other node")
 				}
+			})
+		}
+	})
+}
+
+func TestChangeOfLoginIsListedInHistoryAndByAudit(t *testing.T) {
+	forEachSQLStore(t, func(t *testing.T, open func(*testing.T) store.Store) {
+		for name, change := range loginChanges(wardWithLogins) {
+			t.Run(name, func(t *testing.T) {
+				s := open(t)
+				here := newSignOnNode(t, s)
+				here.Load(wardWithLogins)
+				Must(t, change(here.City))
 
 				district := "ward"
 				if name == "merger" {
@@ -246,6 +259,8 @@ func TestChangeOfLoginEndsInvitationsAndServiceTokensThatOfficerIssued(t *testin
 	want(false)
 }
 
+// After a merger, a change of login is appended first to the city's log and then to the former ward's. Here the second
+// append fails.
 func TestChangeOfLoginThatReachesOnlySuccessorsLogEndsSessionFromBeforeMerger(t *testing.T) {
 	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	n := newSignOnNode(t, faulty)

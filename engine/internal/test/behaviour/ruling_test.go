@@ -49,6 +49,7 @@ func isRefusedWith(err error, code casefile.Code) bool {
 	return ok && refused.Detail.Code == code
 }
 
+// The ruling excuses all of Tuesday, which has 8 working hours.
 func TestExcusedDelayStaysExcusedAfterCaseIsReopenedAndReasonIsErased(t *testing.T) {
 	l := newLed(t)
 	l.MustDo(l.id, "withdraw", "an", time.Time{})

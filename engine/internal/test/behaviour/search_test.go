@@ -214,28 +214,29 @@ func TestSearchRecordsOnlyTheCasesOfItsPageInAccessLog(t *testing.T) {
 	}
 }
 
+// The exact name comes first, then names with the same marks, and then the rest. Among equals, the newest is first.
 func TestSearchForPartOfNameListsSameMarksFirst(t *testing.T) {
 	c := VirtualCity(t)
-	var ids []string
+	nameOf := map[string]string{}
 	for i, name := range []string{"Hùng", "Nguyễn Văn Hùng", "Trần Văn Hưng", "LÊ VĂN HÙNG", "Phạm Văn Hưng"} {
 		o := PermitOpening("")
 		o.Applicant, o.Input["name"], o.At = "", name, Monday.Add(time.Duration(i+1)*time.Second)
 		result, err := c.OpenCase(t.Context(), o)
 		Must(t, err)
-		ids = append(ids, result.Case)
+		nameOf[result.Case] = name
 	}
 
-	for text, want := range map[string][]int{
-		"Hùng":     {0, 3, 1, 4, 2},
-		"văn hùng": {3, 1, 4, 2},
-		"van hung": {4, 3, 2, 1},
+	for text, want := range map[string][]string{
+		"Hùng":     {"Hùng", "LÊ VĂN HÙNG", "Nguyễn Văn Hùng", "Phạm Văn Hưng", "Trần Văn Hưng"},
+		"văn hùng": {"LÊ VĂN HÙNG", "Nguyễn Văn Hùng", "Phạm Văn Hưng", "Trần Văn Hưng"},
+		"van hung": {"Phạm Văn Hưng", "LÊ VĂN HÙNG", "Trần Văn Hưng", "Nguyễn Văn Hùng"},
 	} {
-		var got []int
+		var got []string
 		for _, id := range paged(c, view.Query{Text: text}, 1) {
-			got = append(got, slices.Index(ids, id))
+			got = append(got, nameOf[id])
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("a search for %q lists the cases in the order %v, want %v", text, got, want)
+			t.Errorf("a search for %q lists %q, want %q", text, got, want)
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,5 +22,22 @@ func TestTimelineAttributesWaitForOpinionToAskedOffice(t *testing.T) {
 	}
 	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Overrun != 0 {
 		t.Errorf("the lane of the office is %+v", office)
+	}
+}
+
+// An asks for an optional opinion, so the case stays in her step while she waits.
+func TestTimelineDoesNotShowWaitForOpinionAsOfficersWork(t *testing.T) {
+	c := VirtualCity(t)
+	id := c.Open("").Case
+	Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+	question := map[string]any{"request": "office", engine.KeyReason: "Is it sound?"}
+	ask := engine.Command{Event: engine.AskRequest, Input: question}
+	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, ask)))
+	Must(t, c.RunOnce(t.Context()))
+	Must(t, c.Advance(t.Context(), Monday.Add(2*time.Hour)))
+
+	segments := c.CaseOf("ward", id).Timeline.Segments
+	if len(segments) != 2 || segments[0].Kind != view.SegmentHeld || segments[1].Kind != view.SegmentWaiting {
+		t.Errorf("the segments are %+v, want an hour of work and then a wait", segments)
 	}
 }

@@ -24,6 +24,16 @@ func figuresOfStep(a *attribution.Breakdown, step string) (lines []string) {
 	return lines
 }
 
+// amountsOfCase returns the figure that is about the whole case, and about no single step or party.
+func (w *ward) amountsOfCase() attribution.Amounts {
+	for _, f := range attribution.Of(w.history()).Figures() {
+		if f.Step == "" && f.Party == (attribution.Party{}) {
+			return f.Amounts
+		}
+	}
+	return attribution.Amounts{}
+}
+
 func TestOnTimeRateIncludesOnlyApplicationsWithDueDateThatAreLateOrResolved(t *testing.T) {
 	const task = `language: 1
 procedure: licence
@@ -60,7 +70,8 @@ states:
 	}
 }
 
-// Roads answers after 80 hours, which makes the case late. The province is closed for 8 of those hours.
+// Roads has 24 hours and answers after 80, which makes the case late. The province is closed for 8 of those hours, so
+// its roads office is 48 hours late.
 func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
 	t.Run("in the ward", func(t *testing.T) {
 		w := newWard(t, licence, wardFile)
@@ -68,8 +79,8 @@ func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
 		a := attribution.Of(w.history())
 		wantLines(t, figuresOfStep(a, ""), "all: 1 counted, 1 over, 0 hours")
 		wantLines(t, figuresOfStep(a, "opinions"), "")
-		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), "")
-		if got := a.Rows[2].ChargesElsewhere(); len(got) > 0 {
+		wantLines(t, figuresOfStep(requestOf(t, a, "roads").Breakdown, ""), "")
+		if got := rowOf(t, a, "opinions").ChargesElsewhere(); len(got) > 0 {
 			t.Errorf("the charges of other districts are %v, want none", got)
 		}
 	})
@@ -80,8 +91,8 @@ func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
 		a := attribution.Of(w.history())
 		wantLines(t, figuresOfStep(a, ""), "all: 1 counted, 0 over, 0 hours")
 		wantLines(t, figuresOfStep(a, "opinions"), "")
-		wantLines(t, figuresOfStep(a.Requests[1].Breakdown, ""), "all: 1 counted, 1 over, 0 hours")
-		got := a.Rows[2].ChargesElsewhere()
+		wantLines(t, figuresOfStep(requestOf(t, a, "roads").Breakdown, ""), "all: 1 counted, 1 over, 0 hours")
+		got := rowOf(t, a, "opinions").ChargesElsewhere()
 		if len(got) != 1 || nameOf(got[0].Party) != "Roads office" || hours(got[0].Time) != "48" {
 			t.Errorf("the charges of other districts are %v, want 48 hours of the roads office", got)
 		}
@@ -104,17 +115,20 @@ func TestUnitWhoseReturnRepeatsStepOfAnotherOfficeCountsInThatStep(t *testing.T)
 		"all: 1 counted, 1 over, 3 hours\nboard: 1 counted, 1 over, 3 hours")
 }
 
+// The case was received on paper 80 working hours before it is entered, which is at hour -78. It is late at hour 15,
+// but adds only those 80 hours to the figures, and no case.
 func TestCaseFromBacklogIsNotComparedBetweenDistricts(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("2 em open\n2 em correction.received_earlier stated=-78 reason\n15")
 	wantLines(t, figuresOfStep(attribution.Of(w.history()), ""), "backlog: 0 counted, 0 over, 80 hours")
 }
 
+// Binh is due at hour 36, and so is 64 hours late at hour 100. The chair excuses 16 of them, which is a quarter.
 func TestExcusedDelayDoesNotCountAgainstDistrict(t *testing.T) {
 	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + "\n100 chair rule from=10 to=26 reason") // 16 of the 64 hours over
-	want := attribution.Amounts{Count: 1, Over: 750_000, Excused: 250_000}
-	if got := attribution.Of(w.history()).Figures()[0].Amounts; got != want {
+	w.play(reachesBinh + "\n100 chair rule from=10 to=26 reason")
+	want := attribution.Amounts{Count: 1, Over: attribution.Whole * 3 / 4, Excused: attribution.Whole / 4}
+	if got := w.amountsOfCase(); got != want {
 		t.Errorf("the case counts as %+v, want %+v", got, want)
 	}
 }
@@ -139,13 +153,14 @@ func TestUnitCountsOnceInStepUnlessAnotherUnitIssuedOutcomeForIt(t *testing.T) {
 	}
 }
 
+// At hour 40 Binh is 4 hours late, but the case is not due until hour 88.
 func TestHarmlessOverrunIsReportedWithoutGrounds(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n40")
 	a := attribution.Of(w.history())
 	hasParts := func(row *attribution.Row) bool { return len(row.Parts) > 0 }
 	if !slices.ContainsFunc(a.Rows, hasParts) || slices.ContainsFunc(a.ReportedRows(), hasParts) {
-		t.Errorf("of the grounds %v, %v are reported; want none", a.Rows[1].Parts, a.ReportedRows()[1].Parts)
+		t.Error("want grounds for the overrun in the breakdown, but none in its reported rows")
 	}
 }
 
@@ -164,7 +179,7 @@ func TestCaseCountsAsRefusedIfItLeavesApplicantWithoutResult(t *testing.T) {
 	} {
 		w := newWard(t, licence, wardFile)
 		w.play(reachesBinh + "\n" + c.story)
-		if got := attribution.Of(w.history()).Figures()[0].Refused; got != c.want {
+		if got := w.amountsOfCase().Refused; got != c.want {
 			t.Errorf("%s counts as %d refused, want %d", c.name, got, c.want)
 		}
 	}

@@ -13,7 +13,18 @@ import (
 
 // See [ward.play] and [describe] for the notation of stories and breakdowns.
 
-// The step has 32 hours, and reaches Land at hour 4. Cuc is away on the hours 40 to 48.
+// rowOf returns the first row of a step in a breakdown.
+func rowOf(t *testing.T, a *attribution.Breakdown, step string) *attribution.Row {
+	t.Helper()
+	i := slices.IndexFunc(a.Rows, func(row *attribution.Row) bool { return row.Step == step })
+	if i < 0 {
+		t.Fatalf("the breakdown has no row for the step %q", step)
+	}
+	return a.Rows[i]
+}
+
+// The step has 32 hours, and reaches Land at hour 4. Cuc is away on the hours 40 to 48. The line "binh late 8" says
+// that Binh is charged 8 hours of the overrun, on the ground that he was late.
 func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 	grounds := map[attribution.Ground]string{
 		attribution.Late: "late", attribution.Unfinished: "unfinished", attribution.SentBack: "sent back",
@@ -53,7 +64,7 @@ func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 			w.play("0 em open\n0 em claim\n4 em pass unit=land\n" + c.story)
 
 			var got []string
-			for _, part := range attribution.Of(w.history()).Rows[1].Parts {
+			for _, part := range rowOf(t, attribution.Of(w.history()), "examine").Parts {
 				ground := grounds[part.Ground]
 				if part.Ground == attribution.Unattended {
 					ground = string(part.Span.Reason)
@@ -66,6 +77,8 @@ func TestOverrunIsExplainedOnceForEachPartyAndGround(t *testing.T) {
 	}
 }
 
+// The line "examine 36" says that the overrun of that step began at hour 36: the step reaches Land at hour 4, and has
+// 32 hours. A request of hour 14 has 24 hours. The row of a gap has no step.
 func TestRowSaysWhenItsOverrunBegan(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
 		{"a late officer", reachesBinh + "\n44", "examine 36"},
@@ -99,61 +112,88 @@ func TestRowSaysWhenItsOverrunBegan(t *testing.T) {
 	}
 }
 
-// The step reaches Land at hour 4, and Binh claims it at hour 6. He is 4 hours late when Cuc takes over for an hour.
-func TestTimeAndChargesAreRecordedForEachSpanTurnAndOfficer(t *testing.T) {
+// In lateHandover, the step reaches Land at hour 4, and has 32 hours. Binh claims it at hour 6, and so takes over the
+// queue's due date, hour 36. He is 4 hours late when Cuc takes over for an hour. The step's fifth hour of overrun is
+// charged to Land's queue.
+const lateHandover = "2 em open\n4 em pass unit=land\n6 binh claim\n40 an assign officer=cuc\n41"
+
+func TestChargedTimeIsLastPartOfItsSpan(t *testing.T) {
 	w := newWard(t, licence, wardFile)
-	w.play("2 em open\n4 em pass unit=land\n6 binh claim\n40 an assign officer=cuc\n41")
+	w.play(lateHandover)
 	h := w.history()
 	a := attribution.Of(h)
-	row := a.Rows[1]
 
 	var got []string
-	for _, span := range row.Spans {
-		got = append(got, fmt.Sprintf("span of %s: %s charged from %s",
+	for _, span := range rowOf(t, a, "examine").Spans {
+		got = append(got, fmt.Sprintf("%s: %s charged from hour %s",
 			nameOf(span.Party), hours(span.Overrun), workingHour(h, a.OverAt(span))))
 	}
-	for _, turn := range row.Turns {
-		got = append(got, fmt.Sprintf("turn of %s: %s queued, %s late",
-			nameOf(turn.Holder), hours(row.QueuedIn(turn)), hours(turn.Late())))
+	wantLines(t, got, `
+		land: 1 charged from hour 5
+		binh: 4 charged from hour 36
+		cuc: 0 charged from hour never`)
+}
+
+// Nobody claims the desk's step, so no officer takes over its time in the queue.
+func TestTurnIncludesTimeInQueueThatItsOfficerTookOver(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(lateHandover)
+
+	var got []string
+	for _, row := range attribution.Of(w.history()).Rows {
+		for _, turn := range row.Turns {
+			got = append(got, fmt.Sprintf("%s: %s taken over, %s late",
+				nameOf(turn.Holder), hours(row.QueuedIn(turn)), hours(turn.Late())))
+		}
 	}
-	for _, visit := range a.Visits[1:] {
+	wantLines(t, got, `
+		desk: 0 taken over, 0 late
+		binh: 2 taken over, 4 late
+		cuc: 0 taken over, 0 late`)
+}
+
+func TestVisitSaysHowLongEachOfficerHeldCase(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(lateHandover)
+	h := w.history()
+
+	var got []string
+	for _, visit := range attribution.Of(h).Visits {
 		for _, held := range visit.Holdings {
-			got = append(got, fmt.Sprintf("%s held it for %s until %s, %s charged",
+			got = append(got, fmt.Sprintf("%s held it for %s until hour %s, %s charged",
 				nameOf(held.Officer), hours(held.Held), workingHour(h, held.Until), hours(held.Overrun)))
 		}
 	}
 	wantLines(t, got, `
-		span of land: 1 charged from 5
-		span of binh: 4 charged from 36
-		span of cuc: 0 charged from never
-		turn of binh: 2 queued, 4 late
-		turn of cuc: 0 queued, 0 late
-		binh held it for 34 until 40, 4 charged
-		cuc held it for 1 until 41, 0 charged`)
-	if queue := a.Rows[0]; queue.QueuedIn(queue.Turns[0]) != 0 {
-		t.Error("the desk's queue, which no officer took over, counts as time before a claim")
-	}
+		binh held it for 34 until hour 40, 4 charged
+		cuc held it for 1 until hour 41, 0 charged`)
 }
 
-// The step has 32 hours, and reaches Land at hour 4.
+// The step has 32 hours, and reaches Land at hour 4, so its limit is reached at hour 36. An officer who is assigned the
+// case gets 32 hours of their own. Each story ends at the hour from which SteadyFor counts.
 func TestChargesAreSteadyUntilSomebodyNewIsCharged(t *testing.T) {
-	const twoLosses = "14 binh claim\n24 an assign officer=cuc\n" // of 10 hours each
+	// Land loses 10 hours in the queue, and 10 in Binh's unfinished turn. They pay for the hours 36 to 46 and 46 to 56.
+	const twoLosses = "14 binh claim\n24 an assign officer=cuc\n"
+	const forever = math.MaxInt64
 
 	for _, c := range []struct {
 		name, story string
 		want        time.Duration
 	}{
-		{"the holder's date", "4 binh claim\n10", 26 * time.Hour},
-		{"the holder is late already", "4 binh claim\n40", math.MaxInt64},
+		{"until Binh is due", "4 binh claim\n10", (36 - 10) * time.Hour},
+		{"Binh is late already", "4 binh claim\n40", forever},
 		{"the case has just been released", "4 binh claim\n10 binh release", 0},
 		{
-			"the step's limit comes before the holder's date",
-			"4 binh claim\n14 an assign officer=cuc\n20", 16 * time.Hour,
+			"until the step's limit, before Cuc is due",
+			"4 binh claim\n14 an assign officer=cuc\n20", (36 - 20) * time.Hour,
 		},
-		{"the holder's date, if no loss is left to pay", "4 binh claim\n10 an assign officer=cuc\n38", 4 * time.Hour},
-		{"the first loss is used up", twoLosses + "40", 6 * time.Hour},
+		{
+			"until Cuc is due, if no loss is left to pay",
+			"4 binh claim\n10 an assign officer=cuc\n38", (42 - 38) * time.Hour,
+		},
+		{"until the first loss is used up", twoLosses + "40", (46 - 40) * time.Hour},
 		{"the second is about to be charged", twoLosses + "46", 0},
-		{"the second is used up", twoLosses + "49", 7 * time.Hour},
+		{"until the second is used up", twoLosses + "49", (56 - 49) * time.Hour},
 	} {
 		w := newWard(t, licence, wardFile)
 		w.play("0 em open\n0 em claim\n4 em pass unit=land\n" + c.story)
@@ -171,7 +211,8 @@ func TestBriefReturnForNothingIsFreeExceptInSendersOwnNewTurn(t *testing.T) {
 	w.wantStep("sign 18/16: board 2")
 }
 
-// Binh gets the case at hour 4, and has 32 hours.
+// Binh gets the case at hour 4, and has 32 hours. In the longer story he is 8 hours late when the chair forwards the
+// case. Works then uses 36 hours, all beyond the limit: Land's unfinished turn pays for 32, and Hai's for the other 4.
 func TestUnfinishedTurnIsLostUpToItsDueDateAsSoonAsItIsGivenUp(t *testing.T) {
 	for story, want := range map[string]string{
 		"30 binh release\n44": "examine 40/32: binh 8",
@@ -205,7 +246,10 @@ func TestReleasedTurnIsNoLongerLostOnceItsOfficerIsTheOnlyOneLeft(t *testing.T) 
 	w.wantStep("examine 41/32: land 9")
 }
 
-// Binh has the case from hour 4 to 34. The 6 hours in the queue are within a quarter of the limit, and so are free.
+// Binh gives up his turn after 30 hours, at hour 34, and the case lies in the queue for 6. From hour 40 it is
+// suspended, so no more time counts. Binh takes his turn back at hour 41, and it is his head who ends it at hour 42. So
+// the 4 hours of excess are not charged to Binh. Nor are they charged to Land, because its 6 hours in the queue are
+// within a quarter of the limit.
 func TestTurnThatIsTakenBackDuringSuspensionIsNotLost(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
@@ -217,7 +261,8 @@ func TestTurnThatIsTakenBackDuringSuspensionIsNotLost(t *testing.T) {
 	w.wantStep("examine 36/32: procedure 4")
 }
 
-// Minh gives the request up after 22 of its 24 hours, and takes it back only after the case has gone on without it.
+// Minh gives the request up after 22 of its 24 hours, and takes it back only after the case has gone on without it. The
+// wait lasts from hour 14 to 41, which is 3 hours too long.
 func TestClaimOfRequestDoesNotChangeChargesForWaitThatHasEnded(t *testing.T) {
 	w := newWard(t, licence, edited(wardFile, "minh: [roads]", "minh: [roads], nam: [roads]"))
 	w.play(reachesBinh + `
@@ -233,6 +278,8 @@ func TestClaimOfRequestDoesNotChangeChargesForWaitThatHasEnded(t *testing.T) {
 }
 
 // The chair's first return, after 15 hours, changes nothing. The second, from another step, gets the area corrected.
+// Binh takes 30, 6 and 10 hours. The second round is 4 hours over the limit, which the board bears, and Land bears the
+// third.
 func TestEachReturnIsChargedOnItsOwnEvidence(t *testing.T) {
 	signersStamp := edited(licenceWithArea, "owner: clerk", "owner: signer",
 		"      issue:", "      undo: {title: Undo, needs: [reason], sends_back: true, to: examine}\n      issue:")
@@ -254,7 +301,8 @@ func TestVisitsToUnreachableOfficeHaveOwnRowsButShareStepsLimit(t *testing.T) {
 	w.wantStep("tax 10/24\ntax 17/24: procedure 3")
 }
 
-// Binh is 10 hours late when he gets 16 more, of which 6 are then left. He has used 3 of those.
+// Binh is 10 hours late when he gets 16 more, of which 6 are then left. He has used 3 of those. So he has had the case
+// for 97 hours, and all but the 10 late ones count as allowed.
 func TestLateTurnShowsNoChargedTimeAsAllowed(t *testing.T) {
 	w := newWard(t, edited(licence, "32 working hours", "84 working hours"), wardFile)
 	w.play(reachesBinh + "\n98 binh prolong reason\n101")

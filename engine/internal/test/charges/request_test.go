@@ -14,6 +14,18 @@ import (
 
 // See [ward.play] and [describe] for the notation of stories and breakdowns.
 
+// requestOf returns the first request with the given name in a breakdown.
+func requestOf(t *testing.T, a *attribution.Breakdown, name string) *attribution.Request {
+	t.Helper()
+	for _, request := range a.Requests {
+		if request.Name == name {
+			return request
+		}
+	}
+	t.Fatalf("the breakdown has no request %q", name)
+	return nil
+}
+
 // consults asks both offices at hour 14, and Fire answers in time.
 const consults = reachesBinh + `
 	14 binh consult
@@ -353,6 +365,7 @@ func TestRequestsAffectStepsThatAwaitThemAndLaterStepsWithExcess(t *testing.T) {
 	}
 }
 
+// The line "fire 14-18" says that the request to Fire lasted from hour 14 to 18. The second story continues the first.
 func TestRequestEndsWithItsAnswerOrWithVoidOfItsParent(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	for _, c := range []struct{ story, want string }{
@@ -381,6 +394,8 @@ func TestBreakdownIsIncompleteIfAnyAwaitedRequestCannotBeRead(t *testing.T) {
 	}
 }
 
+// Binh refers the step "tax" to Roads, but this database has no journal of that request. Roads then counts as an
+// outside body.
 func TestRequestThatNeverArrivedAffectsItsStepButHasNoWaitOfItsOwn(t *testing.T) {
 	w := newWard(t, licenceAtRoads, wardFile)
 	w.play(reachesBinh + "\n14 binh refer\n20")
@@ -389,7 +404,7 @@ func TestRequestThatNeverArrivedAffectsItsStepButHasNoWaitOfItsOwn(t *testing.T)
 
 	a := attribution.Of(h)
 	wantLines(t, a.StepsAffectedByRequests(), "tax")
-	if wait := a.Requests[0].Wait; wait != nil {
+	if wait := requestOf(t, a, "tax").Wait; wait != nil {
 		t.Errorf("the time of an outside body is the wait %+v", wait)
 	}
 }

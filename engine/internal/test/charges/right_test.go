@@ -75,7 +75,8 @@ func TestRulingCannotBeginInReplacedCaseThatCannotBeRead(t *testing.T) {
 	}
 }
 
-// Pho is above Land only, and the chair is above all.
+// Pho is above Land only, and the chair is above all. Each line has the hours, step and reason of a span, and the heads
+// who may rule on it. The desk's 4 hours are charged to Land, and 4 of Land's to Works.
 func TestSpanMayBeExcusedOnlyByHeadAboveBothItsOriginalAndItsRuledParty(t *testing.T) {
 	w := newWard(t, licence, wardWithEconomy)
 	w.play(reachesBinh + `
@@ -104,7 +105,8 @@ func TestSpanMayBeExcusedOnlyByHeadAboveBothItsOriginalAndItsRuledParty(t *testi
 		0 sign held []`)
 }
 
-// Binh has the case on the hours 4 to 10. Land is then succeeded by Estates, which An heads too.
+// Binh has the case on the hours 4 to 10. Land is then succeeded by Estates, which An heads too. The time stays the own
+// time of Binh and of his head, but no longer of his colleague Cuc. Pho is above both units.
 func TestRightsOverTimeOfDissolvedUnitFollowItsSuccessor(t *testing.T) {
 	w := newWard(t, licence, wardWithEconomy)
 	w.play(reachesBinh + "\n10 binh submit")

@@ -9,7 +9,7 @@ import (
 
 // See [ward.play] for the notation of stories.
 
-// Binh, the chair and Kim are each 10 hours late.
+// Binh, the chair and Kim are each 10 hours late. Fractions are millionths, so one of the three is rounded up.
 func TestFractionsOfEqualSharesAddUpToWhole(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n46 binh submit\n72 chair sign\n90 kim issue")

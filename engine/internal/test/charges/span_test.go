@@ -38,6 +38,7 @@ func TestPeriodsAreClippedToRangeExceptThatUnresolvedCaseGoesOn(t *testing.T) {
 	}
 }
 
+// A breakdown counts whole seconds, so a millisecond after the handover is still the moment of the handover.
 func TestSpanBeforeHandoverIsThatOfFormerHolder(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n10 an assign officer=cuc\n14")

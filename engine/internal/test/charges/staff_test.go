@@ -34,7 +34,8 @@ func TestPostIsVacantWithoutPresentOfficerButUnfilledOnlyWithoutAny(t *testing.T
 	}
 }
 
-// Binh's leave on Wednesday, which is the hours 16 to 24, is entered at noon.
+// Binh's leave on Wednesday, which is the hours 16 to 24, is entered at noon. That is hour 20, so the ruling excuses
+// his last hour on Tuesday and 4 on Wednesday, and the other 3 stay with Land. See [ward.wantSpans] for the notation.
 func TestRulingOnOfficersTimeCoversLeaveOnlyUntilItWasEntered(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n20")

@@ -6,6 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
 
+// See [ward.play] for the notation of stories.
+
 // The case reaches Land at hour 4. It is due at hour 88, and the request is taken back at hour 100.
 func TestWaitForNeedlessDocumentsIsTheTimeOfWhoeverAsked(t *testing.T) {
 	const inQueue = "0 em open\n4 em pass unit=land\n"

@@ -101,7 +101,9 @@ func TestAssignmentDuringWaitForApplicantOutlastsWait(t *testing.T) {
 	}
 }
 
-// Binh gets the step on Monday at 13:00. Four working days give him 36 hours, and eight give him 68.
+// Binh gets the step on Monday at 13:00. Four working days give him 36 hours, and eight give him 68. A wait of 6 hours
+// moves his due date from hour 40 to 46, or from 72 to 78. A return on Tuesday gives four new days, which end on Monday
+// at hour 88.
 func TestTurnInDaysResumesAfterWaitForApplicant(t *testing.T) {
 	const taken = "0 em open large=false\n4 em pass unit=land\n4 binh claim\n"
 	procedure := edited(licence,
@@ -460,7 +462,8 @@ func (w *ward) decideUnder() func(edition, hour int, cmd decider.Command) *histo
 	}
 }
 
-// The step reaches Land at hour 7, an hour before closing time, and Binh claims it on the next morning.
+// The step reaches Land at hour 7, an hour before closing time, and Binh claims it on the next morning. Under edition 8
+// of the rules, his claim at hour 9 gives him that one hour again.
 func TestEdition8GivesNewTurnInSameDayStepMinutesOfFirst(t *testing.T) {
 	w := newWard(t, edited(licence, "32 working hours", "same day"), wardFile)
 	decide := w.decideUnder()
@@ -490,7 +493,9 @@ func TestCaseOpenDuringUpgradeKeepsItsDueDateUntilItsNextTurn(t *testing.T) {
 	wantDueAt(t, decide(8, 50, assign("an")), 82)
 }
 
-// The step has 32 hours, and reaches Binh at hour 5. A release or leave stops his clock. Cuc is away from 16 to 24.
+// The step has 32 hours, and reaches Binh at hour 5. A release or leave stops his clock. Cuc is away from 16 to 24. So
+// Binh is due at hour 37, and whoever is assigned the case at hour 14 is due at 46. Each hour for which the clock stops
+// adds one.
 func TestTurnDueIsDateOfLastTurnInPeriod(t *testing.T) {
 	for _, c := range []struct {
 		name, story string
@@ -519,20 +524,25 @@ func TestTurnDueIsDateOfLastTurnInPeriod(t *testing.T) {
 	}
 }
 
-// Roads gets the step at hour 14, and has 24 hours for it.
+// Roads gets the step at hour 14, and has 24 hours for it. A change of officer in Land does not interrupt that turn.
 func TestStepAtAnotherOfficeIsTurnOfThatOffice(t *testing.T) {
 	for hour, want := range map[string]string{"24": "roads 10/24", "44": "roads 30/24"} {
 		w := newWard(t, licenceAtRoads, wardFile)
 		w.play(reachesBinh + "\n14 binh refer\n16 an assign officer=cuc\n" + hour + " minh assess in=tax")
+		wantLines(t, turnsOf(attribution.Of(w.history()), "tax"), want)
+	}
+}
 
-		a := attribution.Of(w.history())
-		wantLines(t, turnsOf(a, "tax"), want)
-		if got := a.Rows[2].Turns[0].Holder.Request; got != a.Requests[0].Number {
-			t.Errorf("the turn is in the request %q, want %q", got, a.Requests[0].Number)
-		}
-		if got := a.StepsRequestsIn(&a.Spans[0]); len(got) > 0 {
-			t.Errorf("the desk's step is done through the requests %v", got)
-		}
+func TestOnlyStepAtAnotherOfficeIsLinkedToItsRequest(t *testing.T) {
+	w := newWard(t, licenceAtRoads, wardFile)
+	w.play(reachesBinh + "\n14 binh refer\n24 minh assess in=tax")
+	a := attribution.Of(w.history())
+
+	if got, want := rowOf(t, a, "tax").Turns[0].Holder.Request, requestOf(t, a, "tax").Number; got != want {
+		t.Errorf("the turn of Roads is in the request %q, want %q", got, want)
+	}
+	if got := a.StepsRequestsIn(rowOf(t, a, "check").Spans[0]); len(got) > 0 {
+		t.Errorf("the desk's step is done through the requests %v", got)
 	}
 }
 

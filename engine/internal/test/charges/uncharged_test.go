@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// See [ward.play] for the notation of stories.
+
 // The case has 40 hours, although its steps have 8, 32, 16 and 8. Nobody misses a due date of their own.
 func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 	procedure := edited(licence, "88 working hours", "40 working hours", "stops: [lacking, ", "stops: [")
