@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/net/html"
+	"golang.org/x/net/html/atom"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
@@ -102,6 +104,39 @@ func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.
 	b, site := act.browse(&user)
 	b.Open(site + "/cases/" + number)
 	b.Inspect("picture-loop")
+}
+
+// The case has 4 hours from 10:00, so at 16:00 it is an hour late. Every step is still within its limit.
+func TestLateCaseThatIsChargedToNobodySaysWhatHappenedWithoutUnfolding(t *testing.T) {
+	act := newFixtureWith(t, strings.Replace(permit, "5 working days", "4 working hours", 1))
+	number := act.fileCase("Trần Thị Nở")
+	act.moveAt(1, number, "an", "submit")
+	act.moveAt(2, number, "chi", "send_back")
+	act.check(act.Advance(t.Context(), hoursOn(7)))
+
+	const want = "Nobody in particular: 1 h. Returned once by Phạm Chi (“Thiếu bản vẽ”); " +
+		"doing “Check it, submit for signature” again took 4 h."
+	for _, reader := range []string{"binh", "chi"} {
+		page := parsePage(act.getInEnglish(reader, "/cases/"+number))
+		if got := textOutsideDetails(page); !strings.Contains(got, want) {
+			t.Errorf("%s does not see %q in:\n%s", reader, want, got)
+		}
+	}
+	act.expect(act.getInEnglish("an", "/cases?missed_in=2026-11"), http.StatusOK,
+		"Nobody is charged; the case's page says what happened")
+}
+
+// textOutsideDetails returns the text in n that is not inside any <details> element.
+func textOutsideDetails(n *html.Node) (text string) {
+	if n.Type == html.TextNode {
+		return n.Data
+	}
+	for child := range n.ChildNodes() {
+		if child.DataAtom != atom.Details {
+			text += textOutsideDetails(child)
+		}
+	}
+	return text
 }
 
 func TestTimelineCountsTimeCaseWasWronglyClosedAsOverrunOfUnitThatClosedIt(t *testing.T) {

@@ -115,6 +115,25 @@ func TestOverviewChatSummaryAndExcelExportReportSameOverdueCase(t *testing.T) {
 	)
 }
 
+// Both cases are signed in time, but after their original due date. One waited for the applicant. The other
+// should have been accepted by Wednesday evening, and was accepted on Friday.
+func TestWorkbookCountsLateAcceptanceAmongPostponements(t *testing.T) {
+	const day = 24
+	act := newFixtureWith(t, strings.Replace(permit, "stops: [done]", "paused_in: [supplement], stops: [done]", 1))
+	waited, acceptedLate := act.fileCase("Trần Thị Nở"), act.fileCase("Lê Văn Tám")
+	act.moveAt(0, waited, "an", "submit")
+	act.moveAt(0, waited, "chi", "send_back")
+	act.moveAt(0, waited, "an", "ask")
+	act.moveAt(4*day, acceptedLate, "an", "submit")
+	act.moveAt(9*day, waited, "an", "bring")
+	act.moveAt(9*day, waited, "an", "submit")
+	act.moveAt(9*day, waited, "chi", "sign")
+	act.moveAt(14*day, acceptedLate, "chi", "sign")
+
+	const postponed, ofThoseAcceptedLate = "2", "1"
+	act.expectSheet("2026-11", "Totals", "Total|2|2|0|2|0|0|0|0|"+postponed+"|"+ofThoseAcceptedLate+"|0|0")
+}
+
 // expectSheet fails unless a sheet of the ward's English workbook has each row in want. Cells are separated by "|".
 func (act *fixture) expectSheet(period, sheet string, want ...string) {
 	act.t.Helper()
