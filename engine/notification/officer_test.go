@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // newWarnedCases returns two cases that An has claimed. The clock shows 09:00 on Monday 9 March, the day on which they
@@ -67,6 +68,52 @@ func TestSubstituteGetsDueDateWarningIssuedBeforeAssigneeWentOnLeave(t *testing.
 	c, _, _ := newWarnedCases(t)
 	c.Load(WardWithMail + `leave: [{officer: an, from: "2026-03-09", to: "2026-03-09", substitute: binh}]`)
 	c.expect(10*time.Minute, "binh:due")
+}
+
+// Chi is the only signer, and her step is due on Tuesday. She gets the case on Wednesday. If her head assigns it, she
+// has until Thursday evening. If she claims it, she keeps the date that she has missed.
+func TestOnlyOfficerWhomHeadAssignsLateIsNotCalledLateInListOrDigest(t *testing.T) {
+	for name, isAssigned := range map[string]bool{"assigned": true, "claimed": false} {
+		t.Run(name, func(t *testing.T) {
+			c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+			c.Load(Replaced(WardWithMail, "head: chi", "head: an"))
+			id := c.OpenWithContact("")
+			c.Act(id, "pass", "binh")
+			Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
+			if isAssigned {
+				c.assign(id, "chi")
+			} else {
+				c.Act(id, engine.Claim, "chi")
+			}
+			c.Take()
+
+			thursday := Monday.AddDate(0, 0, 3)
+			Must(t, c.Advance(t.Context(), thursday))
+			var told string
+			for _, n := range c.Take() {
+				if n.To.Officer == "chi" {
+					told += n.Subject + "\n" + n.Text
+				}
+			}
+			isCalledLate := strings.Contains(strings.ToLower(told), "chậm")
+			if isCalledLate == isAssigned || strings.Contains(told, "Hạn 17:00 thứ năm 05/03") != isAssigned {
+				t.Errorf("Chi is told:\n%s", told)
+			}
+
+			late := c.CaseIDs(view.Query{Officer: "chi", Report: view.ReportFilter{StepLate: true}})
+			if (len(late) == 0) != isAssigned {
+				t.Errorf("the list of Chi's late steps is %v", late)
+			}
+			worklist, err := c.Cases(t.Context(), view.Query{Mine: "chi"})
+			Must(t, err)
+			cal, err := c.Calendar(t.Context(), "")
+			Must(t, err)
+			status := worklist.Cases[0].SLAStatus(cal, thursday)
+			if headline := status.Headline.In("en"); strings.HasPrefix(headline, "Step late") == isAssigned {
+				t.Errorf("Chi's worklist says %q", headline)
+			}
+		})
+	}
 }
 
 func TestOfficerIsNotifiedWhenSupplementArrives(t *testing.T) {
