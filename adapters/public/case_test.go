@@ -32,6 +32,25 @@ func TestCasePageTellsApplicantWhatToBringAndByWhen(t *testing.T) {
 	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is overdue").expectNone("is being processed")
 }
 
+// The desk should accept the application on Monday 16 November, so that it would be due on the 18th. It accepts on
+// Thursday, and tells the applicant Monday the 23rd.
+func TestApplicantSeesOnlyDueDateThatTheyWereGivenAfterLateAcceptance(t *testing.T) {
+	acceptedFirst := strings.NewReplacer(
+		"within: 2 working days", "within: 2 working hours",
+		"5 working days, starts: [examine], paused_in: [supplement]", "2 working days, starts: [sign]",
+	).Replace(permit)
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": acceptedFirst})
+	receipt := f.receive("Đỗ Minh")
+	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 3)))
+	f.transition(receipt.Number, "an", "submit", nil)
+
+	if got := f.read(receipt.Number).OriginalDue.LastDay.String(); got != "2026-11-18" {
+		t.Fatalf("the office's original due date is %s, want 2026-11-18", got)
+	}
+	f.visit("").scan(receipt).expect(http.StatusOK, "23/11").expectNone("18/11", "Ngày hẹn trước là")
+}
+
 func TestLateCaseWithStoppedTimerShowsOriginalDueDate(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "stops: [collect,", "stops: [sign, collect,", 1)})
