@@ -34,13 +34,24 @@ func openTerminal(t *testing.T) (user, terminal *os.File) {
 }
 
 // runOnTerminal runs command on a pseudo-terminal, and types what answer returns if the command asks a question. It
-// returns the exit status and everything that the terminal showed.
+// returns the exit status and everything that the terminal showed. As in a shell, a command that ends with
+// "</dev/null" has only its output on the terminal.
 func runOnTerminal(t *testing.T, command string, answer func() string) (status int, screen string) {
 	user, terminal := openTerminal(t)
+	stdin := terminal
+	command, isRedirected := strings.CutSuffix(command, "</dev/null")
+	if isRedirected {
+		null, err := os.Open(os.DevNull)
+		must(t, err)
+		defer null.Close()
+		stdin = null
+	}
+
 	exit := make(chan int, 1)
 	go func() {
 		defer terminal.Close()
-		exit <- program.Run(strings.Fields(command+" --lang en"), terminal, terminal, terminal, vietnameseLocale, shiftedNow)
+		args := strings.Fields(command + " --lang en")
+		exit <- program.Run(args, stdin, terminal, terminal, vietnameseLocale, shiftedNow)
 	}()
 
 	for buffer := make([]byte, 4096); ; {
@@ -73,6 +84,7 @@ func TestChangeToSeveralWardsIsRecordedOnTerminalOnlyIfConfirmed(t *testing.T) {
 		"no by default":         {answer: "\n", wantAsked: true},
 		"end of input":          {answer: endOfInput, wantScreen: "nothing was recorded", wantAsked: true},
 		"--yes":                 {flags: "--yes", wantRecorded: true},
+		"no input":              {flags: "</dev/null", wantRecorded: true},
 		"a case is opened":      {meanwhile: "case open certified-copy --district an-hoa --as diep --set requester=Mai --set copies=1 --on-paper original --on-paper copy", answer: "y\n", wantAsked: true, wantRecorded: true},
 		"the effect is changed": {meanwhile: "catalogue adopt next.yaml --on 2027-04-01", answer: "y\n", wantScreen: "the effect has changed", wantAsked: true},
 	} {
