@@ -300,11 +300,13 @@ func TestExcessOfTurnsIsChargedToEarlierLossBeyondAQuarter(t *testing.T) {
 	}
 }
 
-// Land leaves the case in its queue for 12 hours, but finishes in time. The only clerk is then away for 16.
+// Land loses Binh's 12 hours by changing officers. All its officers are then away for 16, for which the board answers.
+// The board pays 16 hours of the excess of 18, although Land's loss is older.
 func TestExcessIsChargedToVacancyBeforeEarlierLoss(t *testing.T) {
-	w := newWard(t, licence, wardFile+"leave:\n"+leave("kim", 5, 6, ""))
-	w.play("0 em open\n4 em pass unit=land\n16 binh claim\n20 binh submit\n22 chair sign\n41")
-	w.want("check 4/8\nexamine 16/32\nsign 2/16\nstamp 19/8: board 11")
+	away := leave("an", 5, 6, "") + leave("binh", 5, 6, "") + leave("cuc", 5, 6, "")
+	w := newWard(t, licence, wardFile+"leave:\n"+away)
+	w.play(reachesBinh + "\n16 an assign officer=cuc\n54")
+	w.want("check 4/8\nexamine 50/32: board 16, land 2")
 }
 
 // Binh has used 30 of his 32 hours when he goes on leave, at hour 40. The leave is free for 8 hours.
