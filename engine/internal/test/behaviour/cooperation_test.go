@@ -94,8 +94,12 @@ func TestDeadlineResumesFromArrivalOfMissingDocumentsAtEitherDistrictsDesk(t *te
 			if last := sheet.Handovers[len(sheet.Handovers)-1]; last.Result != "" || !strings.Contains(last.Note, "04/03/2026") {
 				t.Errorf("the control sheet ends with %+v", last)
 			}
-			if said := fmt.Sprint(c.Timeline.Heading, c.Breakdown.Shares); strings.Contains(said, "(near)") == isWardsFault {
-				t.Errorf("the page says %s", said)
+			if len(c.Breakdown.Shares) != 1 {
+				t.Fatalf("the shares are %+v, want only the desk's", c.Breakdown.Shares)
+			}
+			charged := c.Breakdown.Shares[0].Party
+			if Deref(charged.District) != home || strings.HasSuffix(charged.Title, "(near)") == isWardsFault {
+				t.Errorf("the page charges %q of the district %q", charged.Title, Deref(charged.District))
 			}
 			overview, err := report.For(d.InDistrict("ward")).Overview(t.Context(), report.OverviewQuery{Findings: true})
 			if err != nil || len(overview.Lost) != 1 || Deref(overview.Lost[0].Party.District) != home {
