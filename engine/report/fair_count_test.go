@@ -54,7 +54,7 @@ procedures: {permit: {}}
 func TestOverviewTellsAnOutageFromBackdatingAndFromLateAcceptance(t *testing.T) {
 	wards := map[string][]string{
 		"tidy":   {"2 open, 2 ask, 6 bring, 6 grant", "2 open, 3 accept, 6 grant"},
-		"outage": {"2 open, 2 accept, 6 grant, 6 ready 5", "2 open, 2 accept, 6 grant, 6 ready 5", "3 open, 3 accept, 9 grant, 9 ready 6"},
+		"outage": slices.Repeat([]string{"2 open, 2 accept, 6 grant, 6 ready 5"}, 3),
 		"habit":  {"2 open, 2 accept, 6 grant, 6 ready 5", "5 open, 5 accept, 11 grant, 11 ready 10", "9 open, 9 accept, 13 grant, 13 ready 12"},
 		"drawer": {"2 open, 4 accept, 9 grant", "2 open, 4 accept, 9 grant"},
 		"sleepy": {"2 open, 6 decline"},
@@ -88,7 +88,7 @@ func TestOverviewTellsAnOutageFromBackdatingAndFromLateAcceptance(t *testing.T) 
 
 	province := overviewIn(c, "", "2026-03")
 	wantText(t, province,
-		"outage · · · 23/23 100.0% · · 3 entered late (due on 2 different days)",
+		"outage · · · 23/23 100.0% · · 3 entered late (all due on the same day)",
 		"habit · · · 23/23 100.0% · · 3 entered late (due on 3 different days)",
 		"drawer · · · 22/22 100.0% 2 · 2 accepted late",
 		"tidy · · · 22/22 100.0% · · Well done")
