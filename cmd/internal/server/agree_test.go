@@ -267,6 +267,10 @@ func (w *town) try(t *rapid.T) {
 		t.Skip()
 	}
 	option := rapid.SampledFrom(next).Draw(t, "move")
+	needsOriginal := func(f view.FormField) bool { return f.Name == engine.KeyDuplicateOf && f.Required }
+	if option.Possible && slices.ContainsFunc(option.Form, needsOriginal) {
+		t.Skip("an ended case can be voided only as a duplicate, and every case here has its own applicant")
+	}
 	command, form := w.fill(t, &option)
 	form.Set("etag", c.ETag)
 	// Whether some commands are possible depends on their input. A correction may have to wait for another that

@@ -218,12 +218,16 @@ func (p *province) adopt(s step) {
 
 	on, from := p.schedule(s)
 	err := p.sendAdoption(s, admin.Adoption{Districts: wards, On: on})
-	wouldRun := func(name string) bool {
-		isMeant := p.model.isMember(name) && !p.isDown(name) && (len(wards) == 0 || slices.Contains(wards, name))
-		return isMeant && p.model.running(p.model.wards[name], from) <= s.number("version")
-	}
-	if errors.Is(err, errs.ErrInvalid) && !slices.ContainsFunc(p.model.liveWards(), wouldRun) {
+	meant := filter(p.model.liveWards(), func(name string) bool {
+		return p.model.isMember(name) && !p.isDown(name) && (len(wards) == 0 || slices.Contains(wards, name))
+	})
+	wouldRun := func(name string) bool { return p.model.running(p.model.wards[name], from) <= s.number("version") }
+	if errors.Is(err, errs.ErrInvalid) && !slices.ContainsFunc(meant, wouldRun) {
 		return // higher versions hide it everywhere
+	}
+	runsOther := func(name string) bool { return p.model.running(p.model.wards[name], p.now) != s.number("version") }
+	if errors.Is(err, errs.ErrInvalid) && on != 0 && !slices.ContainsFunc(meant, runsOther) {
+		return // a later date cannot postpone what is in force
 	}
 	next := adoptionModel{version: s.number("version"), from: from, wards: wards}
 	if errors.Is(err, errs.ErrInvalid) && p.model.blocksSchedule(next, p.now) {
@@ -235,7 +239,11 @@ func (p *province) adopt(s step) {
 
 func (p *province) withdraw(s step) {
 	on, until := p.schedule(s)
-	if err := p.sendAdoption(s, admin.Adoption{Withdraw: true, On: on}); !errors.Is(err, errs.ErrNotFound) {
+	err := p.sendAdoption(s, admin.Adoption{Withdraw: true, On: on})
+	if errors.Is(err, errs.ErrInvalid) && p.model.revivesOutdated(s.number("version"), until, p.now) {
+		return
+	}
+	if !errors.Is(err, errs.ErrNotFound) {
 		p.check(err)
 	}
 	p.model.withdraw(s.number("version"), until, p.now)

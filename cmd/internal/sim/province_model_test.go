@@ -181,6 +181,33 @@ func (m *standardModel) withdraw(version int, until, now time.Time) {
 	}
 }
 
+// revivesOutdated reports whether, after the withdrawal of a version, some member would ever run another version that
+// started before a lower one, and so lacks that one's changes.
+func (m *standardModel) revivesOutdated(version int, until, now time.Time) bool {
+	after := standardModel{adoptions: slices.Clone(m.adoptions)}
+	after.withdraw(version, until, now)
+	instants := []time.Time{now}
+	for _, a := range after.adoptions {
+		instants = append(instants, a.from, a.until)
+	}
+
+	for _, name := range filter(m.liveWards(), m.isMember) {
+		ward := m.wards[name]
+		for _, at := range filter(instants, func(at time.Time) bool { return !at.Before(now) }) {
+			revived := after.running(ward, at)
+			started := filter(after.covering(ward, at), func(a adoptionModel) bool { return !a.from.After(at) })
+			isOutdated := func(a adoptionModel) bool {
+				isLowerAndLater := func(b adoptionModel) bool { return b.version < a.version && b.from.After(a.from) }
+				return a.version == revived && slices.ContainsFunc(started, isLowerAndLater)
+			}
+			if revived != m.running(ward, at) && slices.ContainsFunc(started, isOutdated) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // liveWards returns the names of the wards that take applications, sorted.
 func (m *standardModel) liveWards() []string {
 	return filter(sortedKeys(m.wards), func(name string) bool { return !m.wards[name].isMerged })
