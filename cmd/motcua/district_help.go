@@ -62,7 +62,7 @@ func districtLoadHelp(app *app) string {
 	intro := app.Tr("Create or change districts. A province's file lists under “wards” the units, roles and procedures\n" +
 		"that all its wards share, and each ward's file adds the staff. To set up a province with two wards,\n" +
 		"save these three files in a folder, and load the folder:")
-	changes := app.Tr("To change a district, export its file with motcua district export, edit it, and load it again.\n" +
+	changes := app.Tr("To change a district, export its file with motcua district export DISTRICT, edit it, and load it again.\n" +
 		"To merge wards, load the file of the ward that takes over, with a line such as\n" +
 		"“continues: [an-hoa, binh-an]”. To add a year's holidays, see motcua catalogue adopt --help.")
 
@@ -77,7 +77,7 @@ func districtLoadHelp(app *app) string {
 // holidaysHelp says how to add a year's holidays. Users try to do that by adopting a calendar.
 func holidaysHelp(app *app) string {
 	return app.Tr("A calendar replaces the holidays of all years, so do not adopt one to add a single year. Instead, run\n"+
-		"motcua district export for the province, add lines like these to the file, and load it with\n"+
-		"motcua district load. List all the year's days off, because they replace the estimated ones.") +
+		"motcua district export PROVINCE, add lines like these to the file, and load it with\n"+
+		"motcua district load FILE. List all the year's days off, because they replace the estimated ones.") +
 		"\n\n" + exampleHolidays
 }

@@ -9,6 +9,8 @@ follow() {
 
 # Starter files.
 motcua help language >/dev/null
+motcua district load --help >/dev/null
+motcua catalogue adopt --help >/dev/null
 motcua procedure new tree-felling
 motcua procedure lint tree-felling.yaml
 motcua procedure show tree-felling.yaml --expanded
@@ -63,6 +65,14 @@ mv motcua.db "my ward.db"
 follow motcua catalogue withdraw tree-felling@2 --db "my ward.db"
 mv "my ward.db" motcua.db
 motcua catalogue repeal tree-felling
+
+# A scheduled change is cancelled.
+restore open
+motcua district export my-ward >later.yaml
+echo 'closures: [{date: "2026-05-04", title: Storm}]' >>later.yaml
+motcua district load later.yaml --on 2026-04-01
+change=$(motcua district history my-ward --json | jq -r '.plans[0].id')
+motcua district cancel my-ward $change
 
 # Webhooks.
 restore open
