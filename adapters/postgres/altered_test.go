@@ -39,9 +39,9 @@ procedures: {certified-copy: {}, certified-signature: {}}
 // unchecked lists, by table, the columns in which an audit cannot detect a change, because a store could have written
 // the new value. Altering them must not make the audit fail.
 var unchecked = map[string]string{
-	"summary":  "edition again_at",                     // they only say when to renew a row
-	"revision": "number",                               // it only tells a node when to read totals again
-	"reader":   "reader",                               // others keep it
+	"summary":  "edition again_at",                    // they only say when to renew a row
+	"revision": "number",                              // it only tells a node when to read totals again
+	"reader":   "reader",                              // others keep it
 	"district": "lease_epoch lease_owner lease_until", // who works on the district
 }
 

@@ -164,6 +164,7 @@ var notInJSON = map[string]string{
 	"TimeBreakdown.Notes":      "it is a wording of late_seconds, shares and timers",
 	"BreakdownRow.Title":       "step",
 	"BreakdownRow.Note":        "it is a wording of the row's other fields",
+	"BreakdownRow.Stopped":     "the reasons of the row's spans",
 	"BreakdownRow.Spans":       "the spans of the breakdown",
 	"BreakdownRow.Requests":    "the breakdown of each of children",
 	"BreakdownRow.Ruling":      "the option rule in next, and the spans of the row",

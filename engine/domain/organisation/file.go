@@ -2,6 +2,7 @@ package organisation
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -309,14 +310,15 @@ type Person struct {
 // Namesakes returns a label for each of people who shares a name with another, such as "Trần Văn Hùng (hungtv2)". The
 // label adds the login, or else the id. Both maps are keyed by id.
 func Namesakes(people map[string]Person) map[string]string {
+	ids := slices.Sorted(maps.Keys(people))
 	count := map[string]int{}
-	for _, person := range people {
-		count[strings.ToLower(person.Name)]++
+	for _, id := range ids {
+		count[strings.ToLower(people[id].Name)]++
 	}
 
 	labels := map[string]string{}
-	for id, person := range people {
-		if person.Name != "" && count[strings.ToLower(person.Name)] > 1 {
+	for _, id := range ids {
+		if person := people[id]; person.Name != "" && count[strings.ToLower(person.Name)] > 1 {
 			labels[id] = person.Name + " (" + cmp.Or(person.Login, id) + ")"
 		}
 	}
