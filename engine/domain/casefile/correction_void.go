@@ -67,6 +67,12 @@ func (c *Case) AmountPaid(zone calendar.Zone) i18n.Text {
 	return i18n.Text{}
 }
 
+// IsPaymentUndone reports whether a reopening has undone the payment that [Case.AmountPaid] returns. The record then
+// cannot tell whether the money was really received.
+func (c *Case) IsPaymentUndone() bool {
+	return c.Fold.undonePayment > 0 && c.Value(procedure.FeePaid).Type != procedure.Money
+}
+
 func (c *Case) lastPayment() int64 {
 	if paid := c.Value(procedure.FeePaid); paid.Type == procedure.Money {
 		return paid.Int

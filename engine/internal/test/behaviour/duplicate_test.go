@@ -210,7 +210,7 @@ func TestVoidSaysWhatWasPaidBeforeTheHandOverWasUndone(t *testing.T) {
 
 	replacement := copyOpening("Âu Văn Hai", march(2, 10))
 	replacement.Follows = id
-	want := "10,000 VND was paid in the voided case " + d.CaseOf("ward", id).Number
+	want := "A payment of 10,000 VND was recorded in the voided case " + d.CaseOf("ward", id).Number
 	if got := d.CaseOf("ward", mustOpen(d.City, replacement)).Caveat; !strings.HasPrefix(got, want) {
 		t.Errorf("the replacement warns %q, want %q", got, want)
 	}

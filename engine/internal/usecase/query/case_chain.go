@@ -43,7 +43,8 @@ func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefi
 func (c reader) earlierPayment(ctx context.Context, described *presenter.Case) string {
 	zone := described.Calendar().Zone()
 	file := described.File
-	if file.Voided || !file.AmountPaid(zone).IsZero() {
+	hasOwnPayment := !file.AmountPaid(zone).IsZero() && !file.IsPaymentUndone()
+	if file.Voided || hasOwnPayment {
 		return ""
 	}
 
@@ -63,6 +64,9 @@ func (c reader) earlierPayment(ctx context.Context, described *presenter.Case) s
 
 		if paid := earlier.AmountPaid(zone); !paid.IsZero() {
 			warning := i18n.T("%s was paid in the voided case %s. Unless it was refunded, include it in the payment that you record in this case, and do not collect it again", paid, earlier.Number)
+			if earlier.IsPaymentUndone() {
+				warning = i18n.T("A payment of %s was recorded in the voided case %s, and then undone. Check whether the applicant has paid before you collect it", paid, earlier.Number)
+			}
 			return warning.In(c.Lang)
 		}
 		file = earlier.Case
