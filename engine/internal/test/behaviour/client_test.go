@@ -713,7 +713,7 @@ func TestAnAdministratorSeesNoCase(t *testing.T) {
 		empty.probe(full.copies(empty.AsOfficer("ward", "gam")), full.refs, always),
 		func(line string) bool {
 			return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of") ||
-				strings.Contains(line, ".OpenCases ") || strings.HasPrefix(line, "Open cases: ")
+				strings.Contains(line, ".OpenCases ") || strings.HasPrefix(line, "Open cases")
 		})
 }
 
