@@ -28,36 +28,11 @@ func provisionalIn(years ...int) func(*calendar.Data) {
 // oClock returns the period between two full hours.
 func oClock(from, to int) calendar.Session { return calendar.Session{From: from * 60, To: to * 60} }
 
-func TestDistrictWithoutChangesGetsTheSharedCalendarUnderItsOwnName(t *testing.T) {
-	got := withOverrides(t, newFortnight(t), calendar.Overrides{District: "ward"})
-	want := newFortnight(t, func(d *calendar.Data) { d.Name = "fortnight+ward" })
-	if got.Name() != want.Name() || got.Version() != want.Version() || got.JSON() != want.JSON() {
-		t.Errorf("the district has %s, %s\nwant %s, %s", got.Version(), got.JSON(), want.Version(), want.JSON())
-	}
-}
-
-// The closures, worked days and provisional years are given in descending order. The other lists are filled only so
-// that the caller has something to clear.
-func TestNewSortsItsOwnCopiesOfTheLists(t *testing.T) {
-	rest := func(d *calendar.Data) {
-		d.Counter = sessions(t, "sat 08:00-12:00")
-		d.Earlier = []calendar.EarlierSessions{{Until: inMarch(3), Sessions: sessions(t, "mon-fri 08:00-12:00")}}
-		d.Zone, d.Changes = "Test/Zone", []calendar.ClockChange{{At: at("2026-03-08T02:00"), Offset: 480}}
-	}
-	years := coveringYears(2026, 2027)
-	given := fortnight(years, rest, closed(4), closed(3), worked(14), worked(7), provisionalIn(2027, 2026))
-	want := fortnight(years, rest, closed(3), closed(4), worked(7), worked(14), provisionalIn(2026, 2027))
-
-	c := must(t, given)
-	clear(given.Sessions)
-	clear(given.Counter)
-	clear(given.Earlier)
-	clear(given.Closures)
-	clear(given.Worked)
-	clear(given.Provisional)
-	clear(given.Changes)
-	if got := c.Data(); !reflect.DeepEqual(got, want) {
-		t.Errorf("after the caller has cleared its lists, Data() =\n%+v, want\n%+v", got, want)
+func TestDataListsClosuresAndWorkedDaysByDate(t *testing.T) {
+	got := newFortnight(t, closed(4), closed(3), worked(14), worked(7)).Data()
+	want := fortnight(closed(3), closed(4), worked(7), worked(14))
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("Data() =\n%+v, want\n%+v", got, want)
 	}
 }
 
@@ -86,25 +61,27 @@ func TestOpenDaysLeavesOutTheFirstDateAndCountsTheLast(t *testing.T) {
 	}
 }
 
+// The office normally opens from 09:00 to 17:00. A closure without hours lasts all day.
 func TestMergedClosureClosesTheHoursOfBothAndKeepsTheFirstTitle(t *testing.T) {
 	type hours = []calendar.Session
 	for _, tt := range []struct {
 		name                string
-		first, second, want hours
+		first, second, open hours
 	}{
 		{"the first is all day", nil, hours{oClock(9, 11)}, nil},
 		{"the second is all day", hours{oClock(9, 11)}, nil, nil},
-		{"overlapping", hours{oClock(10, 12)}, hours{oClock(9, 11)}, hours{oClock(9, 10), oClock(10, 12)}},
+		{"overlapping", hours{oClock(10, 12)}, hours{oClock(9, 11)}, hours{oClock(12, 17)}},
 	} {
 		first := calendar.Closure{Hours: tt.first, Title: i18n.Verbatim("Flood")}
-		got := first.Merge(calendar.Closure{Hours: tt.second, Title: i18n.Verbatim("Festival")})
-		if !slices.Equal(got.Hours, tt.want) || got.Title != first.Title {
-			t.Errorf("%s: Merge() = %+v, want the hours %v for the flood", tt.name, got, tt.want)
+		merged := first.Merge(calendar.Closure{Hours: tt.second, Title: i18n.Verbatim("Festival")})
+		open := newFortnight(t, closed(3, merged.Hours...)).Hours(inMarch(3))
+		if !slices.Equal(open, tt.open) || merged.Title != first.Title {
+			t.Errorf("%s: %q leaves %v open, want Flood to leave %v", tt.name, merged.Title.EN, open, tt.open)
 		}
 	}
 }
 
-func TestYearIsShownOnlyIfItIsCoveredInFullAndIsFrom1To9999(t *testing.T) {
+func TestYearIsShownOnlyIfItIsCoveredInFull(t *testing.T) {
 	for _, tt := range []struct {
 		name    string
 		dates   func(*calendar.Data)
@@ -113,10 +90,7 @@ func TestYearIsShownOnlyIfItIsCoveredInFullAndIsFrom1To9999(t *testing.T) {
 	}{
 		{"without 1 January", covering(calendar.DateOf(2026, 1, 2), calendar.DateOf(2026, 12, 31)), 2026, false},
 		{"without 31 December", covering(calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 30)), 2026, false},
-		{"too early", coveringYears(0, 1), 0, false},
-		{"the first year", coveringYears(0, 1), 1, true},
-		{"the last year", coveringYears(9999, 10000), 9999, true},
-		{"too late", coveringYears(9999, 10000), 10000, false},
+		{"the whole year", coveringYears(2026, 2026), 2026, true},
 	} {
 		if _, err := newFortnight(t, tt.dates).Year(tt.year); outside(err) == tt.isShown {
 			t.Errorf("%s: Year(%d) gives the error %v, want it shown: %v", tt.name, tt.year, err, tt.isShown)

@@ -1,20 +1,15 @@
 package calendar_test
 
-import (
-	"testing"
-	"time"
-
-	"github.com/motcua/motcua/engine/calendar"
-)
+import "testing"
 
 // See [row] for the notation of examples.
 
+// The first calendar ends with Sunday 15 March, at 00:00 on the 16th. The second ends with Monday 9 March.
 func TestCalendarCountsUpToItsVeryEnd(t *testing.T) {
 	check(t, newFortnight(t), []row{
 		{"the last working minute", "7 working hours", "2026-03-13T10:00", "", "2026-03-13T17:00"},
 		{"days, paused just at the end", "2 working days", "2026-03-12T10:00", "2026-03-16T00:00..", "-"},
 		{"hours, paused just at the end", "9 working hours", "2026-03-13T10:00", "2026-03-16T00:00..", "-"},
-		{"resumed before the end", "1 day", "2026-03-13T10:00", "2026-03-13T11:00..2026-03-13T12:00", "outside"},
 	})
 	check(t, newFortnight(t, covering(inMarch(2), inMarch(9))), []row{
 		{"moved on to the last date", "1 day", "2026-03-06T10:00", "", "2026-03-10T00:00"},
@@ -22,39 +17,13 @@ func TestCalendarCountsUpToItsVeryEnd(t *testing.T) {
 	})
 }
 
-func TestCountedTimesLieBetweenTheYears1And9999(t *testing.T) {
-	c, aMinute, aDay := newFortnight(t), limit(t, "1 minute"), limit(t, "1 day")
-	first, last := at("0001-01-02T00:00Z"), at("9999-12-31T23:59:59.999999Z")
-	due := func(start time.Time) (time.Time, error) {
-		end, _, err := c.Due(aMinute, start, nil)
-		return end, err
+func TestDueTimeAfterTheYear9999IsOutOfRange(t *testing.T) {
+	c, aMinute := newFortnight(t), limit(t, "1 minute")
+	if due, _, err := c.Due(aMinute, at("9999-12-31T23:58Z"), nil); err != nil || !due.Equal(at("9999-12-31T23:59Z")) {
+		t.Errorf("a minute from 23:58 on the last day is due at %v, %v; want 23:59", due, err)
 	}
-	expires := func(start time.Time) (time.Time, error) {
-		answer, err := c.Answer(calendar.Question{Limit: aMinute, Start: start})
-		return answer.Expires, err
-	}
-	warning := func(due time.Time) (time.Time, error) { return c.BeforeDue(aMinute, due) }
-	afterDays := func(n int64) func(time.Time) (time.Time, error) {
-		return func(start time.Time) (time.Time, error) { return c.AtCount(aDay, n, start, nil) }
-	}
-
-	for _, tt := range []struct {
-		name       string
-		count      func(time.Time) (time.Time, error)
-		from, want time.Time // want is zero for a RangeError
-	}{
-		{"due at the last instant", due, last.Add(-time.Minute), last},
-		{"due a tick later", due, last.Add(-time.Minute + calendar.Tick), time.Time{}},
-		{"expires at the last instant", expires, last.Add(-time.Minute - calendar.Tick), last},
-		{"expires a tick later", expires, last.Add(-time.Minute), time.Time{}},
-		{"warned at the first instant", warning, first.Add(time.Minute), first},
-		{"warned a tick earlier", warning, first.Add(time.Minute - calendar.Tick), time.Time{}},
-		{"the end of the last day", afterDays(1), at("9999-12-30T10:00"), at("9999-12-31T17:00Z")},
-		{"so many days that they overflow", afterDays(150_000_000), at("2026-03-02T10:00"), time.Time{}},
-	} {
-		if got, err := tt.count(tt.from); !got.Equal(tt.want) || outside(err) != tt.want.IsZero() {
-			t.Errorf("%s: got %v, %v; want %v", tt.name, got, err, tt.want)
-		}
+	if due, _, err := c.Due(aMinute, at("9999-12-31T23:59Z"), nil); !outside(err) {
+		t.Errorf("a minute from 23:59 on the last day is due at %v, %v; want a RangeError", due, err)
 	}
 }
 

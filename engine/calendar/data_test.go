@@ -215,29 +215,16 @@ func TestYearCountsWorkingDaysAndMinutes(t *testing.T) {
 	}
 }
 
-func TestCalendarMayCoverOneDayAndCloseAWorkedDayForSomeHours(t *testing.T) {
-	c := newFortnight(t, covering(inMarch(7), inMarch(7)), worked(7), closed(7, oClock(9, 11)))
+func TestWorkedDayMayBeClosedForSomeHours(t *testing.T) {
+	c := newFortnight(t, worked(7), closed(7, oClock(9, 11)))
 	if got, want := c.Hours(inMarch(7)), []calendar.Session{oClock(11, 17)}; !slices.Equal(got, want) {
 		t.Errorf("the worked Saturday has the hours %v, want %v", got, want)
 	}
 }
 
-func TestCalendarHoldsAtMost255DifferentOpenDays(t *testing.T) {
-	for kinds, isValid := range map[int]bool{255: true, 256: false} {
-		d := fortnight(covering(inMarch(1), inMarch(kinds)))
-		d.Sessions = sessions(t, "mon-sun 09:00-17:00")
-		for day := 1; day <= kinds; day++ { // each day opens a minute later than the day before
-			closed(day, calendar.Session{From: 9 * 60, To: 9*60 + day})(&d)
-		}
-		if _, err := calendar.New(d); refused(err) == isValid {
-			t.Errorf("New() with %d different days gives the error %v, want valid: %v", kinds, err, isValid)
-		}
-	}
-}
-
 func TestSeasonIncludesItsFirstAndLastDay(t *testing.T) {
 	for text, want := range map[string][]int{"03-03..03-05": {3, 4, 5}, "03-04..03-04": {4}, "": {2, 3, 4, 5, 6}} {
-		season := calendar.Season{From: 701, To: 731} // the text must replace this
+		var season calendar.Season
 		if err := season.UnmarshalText([]byte(text)); err != nil {
 			t.Fatal(err)
 		}

@@ -19,6 +19,7 @@ func TestParseDateAcceptsOnlyDatesThatExistInTheStandardForm(t *testing.T) {
 	}
 }
 
+// ParseInstant also refuses the very start of the year 1, because that is the zero time.
 func TestParseMicrosAlsoAcceptsTimesOutsideTheYears1To9999(t *testing.T) {
 	startOf := func(year int) int64 { return time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro() }
 	for _, tt := range []struct {

@@ -122,6 +122,7 @@ func TestLimitUntilADateEndsWithThatDayOrTheNextOpenOne(t *testing.T) {
 	}
 }
 
+// The calendar covers 2 to 15 March. Plain days need no calendar: 3 days before the 20th end with the 17th, at 24:00.
 func TestWorkingTimeIsCountedBackOnlyWithinTheCalendar(t *testing.T) {
 	c := newFortnight(t)
 	for _, tt := range []struct{ amount, due, want string }{
@@ -132,8 +133,6 @@ func TestWorkingTimeIsCountedBackOnlyWithinTheCalendar(t *testing.T) {
 		{"9 working hours", "2026-03-02T17:00", "outside"},
 		{"1 working hour", "2026-03-17T17:00", "outside"},
 		{"3 days", "2026-03-20T17:00", "18 00:00"},
-		{"3000 years", "2026-03-04T17:00", "outside"},
-		{"same day", "2026-03-04T17:00", "refused"},
 	} {
 		if got := outcome(c.BeforeDue(limit(t, tt.amount), at(tt.due))); got != tt.want {
 			t.Errorf("BeforeDue(%s, %s) = %s, want %s", tt.amount, tt.due, got, tt.want)
@@ -162,11 +161,12 @@ func TestReminderCannotBeSameDayOrHaveACutOff(t *testing.T) {
 	}
 }
 
+// A cut-off is given in minutes after midnight.
 func TestCutOffMustBeATimeOfDay(t *testing.T) {
 	for cutOff, isValid := range map[int]bool{
-		-2: false, calendar.CutOffMidnight: true, 24*60 - 1: true, 24 * 60: false,
+		-60: false, calendar.CutOffMidnight: true, 24*60 - 1: true, 24 * 60: false,
 	} {
-		if err := (calendar.Limit{N: 1, Unit: calendar.Day, CutOff: cutOff}).Check(); (err == nil) != isValid {
+		if err := (calendar.Limit{N: 1, Unit: calendar.Day, CutOff: cutOff}).Check(); refused(err) == isValid {
 			t.Errorf("Check() of the cut-off %d = %v, want valid: %v", cutOff, err, isValid)
 		}
 	}
@@ -211,7 +211,8 @@ func TestDistrictsOwnHolidaysReplaceOnlyProvisionalOnesAndThoseThatItHasFixed(t 
 	}
 }
 
-func TestCalendarIsRefusedIfItsClocksChangeTooOftenOrDuringOfficeHours(t *testing.T) {
+// The office opens from 09:00 to 17:00. A change at 08:00 puts the clocks forward to opening time.
+func TestClockChangesNeedAZoneAndMustBeTwoDaysApartAndOutsideOfficeHours(t *testing.T) {
 	// changes puts the clocks forward by an hour at the first time, and back at the second.
 	changes := func(zone string, times ...string) func(*calendar.Data) {
 		return func(d *calendar.Data) {

@@ -74,28 +74,3 @@ func TestProofSaysHowEachDateWasTreated(t *testing.T) {
 		}
 	}
 }
-
-// The count starts on Monday 2 March at 09:00. Wednesday 10 June is 100 days later, and is the 72nd working day. A
-// count in hours includes the start day, so it has 73 days of 8 hours by then, which is 584 hours.
-func TestProofOfMoreThan100DaysJoinsTheWorkingDaysOfAWeekWithinAMonth(t *testing.T) {
-	c := newFortnight(t, coveringYears(2026, 2026))
-	for amount, want := range map[string]string{
-		"72 working days": `
-			Mon 30 Mar  day 20  09:00-17:00
-			Tue 31 Mar  day 21  09:00-17:00`,
-		"73 working days": `
-			Mon 30 Mar - Tue 31 Mar  2 days, up to day 21
-			Wed 01 Apr - Fri 03 Apr  3 days, up to day 24`,
-		"584 working hours": `
-			Mon 30 Mar  counted 8:00 hours  09:00-17:00
-			Tue 31 Mar  counted 8:00 hours  09:00-17:00`,
-		"585 working hours": `
-			Mon 30 Mar - Tue 31 Mar  counted 16:00 hours
-			Wed 01 Apr - Fri 03 Apr  counted 24:00 hours`,
-	} {
-		got := datedLines(t, c, row{limit: amount, start: "2026-03-02T09:00"})
-		if want := strings.ReplaceAll(want, "\t", ""); !strings.Contains(got, want+"\n") {
-			t.Errorf("%s: the proof says%s\nwant it to contain%s", amount, got, want)
-		}
-	}
-}

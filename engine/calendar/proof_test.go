@@ -313,24 +313,25 @@ func TestGrossTimeIsGivenOnlyIfTheCalendarCoversAllOfIt(t *testing.T) {
 	}
 }
 
-// The timer starts on Monday 2 March at 10:00.
+// The timer starts on Monday 2 March at 10:00. The pause over the weekend lasts from Friday to Monday.
 func TestProofSaysHowMuchEachPauseLeftOutOfTheCount(t *testing.T) {
 	const weekend, twoHours = "2026-03-06T10:00..2026-03-09T10:00", "2026-03-02T11:00..2026-03-02T13:00"
 	c := newFortnight(t, coveringYears(2026, 2026))
 	for _, tt := range []struct{ name, limit, pauses, want string }{
-		{"working days skip a weekend", "5 working days", weekend, "10:00; days not counted: 1"},
-		{"days include it", "7 days", weekend, "10:00; days not counted: 3"},
-		{"so do months", "1 month", weekend, "10:00; days not counted: 3"},
-		{"the start day never counts", "7 days", "2026-03-02T11:00..2026-03-04T10:00", "10:00; days not counted: 1"},
-		{"no day ends in the pause", "7 days", twoHours, "13:00"},
-		{"a restart subtracts nothing", "restart 7 days", weekend, "10:00"},
-		{"working hours", "4 working hours", twoHours, "13:00; hours not counted: 2:00"},
-		{"hours, and paused again", "4 hours", twoHours + " 2026-03-02T14:00..", "13:00; hours not counted: 2:00"},
+		{"working days skip a weekend", "5 working days", weekend, "days not counted: 1"},
+		{"days include it", "7 days", weekend, "days not counted: 3"},
+		{"so do months", "1 month", weekend, "days not counted: 3"},
+		{"the start day never counts", "7 days", "2026-03-02T11:00..2026-03-04T10:00", "days not counted: 1"},
+		{"no day ends in the pause", "7 days", twoHours, ""},
+		{"a restart subtracts nothing", "restart 7 days", weekend, ""},
+		{"working hours", "4 working hours", twoHours, "hours not counted: 2:00"},
+		{"hours, and paused again", "4 hours", twoHours + " 2026-03-02T14:00..", "hours not counted: 2:00"},
 	} {
 		p := proofOf(t, c, row{limit: tt.limit, start: "2026-03-02T10:00", pauses: tt.pauses}.question(t))
-		_, rest, _ := strings.Cut(p.Text(i18n.EN), "Paused from ")
-		if line, _, _ := strings.Cut(rest, "\n"); !strings.HasSuffix(line, tt.want) {
-			t.Errorf("%s: paused from %s; want the line to end with %q", tt.name, line, tt.want)
+		_, rest, isListed := strings.Cut(p.Text(i18n.EN), "Paused from ")
+		line, _, _ := strings.Cut(rest, "\n")
+		if _, leftOut, _ := strings.Cut(line, "; "); !isListed || leftOut != tt.want {
+			t.Errorf("%s: the proof says of the pause %q, want %q after its times", tt.name, line, tt.want)
 		}
 	}
 }

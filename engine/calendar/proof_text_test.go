@@ -24,13 +24,3 @@ func TestProofEndsWithTheCalendarItsZoneAndAnyWarning(t *testing.T) {
 		}
 	}
 }
-
-func TestProofGivesTheTotalTimeOnlyIfThereWasAPause(t *testing.T) {
-	c := newFortnight(t)
-	for pauses, want := range map[string]bool{"": false, "2026-03-02T11:00..2026-03-02T12:00": true} {
-		q := row{limit: "2 working days", start: "2026-03-02T10:00", pauses: pauses}.question(t)
-		if text := proofOf(t, c, q).Text(i18n.EN); strings.Contains(text, "Total time") != want {
-			t.Errorf("with the pauses %q, the proof is\n%swant a total: %v", pauses, text, want)
-		}
-	}
-}

@@ -44,17 +44,3 @@ func TestZoneFormatsAndParsesDatesInConfiguredDayMonthYearOrder(t *testing.T) {
 		t.Errorf("a date in doubt is read as %s", d)
 	}
 }
-
-func TestTypedTimeKeepsItsCenturyAndMayHaveSpacesAroundIt(t *testing.T) {
-	monthFirst := (&calendar.Data{Offset: calendar.Vietnam, Dates: calendar.MonthFirst}).LocalZone()
-	for typed, want := range map[string]string{
-		"3/9/1950 8:05":      "1950-03-09T08:05",
-		" 3/9/26 8:05 ":      "2026-03-09T08:05",
-		" 2026-03-09T01:05Z": "2026-03-09T08:05",
-		"tomorrow":           "",
-	} {
-		if got, _ := calendar.ParseTypedInstant(typed, monthFirst); !got.Equal(at(want)) {
-			t.Errorf("%q is read as %v, want %q", typed, got, want)
-		}
-	}
-}

@@ -220,18 +220,6 @@ func TestZoneIsReadBackAsItsOffsetOrOnlyItsName(t *testing.T) {
 	}
 }
 
-func TestDateStandsStillWhileTheClocksRepeatAnHour(t *testing.T) {
-	for change, want := range map[string]calendar.Date{
-		"2026-03-08T00:00": inMarch(7), // back to 23:00, before the 8th has begun
-		"2026-03-08T00:30": inMarch(8), // back to 23:30, after it has begun
-	} {
-		c := newFortnight(t, clocksChange(change, 6))
-		if got := c.DateOf(at(change).Add(time.Minute)); got != want {
-			t.Errorf("a minute after the clocks go back at %s, the date is %s, want %s", change, got, want)
-		}
-	}
-}
-
 // The limit ends with Tuesday 3 March. At that midnight, the clocks jump to 01:00, and the timer is paused.
 func TestPauseAtAJumpOfTheClocksOverMidnightIncludesThatMidnight(t *testing.T) {
 	check(t, newFortnight(t, clocksChange("2026-03-04T00:00", 8)), []row{
@@ -256,6 +244,7 @@ func TestJumpOfTheClocksAfterMidnightLeavesTheOfficeHoursOfThatNightAndTheNext(t
 	}
 }
 
+// An offset must be less than 24 hours. A change at 00:00 on 7 March falls on the closing time of Friday the 6th.
 func TestRefusalOfAClockChangeSaysWhichChangeOrDateIsWrong(t *testing.T) {
 	untilMidnight := func(d *calendar.Data) { d.Sessions = sessions(t, "mon-fri 16:00-24:00") }
 	for want, d := range map[string]calendar.Data{

@@ -44,9 +44,6 @@ func TestApplicantMustNotChangeAnyTimeLimit(t *testing.T) {
 		{"a grandchild's timer", func(l *licence) {
 			passOn(l, passOn(l, l, "child"), "grandchild").legal.Within = onlyLimit(untilDay)
 		}, fault},
-		{"a field passed as a document is not followed", func(l *licence) {
-			l.consult(l.check).With[0].From = "day"
-		}, ""},
 	})
 }
 

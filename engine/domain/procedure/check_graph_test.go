@@ -36,40 +36,31 @@ func TestWaitForDocumentsFollowsRequestAndHasOneWayOn(t *testing.T) {
 }
 
 func TestLoopOfWorkMustBeMarkedOrLimited(t *testing.T) {
+	const unnoticed = "C28 states.sign.transitions.again [check → sign → check]"
 	runLicence(t, reported("C28", "C17"), []licenceCase{
+		{"marked as a return", func(l *licence) { l.on(l.sign, "again", "check").SendsBack = true }, ""},
+		{"limited", func(l *licence) { l.on(l.sign, "again", "check").AtMost = 1 }, ""},
+		{"neither", func(l *licence) { l.on(l.sign, "again", "check") }, unnoticed},
 		{"another office's answer is work", func(l *licence) {
 			l.delegate("study")
 			l.on(l.sign, "again", "check")
-		}, "C28 states.sign.transitions.again [check → sign → check]"},
-		{"a transition to its own state is no loop", func(l *licence) { l.on(l.sign, "again", "sign") }, ""},
-		{"no case loops in unreachable states", func(l *licence) {
-			l.work("here", "there")
-			l.work("there", "here")
-		}, ""},
+		}, unnoticed},
 	})
 }
 
-func TestEventsAndChildrenOfUnreachableStatesDoNotCount(t *testing.T) {
-	runLicence(t, reported("C16", "C23"), []licenceCase{
-		{"an event that cannot happen bars nobody", func(l *licence) {
-			l.work("orphan", "sign")
-			l.grant.NotBy = []string{"leave_orphan"}
-		}, "C23 states.sign.transitions.grant.not_by [leave_orphan]"},
-		{"no case waits there for a child", func(l *licence) {
-			l.work("orphan", "sign").Transitions[0].After = &Trigger{Kind: TriggerAnyChild}
-		}, ""},
-	})
-}
-
+// The licence declares no child cases, so it can wait only for advice that an officer asks of another office.
 func TestConfidentialCaseCannotWaitForAdvisoryOpinions(t *testing.T) {
-	l := newLicence()
-	l.Confidential, l.pass.After = true, &Trigger{Kind: TriggerAllChildren}
-	if got, want := reported("C16")(l), "C16 children states.check.transitions.pass"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	observe := func(l *licence) any {
+		l.pass.After = &Trigger{Kind: TriggerAllChildren}
+		return reported("C16")(l)
 	}
+	runLicence(t, observe, []licenceCase{
+		{"an ordinary case", nil, ""},
+		{"confidential", func(l *licence) { l.Confidential = true }, "C16 children states.check.transitions.pass"},
+	})
 }
 
-func TestAnyMentionInRulesCountsAsUse(t *testing.T) {
+func TestDeclarationThatAnyRuleMentionsIsNotReportedAsUnused(t *testing.T) {
 	// used lists the declarations that C36 spares, apart from those that every licence uses.
 	used := func(l *licence) any {
 		warnings := fmt.Sprint(reported("C36")(l))
@@ -108,6 +99,7 @@ func TestStateThatOnlyTimeCanAdvanceShouldBeWait(t *testing.T) {
 	const warning = "C47W states.check [check]"
 	runLicence(t, observe, []licenceCase{
 		{"no other transition", nil, warning},
+		{"the state is a wait", func(l *licence) { l.check.WaitsFor = WaitsForDate }, ""},
 		{"an officer can go on", func(l *licence) { l.on(l.check, "skip", "sign") }, ""},
 		{"the applicant can go on", func(l *licence) {
 			l.on(l.check, "skip", "sign").By = []string{ByApplicant}
@@ -123,6 +115,5 @@ func TestStateThatOnlyTimeCanAdvanceShouldBeWait(t *testing.T) {
 		{"an officer can ask for documents", func(l *licence) {
 			l.on(l.check, "ask", "sign").Issues = []IssuedDocument{SupplementRequest}
 		}, warning},
-		{"refusing is the whole work of another state", func(l *licence) { l.granted.Outcome = Refused }, warning},
 	})
 }

@@ -7,7 +7,8 @@ import (
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
-func TestRestrictionsOfFieldMustSuitItsType(t *testing.T) {
+// The bounds of a string's length lie between 1 and 4000. A pattern has at most 400 characters, however many bytes.
+func TestFieldNeedsValidFillerBoundsAndPattern(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		field Field
@@ -37,7 +38,7 @@ func TestRestrictionsOfFieldMustSuitItsType(t *testing.T) {
 	}
 }
 
-func TestUploadsAreLimitedToKnownTypesAndWholeKilobytes(t *testing.T) {
+func TestUploadsAreLimitedToKnownTypesAndWholeKilobytesUpTo200MB(t *testing.T) {
 	runLicence(t, reported("C04"), []licenceCase{
 		{"an unknown type", func(l *licence) {
 			l.Documents[0].Accept = []FileType{"exe"}

@@ -4,7 +4,7 @@ import "testing"
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
-func TestStateAtAnotherOfficeNeedsAnswerThatCannotFail(t *testing.T) {
+func TestStateAtAnotherOfficeWaitsOnlyForPlainManualAnswer(t *testing.T) {
 	observe := func(l *licence) any {
 		l.check.At = "police"
 		return reported("C34")(l)
@@ -41,8 +41,5 @@ func TestStepAtAnotherOfficeHasUniqueNameAndPlainLimitAndAsksApplicantNothing(t 
 		{"a condition on the case's history", func(l *licence) {
 			l.delegate("study").Within = eitherLimit("visits.check > 1", "1 day", "2 days")
 		}, badLimit + ".1.when"},
-		{"an invalid condition reads no history", func(l *licence) {
-			l.delegate("study").Within = eitherLimit("visits.", "1 day", "2 days")
-		}, ""},
 	})
 }

@@ -24,7 +24,7 @@ func TestFinalStateHasNoKeyOfOpenState(t *testing.T) {
 	})
 }
 
-func TestKeysOfOpenStateMustAgree(t *testing.T) {
+func TestStateNeedsRoleAsOwnerWaitForItsAgencyAndStatusIfOthersHaveOne(t *testing.T) {
 	runLicence(t, reported("C07", "C44"), []licenceCase{
 		{"the applicant as owner", func(l *licence) {
 			l.sign.Owner = "applicant"

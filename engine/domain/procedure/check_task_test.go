@@ -1,6 +1,9 @@
 package procedure
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
@@ -56,10 +59,13 @@ func TestTaskNeedsWayOutAndNoOtherWait(t *testing.T) {
 }
 
 func TestUnreadableTaskIsNotReportedAsMissing(t *testing.T) {
-	l := newLicence()
-	l.grant.By = []string{ByProgram}
-	l.unreadable("states.sign.task")
-	if got := reported("C48")(l); got != "" {
-		t.Errorf("got %q, want no error", got)
+	observe := func(l *licence) any {
+		l.grant.By = []string{ByProgram}
+		_, diags := l.compile()
+		return slices.ContainsFunc(diags, func(d Diagnostic) bool { return d.Code == "C48" })
 	}
+	runLicence(t, observe, []licenceCase{
+		{"no task", nil, true},
+		{"an unreadable task", func(l *licence) { l.unreadable("states.sign.task") }, false},
+	})
 }

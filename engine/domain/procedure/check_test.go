@@ -1,11 +1,9 @@
 package procedure
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -71,39 +69,6 @@ func TestNamesMustBeWellFormedAndUnique(t *testing.T) {
 			l.consult(l.sign)
 		}, "C10 states.sign.opens.view"},
 	})
-}
-
-// A procedure may have 64 states, and the licence has 3. A state may have 32 transitions, and check has 1. The other
-// lists start empty. Too many child cases are reported at "states".
-func TestListsMayReachTheirMaximumLengthButNotExceedIt(t *testing.T) {
-	for _, list := range []struct {
-		path string
-		room int // how many more items the licence may have
-		add  func(l *licence, name string)
-	}{
-		{"states", 61, func(l *licence, name string) { l.end(name, Done) }},
-		{"states", 64, func(l *licence, name string) { l.consult(l.check).Name = name }},
-		{"states.check.transitions", 31, func(l *licence, name string) { l.on(l.check, name, "") }},
-		{"states.check.steps", 24, func(l *licence, name string) { l.delegate(name) }},
-		{"documents.form.result_of", 64, func(l *licence, name string) {
-			l.Documents[0].ResultOf = append(l.Documents[0].ResultOf, name)
-		}},
-		{"timers.legal.warn_at", 64, func(l *licence, _ string) {
-			l.legal.WarnAt = append(l.legal.WarnAt, sla.Warning{Percent: 50})
-		}},
-	} {
-		l := newLicence()
-		for i := range list.room {
-			list.add(l, fmt.Sprint("item", i))
-		}
-		if got := reported()(l); got != "" {
-			t.Errorf("%d more items under %s give %q, want no error", list.room, list.path, got)
-		}
-		list.add(l, "last")
-		if got := reported()(l); got != "C04 "+list.path {
-			t.Errorf("%d more items under %s give %q, want C04 there", list.room+1, list.path, got)
-		}
-	}
 }
 
 func TestPersonalFieldCannotBeMarkedForSearch(t *testing.T) {

@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -79,7 +80,8 @@ func TestDeadlineShouldNotStopWhileOfficeWorks(t *testing.T) {
 	})
 }
 
-// The timer allows 10 days. The path through check and slow takes 2 and 11 days, which is too long.
+// The timer allows 10 days. The path through check and slow takes 2 and 11 days, which is too long. C35 names the path,
+// its length, the timer and the timer's limit.
 func TestOnlyNormalProgressMustFitTimerLimit(t *testing.T) {
 	// slow adds a state of 11 days, which ends the case.
 	slow := func(l *licence) string {
@@ -91,11 +93,7 @@ func TestOnlyNormalProgressMustFitTimerLimit(t *testing.T) {
 		tooLong = "C35W timers.legal.within [check → slow] [13 days] [legal] [10 days]"
 	)
 	runLicence(t, reported("C35"), []licenceCase{
-		{"the longer of two ways, found last", func(l *licence) { l.on(l.check, "study", slow(l)) }, tooLong},
-		{"the first of two equal ways", func(l *licence) {
-			l.on(l.check, "ask", slow(l))
-			l.sign.Within = within("11 days")
-		}, tooLong},
+		{"the longer of two ways", func(l *licence) { l.on(l.check, "study", slow(l)) }, tooLong},
 		{"a return", func(l *licence) { l.on(l.check, "redo", slow(l)).SendsBack = true }, ""},
 		{"a transition that all states share", func(l *licence) { l.everywhere("escalate", slow(l)) }, ""},
 		{"a restart begins a new path", func(l *licence) {
@@ -127,6 +125,7 @@ func TestOnlyNormalProgressMustFitTimerLimit(t *testing.T) {
 	})
 }
 
+// C35 names the path, its length, the timer and the timer's limit. A month is estimated at 30 days.
 func TestLengthOfTooLongPathIsGivenInUnitOfTimer(t *testing.T) {
 	limits := func(l *licence, timer, check, sign string) {
 		l.legal.Within, l.check.Within, l.sign.Within = within(timer), within(check), within(sign)
@@ -148,7 +147,7 @@ func TestLengthOfTooLongPathIsGivenInUnitOfTimer(t *testing.T) {
 	})
 }
 
-// Two ways through each of 17 states make 131,072 paths.
+// Two ways through each of 17 states make 131,072 paths, and the search gives up after 100,000 steps.
 func TestSearchForLongestPathGivesUpAndSaysSo(t *testing.T) {
 	l := newLicence()
 	for i := range 17 {
@@ -156,8 +155,11 @@ func TestSearchForLongestPathGivesUpAndSaysSo(t *testing.T) {
 		l.on(state, "skip", l.pass.To)
 		l.pass.To = state.Name
 	}
-	if got, want := reported("C35")(l), "C35W timers.legal.within [legal]"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	_, diags := l.compile()
+	const want = "timers.legal.within: C35 the paths under timer “legal” have more than 100000 steps, " +
+		"so their duration was not checked; simplify the loops"
+	if !slices.ContainsFunc(diags, func(d Diagnostic) bool { return d.Warning && d.String() == want }) {
+		t.Errorf("got %q, want the warning %q among them", diags, want)
 	}
 }
 

@@ -38,7 +38,7 @@ func TestReceiptAddsContactDetailsThatProcedureDoesNotDeclare(t *testing.T) {
 
 func TestOnlyManualTransitionDefaultsToAssignee(t *testing.T) {
 	runLicence(t, func(l *licence) any { return l.machine().State("check").Transition("pass").By }, []licenceCase{
-		{"manual", nil, "[holder]"},
+		{"manual", nil, []string{ByAssignee}},
 		{"automatic", func(l *licence) { l.pass.After = &Trigger{Kind: TriggerExpiry} }, "[]"},
 	})
 }
@@ -48,7 +48,7 @@ func TestOnlyManualTransitionDefaultsToAssignee(t *testing.T) {
 func TestEquivalentSpellingsGiveSameHashes(t *testing.T) {
 	spell := func(sameDay int64, guard string, issuers ...string) *Machine {
 		l := newLicence()
-		l.Documents[0].ResultOf, l.pass.When = issuers, guard
+		l.Documents[0].ResultOf, l.Open.When, l.Open.Needs = issuers, guard, needs("note")
 		l.check.Within = Within(sameDay, calendar.SameDay)
 		return l.machine()
 	}

@@ -273,9 +273,10 @@ func TestDependencyCycleIsReportedEvenIfItAlsoWaitsForAnotherCycle(t *testing.T)
 }
 
 func TestProcedureMayNameItselfAsIssuerBeforeItIsInCatalogue(t *testing.T) {
-	l := newLicence()
-	l.Documents[1].ResultOf = []string{"licence"}
-	if got := reported("C43")(l); got != "" {
-		t.Errorf("got %q, want no warning", got)
-	}
+	runLicence(t, reported("C43"), []licenceCase{
+		{"itself", func(l *licence) { l.Documents[1].ResultOf = []string{"licence"} }, ""},
+		{"another unknown procedure", func(l *licence) {
+			l.Documents[1].ResultOf = []string{"survey"}
+		}, "C43W documents.plan.result_of [survey]"},
+	})
 }

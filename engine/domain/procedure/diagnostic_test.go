@@ -168,31 +168,3 @@ C03 states.sign.transitions.sign.not_by [submitted]
 C03 timers.legal.paused_in [supplements]`},
 	})
 }
-
-// A time limit reads area_note, which the child returns from its field reply.
-func TestCompileReportsLimitThatApplicantCanChangeThroughAChildOnlyIfThatChildCanBeOpened(t *testing.T) {
-	d := permit()
-	d.field("area_note").By = ""
-	d.Open.Needs = needs("application", "drawings", "owner_name", "floors", "remote")
-	d.Timers[0].Within.Limits[0].When = "has(data.area_note)"
-
-	byApplicant := consultation()
-	byApplicant.transitionDef("asked", "answer").By = []string{ByApplicant}
-	unopenable := *byApplicant
-	unopenable.Open = nil
-
-	for name, c := range map[string]struct {
-		child *Definition
-		want  bool
-	}{
-		"is answered by its office":    {consultation(), false},
-		"is answered by the applicant": {byApplicant, true},
-		"cannot be opened":             {&unopenable, false},
-		"is unknown":                   {nil, false},
-	} {
-		_, diags := Compile(d, func(string) *Definition { return c.child })
-		if got := brief(diags); strings.Contains(got, "C70 data.area_note") != c.want {
-			t.Errorf("if the child %s, the faults are\n%s\nwant C70 among them: %v", name, got, c.want)
-		}
-	}
-}

@@ -4,7 +4,7 @@ import "testing"
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
-func TestConditionMayUseOnlyValuesThatCanOccur(t *testing.T) {
+func TestConditionCannotCompareBooleanWithTextOrAskIfPeriodIsOverdue(t *testing.T) {
 	for guard, want := range map[string]string{
 		"'yes' == data.urgent":                  "C22 open.when [yes] [urgent]",
 		"data.note in classes":                  "",

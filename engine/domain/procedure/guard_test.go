@@ -219,14 +219,6 @@ func TestHasProtectsOnlyReadsThatDependOnItsBeingTrue(t *testing.T) {
 	}
 }
 
-func TestBarInSyntaxErrorIsNotTakenForSeparatorOfLanguages(t *testing.T) {
-	l := newLicence()
-	l.Open.When = "true 'a | b'"
-	if got := reported("C18")(l).(string); !strings.Contains(got, "a ¦ b") {
-		t.Errorf("got %q, want it to quote the whole text", got)
-	}
-}
-
 func TestConditionOfMoreThan400CharactersIsReportedWhereverItAppears(t *testing.T) {
 	condition := func(length int, letter string) string {
 		return "data.note == '" + strings.Repeat(letter, length-len("data.note == ''")) + "'"

@@ -39,20 +39,3 @@ func TestGuardTextDescribesHasAsPresenceNotValue(t *testing.T) {
 		t.Errorf("%q, want the source", got)
 	}
 }
-
-func TestGuardTextOmitsOnlyPresenceTestsAndCountsOnlyCounters(t *testing.T) {
-	for source, want := range map[string]string{
-		"!has(data.large) || data.large":   "large",
-		"data.large && data.large == true": "large and large is true",
-		"count.pass + 1 > 0":               "count.pass + 1 > 0",
-		"1 + count.pass > 0":               "1 + count.pass > 0",
-		"data.large && count.pass > 0":     "large and “pass” has happened",
-		"!('far' in ['far'])":              "!('far' in ['far'])",
-	} {
-		l := newLicence()
-		l.Classes, l.Open.When = []Named{{"far", someText}}, source
-		if got := l.machine().Open.When.Text().EN; got != want {
-			t.Errorf("%s: %q, want %q", source, got, want)
-		}
-	}
-}

@@ -335,20 +335,28 @@ func TestRulesAndTextsContainWhatGrammarPrescribes(t *testing.T) {
 		{`"follows":"steps-1"`, func(l *licence) { l.delegate("study") }},
 		{
 			`"view":{"at":"police","follows":"opinion-1","procedure":"licence--view","within":{"n":1,"unit":"day"}}`,
-			func(l *licence) { l.opinion(l.check) },
+			func(l *licence) {
+				l.opinion(l.check)
+				l.awaitChildren(l.check, "sign")
+			},
 		},
 		{
 			`"within":[{"n":5,"unit":"day","when":"has(data.day)"},{"n":10,"unit":"day"}]`,
-			func(l *licence) { l.opinion(l.check).Within = shorterIfGiven("day") },
+			func(l *licence) {
+				l.opinion(l.check).Within = shorterIfGiven("day")
+				l.awaitChildren(l.check, "sign")
+			},
 		},
 		{`"level":"commune"`, func(l *licence) { l.Level = "commune" }},
 		{`"sector":"Text"`, func(l *licence) { l.Sector = someText }},
 		{`"legal.decision":"12/QĐ"`, func(l *licence) { l.Legal.Decision = "12/QĐ" }},
-		{`"legal.differs.rule":"Text"`, func(l *licence) { l.Legal.Differs = []Named{{"rule", someText}} }},
+		{`"legal.differs.one_new_date":"Text"`, func(l *licence) {
+			l.Legal.Differs = []Named{{"one_new_date", someText}}
+		}},
 		{`"open.branches.1.refuse":"Text"`, func(l *licence) { l.branch(l.Open, BranchDef{Refuse: someText}) }},
-		{`"states.sign.agency":"Text"`, func(l *licence) { l.sign.Agency = someText }},
-		{`"states.sign.moves.grant.suspends":"Text"`, func(l *licence) {
-			l.grant.Suspends = &Suspension{Reason: someText}
+		{`"states.sign.agency":"Text"`, func(l *licence) { l.sign.WaitsFor, l.sign.Agency = WaitsForAgency, someText }},
+		{`"states.sign.moves.hold.suspends":"Text"`, func(l *licence) {
+			l.on(l.sign, "hold", "").Suspends = &Suspension{Reason: someText}
 		}},
 	} {
 		l := newLicence()

@@ -33,7 +33,7 @@ func newLicence() *licence {
 		Documents: []Document{{Name: "form", Title: someText}, {Name: "plan", Title: someText}},
 		Timers:    []TimerDef{{Name: "legal", Title: someText, Basis: []string{"Bylaw 2"}, Within: within("10 days")}},
 		Open:      &TransitionDef{Title: someText, By: []string{"desk"}, Needs: needs("form"), To: "check"},
-		States:    make([]StateDef, 0, maxStates+1), // so that adding a state moves none
+		States:    make([]StateDef, 0, 64), // so that adding a state moves none
 	}
 	l.declare("urgent", Boolean)
 	l.declare("large", Boolean)
@@ -55,7 +55,7 @@ func (l *licence) declare(name string, fieldType Type) *Field {
 func (l *licence) work(name, next string) *StateDef {
 	l.States = append(l.States, StateDef{
 		Name: name, Owner: "desk", Duty: i18n.Verbatim(name), Within: within("2 days"),
-		Transitions: make([]TransitionDef, 0, maxTransitions), // so that adding a transition moves none
+		Transitions: make([]TransitionDef, 0, 32), // so that adding a transition moves none
 	})
 	if next != "" {
 		l.on(l.State(name), "leave_"+name, next)
@@ -112,6 +112,11 @@ func (l *licence) consult(state *StateDef) *ChildDef {
 	return child
 }
 
+// awaitChildren adds the transition that a state with child cases needs: it leads to next when they have all ended.
+func (l *licence) awaitChildren(state *StateDef, next string) {
+	l.on(state, "answered", next).After = &Trigger{Kind: TriggerAllChildren}
+}
+
 // delegate hands the work of check to the police, in the named steps. It returns the first of them.
 func (l *licence) delegate(steps ...string) *OfficeStepDef {
 	l.check.At = "police"
@@ -130,8 +135,14 @@ func (l *licence) compile() (*Machine, []Diagnostic) {
 	return Compile(l.Definition, func(name string) *Definition { return l.others[name] }, l.read...)
 }
 
-// machine builds the procedure without checking it.
-func (l *licence) machine() *Machine { return form(l.Definition) }
+// machine compiles the procedure, which must have no errors.
+func (l *licence) machine() *Machine {
+	m, diags := l.compile()
+	if m == nil {
+		panic("the licence does not compile:\n" + brief(diags))
+	}
+	return m
+}
 
 // eitherLimit allows the first limit if guard is true, and otherwise the second.
 func eitherLimit(guard, first, second string) BudgetDef {
@@ -171,14 +182,15 @@ func runLicence(t *testing.T, observe func(*licence) any, cases []licenceCase) {
 	}
 }
 
-// reported observes the diagnostics that have one of the given codes, and the errors that would keep later checks from
-// running. They are written as by [brief], but without the arguments of C04. If a code has several causes, the cause
-// precedes the path, as "role" does in "C03 role states.sign.owner [nobody]".
+// reported observes the diagnostics that have one of the given codes, and the errors C03, C04 and C06, which keep
+// later checks from running. They are written as by [brief], but without the arguments of C04. If a code has several
+// causes, the cause precedes the path, as "role" does in "C03 role states.sign.owner [nobody]". The codes are explained
+// under "The checks" in procedures/LANGUAGE.md.
 func reported(codes ...string) func(*licence) any {
 	return func(l *licence) any {
 		_, diags := l.compile()
 		diags = slices.DeleteFunc(diags, func(d Diagnostic) bool {
-			return !slices.Contains(codes, d.Code) && !d.breaksGraph()
+			return !slices.Contains(codes, d.Code) && !slices.Contains([]string{"C03", "C04", "C06"}, d.Code)
 		})
 		for i := range diags {
 			diags[i].Path = strings.TrimSpace(diags[i].Cause + " " + diags[i].Path)

@@ -9,9 +9,11 @@ func TestTimersRunAlikeIfOnlyTheirLimitsDiffer(t *testing.T) {
 	runLicence(t, observe, []licenceCase{
 		{"another limit", func(l *licence) { l.legal.Within = within("1 day") }, true},
 		{"a state starts it", func(l *licence) { l.legal.Starts = []string{"sign"} }, false},
-		{"a transition starts it", func(l *licence) { l.legal.Starts = []string{"pass"} }, false},
+		{"a transition starts it", func(l *licence) {
+			l.legal.Starts = []string{l.on(l.check, "begin", "").Event}
+		}, false},
 		{"a restart", func(l *licence) { l.legal.Restarts = []string{"pass"} }, false},
-		{"a pause", func(l *licence) { l.legal.PausedIn = []string{"sign"} }, false},
+		{"a pause", func(l *licence) { l.legal.PausedIn = []string{l.wait("sign").Name} }, false},
 		{"a stop", func(l *licence) { l.legal.Stops = []string{"sign"} }, false},
 	})
 }
@@ -31,12 +33,15 @@ func TestFieldIsReadIfItCanAffectHowCaseRuns(t *testing.T) {
 		{"nothing uses it", nil, false},
 		{"it decides the classes", func(l *licence) { l.Classes = classes }, true},
 		{"a text decides no classes", func(l *licence) { l.Classes, l.field(Place).Type = classes, String }, false},
-		{"a request inherits its classes", func(l *licence) { l.Classes, l.Name = classes, "licence--view" }, false},
 		{"the opening's condition", func(l *licence) { l.Open.When = "has(data.place)" }, true},
-		{"a transition's condition", func(l *licence) { l.pass.When = "has(data.place)" }, true},
-		{"it chooses the district to ask", func(l *licence) { l.opinion(l.check).At = Place }, true},
+		{"a transition's condition", func(l *licence) { l.on(l.check, "mark", "").When = "has(data.place)" }, true},
+		{"it chooses the district to ask", func(l *licence) {
+			l.opinion(l.check).At, l.Open.Needs = Place, needs(Place)
+			l.awaitChildren(l.check, "sign")
+		}, true},
 		{"a role of the same name is asked", func(l *licence) {
 			l.opinion(l.check).At, l.Roles[1].Name = Place, Place
+			l.awaitChildren(l.check, "sign")
 		}, false},
 	})
 }

@@ -4,13 +4,13 @@ import "testing"
 
 // See [licence] for the procedure that these tests change.
 
+// An officer must give a reason to reuse the number of another case's result.
 func TestTransitionThatTakesResultNumberAlsoAcceptsReason(t *testing.T) {
-	sign := Transition{Needs: needs(ResultNumber)}
-	for input, want := range map[string]bool{ResultNumber: true, NeedReason: true, "plan": false} {
-		if got := sign.AcceptsInput(input); got != want {
-			t.Errorf("%s is accepted: %v, want %v", input, got, want)
-		}
-	}
+	observe := func(l *licence) any { return l.machine().State("sign").Transition("grant").AcceptsInput(NeedReason) }
+	runLicence(t, observe, []licenceCase{
+		{"the number", func(l *licence) { l.grant.Needs = needs(l.declare(ResultNumber, String).Name) }, true},
+		{"another field", func(l *licence) { l.grant.Needs = needs("note") }, false},
+	})
 }
 
 func TestDocumentIsOfficesOwnUnlessApplicantCanHandItIn(t *testing.T) {

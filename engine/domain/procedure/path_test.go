@@ -10,29 +10,26 @@ import (
 func TestBranchIsOnwardIfItLeadsTowardsDecision(t *testing.T) {
 	observe := func(l *licence) any {
 		m := l.machine()
-		pass := m.State("check").Transition("pass")
-		return m.IsOnward(m.State("check"), pass, &pass.Branches[0])
+		act := m.State("sign").Transition("act")
+		return m.IsOnward(m.State("sign"), act, &act.Branches[0])
 	}
-	request := []IssuedDocument{SupplementRequest}
+	act := func(l *licence, to string) *TransitionDef { return l.on(l.sign, "act", to) }
 	runLicence(t, observe, []licenceCase{
-		{"towards the result", nil, true},
-		{"a return", func(l *licence) { l.pass.SendsBack = true }, false},
-		{"a request for documents", func(l *licence) { l.pass.Issues = request }, false},
-		{"a branch that requests documents", func(l *licence) {
-			l.branch(l.pass, BranchDef{To: "sign", Issues: request})
+		{"towards the result", func(l *licence) { act(l, l.work("seal", "granted").Name) }, true},
+		{"it stays in the state", func(l *licence) { act(l, "") }, false},
+		{"a return", func(l *licence) { act(l, "check").SendsBack = true }, false},
+		{"a request for documents", func(l *licence) {
+			ask := act(l, l.work("seal", "granted").Name)
+			ask.Issues, ask.Needs = []IssuedDocument{SupplementRequest}, needs("reason", "lacks")
 		}, false},
-		{"a branch that lists missing documents", func(l *licence) {
-			l.branch(l.pass, BranchDef{To: "sign", Needs: needs("lacks")})
+		{"to a refusal, while the case can be granted", func(l *licence) {
+			act(l, l.end("refused", Refused).Name)
 		}, false},
-		{"towards a refusal, if nothing else is left", func(l *licence) { l.granted.Outcome = Refused }, true},
-		{"to the refusal, if nothing else is left", func(l *licence) {
-			l.pass.To = l.end("refused", Refused).Name
+		{"to a refusal, if nothing else is left", func(l *licence) {
+			l.grant.To, l.granted.Name, l.granted.Outcome = "refused", "refused", Refused
+			act(l, "refused")
 		}, true},
-		{"to a withdrawal", func(l *licence) { l.pass.To = l.end("withdrawn", Withdrawn).Name }, false},
-		{"to a state that can only send back", func(l *licence) {
-			l.on(l.check, "skip", "granted")
-			l.grant.To, l.grant.SendsBack = "check", true
-		}, false},
+		{"to a withdrawal", func(l *licence) { act(l, l.end("withdrawn", Withdrawn).Name) }, false},
 	})
 }
 
@@ -43,6 +40,7 @@ func TestStateAssumesValuesThatEveryPathProvidesAndRulesUse(t *testing.T) {
 	l.Open.Needs, l.pass.Needs = needs("form", "note", "large", "urgent?"), needs("day")
 	l.sign.Within, l.grant.When = onlyLimit(untilDay), "data.large && has(data.urgent)"
 	l.consult(l.sign)
+	l.awaitChildren(l.sign, "granted")
 	m := l.machine()
 	for state, want := range map[string][]string{
 		"check": {"form", "large"}, "sign": {"day", "form", "large"}, "nowhere": nil,

@@ -10,7 +10,8 @@ func TestRenamedCopyEqualsProcedureWrittenWithNewNames(t *testing.T) {
 		l := newLicence()
 		l.check.Name, l.sign.Name, l.Open.To, l.pass.To = first, second, first, second
 		l.legal.Starts, l.legal.PausedIn, l.legal.Stops = []string{first}, []string{second}, []string{second}
-		l.grant.When = "visits." + first + " == 1"
+		l.sign.WaitsFor = WaitsForApplicant // a timer may pause only in a wait
+		l.on(l.sign, "mark", "").When = "visits." + first + " == 1"
 		l.branch(l.pass, BranchDef{When: "visits." + second + " == 0"})
 		return l.machine()
 	}

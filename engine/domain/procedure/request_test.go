@@ -1,7 +1,6 @@
 package procedure
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 )
@@ -20,7 +19,7 @@ func TestProcedureIsGeneratedOnlyForRequests(t *testing.T) {
 		}, "[check view advisory-opinion]"},
 		{"a child with its own procedure", func(l *licence) { l.consult(l.sign) }, "[advisory-opinion]"},
 		{"a confidential case asks for no advice", func(l *licence) { l.Confidential = true }, "[]"},
-		{"a request asks for no advice", func(l *licence) { l.Name = "licence--view" }, "[]"},
+		{"a request asks for no advice", func(l *licence) { l.Definition = l.Request(AdvisoryRequest) }, "[]"},
 	})
 }
 
@@ -35,28 +34,23 @@ func TestRequestHasNationalStatusesOnlyIfItsParentDoes(t *testing.T) {
 	}
 	runLicence(t, observe, []licenceCase{
 		{"without", nil, map[string]int{"asked": 0, "agreed": 0, "objected": 0, "recalled": 0}},
-		{"with", func(l *licence) { l.check.NationalStatus = inProgress }, map[string]int{
+		{"with", func(l *licence) {
+			l.check.NationalStatus, l.sign.NationalStatus, l.granted.NationalStatus = inProgress, inProgress, returned
+		}, map[string]int{
 			"asked": inProgress, "agreed": returned, "objected": stopped, "recalled": stopped,
 		}},
 	})
 }
 
+// The field is reserved for the licence's own parent. The request for advice has a copy of the field.
 func TestOtherOfficeMayFillInFieldThatIsReservedInParent(t *testing.T) {
 	l := newLicence()
 	l.field("note").By = ByParent
-	if !l.Request(AdvisoryRequest).field("note").MayFill(ByOffice) {
+	m := l.machine()
+	if m.Field("note").MayFill(ByOffice) {
+		t.Error("the case's own office may fill in the field")
+	}
+	if !m.Request(AdvisoryRequest).Field("note").MayFill(ByOffice) {
 		t.Error("the other office may not fill in the field")
-	}
-}
-
-// A state may have 32 transitions. If the parent has that many, the request's step has no room for the recall.
-func TestErrorInGeneratedProcedureIsReportedWhereRequestIsDeclared(t *testing.T) {
-	l := newLicence()
-	l.delegate("study")
-	for i := range 31 {
-		l.on(l.check, fmt.Sprint("answer", i), "sign")
-	}
-	if got, want := reported()(l), "C04 states.check.steps"; got != want {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }

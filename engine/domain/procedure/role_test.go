@@ -20,11 +20,14 @@ func TestRoleOfAnotherOfficeNeedsUnitOnlyIfItAlsoWorksInDistrict(t *testing.T) {
 }
 
 func TestOwnerOfStepAtAnotherOfficeNeedsNoUnit(t *testing.T) {
-	l := newLicence()
-	l.delegate("study")
-	if !l.MayBeUnbound(RankOfficer) {
-		t.Error("the step's default owner needs a unit")
+	observe := func(l *licence) any {
+		l.Roles = append(l.Roles, Named{"expert", someText})
+		return l.machine().MayBeUnbound("expert")
 	}
+	runLicence(t, observe, []licenceCase{
+		{"a step at the police", func(l *licence) { l.delegate("study").Owner = "expert" }, true},
+		{"a state in the district", func(l *licence) { l.sign.Owner = "expert" }, false},
+	})
 }
 
 func TestRoleIsOfficeIfItIsAskedForOpinion(t *testing.T) {
@@ -36,7 +39,13 @@ func TestRoleIsOfficeIfItIsAskedForOpinion(t *testing.T) {
 }
 
 func TestSampleDistrictHasEveryRoleButOfficesThatDoSteps(t *testing.T) {
-	observe := func(l *licence) any { return mapSlice(l.HomeRoles(), func(role Named) string { return role.Name }) }
+	observe := func(l *licence) any {
+		var names []string
+		for _, role := range l.HomeRoles() {
+			names = append(names, role.Name)
+		}
+		return names
+	}
 	runLicence(t, observe, []licenceCase{
 		{"an opinion", func(l *licence) { l.opinion(l.check) }, "[desk police]"},
 		{"steps", func(l *licence) { l.delegate("study") }, "[desk]"},
