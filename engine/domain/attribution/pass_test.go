@@ -9,6 +9,7 @@ import (
 )
 
 // Land forwards the case twice. Entry 6 shows that the second forward changed nothing, and entry 9 brings it back.
+// The verdict needs two forwards without work to the same unit, and becomes ping-pong once the case is back.
 func TestPassesAreJudgedOnlyOnWhatJournalShowedByThen(t *testing.T) {
 	for _, c := range []struct {
 		name, secondTo string

@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/domain/canonical"
 )
 
-// Each field is written as its tag, its length and its payload.
+// Each field is written as its tag, its length and its payload. Byte 0 of the data is the version, so the first
+// tag is byte 1.
 func TestMalformedFieldIsRejectedWithItsPlaceAndTheReason(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -30,6 +31,7 @@ func TestMalformedFieldIsRejectedWithItsPlaceAndTheReason(t *testing.T) {
 	}
 }
 
+// Each field is written as its tag, its length and its payload: "a" and "b" have the tag 1, and "c" has the tag 2.
 func TestRepeatsCountsTheRestOfAListWithoutConsumingIt(t *testing.T) {
 	r := canonical.NewReader([]byte{canonical.Version, 1, 1, 'a', 1, 1, 'b', 2, 1, 'c'})
 	for _, want := range []struct {
@@ -48,7 +50,7 @@ func TestRepeatsCountsTheRestOfAListWithoutConsumingIt(t *testing.T) {
 
 func TestReaderReadsNothingAfterItsFirstError(t *testing.T) {
 	first := errors.New("first")
-	r := canonical.NewReader([]byte{canonical.Version, 1, 1, 5})
+	r := canonical.NewReader([]byte{canonical.Version, 1, 1, 5}) // field 1 has one byte, the number 5
 	r.Fail(first)
 	r.Fail(errors.New("second"))
 	if got := r.Uint(1); got != 0 || !errors.Is(r.Done(), first) {

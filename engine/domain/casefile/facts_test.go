@@ -61,48 +61,32 @@ func TestFromEdition8GuardIgnoresAnExpiryIfTheNewEntryMovesTheDateIntoTheFuture(
 	}
 }
 
-func TestOpinionWithoutAConditionIsRequiredOnceItsStateIsEntered(t *testing.T) {
-	opinion := procedure.Child{Name: "fire", Procedure: "permit--fire"}
-	for to, want := range map[string]bool{"consult": true, "check": false} {
-		facts := casefile.Facts{Case: new(casefile.Case), To: to}
-		if got := facts.IsRequiredBy(&procedure.State{Name: "consult"}, &opinion); got != want {
-			t.Errorf("on the way to %s: IsRequiredBy(consult) = %v, want %v", to, got, want)
-		}
-	}
-}
-
 // Guards count agreements and objections, for example to find a quorum. An extra opinion counts only if it objects, or
 // else an officer could reach the quorum by asking friendly offices.
-func TestGuardCountsOneOutcomeForEachRequestInOrderOfName(t *testing.T) {
+func TestGuardCountsEachRequestOnceAndAnExtraOpinionOnlyIfItObjects(t *testing.T) {
 	const done, refused = procedure.Done, procedure.Refused
-	const required, extra = "permit--opinion", "permit--" + procedure.AdvisoryRequest
-	objectsThenTimesOut := func(request string) []casefile.Child {
-		return []casefile.Child{
-			{ID: "1", Name: "fire", Procedure: request, Outcome: refused},
-			{ID: "2", Name: "fire", Procedure: request, Outcome: done, IsSilent: true},
-		}
+	required := func(name string, outcome procedure.Outcome) casefile.Child {
+		return casefile.Child{Name: name, Procedure: "permit--opinion", Outcome: outcome}
 	}
-	objects := objectsThenTimesOut(extra)[:1]
-	askedTwice := []casefile.Child{
-		{ID: "1", Name: "water", Outcome: done},
-		{ID: "2", Name: "fire", Outcome: refused},
-		{ID: "3", Name: "water", Outcome: done},
+	extra := func(outcome procedure.Outcome) casefile.Child {
+		return casefile.Child{Name: "roads", Procedure: "permit--" + procedure.AdvisoryRequest, Outcome: outcome}
 	}
 
 	for _, tt := range []struct {
-		name        string
-		children    []casefile.Child
-		onlyCurrent bool
-		want        []procedure.Outcome
+		name     string
+		children []casefile.Child
+		want     []procedure.Outcome // in order of the requests' names
 	}{
-		{"an office is asked twice", askedTwice, false, []procedure.Outcome{refused, done}},
-		{"an objection outlasts silence", objectsThenTimesOut(required), false, []procedure.Outcome{refused}},
-		{"only the latest request is read", objectsThenTimesOut(required), true, []procedure.Outcome{done}},
-		{"an extra opinion objects", objects, true, []procedure.Outcome{refused}},
-		{"an extra opinion has objected", objectsThenTimesOut(extra), false, []procedure.Outcome{refused}},
-		{"only the latest extra opinion is read", objectsThenTimesOut(extra), true, nil},
+		{
+			"an office is asked twice",
+			[]casefile.Child{required("water", done), required("fire", refused), required("water", done)},
+			[]procedure.Outcome{refused, done},
+		},
+		{"no answer yet", []casefile.Child{required("fire", "")}, nil},
+		{"an extra opinion objects", []casefile.Child{extra(refused)}, []procedure.Outcome{refused}},
+		{"an extra opinion agrees", []casefile.Child{extra(done)}, nil},
 	} {
-		facts := casefile.Facts{Case: &casefile.Case{Children: tt.children}, ReadsOnlyCurrent: tt.onlyCurrent}
+		facts := casefile.Facts{Case: &casefile.Case{Children: tt.children}}
 		if got := facts.Outcomes(); !slices.Equal(got, tt.want) {
 			t.Errorf("%s: Outcomes() = %q, want %q", tt.name, got, tt.want)
 		}

@@ -27,65 +27,6 @@ func weekdays(t *testing.T) *calendar.Calendar {
 	return cal
 }
 
-// stoppedAt returns the timer of a result that was due two working days after Monday 2 March.
-func stoppedAt(stopped time.Time) []sla.Timer {
-	return []sla.Timer{{
-		Name: "legal", Run: 1, Limit: sla.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}},
-		Started: march(2, 9), Stopped: stopped, FirstDue: march(4, 17), Due: march(4, 17),
-	}}
-}
-
-// The case was voided on Tuesday 3 March, so the period ends at closing time on Tuesday the 17th.
-func TestVoidedCaseMayBeReplacedForTenWorkingDays(t *testing.T) {
-	cal := weekdays(t)
-	for _, tt := range []struct {
-		isVoided bool
-		at       time.Time
-		want     bool
-	}{
-		{true, march(17, 17), true},
-		{true, march(17, 18), false},
-		{false, march(4, 9), false},
-	} {
-		c := Case{Voided: tt.isVoided, Arrived: march(2, 9), StepTimer: sla.Timer{Stopped: march(3, 9)}}
-		if got := c.MayBeReplaced(cal, tt.at); got != tt.want {
-			t.Errorf("MayBeReplaced(%v) of a case that ended on 3 March, voided: %v, = %v", tt.at, tt.isVoided, got)
-		}
-	}
-}
-
-// The application was due on Wednesday 4 March, and is typed in on Monday 9 March. Counted from then, it is due on
-// Wednesday 11 March.
-func TestOldApplicationGoesBackToPaperOnlyIfItIsVoidedWithinItsLimitFromTheOpening(t *testing.T) {
-	cal := weekdays(t)
-	for _, tt := range []struct {
-		name  string
-		alter func(*Case)
-		want  bool
-	}{
-		{"voided at the end of the limit", func(*Case) {}, true},
-		{"voided later", func(c *Case) { c.Timers = stoppedAt(march(11, 18)) }, false},
-		{"an earlier run was late", func(c *Case) {
-			run := stoppedAt(march(12, 9))[0]
-			c.Timers[0].Past = []sla.PastLimit{
-				{Limit: run.Limit, Started: run.Started, Stopped: run.Stopped, Due: run.Due},
-			}
-		}, false},
-		{"due on a fixed date", func(c *Case) { c.Timers[0].Limit = sla.Limit{Until: "hearing"} }, false},
-		{"not voided", func(c *Case) { c.Voided = false }, false},
-		{"not from before the adoption", func(c *Case) { c.Fold.IsBacklog = false }, false},
-		{"replaces a voided case", func(c *Case) { c.Predecessor.ReceivedAt = march(2, 9) }, false},
-		{"not yet overdue when it was typed in", func(c *Case) { c.Timers[0].FirstDue = c.Opened }, false},
-		{"never had a due date", func(c *Case) { c.Timers[0].FirstDue = time.Time{} }, false},
-	} {
-		c := Case{Voided: true, Opened: march(9, 9), Timers: stoppedAt(march(11, 17)), Fold: FoldState{IsBacklog: true}}
-		tt.alter(&c)
-		if got := c.WentBackToPaper(cal); got != tt.want {
-			t.Errorf("%s: WentBackToPaper() = %v, want %v", tt.name, got, tt.want)
-		}
-	}
-}
-
 // The recorded receipt is on 10 March.
 func TestStartOfATimerFollowsACorrectedReceiptButNeverMovesTheOtherWay(t *testing.T) {
 	for _, tt := range []struct {

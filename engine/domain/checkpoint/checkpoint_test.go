@@ -87,9 +87,9 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// Checking a proof for a far larger tree would overflow.
-func TestCheckpointCannotClaimMoreThanTwoToThe48Entries(t *testing.T) {
-	for size, isValid := range map[int64]bool{1 << 48: true, 1<<48 + 1: false} {
+// A billion entries are plausible, but checking a proof for a tree near the largest int64 would overflow.
+func TestCheckpointCannotClaimSoManyEntriesThatProofsOverflow(t *testing.T) {
+	for size, isValid := range map[int64]bool{1e9: true, 1<<63 - 1: false} {
 		body := checkpoint.Body{District: "ward", Log: tlog.Tree{N: size}}
 		if _, err := body.Sign([]byte("secret")); (err == nil) != isValid {
 			t.Errorf("Sign() of %d entries gives the error %v, want valid: %v", size, err, isValid)

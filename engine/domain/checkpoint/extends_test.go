@@ -92,10 +92,10 @@ func TestCheckpointDoesNotExtendOneThatWasSignedWithAnotherKey(t *testing.T) {
 	}
 }
 
-func TestInclusionProofHoldsOnlyForItsOwnLeafAndPosition(t *testing.T) {
+func TestInclusionProofHoldsOnlyForItsOwnLeafPositionAndSpelling(t *testing.T) {
 	const entries log = "abcde"
 	proof := checkpoint.Encode(must(tlog.ProveRecord(5, 0, entries)))
-	// The unused bits of the last digit of a hash are set, which a lenient decoder ignores.
+	// A hash is 43 base64 digits and "=". Set an unused bit of the last digit, which a lenient decoder ignores.
 	respelt := slices.Clone(proof)
 	respelt[0] = respelt[0][:42] + string(respelt[0][42]+1) + "="
 
@@ -152,9 +152,14 @@ func TestUntilHidesLaterCheckpointsAndDistrictsThatHaveOnlyThose(t *testing.T) {
 	}
 }
 
+// The last base64 digit of the signature has two unused bits, so the next digit of the alphabet spells the same bytes.
 func TestParseRejectsAValidSignatureInAnotherSpelling(t *testing.T) {
 	text := sample(t).Text
-	last := len(text) - len("U=\n") // the last digit has two unused bits
+	if _, err := checkpoint.Parse(text); err != nil {
+		t.Fatalf("Parse() of the original spelling: %v", err)
+	}
+
+	last := len(text) - len("=\n") - 1
 	if _, err := checkpoint.Parse(text[:last] + string(text[last]+1) + text[last+1:]); err == nil {
 		t.Error("Parse() accepted a signature whose unused bits are set")
 	}

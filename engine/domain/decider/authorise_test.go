@@ -173,11 +173,13 @@ func TestOptionsForListsExactlyAcceptedCommands(t *testing.T) {
 	}
 }
 
-// The case is with the unit north, which the new unit works takes over. Vy was never in north.
+// The case is with the unit north, which the new unit works takes over. The new unit roads takes over nothing.
 func TestMembersOfASuccessorUnitHaveAccessToTheCasesOfItsPredecessor(t *testing.T) {
 	w := opened(t, "floors=3")
-	w.staff(t, "2026-03-02 10:00", theDesk, "works<north vy:expert")
-	if got := AccessOf(w.m, w.org, w.c, "vy", inMarch("02 11:00")); got != MemberAccess {
-		t.Errorf("AccessOf() = %v, want that of a member", got)
+	w.staff(t, "2026-03-02 10:00", theDesk, "works<north vy:expert", "roads tam:surveyor")
+	for officer, want := range map[string]Access{"vy": MemberAccess, "tam": NoAccess} {
+		if got := AccessOf(w.m, w.org, w.c, officer, inMarch("02 11:00")); got != want {
+			t.Errorf("AccessOf(%s) = %v, want %v", officer, got, want)
+		}
 	}
 }

@@ -61,7 +61,7 @@ func TestOnlyReasonsOfOtherUnitsAreProtectedFromTheHeadWhoHoldsTheCase(t *testin
 }
 
 // The units north and south each give a reason. The case is back with north when it ends.
-func TestHeadWhoEndedTheCaseMayEraseTheReasonsOfTheirOwnUnit(t *testing.T) {
+func TestEndedCaseProtectsOnlyReasonsOfUnitsThatDidNotHoldItLast(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "hoa forward unit=south reason=own")
 	bySouth := w.do(t, "2026-03-02 11:00", "sinh forward unit=north reason=other").Seq
@@ -73,6 +73,7 @@ func TestHeadWhoEndedTheCaseMayEraseTheReasonsOfTheirOwnUnit(t *testing.T) {
 	}
 }
 
+// The journal cannot be edited, so an erasable text is stored elsewhere, and the command gives its commitment.
 func TestErasureNeedsAReasonThatCanItselfBeErased(t *testing.T) {
 	w := opened(t, "floors=3")
 	for name, input := range map[string]journal.Input{
@@ -85,4 +86,5 @@ func TestErasureNeedsAReasonThatCanItselfBeErased(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", name, err, casefile.CodeNeeds)
 		}
 	}
+	w.do(t, "2026-03-02 10:00", "han "+journal.EventErase+" application reason=x")
 }

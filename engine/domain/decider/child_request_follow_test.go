@@ -22,7 +22,7 @@ func TestResumptionPostponesAnExtendedRequestAndSkipsOneAnsweredBeforeTheSuspens
 }
 
 // The parent sends three notices: a suspension, a resumption and a second suspension. The request gets the first and
-// the third, while the second is still on its way.
+// the third, and only then the second.
 func TestSecondSuspensionThatOvertakesAResumptionKeepsTheRequestSuspended(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 08:00", "duc halt reason=x")
@@ -30,6 +30,7 @@ func TestSecondSuspensionThatOvertakesAResumptionKeepsTheRequestSuspended(t *tes
 	w.do(t, "2026-03-04 09:00", "duc halt reason=x")
 	w.deliver(t, "2026-03-03 08:00", 1, safety)
 	w.deliver(t, "2026-03-04 09:00", 3, safety)
+	w.deliver(t, "2026-03-04 09:05", 2, safety)
 	if !safety.c.IsSuspendedByParent() {
 		t.Error("the request runs, although its parent is suspended")
 	}

@@ -380,18 +380,23 @@ func TestCorrectionInChildCaseIsAppliedToParentOnceDespiteRedelivery(t *testing.
 	}
 }
 
-// The fire office is asked a second time, and then answers the first request.
+// The fire office answers its first request with a finding. Asking the office again before that replaces the request.
 func TestValuesOfAReplacedChildDoNotReachTheCase(t *testing.T) {
-	w := opened(t, "floors=9")
-	w.do(t, "2026-03-02 10:00", "han checked")
-	first := w.c.Children[0].ID
-	w.manage(t, "2026-03-02 11:00", "han request.ask fire", "")
-	finding := journal.FieldValue{Name: "finding", Value: procedure.Value{Type: procedure.String, Text: "old"}}
-	w.hearEnd(t, "2026-03-02 12:00", &ChildEnd{
-		Case: first, State: "agreed", Outcome: procedure.Done, At: w.c.At, Data: []journal.FieldValue{finding},
-	})
-	if got := journal.FindFieldValue(w.c.Data, "finding"); got != nil {
-		t.Errorf("the case has taken over %+v", got)
+	for _, isReplaced := range []bool{false, true} {
+		w := opened(t, "floors=9")
+		w.do(t, "2026-03-02 10:00", "han checked")
+		first := w.c.Children[0].ID
+		if isReplaced {
+			w.manage(t, "2026-03-02 11:00", "han request.ask fire", "")
+		}
+
+		finding := journal.FieldValue{Name: "finding", Value: procedure.Value{Type: procedure.String, Text: "safe"}}
+		w.hearEnd(t, "2026-03-02 12:00", &ChildEnd{
+			Case: first, State: "agreed", Outcome: procedure.Done, At: w.c.At, Data: []journal.FieldValue{finding},
+		})
+		if hasFinding := journal.FindFieldValue(w.c.Data, "finding") != nil; hasFinding == isReplaced {
+			t.Errorf("replaced: %v: the case has the finding = %v, want %v", isReplaced, hasFinding, !isReplaced)
+		}
 	}
 }
 

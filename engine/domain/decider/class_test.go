@@ -126,8 +126,7 @@ func TestConfirmationConcernsThePlaceOfThePendingCorrection(t *testing.T) {
 	}
 
 	w.doWithClasses(t, "2026-03-02 09:00", "duc correction.replace place=hills reason=slip", "remote")
-	const previewOfForms = ""
-	for event, want := range map[string]string{journal.EventConfirm: "hills", previewOfForms: "hills", "sign": ""} {
+	for event, want := range map[string]string{journal.EventConfirm: "hills", "sign": ""} {
 		if got := casefile.ForeignPlace(w.m, w.c, event, ""); got != want {
 			t.Errorf("ForeignPlace() for the event %q = %q, want %q", event, got, want)
 		}

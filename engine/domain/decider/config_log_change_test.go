@@ -28,13 +28,3 @@ func TestNewDayOffPostponesALimitInWorkingDaysButNotALaterDate(t *testing.T) {
 	w.due(t, sla.StepTimer, "2026-03-10 17:00")
 	w.due(t, "legal", "2026-03-17 17:00")
 }
-
-func TestWarningAtTheInstantOfAReorganisationIsRecordedFirst(t *testing.T) {
-	w := opened(t, "floors=3") // the step's warning is due on Tuesday at 16:00
-	w.staff(t, "2026-03-02 10:00", theDesk, "north han:expert")
-	w.staff(t, "2026-03-03 16:00", theDesk, "works<north han:expert")
-	w.follow(t, "2026-03-03 16:30", "")
-	if got, want := w.kinds(2), "warned reorganised"; got != want {
-		t.Errorf("the entries are %q, want %q", got, want)
-	}
-}

@@ -143,12 +143,18 @@ func TestCorrectingExtensionAlsoRecomputesStepDueDate(t *testing.T) {
 	w.due(t, "visit", "2026-03-09 17:00")
 }
 
-// The step ends between the request to correct its extension and the confirmation.
+// The step is extended by 2 days, and a correction to 1 day is requested. The step may end before the confirmation.
 func TestExtensionOfATimerThatHasStoppedCannotBeCorrected(t *testing.T) {
-	w := newWorld(t, surveyed)
-	w.do(t, "2026-03-02 09:00", "duc open")
-	w.do(t, "2026-03-02 10:00", "duc slower")
-	w.do(t, "2026-03-02 10:10", "duc correction.replace reason=x add.visit=1_working_day")
+	requested := func() *world {
+		w := newWorld(t, surveyed)
+		w.do(t, "2026-03-02 09:00", "duc open")
+		w.do(t, "2026-03-02 10:00", "duc slower")
+		w.do(t, "2026-03-02 10:10", "duc correction.replace reason=x add.visit=1_working_day")
+		return w
+	}
+	requested().do(t, "2026-03-02 10:30", "dao correction.confirm")
+
+	w := requested()
 	w.do(t, "2026-03-02 10:20", "duc pass")
 	w.refused(t, "2026-03-02 10:30", "dao correction.confirm", casefile.CodeTimer)
 }

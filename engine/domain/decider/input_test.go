@@ -25,6 +25,7 @@ func TestReasonMustBeGivenOnceAndWithItsHash(t *testing.T) {
 	if err := w.send(t, cmd, at(kioskMorning)); codeOfRefusal(t, err) != casefile.CodeNeeds {
 		t.Errorf("a reason without a hash gives %v, want %s", err, casefile.CodeNeeds)
 	}
+	w.do(t, kioskMorning, "han ask lacks=plan reason=x")
 }
 
 func TestRequestedDocumentsAreRecordedSortedAndOnce(t *testing.T) {

@@ -109,7 +109,7 @@ func TestGuardSeesATimerAsOverdueFromTheTimeOfItsExpiry(t *testing.T) {
 	}{
 		{"legal", "09 16:59", false},
 		{"legal", "09 17:00:00.000001", true},
-		{"display", "10 09:00", false},
+		{"display", "10 09:00", false}, // the case's other timer has 30 days
 	} {
 		facts := casefile.Facts{Case: w.c, Instant: inMarch(tt.now)}
 		if got := facts.Overdue(tt.timer); got != tt.want {

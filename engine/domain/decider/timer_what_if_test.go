@@ -54,7 +54,8 @@ func (w *world) wouldMiss(t *testing.T, timer string, assumed Assumptions) bool 
 	return slices.ContainsFunc(runs, func(run WhatIfRun) bool { return run.Timer == timer && run.WouldBeLate })
 }
 
-// Without the correction, the case is due on 9 March, so the extension on the 10th comes too late.
+// The corrected area gives the case 10 working days instead of 5. Without the correction, the case is due on 9 March,
+// so an extension on that day moves the date to the 12th, but one on the 10th comes too late.
 func TestWhatIfWithoutACorrectionRejectsAnExtensionThatOnlyTheCorrectionMadeTimely(t *testing.T) {
 	for extended, wantLate := range map[string]bool{"09 17:00": false, "10 09:00": true} {
 		w := newWorld(t, plot)

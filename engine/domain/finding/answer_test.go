@@ -145,31 +145,29 @@ func findingOn(detector, unit string, evidence ...int64) finding.Finding {
 }
 
 // The id "idle:2@works" names the indicator idle, entry 2 and the unit Works. want is an index of found, or -1.
-func TestIDLeadsToClosestFindingThatCitesItsEntries(t *testing.T) {
+func TestIDFollowsFindingThatGainsEvidenceOrTurnsIntoRelatedKind(t *testing.T) {
 	type findings = []finding.Finding
 	idle := func(evidence ...int64) finding.Finding { return findingOn("idle", "land", evidence...) }
-	apology := func(evidence ...int64) finding.Finding { return findingOn("missing-apology", "land", evidence...) }
+	overdue := findingOn("overdue", "land", 2)
 	for _, c := range []struct {
 		name, id string
-		found    []finding.Finding
+		found    findings
 		want     int
 	}{
-		{"its own indicator before a related one", "idle:2", findings{idle(2, 3), findingOn("overdue", "land", 2)}, 0},
-		{"never another family", "idle:2", findings{apology(2)}, -1},
-		{"fewer entries, listed first", "idle:2", findings{idle(2), idle(2, 3)}, 0},
-		{"fewer entries, listed last", "idle:2", findings{idle(2, 3), idle(2)}, 1},
-		{"the earlier of equals", "idle:2", findings{idle(2, 3), idle(2, 4)}, 0},
-		{"a delay that begins with the entry", "idle:2", findings{idle(1, 2), idle(2, 3, 4)}, 1},
-		{"the first entry matters only to delays", "missing-apology:2", findings{apology(1, 2), apology(2, 3, 4)}, 0},
+		{"more evidence", "idle:2", findings{idle(1), idle(2, 3)}, 1},
+		{"a related kind", "idle:2", findings{overdue}, 0},
+		{"its own kind before a related one", "idle:2", findings{overdue, idle(2, 3)}, 1},
+		{"the exact evidence before more evidence", "idle:2", findings{idle(2, 3), idle(2)}, 1},
+		{"never an unrelated kind", "idle:2", findings{findingOn("missing-apology", "land", 2)}, -1},
+		{"the named unit's delay", "idle:2@land", findings{idle(2)}, 0},
 		{"never another unit's delay", "idle:2@works", findings{idle(2)}, -1},
-		{"a duty to the applicant, whoever is named", "missing-apology:2@works", findings{apology(2)}, 0},
 	} {
 		wantEqual(t, c.name, finding.IndexByID(c.found, c.id), c.want)
 	}
 }
 
 // Land passed the case on in entry 3. In entry 4 it answers a question about one indicator, which is the key of the
-// map.
+// map. Ping-pong is a more serious kind of buck-passing than passed-on, whereas idle is a delay.
 func TestAnswerAboutLoopCoversLesserPassButNotDelay(t *testing.T) {
 	passed := findingOn("passed-on", "land", 2, 3)
 	passed.Passes = []finding.Pass{{Last: 3}}

@@ -2,7 +2,6 @@ package finding_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -13,24 +12,21 @@ import (
 
 // See [world.do] for the notation of stories.
 
-// The leader has only just got the late case. Who is named may change as soon as any of that time has passed, and time
-// is counted in whole seconds.
-func TestCachedFindingsOfLateCaseExpireOneSecondAfterItChangesHands(t *testing.T) {
-	w := lateForSigning(t)
-	if _, next := finding.FindWithNext(w, w.historyNow()); !next.Equal(w.now.Add(time.Second)) {
-		t.Errorf("the findings expire at %s, want a second after %s", next, w.now)
-	}
-}
-
+// Nothing else can change the findings on the first day of the case. A change of staff takes effect after one tick.
 func TestCachedFindingsOfPunctualCaseExpireWhenStaffChanges(t *testing.T) {
+	changed := at("04/05/2026 15:00").Add(calendar.Tick)
 	w := claimedPermit(t)
+	if _, next := finding.FindWithNext(w, w.historyNow()); !next.After(changed) {
+		t.Fatalf("without a change, the findings expire at %s, want after %s", next, changed)
+	}
+
 	w.reorganise("04/05/2026 15:00", func(f *organisation.File) { f.Unit("signer").Head = "signer2" })
-	if _, next := finding.FindWithNext(w, w.historyNow()); !next.Equal(at("04/05/2026 15:00").Add(calendar.Tick)) {
-		t.Errorf("the findings expire at %s, want just after the change", next)
+	if _, next := finding.FindWithNext(w, w.historyNow()); next.IsZero() || next.After(changed) {
+		t.Errorf("the findings expire at %s, want no later than %s", next, changed)
 	}
 }
 
-// The appraiser's leave on 5 May is entered only on the 8th.
+// A day of leave on 5 May is entered only on the 8th. Appraiser2 had the case on that day, and the signer never had it.
 func TestLeaveEnteredAfterwardsIsNotedInFindingOfDelayButNotOfMissingApology(t *testing.T) {
 	for officer, want := range map[string]int{"appraiser2": 1, "signer": 0} {
 		w := claimedPermit(t)

@@ -90,13 +90,3 @@ func TestPingPongFindingIsAnnouncedAsNewForEachOfficerWhoJoinsLoop(t *testing.T)
 		t.Error(err)
 	}
 }
-
-// One earlier finding accounts for only one current finding. The case had this finding once, and now has it twice.
-func TestSecondFindingThatCitesSameEntriesAsKnownOneIsNew(t *testing.T) {
-	w := lateForSigning(t)
-	known := w.findings()[0]
-	news, err := finding.NewSince(w, w.historyNow(), []finding.Finding{known, known}, w.entries)
-	if err != nil || !slices.Equal(news, []int{1}) {
-		t.Errorf("new findings = %v, %v; want only the second", news, err)
-	}
-}

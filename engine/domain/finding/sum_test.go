@@ -96,6 +96,11 @@ func TestUnitsWorkIsNotCountedBeforeCaseIsResolvedOrLate(t *testing.T) {
 			t.Errorf("seen on %s, the period has %+v and %d missed, want none", now, sum.Units, sum.Filed.Missed)
 		}
 	}
+
+	sum := w.survey(finding.Survey{To: at("29/05/2026 17:00")}).Sum
+	if len(sum.Units) == 0 || sum.Filed.Missed != 1 {
+		t.Errorf("the period until 29 May has %+v and %d missed, want the late case", sum.Units, sum.Filed.Missed)
+	}
 }
 
 // The case is due on 25 May, and is voided a day later. A survey of several districts calls Finish after each log, so a
@@ -109,7 +114,7 @@ func TestLateVoidedCaseIsCountedOnceHoweverManyLogsFollow(t *testing.T) {
 	}
 }
 
-// The case is due on 25 May at 17:00.
+// The case is due on 25 May at 17:00. Reports count a voided case only if it was late.
 func TestCaseThatExpiresWhileItsVoidAwaitsConfirmationIsNotLate(t *testing.T) {
 	w := claimedPermit(t)
 	w.play("15/05/2026 09:00 desk2 correction.void reason\n27/05/2026 09:00 appraiser correction.confirm")

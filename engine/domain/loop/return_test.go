@@ -41,10 +41,10 @@ func TestReturnMustGoFromTheLastReceiverToTheLastSender(t *testing.T) {
 		want     loop.Return
 	}{
 		{"leader", "clerk", loop.Return{Number: 1, Reverses: 7}},
-		{"leader", "desk", loop.Return{}},
-		{"desk", "clerk", loop.Return{}},
+		{"clerk", "leader", loop.Return{}},
 	} {
-		exchange := loop.Exchange{Last: loop.Handover{Seq: 7, From: "clerk", To: "leader"}}
+		var exchange loop.Exchange
+		exchange.Add(loop.Handover{Seq: 7, From: "clerk", To: "leader"})
 		if got := exchange.Add(loop.Handover{Seq: 8, From: test.from, To: test.to, SendsBack: true}); got != test.want {
 			t.Errorf("sending back from %s to %s gives %+v, want %+v", test.from, test.to, got, test.want)
 		}

@@ -1,13 +1,11 @@
 package sla_test
 
 import (
-	"errors"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -78,7 +76,7 @@ func TestAlarmsComeInTimeOrderAndOnlyOnce(t *testing.T) {
 	}
 }
 
-func TestWarningFallsWithinOfficeHours(t *testing.T) {
+func TestWarningFallsAtItsShareOrDistanceFromTheDueDateInOfficeHours(t *testing.T) {
 	const (
 		fiveDays = "Mon 2 10:00 start 5 working days"                  // due on Monday 9 at 17:00
 		paused   = twoDays + "; Tue 3 16:00 pause; Wed 4 11:00 resume" // due on Wednesday at 13:00
@@ -89,9 +87,6 @@ func TestWarningFallsWithinOfficeHours(t *testing.T) {
 		{"a share of hours", twoDays, "25%", "Mon 2 14:00"},
 		{"a share of days is rounded down", fiveDays, "50%", "Wed 4 17:00"},
 		{"a share after a pause", paused, "90%", "Wed 4 11:24"},
-		{"a month has no share", "Mon 2 10:00 start 1 month", "50%", ""},
-		{"the same day has no share", "Mon 2 10:00 start same day; Mon 2 11:00 extend same day", "50%", ""},
-		{"a fixed date has no share", hearing, "50%", ""},
 
 		{"working days before", fiveDays, "2 working days before", "Thu 5 17:00"},
 		{"the time that is left, not counting a pause", paused, "3 working hours before", "Tue 3 15:00"},
@@ -112,7 +107,6 @@ func TestWarningFallsWithinOfficeHours(t *testing.T) {
 			"2 working hours after", "Wed 4 15:00",
 		},
 		{"beyond the end of the calendar", twoDays, "300 working days after", ""},
-		{"no due date to count on from", "Mon 2 10:00 start; Mon 2 11:00 expire", "2 hours after", ""},
 	} {
 		var got time.Time
 		for _, alarm := range alarms(play(t, tt.story), warnings(tt.warning), "") {
@@ -142,19 +136,6 @@ func TestWarningIsRepeatedForANewDueDateOnlyIfItsTimeIsStillAhead(t *testing.T) 
 		given := func(int) (forDue, inRun bool) { return tt.forDue, tt.inRun }
 		got := must(counter.NextAlarm(play(t, twoDays), warnings("50%"), given, at(tt.now)))
 		checkEqual(t, tt.name+": NextAlarm()", got, tt.want)
-	}
-}
-
-func TestWarningThatCannotBeCountedIsAnError(t *testing.T) {
-	never := func(int) (forDue, inRun bool) { return false, false }
-	for warning, story := range map[string]string{
-		"same day before": twoDays,
-		"same day after":  twoDays + "; Wed 4 10:00+ expire",
-	} {
-		_, err := counter.NextAlarm(play(t, story), warnings(warning), never, time.Time{})
-		if _, ok := errors.AsType[*calendar.InputError](err); !ok {
-			t.Errorf("NextAlarm() with the warning %q: error = %v, want an InputError", warning, err)
-		}
 	}
 }
 

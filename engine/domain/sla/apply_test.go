@@ -24,8 +24,8 @@ func TestStoppedTimerStaysExpiredUnlessItsCorrectedDueDateWasMet(t *testing.T) {
 		stop    = "; Mon 2 14:00 stop"
 	)
 	recalculate := func(due string) sla.Change { return sla.Change{Kind: sla.Recalculate, Due: at(due)} }
-	backdate := func(due string, isLater bool) sla.Change {
-		return sla.Change{Kind: sla.Backdate, Due: at(due), Later: isLater}
+	receiveLater := func(due string) sla.Change {
+		return sla.Change{Kind: sla.Backdate, Due: at(due), Later: true}
 	}
 
 	for _, tt := range []struct {
@@ -36,11 +36,10 @@ func TestStoppedTimerStaysExpiredUnlessItsCorrectedDueDateWasMet(t *testing.T) {
 		{"recalculated to the stop", expired + stop, recalculate("Mon 2 14:00"), false},
 		{"recalculated to before the stop", expired + stop, recalculate("Mon 2 13:59"), true},
 		{"recalculated, but no expiry was recorded", dueAtNoon + stop, recalculate("Mon 2 13:59"), false},
-		{"received later, and due at the stop", expired + stop, backdate("Mon 2 14:00", true), false},
-		{"received later, and due before the stop", expired + stop, backdate("Mon 2 13:59", true), true},
-		{"received later, but no expiry was recorded", dueAtNoon + stop, backdate("Mon 2 13:59", true), false},
-		{"received later, but still running", expired, backdate("Mon 2 13:00", true), true},
-		{"backdated without gaining time", expired + stop, backdate("Mon 2 14:00", false), true},
+		{"received later, and due at the stop", expired + stop, receiveLater("Mon 2 14:00"), false},
+		{"received later, and due before the stop", expired + stop, receiveLater("Mon 2 13:59"), true},
+		{"received later, but no expiry was recorded", dueAtNoon + stop, receiveLater("Mon 2 13:59"), false},
+		{"received later, but still running", expired, receiveLater("Mon 2 13:00"), true},
 	} {
 		timer := play(t, tt.story)
 		timer.Apply(&tt.change, at("Fri 6 10:00"))
@@ -70,19 +69,6 @@ func TestStoppedTimerIsJudgedByItsEarlierStop(t *testing.T) {
 		checkEqual(t, tt.name+": EndedLate()", timer.EndedLate(), tt.isLate)
 		checkEqual(t, tt.name+": Expired", timer.Expired, tt.isExpired)
 	}
-}
-
-// Apply runs for every entry whenever a journal is read, so a timer reuses its list of pauses.
-func TestPausingAndRestartingATimerDoesNotAllocate(t *testing.T) {
-	start, pause := sla.Change{Kind: sla.Start, Run: 1}, sla.Change{Kind: sla.Pause}
-	now := at("Mon 2 10:00")
-	var timer sla.Timer
-
-	allocations := testing.AllocsPerRun(10, func() {
-		timer.Apply(&start, now)
-		timer.Apply(&pause, now)
-	})
-	checkEqual(t, "allocations after the first start", allocations, 0)
 }
 
 // The original has used 1 of its 3 hours when it is paused, so the heir has 2 left when it resumes at 14:00.

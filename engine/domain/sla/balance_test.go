@@ -98,7 +98,8 @@ func TestBalanceAddsUpTheEarlierVisitsToAStep(t *testing.T) {
 	}
 }
 
-func TestStepWithoutALengthOfTimeHasNoBalance(t *testing.T) {
+// A limit of 1 year ends beyond the calendar, so its working minutes are unknown.
+func TestLimitThatCannotBeConvertedToWorkingMinutesGivesNoBalance(t *testing.T) {
 	earlier := visits([]stay{held(ann, "", "Mon 2 10:00..Tue 3 12:00")})
 	for _, whole := range []string{"", "until hearing", "1 year"} {
 		if balance := counter.Balance(earlier, limit(whole)); !balance.IsZero() {

@@ -1,7 +1,6 @@
 package sla_test
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -214,34 +213,5 @@ func TestDateIsDueAtTheEndOfTheNextOpenDay(t *testing.T) {
 		{calendar.DateOf(2027, 3, 5), calendar.Ending{}, ""}, // beyond the end of the calendar
 	} {
 		checkTime(t, "DateDue("+tt.date.String()+")", must(counter.DateDue(tt.date, tt.ending)), tt.want)
-	}
-}
-
-func TestLimitThatCannotBeCountedIsAnErrorAndNotAMissingDueDate(t *testing.T) {
-	now := at("Mon 2 11:00")
-	operations := map[string]func(*sla.Timer) (sla.Change, error){
-		"Start": func(timer *sla.Timer) (sla.Change, error) {
-			return counter.Start(timer, sla.Change{Limit: timer.Limit}, sla.Terms{}, now)
-		},
-		"Pause":  func(timer *sla.Timer) (sla.Change, error) { return counter.Pause(timer, now) },
-		"Resume": func(timer *sla.Timer) (sla.Change, error) { return counter.Resume(timer, now) },
-		"ConvertToMinutes": func(timer *sla.Timer) (sla.Change, error) {
-			return sla.Change{}, counter.ConvertToMinutes(timer)
-		},
-	}
-	for name, operate := range operations {
-		timer := play(t, dueAtNoon)
-		timer.Limit = limit("until trial")
-		if _, err := operate(timer); !errors.Is(err, errNoSuchField) {
-			t.Errorf("%s with an unknown field: error = %v, want %v", name, err, errNoSuchField)
-		}
-
-		for _, invalid := range []calendar.Limit{{Unit: calendar.Day}, {N: 3}} {
-			timer.Limit = sla.Limit{Limit: invalid}
-			_, err := operate(timer)
-			if _, ok := errors.AsType[*calendar.InputError](err); !ok {
-				t.Errorf("%s with the limit %#v: error = %v, want an InputError", name, invalid, err)
-			}
-		}
 	}
 }

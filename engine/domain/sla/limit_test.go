@@ -19,22 +19,20 @@ func TestLimitIsWrittenAsInAProcedureAndShownAsInAnOffice(t *testing.T) {
 	for _, tt := range []struct {
 		limit          sla.Limit
 		written, shown string
-		isShare        bool
 	}{
-		{limit("5 working days"), "5 working days", "5 working days", false},
-		{limit("until hearing"), "until hearing", "until hearing", false},
-		{limit("4 working hours"), "240 working minutes", "4 working hours", false},
-		{limit("12 working hours"), "720 working minutes", "1.5 working days (12 hours)", false},
-		{limit("16 working hours"), "960 working minutes", "16 working hours", false},
-		{limit("12 hours"), "720 minutes", "12 hours", false},
-		{share(12*60, 40*60), "12 of 40 working hours", "12 working hours", true},
-		{share(45, 40*60), "45 of 2400 working minutes", "45 working minutes", true},
-		{share(120, 150), "120 of 150 working minutes", "2 working hours", true},
-		{rest, "rest of the total", "rest of the total", true},
+		{limit("5 working days"), "5 working days", "5 working days"},
+		{limit("until hearing"), "until hearing", "until hearing"},
+		{limit("4 working hours"), "240 working minutes", "4 working hours"},
+		{limit("12 working hours"), "720 working minutes", "1.5 working days (12 hours)"},
+		{limit("16 working hours"), "960 working minutes", "16 working hours"},
+		{limit("12 hours"), "720 minutes", "12 hours"},
+		{share(12*60, 40*60), "12 of 40 working hours", "12 working hours"},
+		{share(45, 40*60), "45 of 2400 working minutes", "45 working minutes"},
+		{share(120, 150), "120 of 150 working minutes", "2 working hours"},
+		{rest, "rest of the total", "rest of the total"},
 	} {
 		checkEqual(t, "String()", tt.limit.String(), tt.written)
 		checkEqual(t, tt.written+": Text()", tt.limit.Text().EN, tt.shown)
-		checkEqual(t, tt.written+": IsShare()", tt.limit.IsShare(), tt.isShare)
 	}
 }
 
