@@ -649,7 +649,8 @@ func TestAuditListsCaseSavedByACorrectionOnlyOnceAsAnUnconfirmedPromise(t *testi
 	o.lists("promise: saved")
 }
 
-// All three cases are due on the 16th. One duplicate is voided before that date, and one after it.
+// All three cases are due on the 16th. One duplicate is voided before that date, and one after it. The early one ended
+// without a decision on the office's word, which the check "promise" lists.
 func TestAuditListsVoidOfADuplicateAsACorrectionOnlyIfTheDuplicateWasLate(t *testing.T) {
 	o := newOfficeInMemory(t)
 	for _, name := range []string{"Mai first", "Mai early", "Mai late"} {

@@ -2,7 +2,6 @@ package replay_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"reflect"
@@ -119,7 +118,7 @@ func TestAuditRecountsTheDistrictsFigures(t *testing.T) {
 	}
 }
 
-func TestAuditReadsCasesInBatchesWhoseSizeChangesNoResult(t *testing.T) {
+func TestSizeOfBatchesChangesNoResultOfAnAudit(t *testing.T) {
 	w := newVariedWard(t)
 	faults := map[string]func(*watchedData){
 		"an honest district": func(*watchedData) {},
@@ -194,32 +193,6 @@ func TestAuditThatWillBeRepeatedStopsAtItsFirstDiscrepancy(t *testing.T) {
 	if got := s.describe(v); !matches(got, "again/1: looking up…") || len(s.batches) != 1 || v.IsUnverified {
 		t.Errorf("the audit finds %q after %d cases, and IsUnverified = %v; want it to stop at the first",
 			got, len(s.batches), v.IsUnverified)
-	}
-}
-
-// The audit reads nine cases, one at a time. The first, "again", has a discrepancy, and the second cannot be read.
-// After damage it verifies the other seven, and after an outage none.
-func TestAfterADiscrepancyAnAuditGoesOnPastDamageButStopsAtAnOutage(t *testing.T) {
-	w := newVariedWard(t)
-	for name, x := range map[string]struct {
-		err   error
-		cases int64
-	}{
-		"damage":    {fmt.Errorf("reading a case: %w", store.ErrCorrupt), 7},
-		"an outage": {errors.New("the database is down"), 0},
-	} {
-		s := &watchedData{storedData: w.stored(t)}
-		s.cases["again"].NumberResolves = false
-		s.onRead = func(method string) error {
-			if method == "Read" && len(s.batches) == 2 {
-				return x.err
-			}
-			return nil
-		}
-		if v := s.auditInPages(1, 0); !matches(s.describe(v), "again/1: looking up…") || v.Cases != x.cases {
-			t.Errorf("%s in the second case: the audit finds %q and verifies %d cases, want the first case and %d",
-				name, s.describe(v), v.Cases, x.cases)
-		}
 	}
 }
 

@@ -61,8 +61,8 @@ func TestRestoreIsListedWithWhatTheCheckpointsShowOfItsLoss(t *testing.T) {
 		gone, unchecked int64
 	}{
 		{name: "nothing is lost"},
-		{name: "a checkpoint has all that survived", lost: []string{"sign late", "fire timers"}, gone: 5},
-		{name: "only the broken one has three survivors", lost: []string{"fire timers"}, gone: 2, unchecked: 3},
+		{name: "6 survive, which the second checkpoint covers", lost: []string{"sign late", "fire timers"}, gone: 5},
+		{name: "9 survive, and it covers only 6 of them", lost: []string{"fire timers"}, gone: 2, unchecked: 3},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := &scene{ward: newWard(t, inMemory())}

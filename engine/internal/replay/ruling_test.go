@@ -80,7 +80,7 @@ var rulingActs = []attack{
 // Releases up to 0.7.0 left that wait with Chi, and later ones charge it to the desk.
 func TestAuditAcceptsRulingOnTheWaitForAVoidFromTheHeadWhomEitherReleaseAllowed(t *testing.T) {
 	void := engine.Command{Event: engine.Void, Input: map[string]any{engine.KeyReason: "entered by mistake"}}
-	for head, want := range map[string]bool{"an": true, "chi": true, "dao": false} {
+	for head, failedAt := range map[string]auditview.Check{"an": "", "chi": "", "dao": auditview.CheckRules} {
 		w := newWard(t, inMemory())
 		w.play(
 			load(monday.Add(-time.Hour), "an", withAdvisers("office")),
@@ -89,9 +89,7 @@ func TestAuditAcceptsRulingOnTheWaitForAVoidFromTheHeadWhomEitherReleaseAllowed(
 			transition(thursday, "slip", engine.Confirm, "chi"),
 			forgeRuling(thursday, "slip", head, monday.Add(day), monday.Add(2*day)),
 		)
-		if v := auditOf(t, w.store, nil); v.OK != want {
-			t.Errorf("after a ruling by %s, the audit finds %v; want it to pass: %t", head, v.FirstDiscrepancy, want)
-		}
+		t.Run(head, func(t *testing.T) { expect(t, auditOf(t, w.store, nil), failedAt) })
 	}
 }
 
@@ -139,15 +137,15 @@ func (unreadableRelatives) Link(h *past.History) error {
 	}, h)
 }
 
-// An rules on time that the case spent waiting for the town. The audit cannot read the town's journal, so it cannot
-// know what the engine saw then, and must not accuse her.
+// An rules on time that the case spent waiting for the town, which is forbidden if the town's journal is at hand. An
+// audit that cannot read that journal cannot know what the engine saw then, and must not accuse her.
 func TestAuditAcceptsRulingOnTheWaitForADistrictThatMayHaveBeenInAnotherDatabase(t *testing.T) {
 	o := newOfficeThatAsksTown(t)
+	o.play(fireTimers(march(9, 9))) // delivers the request
 	o.play(forgeRuling(march(11, 9), "house", "an", march(9, 9), march(10, 9)))
+	expect(t, auditOf(t, o.store, nil), auditview.CheckRules, "this period has no time to excuse or charge")
 
 	v, err := replay.Audit(unreadableRelatives{o.liveSource()}, nil, replay.Config{})
 	must(t, err)
-	if !v.OK {
-		t.Errorf("the audit finds %v, want the ruling accepted", v.FirstDiscrepancy)
-	}
+	expect(t, v, "")
 }

@@ -110,17 +110,15 @@ func TestSummaryOfAVoidedCaseMayLagBehindOnlyAReplacementThatExistsAndOnlyUntilI
 	for name, x := range map[string]struct {
 		status    finding.Replacement
 		refreshAt time.Time
-		want      bool
+		failedAt  auditview.Check
 	}{
-		"the replacement still counts":          {finding.ReplacementCounts, time.Time{}, true},
-		"it was dropped, and a refresh is due":  {finding.ReplacementDropped, march(19, 9), true},
-		"it was dropped, and no refresh is due": {finding.ReplacementDropped, time.Time{}, false},
-		"there is no replacement":               {finding.NotReplaced, march(19, 9), false},
+		"the replacement still counts":          {finding.ReplacementCounts, time.Time{}, ""},
+		"it was dropped, and a refresh is due":  {finding.ReplacementDropped, march(19, 9), ""},
+		"it was dropped, and no refresh is due": {finding.ReplacementDropped, time.Time{}, auditview.CheckSummary},
+		"there is no replacement":               {finding.NotReplaced, march(19, 9), auditview.CheckSummary},
 	} {
 		v, err := replay.Audit(changedReplacement{o.liveSource(), x.status, x.refreshAt}, nil, replay.Config{})
 		must(t, err)
-		if v.OK != x.want {
-			t.Errorf("%s: the audit finds %v; want it to pass: %t", name, v.FirstDiscrepancy, x.want)
-		}
+		t.Run(name, func(t *testing.T) { expect(t, v, x.failedAt) })
 	}
 }

@@ -3,6 +3,7 @@ package replay_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -89,7 +90,7 @@ func TestVerifyRejectsNonsenseThatTheOperatorHasSigned(t *testing.T) {
 		},
 		"a value of a later entry": {
 			func(p *auditview.CaseProof) { p.Values[0].Seq = int64(len(p.Entries)) + 1 },
-			"entry 7: the value …is not the one that was recorded",
+			fmt.Sprintf("entry %d: the value …is not the one that was recorded", len(honest.Entries)+1),
 		},
 	} {
 		var p auditview.CaseProof

@@ -9,18 +9,21 @@ import (
 // See [ward.play] for the notation of stories.
 
 // The ward becomes part of the city at hour 10.
-func TestSuccessorOfDistrictIsOwnOnlyForCaseThatOutlastedMerger(t *testing.T) {
-	for story, isCityOwn := range map[string]bool{"10": true, "9 em withdraw\n10": false} {
-		w := newWard(t, licence, wardFile)
-		w.play(reachesBinh + "\n" + story)
-		w.load(otherWard("city", "continues: [ward]\n"))
-		w.play("20")
+func TestUnitsOfMergedDistrictAndOfItsSuccessorAreBothOwn(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n10")
+	w.load(otherWard("city", "continues: [ward]\n"))
+	w.play("20")
 
-		a := attribution.Of(w.history())
-		for district, want := range map[string]bool{"": true, "ward": true, "city": isCityOwn, "south": false} {
-			if got := a.IsOwn(attribution.Party{District: district, Unit: "land"}); got != want {
-				t.Errorf("after %q, a unit of %q is the case's own: %t, want %t", story, district, got, want)
-			}
+	a := attribution.Of(w.history())
+	for district, want := range map[string]bool{"ward": true, "city": true, "south": false} {
+		if got := a.IsOwn(attribution.Party{District: district, Unit: "land"}); got != want {
+			t.Errorf("a unit of %q is the case's own: %t, want %t", district, got, want)
 		}
 	}
+}
+
+// otherWard returns the file of a district that is organised like the ward.
+func otherWard(id, more string) string {
+	return edited(wardFile, "district: ward", "district: "+id) + more
 }

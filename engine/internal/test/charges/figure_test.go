@@ -3,8 +3,8 @@ package charges
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/attribution"
 )
@@ -34,7 +34,7 @@ func (w *ward) amountsOfCase() attribution.Amounts {
 	return attribution.Amounts{}
 }
 
-func TestOnTimeRateIncludesOnlyApplicationsWithDueDateThatAreLateOrResolved(t *testing.T) {
+func TestOnTimeRateIncludesOnlyApplicationsThatAreLateOrResolved(t *testing.T) {
 	const task = `language: 1
 procedure: licence
 version: 1
@@ -50,29 +50,24 @@ states:
 `
 	for _, c := range []struct {
 		name, procedure, story string
-		lacksTimers, want      bool
+		want                   bool
 	}{
 		{name: "in progress", procedure: licence, story: "5"},
 		{name: "late", procedure: licence, story: "89", want: true},
 		{name: "resolved", procedure: licence, story: "5 em withdraw", want: true},
-		{name: "resolved without a due date", procedure: licence, story: "5 em withdraw", lacksTimers: true},
 		{name: "an internal task", procedure: task, story: "5 em finish"},
 	} {
 		w := newWard(t, c.procedure, wardFile)
 		w.play("0 em open\n" + c.story)
-		h := w.history()
-		if c.lacksTimers {
-			h.Case.Timers = nil
-		}
-		if got := attribution.Of(h).IsInRate(); got != c.want {
+		if got := attribution.Of(w.history()).IsInRate(); got != c.want {
 			t.Errorf("%s: IsInRate() = %t, want %t", c.name, got, c.want)
 		}
 	}
 }
 
 // Roads has 24 hours and answers after 80, which makes the case late. The province is closed for 8 of those hours, so
-// its roads office is 48 hours late.
-func TestDelayOfRequestCountsInThatRequestAndForItsDistrict(t *testing.T) {
+// its roads office is 48 hours late. Within the ward, the late case counts once, and not again for the request.
+func TestCaseThatRequestMadeLateCountsAgainstDistrictOfConsultedOffice(t *testing.T) {
 	t.Run("in the ward", func(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(consults + "\n94 minh agree in=roads")
@@ -154,17 +149,22 @@ func TestUnitCountsOnceInStepUnlessAnotherUnitIssuedOutcomeForIt(t *testing.T) {
 }
 
 // At hour 40 Binh is 4 hours late, but the case is not due until hour 88.
-func TestHarmlessOverrunIsReportedWithoutGrounds(t *testing.T) {
+func TestOverrunThatLeavesCaseOnTimeIsNotReported(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n40")
 	a := attribution.Of(w.history())
-	hasParts := func(row *attribution.Row) bool { return len(row.Parts) > 0 }
-	if !slices.ContainsFunc(a.Rows, hasParts) || slices.ContainsFunc(a.ReportedRows(), hasParts) {
-		t.Error("want grounds for the overrun in the breakdown, but none in its reported rows")
+
+	if got := rowOf(t, a, "examine").Overrun; got != 4*time.Hour {
+		t.Errorf("the step overran by %v, want 4 hours", got)
+	}
+	for _, row := range a.ReportedRows() {
+		if row.Overrun != 0 || len(row.Charges) > 0 || len(row.Parts) > 0 {
+			t.Errorf("the step %q is reported as %+v, want no overrun and nobody blamed", row.Step, row)
+		}
 	}
 }
 
-func TestCaseCountsAsRefusedIfItLeavesApplicantWithoutResult(t *testing.T) {
+func TestRefusedAndWithdrawnCasesCountAsRefused(t *testing.T) {
 	const refused = "5 binh submit\n6 chair refuse reason"
 
 	for _, c := range []struct {

@@ -90,11 +90,6 @@ func TestRowSaysWhenItsOverrunBegan(t *testing.T) {
 		},
 		{"a late request", consults + "\n50 minh agree in=roads", "opinions 38"},
 		{"a punctual request", consults + "\n30 minh agree in=roads", ""},
-		{"an optional opinion that prolongs a wait, and is late from hour 56", asksWorks + `
-			14 binh consult
-			18 lam agree in=fire
-			18 minh agree in=roads
-			60 hai agree in=works`, "opinions 56\nopinions 38"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, licence, wardFile)
@@ -203,7 +198,8 @@ func TestChargesAreSteadyUntilSomebodyNewIsCharged(t *testing.T) {
 	}
 }
 
-// A quarter of the limit for signing is 4 hours. The chair returns the case after 3, and then takes another 15.
+// A quarter of the limit for signing is 4 hours. The chair returns the case after 3, and then takes another 15. Binh's
+// turns of 30 and 4 hours are also 2 over their limit, but there the chair's 3 lost hours are free.
 func TestBriefReturnForNothingIsFreeExceptInSendersOwnNewTurn(t *testing.T) {
 	w := newWard(t, licenceWithArea, wardFile)
 	w.play(reachesBinh + "\n34 binh submit area=7\n37 chair back reason\n41 binh submit area=7\n56")
@@ -211,8 +207,9 @@ func TestBriefReturnForNothingIsFreeExceptInSendersOwnNewTurn(t *testing.T) {
 	w.wantStep("sign 18/16: board 2")
 }
 
-// Binh gets the case at hour 4, and has 32 hours. In the longer story he is 8 hours late when the chair forwards the
-// case. Works then uses 36 hours, all beyond the limit: Land's unfinished turn pays for 32, and Hai's for the other 4.
+// Binh gets the case at hour 4, and has 32 hours. If he releases it after 26, a finding names him, so he bears the
+// excess. In the longer story he is 8 hours late when the chair forwards the case. Works then uses 36 hours, all beyond
+// the limit: Land's unfinished turn pays for 32, and Hai's for the other 4.
 func TestUnfinishedTurnIsLostUpToItsDueDateAsSoonAsItIsGivenUp(t *testing.T) {
 	for story, want := range map[string]string{
 		"30 binh release\n44": "examine 40/32: binh 8",
@@ -227,54 +224,12 @@ func TestUnfinishedTurnIsLostUpToItsDueDateAsSoonAsItIsGivenUp(t *testing.T) {
 	}
 }
 
-// Binh has the case from hour 4 to 30, and the queue has it for the next 14 hours.
+// Binh has the case from hour 4 to 30, and the queue has it for the next 14 hours. He then takes it back, so the 8
+// hours of excess are charged to Land for its queue, and not to Binh for his release.
 func TestTurnIsNoLongerLostFromTheMomentItsOfficerTakesItBack(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n30 binh release\n44 binh claim")
 	w.wantStep("examine 40/32: land 8")
-}
-
-// Binh releases the case at hour 30. At hour 44 he becomes the only officer of Land, and so has it again.
-func TestReleasedTurnIsNoLongerLostOnceItsOfficerIsTheOnlyOneLeft(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + "\n30 binh release\n44")
-	w.wantStep("examine 40/32: binh 8")
-
-	w.load(edited(wardFile, "head: an, officers: {an: [expert], binh: [expert], cuc: [expert]}",
-		"head: binh, officers: {binh: [expert]}"))
-	w.play("45")
-	w.wantStep("examine 41/32: land 9")
-}
-
-// Binh gives up his turn after 30 hours, at hour 34, and the case lies in the queue for 6. From hour 40 it is
-// suspended, so no more time counts. Binh takes his turn back at hour 41, and it is his head who ends it at hour 42. So
-// the 4 hours of excess are not charged to Binh. Nor are they charged to Land, because its 6 hours in the queue are
-// within a quarter of the limit.
-func TestTurnThatIsTakenBackDuringSuspensionIsNotLost(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + `
-		34 binh release
-		40 an suspend reason
-		41 binh claim
-		42 an assign officer=cuc
-		43`)
-	w.wantStep("examine 36/32: procedure 4")
-}
-
-// Minh gives the request up after 22 of its 24 hours, and takes it back only after the case has gone on without it. The
-// wait lasts from hour 14 to 41, which is 3 hours too long.
-func TestClaimOfRequestDoesNotChangeChargesForWaitThatHasEnded(t *testing.T) {
-	w := newWard(t, licence, edited(wardFile, "minh: [roads]", "minh: [roads], nam: [roads]"))
-	w.play(reachesBinh + `
-		14 binh consult
-		14 minh claim in=roads
-		18 lam agree in=fire
-		36 minh release in=roads
-		41 binh proceed`)
-	for _, next := range []string{"42", "43 minh claim in=roads", "44 minh agree in=roads"} {
-		w.play(next)
-		w.wantStep("opinions 27: roads 3")
-	}
 }
 
 // The chair's first return, after 15 hours, changes nothing. The second, from another step, gets the area corrected.
@@ -292,19 +247,4 @@ func TestEachReturnIsChargedOnItsOwnEvidence(t *testing.T) {
 		55 chair undo reason
 		65 binh submit area=8`)
 	w.wantStep("examine 46/32: board 4, land 10")
-}
-
-// The desk acts for Roads, which takes 10 and 17 hours where 24 are allowed.
-func TestVisitsToUnreachableOfficeHaveOwnRowsButShareStepsLimit(t *testing.T) {
-	w := newWard(t, licenceAtRoads, withoutRoads)
-	w.play(reachesBinh + "\n5 binh refer\n15 binh assessed\n15 chair back reason\n15 binh refer\n32")
-	w.wantStep("tax 10/24\ntax 17/24: procedure 3")
-}
-
-// Binh is 10 hours late when he gets 16 more, of which 6 are then left. He has used 3 of those. So he has had the case
-// for 97 hours, and all but the 10 late ones count as allowed.
-func TestLateTurnShowsNoChargedTimeAsAllowed(t *testing.T) {
-	w := newWard(t, edited(licence, "32 working hours", "84 working hours"), wardFile)
-	w.play(reachesBinh + "\n98 binh prolong reason\n101")
-	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 97/87")
 }

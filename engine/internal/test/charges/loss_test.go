@@ -77,7 +77,7 @@ func TestRequestForDocumentsIsNoEmptyReturnEvenIfItsTransitionSendsBack(t *testi
 }
 
 // Binh ignores the chair's return, and changes the area only after a second return.
-func TestLaterCorrectionJustifiesReturnOnlyIfSameUnitReturnedCaseFromSameStep(t *testing.T) {
+func TestLaterCorrectionJustifiesOnlyReturnFromSameStep(t *testing.T) {
 	signersStamp := edited(licenceWithArea, "owner: clerk", "owner: signer",
 		"      issue:", "      undo: {title: Undo, needs: [reason], sends_back: true, to: examine}\n      issue:")
 	const ignored = reachesBinh + "\n5 binh submit area=7\n6 chair back reason\n7 binh submit area=7\n"
@@ -92,9 +92,8 @@ func TestLaterCorrectionJustifiesReturnOnlyIfSameUnitReturnedCaseFromSameStep(t 
 		w := newWard(t, signersStamp, wardFile)
 		w.play(ignored + c.secondReturn + "\n10 binh submit area=8\n11 chair sign")
 
-		h := w.history()
 		var got []bool
-		for _, pass := range attribution.PassesOf(h, func() *attribution.Breakdown { return attribution.Of(h) }) {
+		for _, pass := range passesIn(w.history()) {
 			got = append(got, pass.IsEmpty)
 		}
 		if !slices.Equal(got, c.wantEmpty) {
@@ -103,7 +102,8 @@ func TestLaterCorrectionJustifiesReturnOnlyIfSameUnitReturnedCaseFromSameStep(t 
 	}
 }
 
-// Either of two signers could take the case. Pho returns it twice, each time after 12 hours, and never claims it.
+// Either of two signers could take the case. Pho returns it twice, each time after 12 hours, and never claims it. A
+// finding names Pho for both returns, so Pho bears the 18 hours by which they prolong the examination.
 func TestOfficerWhomFindingNamesBearsEveryReturnThatItCites(t *testing.T) {
 	w := newWard(t, licence, twoSigners)
 	w.play(reachesBinh + `
@@ -113,10 +113,10 @@ func TestOfficerWhomFindingNamesBearsEveryReturnThatItCites(t *testing.T) {
 		68 pho back reason
 		78 binh submit`)
 	w.wantStep("examine 50/32: pho 18")
-	w.wantStep("sign 24/16: pho 4, procedure 4") // the second return came after this excess
 }
 
-// A finding names Binh for his forward. His head had ended his first 10 hours.
+// The step takes 28 hours too long. A finding names Binh for his forward, so he bears the 18 hours before it. His first
+// 10 hours stay with Land, because it was his head who ended that turn.
 func TestOfficerWhomFindingNamesDoesNotBearTurnThatHeadEnded(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
@@ -201,13 +201,15 @@ func TestWaitForOpinionIsNoLossHoweverItEnds(t *testing.T) {
 	}
 }
 
-// Binh gets the case at hour 4, and is away from Wednesday to Friday, which are the hours 16 to 40.
+// Binh gets the case at hour 4, and is away from Wednesday to Friday, which are the hours 16 to 40. The step takes 22
+// hours too long. If his leave is entered only on Thursday, at hour 25, he has used 21 hours by then and 18 after it,
+// which is 7 more than his 32.
 func TestLeaveEnteredOnItsFirstDayCountsForThatWholeDay(t *testing.T) {
 	for entered, want := range map[string]string{
 		"15": "examine 54/32: land 22",
 		"20": "examine 54/32: land 22",
 		"23": "examine 54/32: land 22",
-		"25": "examine 54/32: binh 7, land 15", // Thursday is too late for the 9 hours that have passed
+		"25": "examine 54/32: binh 7, land 15",
 	} {
 		w := newWard(t, licence, wardFile)
 		w.play(reachesBinh + "\n" + entered)
@@ -217,6 +219,8 @@ func TestLeaveEnteredOnItsFirstDayCountsForThatWholeDay(t *testing.T) {
 	}
 }
 
+// Binh is due at hour 36, and submits at hour 42. His leave for the hours 40 to 48 is entered on its first day, but the
+// result has been issued by then, so all 6 late hours stay his.
 func TestLeaveEnteredAfterResultChangesNoCharge(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n42 binh submit\n42 chair sign\n42 kim issue\n44")
@@ -226,6 +230,8 @@ func TestLeaveEnteredAfterResultChangesNoCharge(t *testing.T) {
 }
 
 // Kim is the only clerk, so her leave is a vacancy. Her sick leave on Wednesday is entered at noon, which is hour 20.
+// The board, as the unit above, bears that day's 8 hours. A ruling on the time that Kim held the case excuses only the
+// 4 before noon.
 func TestRulingOnOfficersTimeAppliesToMorningBeforeLeaveWasEntered(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n5 binh submit\n8 chair sign\n20")

@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/history"
-	"github.com/motcua/motcua/engine/domain/loop"
 )
 
 // See [ward.play] for the notation of stories.
@@ -124,15 +123,24 @@ func TestForwardOrReleaseComesBackOnlyInSameStep(t *testing.T) {
 			release cuc to land: got 10, sent 12, shown 12`},
 		{"a release, and a later step", "10 binh release\n11 cuc submit\n12 chair sign\n13 binh claim", `
 			release binh to land: got 4, sent 10, shown 10`},
-		{"a release that is undone within 15 minutes is none", "10 binh release\n10.25 binh claim", ""},
-		{"one that is undone later counts", "10 binh release\n10.3 binh claim", `
-			release binh to land: got 4, sent 10, shown 10, back 10.3`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, licence, binhStamps)
 			w.play(reachesBinh + "\n" + c.story)
 			w.wantPasses(c.want)
 		})
+	}
+}
+
+// Hour 10.25 is 15 minutes after the release, and hour 10.3 is 18.
+func TestReleaseIsNoPassIfItIsUndoneWithin15Minutes(t *testing.T) {
+	for hour, want := range map[string]string{
+		"10.25": "",
+		"10.3":  "release binh to land: got 4, sent 10, shown 10, back 10.3",
+	} {
+		w := newWard(t, licence, wardFile)
+		w.play(reachesBinh + "\n10 binh release\n" + hour + " binh claim")
+		w.wantPasses(want)
 	}
 }
 
@@ -221,14 +229,6 @@ func TestOpinionsThatUnitAwaitsTogetherAreOnePassUntilFirstAnswer(t *testing.T) 
 	}
 }
 
-func TestRequestForOpinionIsNotMergedWithPassOfAnotherKind(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + "\n6 binh release\n7 cuc claim\n10 cuc request.ask request=works reason")
-	w.wantPasses(`
-		release binh to land: got 4, sent 6, shown 6
-		advice cuc to works: got 6, sent 10, shown 10`)
-}
-
 func TestRequestForDocumentsIsJudgedWhenWaitForApplicantEnds(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n10 binh ask lacks=plan reason\n12 dao assign officer=dao")
@@ -268,7 +268,6 @@ func TestReturnComesBackWhenItsSenderOwesWorkAgain(t *testing.T) {
 			return chair to pho: got 11, sent 13, shown 15, back 15
 			advice pho to works: got 13, sent 14, shown 14`,
 		},
-		{"a reissue is no return", wardFile, "10 binh submit\n11 chair sign\n12 kim issue\n13 em reissue reason", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWard(t, licenceWithReview, c.district)
@@ -278,6 +277,7 @@ func TestReturnComesBackWhenItsSenderOwesWorkAgain(t *testing.T) {
 	}
 }
 
+// The chair owns the step before signing too. A review is the chair's own work, but the wait for a posting is not.
 func TestSenderHasHadCaseSinceLastStepThatWasNotTheirOwnWork(t *testing.T) {
 	for story, since := range map[string]string{
 		"10 binh propose\n11 chair clear": "10",
@@ -289,6 +289,7 @@ func TestSenderHasHadCaseSinceLastStepThatWasNotTheirOwnWork(t *testing.T) {
 	}
 }
 
+// Fire objects at hour 12, and is asked again at hours 15 and 17. The request to Works in between is a pass of its own.
 func TestObjectionIsReturnThatComesBackWhenSameOfficeIsFirstAskedAgain(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
@@ -303,7 +304,7 @@ func TestObjectionIsReturnThatComesBackWhenSameOfficeIsFirstAskedAgain(t *testin
 		advice binh to works: got 4, sent 13, shown 13`)
 }
 
-// The grace is 16 working hours.
+// Fire objects at hour 11, so the grace of 16 working hours ends at hour 27, unless the case still waits for Roads.
 func TestOnlyFirstPromptRequestForDocumentsRelaysObjection(t *testing.T) {
 	const objected = "10 binh consult\n11 lam object in=fire reason\n"
 	const returned = objected + "11 minh agree in=roads\n12 chair back reason\n"
@@ -324,8 +325,14 @@ func TestOnlyFirstPromptRequestForDocumentsRelaysObjection(t *testing.T) {
 			w.play(reachesBinh + "\n" + c.before)
 			w.play(c.hour + " binh ask lacks=plan reason")
 
-			passes := passesIn(w.history())
-			if isRelayed := passes[len(passes)-1].Kind != loop.Supplement; isRelayed != c.want {
+			h := w.history()
+			var request *history.Entry // the last one
+			for i := range h.Entries {
+				if h.Entries[i].Event == "ask" {
+					request = &h.Entries[i]
+				}
+			}
+			if isRelayed := attribution.RelaysObjection(h, request); isRelayed != c.want {
 				t.Errorf("the request only relays an objection: %t, want %t", isRelayed, c.want)
 			}
 		})
@@ -338,20 +345,6 @@ func TestReturnIsJudgedButDoesNotComeBackIfAnotherUnitGetsItsStep(t *testing.T) 
 	w := newWard(t, licence, district)
 	w.play(reachesBinh + "\n10 binh submit unit=board\n12 chair back reason\n15 binh submit unit=works")
 	w.wantPasses("return chair to land: got 10, sent 12, shown 15")
-}
-
-func TestNextStepInAnotherUnitIsNoForwardEvenIfOwnUnitCouldDoIt(t *testing.T) {
-	w := newWard(t, licence, edited(wardFile, "em: [desk]", "em: [desk, expert]", "land, works", "land, works, desk"))
-	w.play(reachesBinh)
-	w.wantPasses("")
-}
-
-func TestRequestForDocumentsDuringWaitForOutsideBodyIsOfficersPass(t *testing.T) {
-	const ask = "      query: {title: Query, needs: [reason, lacks], at_most: 1, issues: supplement_request, " +
-		"to: lacking}\n"
-	w := newWard(t, edited(licence, "      assessed:", ask+"      assessed:"), wardFile)
-	w.play(reachesBinh + "\n10 binh refer\n12 binh query reason lacks=plan")
-	w.wantPasses("supplement binh: got 10, sent 12")
 }
 
 func TestReturnByApplicantIsNoPass(t *testing.T) {

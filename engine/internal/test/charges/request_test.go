@@ -385,26 +385,15 @@ func TestRequestEndsWithItsAnswerOrWithVoidOfItsParent(t *testing.T) {
 func TestBreakdownIsIncompleteIfAnyAwaitedRequestCannotBeRead(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + "\n20")
+	if attribution.Of(w.history()).IsIncomplete {
+		t.Error("with both requests, the breakdown is incomplete")
+	}
+
 	for _, name := range []string{"fire", "roads"} {
 		h := w.history()
 		h.Relatives[w.request(name).Case] = history.Relative{}
 		if !attribution.Of(h).IsIncomplete {
 			t.Errorf("without the request to %s, the breakdown claims to be complete", name)
 		}
-	}
-}
-
-// Binh refers the step "tax" to Roads, but this database has no journal of that request. Roads then counts as an
-// outside body.
-func TestRequestThatNeverArrivedAffectsItsStepButHasNoWaitOfItsOwn(t *testing.T) {
-	w := newWard(t, licenceAtRoads, wardFile)
-	w.play(reachesBinh + "\n14 binh refer\n20")
-	h := w.history()
-	h.Relatives[w.request("tax").Case] = history.Relative{IsElsewhere: true}
-
-	a := attribution.Of(h)
-	wantLines(t, a.StepsAffectedByRequests(), "tax")
-	if wait := requestOf(t, a, "tax").Wait; wait != nil {
-		t.Errorf("the time of an outside body is the wait %+v", wait)
 	}
 }

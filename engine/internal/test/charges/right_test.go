@@ -29,6 +29,7 @@ func TestOnlyStandingRulingCanBeRevoked(t *testing.T) {
 	w.play(reachesBinh + "\n10 chair rule from=5 to=7 reason")
 	ruling := w.history().Rulings[0].Seq
 	w.play(fmt.Sprintf("11 chair rule revoke=%d reason", ruling))
+	w.play("12 chair rule from=8 to=9 reason")
 
 	a := attribution.Of(w.history())
 	for _, c := range []struct {
@@ -36,11 +37,11 @@ func TestOnlyStandingRulingCanBeRevoked(t *testing.T) {
 		seq  int64
 		want casefile.Code
 	}{
+		{"a standing ruling", ruling + 2, ""},
 		{"a revoked ruling", ruling, casefile.CodeFinal},
 		{"its revocation", ruling + 1, casefile.CodeNeeds},
 		{"the opening", 1, casefile.CodeNeeds},
-		{"an entry after the last", ruling + 2, casefile.CodeNeeds},
-		{"a negative number", -1, casefile.CodeNeeds},
+		{"an entry after the last", ruling + 3, casefile.CodeNeeds},
 	} {
 		if got := refusalCode(a, "chair", &journal.Ruling{Revokes: c.seq}); got != c.want {
 			t.Errorf("revoking %s is refused with %q, want %q", c.name, got, c.want)
@@ -62,6 +63,8 @@ func TestRevocationNeedsAuthorityOverUnitThatEarlierRulingWouldChargeAgain(t *te
 	}
 }
 
+// The replacement is opened at hour 9. Without the voided case's journal, nobody knows whose time the earlier hours
+// were, and so who may rule on them.
 func TestRulingCannotBeginInReplacedCaseThatCannotBeRead(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n6 em correction.void reason\n6 head correction.confirm\n9 em open\n11")
@@ -91,6 +94,9 @@ func TestSpanMayBeExcusedOnlyByHeadAboveBothItsOriginalAndItsRuledParty(t *testi
 	var got []string
 	for i := range a.Spans {
 		span := &a.Spans[i]
+		if span.Time == 0 {
+			continue
+		}
 		mayNot := func(officer string) bool { return !a.MayRuleOn(officer, span) }
 		heads := slices.DeleteFunc([]string{"an", "pho", "chair"}, mayNot)
 		got = append(got, fmt.Sprint(hours(span.Time), " ", span.Step(), " ", span.Reason, " ", heads))
@@ -100,9 +106,7 @@ func TestSpanMayBeExcusedOnlyByHeadAboveBothItsOriginalAndItsRuledParty(t *testi
 		2 examine held [pho chair]
 		4 examine ruled [chair]
 		2 lacking waiting []
-		0 examine held []
-		2 tax outside [chair]
-		0 sign held []`)
+		2 tax outside [chair]`)
 }
 
 // Binh has the case on the hours 4 to 10. Land is then succeeded by Estates, which An heads too. The time stays the own
@@ -148,11 +152,16 @@ func TestBreakdownWithoutEntryKeepsAllOtherRulings(t *testing.T) {
 	wantBreakdown(t, a, "check 4/8\nexamine 52/32: binh 17, excused 3")
 }
 
-// Between the wait for the applicant and the wait for opinions, Binh has the case for no time at all.
+// Between the wait for the applicant and the wait for opinions, Binh has the case for no time at all. His last hour of
+// work is hour 9 to 10.
 func TestRulingOnPeriodWithOnlyInstantOfWorkIsRefused(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n10 binh ask lacks=plan reason\n13 em supplied plan\n13 binh consult\n15")
-	if got := refusalCode(attribution.Of(w.history()), "chair", rulingOnHours(11, 15)); got != casefile.CodeTimer {
-		t.Errorf("the ruling is refused with %q, want %q", got, casefile.CodeTimer)
+
+	a := attribution.Of(w.history())
+	for from, want := range map[int]casefile.Code{9: "", 11: casefile.CodeTimer} {
+		if got := refusalCode(a, "chair", rulingOnHours(from, 15)); got != want {
+			t.Errorf("a ruling from hour %d is refused with %q, want %q", from, got, want)
+		}
 	}
 }

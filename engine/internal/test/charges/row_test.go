@@ -232,6 +232,8 @@ func TestCaseLateByZeroWorkingHoursIsBlamedEntirelyOnOfficerHoldingIt(t *testing
 // licenceForTwelveHours is due on Monday at 20:00 if it is opened at hour 0. Hour 8 begins on Tuesday morning.
 var licenceForTwelveHours = edited(licence, "88 working hours", "12 hours", "legal: 16 working hours", "legal: 1 hour")
 
+// The case falls due on Monday evening. When the office opens on Tuesday, at hour 8, Binh has used only 4 of his 32
+// hours.
 func TestCaseLateByZeroWorkingHoursIsNobodysFaultIfItsHolderHadTimeLeft(t *testing.T) {
 	w := newWard(t, licenceForTwelveHours, wardFile)
 	w.play(reachesBinh + "\n8")
@@ -255,6 +257,7 @@ func TestCaseThatFallsDueOvernightWhileEndedByMistakeIsBlamedOnUnitThatEndedIt(t
 		late 0: desk 0 (100%)`)
 }
 
+// The case is due on the day of a hearing, which was on the Friday before it is opened.
 func TestCaseThatIsOverdueOnArrivalIsNobodysFault(t *testing.T) {
 	w := newWard(t, edited(licence,
 		"documents:", "data: {hearing: {type: date, title: Hearing}}\ndocuments:",

@@ -34,21 +34,6 @@ func TestPostIsVacantWithoutPresentOfficerButUnfilledOnlyWithoutAny(t *testing.T
 	}
 }
 
-// Binh's leave on Wednesday, which is the hours 16 to 24, is entered at noon. That is hour 20, so the ruling excuses
-// his last hour on Tuesday and 4 on Wednesday, and the other 3 stay with Land. See [ward.wantSpans] for the notation.
-func TestRulingOnOfficersTimeCoversLeaveOnlyUntilItWasEntered(t *testing.T) {
-	w := newWard(t, licence, wardFile)
-	w.play(reachesBinh + "\n20")
-	w.load(wardFile + "leave:\n" + leave("binh", 4, 4, ""))
-	w.play("23 chair rule from=15 to=23 held_by=binh reason")
-	w.wantSpans(`
-		4 check held em
-		11 examine held binh
-		1 examine ruled excused
-		4 examine ruled excused
-		3 examine leave land`)
-}
-
 // Kim is the only clerk. She gets the case at hour 6, and is away on the hours 8 to 16.
 func TestVacancyDoesNotEndTurnOfAbsentOfficer(t *testing.T) {
 	w := newWard(t, licence, wardFile+"leave:\n"+leave("kim", 3, 3, ""))

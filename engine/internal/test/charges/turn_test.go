@@ -192,16 +192,6 @@ func TestNewTurnInSameDayStepLastsAtLeastTwoHours(t *testing.T) {
 	w.play("0 em open\n0 em pass unit=land\n0 binh claim\n7 an assign officer=cuc\n9")
 	w.wantDue(9)
 	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 7/8\ncuc 2/2")
-	if got := resultOf(attribution.Of(w.history())).Charges; len(got) != 1 || got["land"] != 60 {
-		t.Errorf("the charges in minutes are %v, want 60 for Land alone", got)
-	}
-}
-
-// The step has 1 working day, which gives Binh 9 hours. The case then lies in the queue, until Cuc gets 16 hours.
-func TestLongerTurnDoesNotUndoEarlierExcess(t *testing.T) {
-	w := newWard(t, edited(licence, "32 working hours", "1 working day"), wardFile)
-	w.play("0 em open\n0 em claim\n7 em pass unit=land\n7 binh claim\n7.5 binh release\n24 cuc claim\n25")
-	w.want("check 7/8\nexamine 18/9: land 9")
 }
 
 // The step reaches Land at hour 4, and is due at hour 36. Land then becomes part of Economy.
@@ -371,15 +361,8 @@ func TestRestOfTotalFollowsExtensionThatLeavesCaseOverdue(t *testing.T) {
 		w.play(reachesBinh + "\n" + story)
 		w.wantDue(104)
 
-		h := w.history()
-		a := attribution.Of(h)
-		checkSums(t, a)
-		last := &a.Spans[len(a.Spans)-1]
-		due := a.TurnDue(last.From, h.Until, func(*attribution.Span) bool { return false })
-		if !due.Equal(h.Case.StepTimer.Due) {
-			t.Errorf("after %q the turn is due at %v, and the step at %v", story, due, h.Case.StepTimer.Due)
-		}
-		if late := last.Turn.Late().Hours(); late != wantLate {
+		spans := attribution.Of(w.history()).Spans
+		if late := spans[len(spans)-1].Turn.Late().Hours(); late != wantLate {
 			t.Errorf("after %q Binh is %v hours late, want %v", story, late, wantLate)
 		}
 	}

@@ -189,13 +189,22 @@ func TestBuckPassingFindingSumsHoldingTimeOfAllListedHandovers(t *testing.T) {
 
 // Pam examines and signs. She is the only examiner of Parks, so what she sends back comes to her own desk.
 func TestOfficerWhoReturnsCaseToThemselvesIsNotPassingTheBuck(t *testing.T) {
-	m := playMatter(t, "1 lea forward unit=parks reason")
+	const forwarded = "1 lea forward unit=parks reason"
+	const returns = "2 pam submit draft=2; 3 pam back reason; 4 pam submit; 5 pam back reason; 6 pam submit; " +
+		"7 pam back reason"
+
+	m := playMatter(t, forwarded+"; "+strings.ReplaceAll(returns, "pam back", "sam back"))
+	if got, want := summarise(m.passing(i18n.EN)), "ping-pong board/sam"; got != want {
+		t.Errorf("if Sam makes the returns, found %q, want %q", got, want)
+	}
+
+	m = playMatter(t, forwarded)
 	m.load(strings.NewReplacer(
 		"head: sam, officers: {sam: [signer]}", "head: sam, officers: {sam: []}",
 		"pam: [examiner]", "pam: [examiner, signer]",
 		"signer: [board]", "signer: [parks]",
 	).Replace(fmt.Sprintf(wardOfMatter, "north")))
-	m.play("2 pam submit draft=2; 3 pam back reason; 4 pam submit; 5 pam back reason; 6 pam submit; 7 pam back reason")
+	m.play(returns)
 
 	if found := m.passing(i18n.EN); len(found) > 0 {
 		t.Errorf("found %q, want nothing", found[0].Message)

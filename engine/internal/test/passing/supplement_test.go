@@ -11,6 +11,8 @@ import (
 
 // See [matter.play] for the notation of stories.
 
+// Lea asks the applicant first for the plan, and later for the draft, which is piecemeal. In the second story the
+// county objects just before her second request, and in the third just before her first.
 func TestRequestIsNotPiecemealIfEitherRequestRelaysObjection(t *testing.T) {
 	const (
 		objection = "4 lea consult; 5 county/pat @object reason; "
