@@ -107,7 +107,7 @@ func TestProcedureIsRepealedOnlyByRequestThatSaysSo(t *testing.T) {
 		}
 	}
 	adopt(`"withdraw": true, "version": 1, "dry_run": true`).expect(http.StatusOK)
-	w.open(t)
+	w.open(t) // the procedure is still in force
 
 	adopt(`"repeal": true`).expect(http.StatusOK)
 	const application = `{"procedure": "extract", "input": {"requester": "Lê Hà", "copies": 1}}`

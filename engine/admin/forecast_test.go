@@ -46,6 +46,19 @@ states:
 `, version, legalDate, terms.fee, terms.limit)}
 }
 
+// areWardsIndependent reports whether t is the run of [forEachStandard] in which each ward chooses its own procedures.
+func areWardsIndependent(t *testing.T) bool { return strings.Contains(t.Name(), "independent") }
+
+// fileWithSecondPermit returns the district file that puts version 2 of the permit in force in ward a. That is the
+// ward's own file, or its province's if the ward is a member.
+func fileWithSecondPermit(t *testing.T) string {
+	const procedures = "{letter: {}, permit: {version: 2}}"
+	if areWardsIndependent(t) {
+		return edited(commune("a"), "[letter]", procedures)
+	}
+	return standardOwner + "  procedures: " + procedures + "\n"
+}
+
 func adoptionOf(files ...source.File) admin.Adoption { return admin.Adoption{Files: files} }
 
 var (
@@ -120,10 +133,7 @@ func TestDistrictFileSaysThatItChangesFee(t *testing.T) {
 			p.wantAdopted(adoptionOf(permitFile(1, cheapAndSlow, "")))
 			p.publish(permitFile(2, dearAndSlow, ""))
 
-			file := standardOwner + "  procedures: {letter: {}, permit: {version: 2}}\n"
-			if strings.Contains(t.Name(), "independent") {
-				file = edited(commune("a"), "[letter]", "{letter: {}, permit: {version: 2}}")
-			}
+			file := fileWithSecondPermit(t)
 			var opts admin.LoadOptions
 			if on != 0 {
 				opts.On = dayAfter(on)
@@ -145,10 +155,7 @@ func TestCancellingScheduledDistrictFileSaysWhichFeeAndLimitStay(t *testing.T) {
 		p.wantAdopted(adoptionOf(permitFile(1, cheapAndSlow, "")))
 		p.publish(permitFile(2, dearAndFast, ""))
 
-		file := standardOwner + "  procedures: {letter: {}, permit: {version: 2}}\n"
-		if strings.Contains(t.Name(), "independent") {
-			file = edited(commune("a"), "[letter]", "{letter: {}, permit: {version: 2}}")
-		}
+		file := fileWithSecondPermit(t)
 		owner := admin.For(p.InDistrict(p.loadAll(admin.LoadOptions{On: dayAfter(7)}, file).Districts[0].District))
 		history, err := owner.DistrictHistory(t.Context())
 		Must(t, err)
@@ -184,12 +191,13 @@ func TestDistrictFileSaysThatItSchedulesFeeAfterAnotherScheduledChange(t *testin
 		"Permit, in force from 01/07/2026: version 2 instead of version 1\n    fee: 80 dollars instead of 50 dollars\n")
 }
 
+// Ward a runs the dear version 2, and ward d the cheap version 1. Either a absorbs d, or both become the new ward m.
 func TestMergerSaysThatItChangesFeeInFormerWard(t *testing.T) {
 	for successor, merged := range map[string]string{"a": "d", "m": "a, d"} {
 		forEachStandard(t, func(t *testing.T, p testProvince) {
 			p.Client = p.InLanguage(i18n.EN)
 			fileOf := followingWard
-			if strings.Contains(t.Name(), "independent") {
+			if areWardsIndependent(t) {
 				fileOf = func(ward string) string { return edited(commune(ward), "[letter]", "[letter, permit]") }
 			}
 			p.wantAdopted(adoptionOf(permitFile(1, cheapAndSlow, "")))
@@ -247,6 +255,7 @@ func TestAdoptionAfterLegalDateCountsOpenCasesReceivedSince(t *testing.T) {
 	})
 }
 
+// The permit declares the role "idle", which no step uses.
 func TestDryRunOfAdoptionGivesSameWarningsAsRealRun(t *testing.T) {
 	p, _ := newStandard(t)
 	file := permitFile(1, cheapAndSlow, "")
@@ -259,8 +268,8 @@ func TestDryRunOfAdoptionGivesSameWarningsAsRealRun(t *testing.T) {
 		Must(t, err)
 		warnings = append(warnings, effect.Warnings)
 	}
-	if warnings[1] == nil || !slices.Equal(warnings[0], warnings[1]) {
-		t.Errorf("the dry run warns %q, and the real run %q; want the same warning from both", warnings[0], warnings[1])
+	if !strings.Contains(fmt.Sprint(warnings[1]), "idle") || !slices.Equal(warnings[0], warnings[1]) {
+		t.Errorf("the dry run warns %q, and the real run %q; want one text about “idle”", warnings[0], warnings[1])
 	}
 }
 

@@ -2,6 +2,9 @@ package signin_test
 
 import (
 	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -129,5 +132,70 @@ func TestConfigLogRecordsTokensAndInvitations(t *testing.T) {
 	}
 	if text := fmt.Sprintf("%s %s", last[0].After, last[1].After); strings.Contains(text, secret) || strings.Contains(text, token.Secret) {
 		t.Error("a secret is in the register")
+	}
+}
+
+// Five wrong passwords use up the limit for a login at one address. Only a browser with a limit of its own can go on.
+func TestBrowserHasItsOwnRateLimitOnlyWithUnalteredCookieForCurrentPassword(t *testing.T) {
+	o := newOffice(t)
+	o.accept("binh", "")
+	beforeReset := o.deviceOf("binh")
+	o.accept("binh", "")
+	current := o.deviceOf("binh")
+	for range 5 {
+		o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "binh"})
+		o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "nobody"})
+	}
+
+	for _, device := range []string{beforeReset, "X" + current} {
+		o.refused(signin.ErrTooManyAttempts, signin.Credentials{Login: "binh", Password: password, Device: device})
+	}
+	o.signsIn("with the current cookie", signin.Credentials{Login: "binh", Password: password, Device: current})
+
+	// A cookie is signed with the password's salt. An unknown login has none, so an attacker tries the empty key.
+	mac := hmac.New(sha256.New, nil)
+	mac.Write([]byte("A"))
+	forged := "A~" + base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
+	o.refused(signin.ErrTooManyAttempts, signin.Credentials{Login: "nobody", Device: forged})
+}
+
+// Five wrong passwords come from the first address, and then one from the second.
+func TestOnlyIPv6AddressesOfOneNetworkShareRateLimit(t *testing.T) {
+	for _, c := range []struct {
+		first, second string
+		want          error
+	}{
+		{"2001:db8:0:1::7", "2001:db8:0:1:ffff::8", signin.ErrTooManyAttempts},
+		{"2001:db8:0:1::7", "2001:db8:0:2::7", errs.ErrUnauthenticated},
+		{"192.0.2.1", "192.0.2.2", errs.ErrUnauthenticated},
+		{"::ffff:192.0.2.1", "::ffff:192.0.2.2", errs.ErrUnauthenticated}, // IPv4 in the notation of IPv6
+	} {
+		o := newOffice(t)
+		for range 5 {
+			o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "binh", Address: c.first})
+		}
+		o.refused(c.want, signin.Credentials{Login: "binh", Address: c.second})
+	}
+}
+
+func TestWaitDoublesFromFourthWrongCode(t *testing.T) {
+	const pause = 2 * time.Minute // outlasts every earlier wait, so that each wrong code counts
+	for wrongCodes, wait := range map[int]time.Duration{3: 0, 4: 30 * time.Second, 5: time.Minute, 6: 2 * time.Minute} {
+		o := newOffice(t)
+		factor := o.accept("an", "its code")
+		withCode := func(code string) signin.Credentials {
+			return signin.Credentials{Login: "an", Password: password, Code: code}
+		}
+		for range wrongCodes {
+			must(t, o.engine.Advance(t.Context(), o.now().Add(pause)))
+			o.refused(errs.ErrUnauthenticated, withCode("wrong"))
+		}
+
+		if wait > 0 {
+			must(t, o.engine.Advance(t.Context(), o.now().Add(wait-time.Second)))
+			o.refused(errs.ErrUnauthenticated, withCode(signin.Code(factor, o.now())))
+			must(t, o.engine.Advance(t.Context(), o.now().Add(time.Second)))
+		}
+		o.signsIn(fmt.Sprint(wait, " after ", wrongCodes, " wrong codes"), withCode(signin.Code(factor, o.now())))
 	}
 }

@@ -12,23 +12,22 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// An invitation has five groups of four characters, without the look-alikes 0, 1, l and o. A token has 32 bytes in
-// base64, which is 43 characters.
 func TestOnlyInvitationHasShortSecretThatCanBeTypedFromPaper(t *testing.T) {
 	o := newOffice(t)
-	for pattern, secret := range map[string]string{
-		`^ward\.[2-9a-km-np-z]{4}(-[2-9a-km-np-z]{4}){4}$`: o.invite(o.operator(), "ward", "binh"),
-		`^ward\.[\w-]{43}$`: o.token("ward", "binh", day).Secret,
-	} {
-		if !regexp.MustCompile(pattern).MatchString(secret) {
-			t.Errorf("the secret %s does not match %s", secret, pattern)
-		}
+	invitation := strings.TrimPrefix(o.invite(o.operator(), "ward", "binh"), "ward.")
+	const group = `[2-9a-km-np-z]{4}` // without the look-alikes 0, 1, l and o
+	if !regexp.MustCompile(`^` + group + `(-` + group + `){4,}$`).MatchString(invitation) {
+		t.Errorf("the invitation's secret is %s, want at least five groups of four clear characters", invitation)
+	}
+
+	const least = 43 // 256 bits in base64
+	if token := strings.TrimPrefix(o.token("ward", "binh", day).Secret, "ward."); len(token) < least {
+		t.Errorf("the token's secret is %s, want at least %d characters", token, least)
 	}
 }
 
@@ -62,18 +61,11 @@ func TestServiceTokenEndsWhenItsDistrictIsMerged(t *testing.T) {
 	kiosk := view.Service{Name: "kiosk", ForApplicants: true}
 	token, err := o.operator().NewServiceToken(t.Context(), "ward", kiosk, day)
 	must(t, err)
+	_, err = o.AuthenticateToken(t.Context(), token.Secret)
+	must(t, err)
+
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
 	o.unknown("its district was merged", token.Secret)
-}
-
-func TestUnreadablePasswordIsReportedAsDamageInItsDistrict(t *testing.T) {
-	st := memory.New(memory.Config{Virtual: true})
-	o := newOfficeIn(t, st)
-	must(t, kv.Credentials.PutBytes(t.Context(), st, "ward", "gam", []byte("{")))
-	_, err := o.PasswordInfo(t.Context(), gam)
-	if !errors.Is(err, errs.ErrCorrupt) || !strings.Contains(err.Error(), "the sign-in data of “ward” cannot be read") {
-		t.Errorf("PasswordInfo = %v, want ErrCorrupt for the ward", err)
-	}
 }
 
 // unwritableItems is a store that refuses to write items while err is set.
@@ -89,6 +81,7 @@ func (s *unwritableItems) PutItems(ctx context.Context, district string, items [
 	return s.Store.PutItems(ctx, district, items)
 }
 
+// A request after half an hour tries to store a later end for the session. That write fails.
 func TestOfficerStaysSignedInWhileStoreCannotBeWritten(t *testing.T) {
 	st := &unwritableItems{Store: memory.New(memory.Config{Virtual: true})}
 	o := officeOver(t, engine.Config{Store: st})

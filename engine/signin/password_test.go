@@ -478,17 +478,15 @@ func TestFailedSignInIsLoggedWithReasonAddressAndOfficer(t *testing.T) {
 
 	const wrong, from = `reason="wrong login or password"`, " address=192.0.2.1"
 	for _, c := range []struct {
-		name, login, password string
-		attempts              int
-		want                  string
+		name, login string
+		attempts    int
+		want        string
 	}{
-		{"an unknown login", "nobody", "guess", 1, wrong + from},
-		{"a wrong password", "binh", "guess", 1, wrong + from + " who=ward/binh"},
-		{"a sixth guess", "chi", "guess", 6, `reason="too many attempts"` + from + " who=ward/chi"},
-		{"the longest password", "binh", strings.Repeat("x", 1000), 1, wrong + from + " who=ward/binh"},
-		{"a longer password counts as an unknown login", "binh", strings.Repeat("x", 1001), 1, wrong + from},
+		{"an unknown login", "nobody", 1, wrong + from},
+		{"a wrong password", "binh", 1, wrong + from + " who=ward/binh"},
+		{"a sixth guess", "chi", 6, `reason="too many attempts"` + from + " who=ward/chi"},
 	} {
-		in := signin.Credentials{Login: c.login, Password: c.password, Address: "192.0.2.1"}
+		in := signin.Credentials{Login: c.login, Password: "guess", Address: "192.0.2.1"}
 		for range c.attempts {
 			log.Reset()
 			_, _, _ = o.SignIn(t.Context(), in)
@@ -496,17 +494,6 @@ func TestFailedSignInIsLoggedWithReasonAddressAndOfficer(t *testing.T) {
 		if want := `level=WARN msg="a sign-in failed" ` + c.want + "\n"; !strings.HasSuffix(log.String(), want) {
 			t.Errorf("%s: the log has %q, want %q", c.name, &log, want)
 		}
-	}
-}
-
-// Otherwise an attacker could fill the limiter's memory with long logins.
-func TestLoginsOfMoreThan200BytesShareOneRateLimit(t *testing.T) {
-	o := newOffice(t)
-	for length, sixth := range map[int]error{200: errs.ErrUnauthenticated, 201: signin.ErrTooManyAttempts} {
-		for _, letter := range []string{"a", "b", "c", "d", "e"} {
-			o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: strings.Repeat(letter, length)})
-		}
-		o.refused(sixth, signin.Credentials{Login: strings.Repeat("f", length)})
 	}
 }
 
@@ -519,19 +506,21 @@ func TestSuccessfulSignInsDoNotCountAgainstRateLimit(t *testing.T) {
 	}
 }
 
-// After a fourth wrong code, the next would have to wait. Each code works only once, so the fifth is that of the next
-// 30 seconds.
+// A fourth wrong code in a row would make An wait.
 func TestRightCodeClearsCountOfWrongCodes(t *testing.T) {
 	o := newOffice(t)
 	factor := o.accept("an", "its code")
-	in := signin.Credentials{Login: "an", Password: password, Code: "wrong"}
+	wrong := signin.Credentials{Login: "an", Password: password, Code: "wrong"}
 	for range 3 {
-		o.refused(errs.ErrUnauthenticated, in)
+		o.refused(errs.ErrUnauthenticated, wrong)
 	}
-	in.Code = signin.Code(factor, o.now())
-	o.signsIn("with the fourth code", in)
-	in.Code = signin.Code(factor, o.now().Add(30*time.Second))
-	o.signsIn("with the fifth code, without waiting", in)
+	right := wrong
+	right.Code = signin.Code(factor, o.now())
+	o.signsIn("after three wrong codes", right)
+
+	o.refused(errs.ErrUnauthenticated, wrong)
+	right.Code = signin.Code(factor, o.now().Add(30*time.Second)) // the next code, because each works only once
+	o.signsIn("at once after another wrong code", right)
 }
 
 func TestOfficerWhoChoseSecondFactorNeedsItToSignIn(t *testing.T) {
@@ -546,9 +535,10 @@ func TestOfficerWhoChoseSecondFactorNeedsItToSignIn(t *testing.T) {
 func TestPasswordResetKeepsTokensOfOtherOfficers(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
-	token := o.token("ward", "chi", day)
-	o.accept("binh", "")
-	if _, err := o.AuthenticateToken(t.Context(), token.Secret); err != nil {
+	own, other := o.token("ward", "binh", day), o.token("ward", "chi", day)
+	o.accept("binh", "") // a second invitation resets the password
+	o.unknown("Binh's token after her reset", own.Secret)
+	if _, err := o.AuthenticateToken(t.Context(), other.Secret); err != nil {
 		t.Error("Chi's token after Binh's reset:", err)
 	}
 }
@@ -560,13 +550,14 @@ func TestSessionFromBeforeMergerChangesPasswordInNewDistrict(t *testing.T) {
 	must(t, err)
 
 	const another = "chín con trâu vàng"
-	current := signin.Credentials{District: "province", Login: "huong", Password: password} // only the password counts
+	// ChangePassword ignores the district and login, which here are somebody else's.
+	current := signin.Credentials{District: "province", Login: "huong", Password: password}
 	must(t, o.ChangePassword(t.Context(), view.Identity{District: "ward", Officer: "binh"}, current, another))
 	o.signsIn("with the new password", signin.Credentials{District: "merged", Login: "binh", Password: another})
 }
 
-// This is the cost that OWASP recommends for argon2id. The memory is stored in KiB.
-func TestPasswordIsHashedInTwoPassesOver19MiB(t *testing.T) {
+// OWASP recommends at least two passes over 19 MiB for argon2id. The cost is stored with the hash, with memory in KiB.
+func TestPasswordHashCostsAtLeastWhatOWASPRecommends(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
 	o := newOfficeIn(t, st)
 	var err error
@@ -576,27 +567,21 @@ func TestPasswordIsHashedInTwoPassesOver19MiB(t *testing.T) {
 
 	type cost struct{ Passes, Memory int }
 	got, _, err := kv.Get[cost](t.Context(), st, kv.Credentials, "ward", "binh")
-	if want := (cost{Passes: 2, Memory: 19 * 1024}); err != nil || got != want {
-		t.Errorf("the password was hashed with %+v, %v; want %+v", got, err, want)
+	least := cost{Passes: 2, Memory: 19 * 1024}
+	if err != nil || got.Passes < least.Passes || got.Memory < least.Memory {
+		t.Errorf("the password was hashed with %+v, %v; want at least %+v", got, err, least)
 	}
 }
 
-func TestPasswordNeedsTwelveCharactersFiveOfThemDistinctAndAtMost1000Bytes(t *testing.T) {
+func TestPasswordNeedsTwelveCharactersHoweverManyBytesTheyTake(t *testing.T) {
+	const eleven, twelve = "xoài tím ướ", "xoài tím ướt"
 	o := newOffice(t)
-	for _, c := range []struct {
-		name, password string
-		want           error
-	}{
-		{"eleven characters", "xoài tím ướ", errs.ErrInvalid},
-		{"twelve characters", "xoài tím ướt", nil},
-		{"four distinct characters", "zqxkzqxkzqxk", errs.ErrInvalid},
-		{"five distinct characters", "zqxkvzqxkvzq", nil},
-		{"1,000 bytes", strings.Repeat("zqxkv", 200), nil},
-		{"1,001 bytes", strings.Repeat("zqxkv", 200) + "z", errs.ErrInvalid},
-	} {
-		invitation := o.invite(o.operator(), "ward", "binh")
-		if _, err := o.SetPassword(t.Context(), invitation, "", c.password, ""); !errors.Is(err, c.want) {
-			t.Errorf("a password of %s: %v, want %v", c.name, err, c.want)
-		}
+	invitation := o.invite(o.operator(), "ward", "binh")
+	_, err := o.SetPassword(t.Context(), invitation, "", eleven, "")
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "at least 12 characters") {
+		t.Errorf("a password of eleven characters: %v, want a refusal because of its length", err)
+	}
+	if _, err := o.SetPassword(t.Context(), invitation, "", twelve, ""); err != nil {
+		t.Error("a password of twelve characters:", err)
 	}
 }

@@ -138,6 +138,7 @@ func TestNewServiceTokenRejectsWrongProvinceReservedNameOrTooBroadOfficerScope(t
 	}
 }
 
+// By default the token is kept in the province's first district by ID, which would be East.
 func TestProvinceTokenIsNotKeptInRelocatedDistrict(t *testing.T) {
 	o := newProvinces(t)
 	elsewhere := memory.New(memory.Config{Virtual: true})
@@ -154,6 +155,10 @@ func TestDistrictListsNeitherNeighboursOwnTokensNorThoseOfNeighboursFormerProvin
 	_, err := o.operator().NewServiceToken(t.Context(), "east", portalOfNorth, day)
 	must(t, err)
 	o.token("east", "binh", day)
+	if listed := o.tokens("east"); len(listed) != 2 {
+		t.Fatalf("East lists %+v, want Binh's token and that of the north", listed)
+	}
+
 	o.load(wardIn("east", "south"))
 	if listed := o.tokens("far"); len(listed) > 0 {
 		t.Errorf("a district of the south lists %+v, want nothing", listed)

@@ -1,12 +1,10 @@
 package signin_test
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"testing"
 
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/signin"
 )
 
@@ -18,14 +16,5 @@ func TestReadOfficersCoversNamedDistrictOrAllThatAreNotMerged(t *testing.T) {
 		if got := slices.Sorted(maps.Keys(all)); err != nil || !slices.Equal(got, want) {
 			t.Errorf("ReadOfficers(%q) covers %v, %v; want %v", district, got, err, want)
 		}
-	}
-}
-
-func TestNobodyServesInUnknownDistrict(t *testing.T) {
-	if (signin.Roster{}).HasServedSince("binh", monday) {
-		t.Error("an officer has served on the empty roster")
-	}
-	if _, _, err := newOffice(t).StartSession(t.Context(), "nowhere", "binh"); !errors.Is(err, errs.ErrNotFound) {
-		t.Errorf("StartSession = %v, want ErrNotFound", err)
 	}
 }

@@ -2,7 +2,6 @@ package signin_test
 
 import (
 	"errors"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -70,28 +69,13 @@ func TestServiceNeedsSomethingToDoAndProceduresUnlessItServesOnlyApplicants(t *t
 	}
 }
 
-// A token stores its service in a normal form. The lists are sorted and have no duplicates, ForHeads implies
-// ForOfficers, and a District that the caller supplies is ignored.
-func TestServiceTokenHasSortedListsAndActsForOfficersIfItActsForHeads(t *testing.T) {
-	asked := view.Service{
-		Name: "portal", Procedures: []string{"leaflet", "leaflet"}, Tasks: []string{"scan", "print", "scan"},
-		ForHeads: true, District: "province",
-	}
-	want := &view.Service{
-		Name: "portal", Procedures: []string{"leaflet"}, Tasks: []string{"print", "scan"},
-		ForOfficers: true, ForHeads: true,
-	}
-	token, err := newOfficeWithTasks(t).operator().NewServiceToken(t.Context(), "ward", asked, day)
-	if err != nil || !reflect.DeepEqual(token.Service, want) {
-		t.Errorf("the token is for %+v, %v; want %+v", token.Service, err, want)
-	}
-}
-
 func TestAdministratorCannotLetServiceActForHeads(t *testing.T) {
-	service := view.Service{Name: "portal", Procedures: []string{"leaflet"}, ForHeads: true}
-	_, err := newOffice(t).As(gam, i18n.EN).NewServiceToken(t.Context(), "", service, day)
-	if !errors.Is(err, errs.ErrDenied) {
-		t.Errorf("NewServiceToken = %v, want ErrDenied", err)
+	administrator := newOffice(t).As(gam, i18n.EN)
+	for forHeads, want := range map[bool]error{false: nil, true: errs.ErrDenied} {
+		service := view.Service{Name: "portal", Procedures: []string{"leaflet"}, ForOfficers: true, ForHeads: forHeads}
+		if _, err := administrator.NewServiceToken(t.Context(), "", service, day); !errors.Is(err, want) {
+			t.Errorf("with ForHeads %t, NewServiceToken = %v, want %v", forHeads, err, want)
+		}
 	}
 }
 
@@ -114,6 +98,9 @@ func TestServiceTokenEndsWhenItsIssuerStaysButNoLongerAdministers(t *testing.T) 
 	o := newOffice(t)
 	token, err := o.issueAsAdministrator("ward", "kiosk")
 	must(t, err)
+	_, err = o.AuthenticateToken(t.Context(), token.Secret)
+	must(t, err)
+
 	o.load(replaced(ward, "gam: [administrator]", "gam: [auditor]"))
 	o.unknown("its issuer has become an auditor", token.Secret)
 }

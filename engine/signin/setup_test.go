@@ -129,15 +129,34 @@ func TestSetupLeavesNoLinkBehind(t *testing.T) {
 	}
 }
 
-func TestKilledSetupBlocksOthersOnlyUntilItsLeaseExpires(t *testing.T) {
+// dyingStore is the store of a node that is killed just before it creates a district, and so cannot clean up.
+type dyingStore struct {
+	store.Store
+	isDead bool
+}
+
+func (s *dyingStore) Append(context.Context, string, int64, []store.ConfigLogRecord, ...store.Item) error {
+	s.isDead = true
+	return store.ErrUnavailable
+}
+
+func (s *dyingStore) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if s.isDead {
+		return store.ErrUnavailable
+	}
+	return s.Store.PutItems(ctx, district, items)
+}
+
+// The conflict's message tells the user to wait two minutes.
+func TestKilledSetupBlocksOthersForOnlyTwoMinutes(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
 	o := officeOver(t, engine.Config{Store: st})
 	must(t, o.engine.Advance(t.Context(), monday))
-	setup, expiry := setupOf(o.newSetupLink(), "xa-a"), monday.Add(2*time.Minute)
-	must(t, kv.SetupLease.Put(t.Context(), st, "setup", "killed", map[string]time.Time{"until": expiry}))
+	setup := setupOf(o.newSetupLink(), "xa-a")
+	officeOver(t, engine.Config{Store: &dyingStore{Store: st}}).wantSetup(setup, errs.ErrUnavailable)
 
-	must(t, o.engine.Advance(t.Context(), expiry.Add(-time.Second)))
+	must(t, o.engine.Advance(t.Context(), monday.Add(2*time.Minute-time.Second)))
 	o.wantSetup(setup, errs.ErrConflict)
-	must(t, o.engine.Advance(t.Context(), expiry))
+	must(t, o.engine.Advance(t.Context(), monday.Add(2*time.Minute)))
 	o.wantSetup(setup, nil)
 }

@@ -169,6 +169,7 @@ roles: {auditor: front}
 	}
 }
 
+// Bob has no login, so an empty login must not be taken for his.
 func TestFindByLoginWithinDistrictRejectsEmptyLoginAndIDOfOfficerWhoHasLogin(t *testing.T) {
 	o := newOffice(t)
 	o.load(`language: 1

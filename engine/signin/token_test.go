@@ -128,24 +128,22 @@ func TestOperatorCannotUseServiceNameUntilAdministratorsTokenHasExpiredAndBeenDe
 	o := newOffice(t)
 	theirs, err := o.issueAsAdministrator("ward", "portal")
 	must(t, err)
-	want := func(when, name string, want error) {
+	takeName := func(when string, want error) {
 		t.Helper()
-		_, err := o.operator().NewServiceToken(t.Context(), "ward", view.Service{Name: name, ForApplicants: true}, day)
-		if !errors.Is(err, want) {
-			t.Errorf("%s, the operator's token for %q gives %v, want %v", when, name, err, want)
+		portal := view.Service{Name: "portal", ForApplicants: true}
+		if _, err := o.operator().NewServiceToken(t.Context(), "ward", portal, day); !errors.Is(err, want) {
+			t.Errorf("%s, the operator's token gives %v, want %v", when, err, want)
 		}
 	}
 
-	_, err = o.As(view.Identity{District: "ward", Officer: "binh"}, i18n.EN).NewToken(t.Context(), "ward", "binh", 2*day)
-	must(t, err)
 	must(t, o.engine.Advance(t.Context(), theirs.Until.Add(-time.Second)))
-	want("under a new name", "kiosk", nil)
-	want("a second before the expiry", "portal", errs.ErrConflict)
+	o.token("ward", "binh", day)
+	takeName("after another token was issued just before the expiry", errs.ErrConflict)
 
 	must(t, o.engine.Advance(t.Context(), theirs.Until))
-	want("at the expiry", "portal", errs.ErrConflict)
-	want("under the operator's own name", "kiosk", nil)
-	want("after another token was issued at the expiry", "portal", nil)
+	takeName("at the expiry", errs.ErrConflict)
+	o.token("ward", "binh", day)
+	takeName("after another token was issued at the expiry", nil)
 }
 
 // The warning period is a third of the lifetime, up to 14 days: 14 days for a token of 90, and 10 for one of 30. A
@@ -176,6 +174,7 @@ func TestTokenAlertIsDueForOneWarningPeriodOnEitherSideOfExpiry(t *testing.T) {
 }
 
 // Binh's token lasts 90 days, so its warning begins after 76, and a successor is issued after 62 at the earliest.
+// On day 86, the alert that is due is that of the first token, and the one that is not due is that of the second.
 func TestTokenAlertEndsOnlyIfSameHolderGetsRecentLastingTokenThatExpiresLater(t *testing.T) {
 	for _, c := range []struct {
 		name, officer    string
@@ -203,9 +202,12 @@ func TestTokenOfOfficerWhoHasLeftRaisesNoAlert(t *testing.T) {
 	o := newOffice(t)
 	o.token("ward", "chi", 90*day)
 	must(t, o.engine.Advance(t.Context(), monday.Add(85*day)))
+	if got := o.alerts(); got != "due" {
+		t.Errorf("while Chi serves, the alerts are %q, want one that is due", got)
+	}
 	o.load(replaced(ward, "chi: [checker], ", ""))
 	if got := o.alerts(); got != "" {
-		t.Errorf("the alerts are %q, want none", got)
+		t.Errorf("after Chi has left, the alerts are %q, want none", got)
 	}
 }
 

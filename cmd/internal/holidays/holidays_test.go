@@ -75,7 +75,7 @@ func TestYearIsPartialIfFileBeginsOrEndsWithinIt(t *testing.T) {
 
 // The file's only other holiday is in 2026, so a yearly one is listed from 2026 to 2034. Each row has the start and the
 // rest of the RRULE of an iCalendar event.
-func TestYearlyHolidayIsListedUntilEightYearsAfterFileEnds(t *testing.T) {
+func TestYearlyHolidayFollowsItsRuleAndExceptionsUntilEightYearsAfterFileEnds(t *testing.T) {
 	const moved = "\nEND:VEVENT\nBEGIN:VEVENT\nUID:a\nRECURRENCE-ID;VALUE=DATE:20270430\nDTSTART:20270503"
 	for _, test := range []struct{ start, rule, want string }{
 		{"20000229", "", "2028-02-29 2032-02-29"},
@@ -116,6 +116,7 @@ func TestYearlyHolidayDoesNotMakePartialYearComplete(t *testing.T) {
 	}
 }
 
+// The calendar begins in 2027. No holiday that does not repeat falls in it, so it has the two years 2027 and 2028.
 func TestYearThatHasOnlyYearlyHolidaysIsPartialIfFileEndsBeforeIt(t *testing.T) {
 	const yearly = "DTSTART:20000430\nRRULE:FREQ=YEARLY"
 	for _, test := range []struct{ name, text, want string }{
@@ -133,6 +134,8 @@ func TestYearThatHasOnlyYearlyHolidaysIsPartialIfFileEndsBeforeIt(t *testing.T) 
 	}
 }
 
+// The calendar begins in 2026. Read leaves out an event that has a time of day, is cancelled, repeats monthly, or
+// begins before that year.
 func TestLeftOutEventConcernsEveryYearInWhichItMayFall(t *testing.T) {
 	for event, want := range map[string]string{
 		"DTSTART:20270305T140000":              "[2027]",

@@ -80,6 +80,8 @@ func TestCounterAndListShowExactNameFirst(t *testing.T) {
 	}
 }
 
+// Both fees are paid on 2 December. The copy that was received on the 1st has a row in the month's logbook, but not in
+// that of the 2nd, which therefore lists its payment apart.
 func TestLogbookListsOnlyThePaymentsThatNoRowShows(t *testing.T) {
 	act := newEmptyWard(t)
 	earlier := act.fileCopy("desk", "")

@@ -44,6 +44,7 @@ func TestCaseMigrationPageNamesUnavailableDistrictsThatItSkips(t *testing.T) {
 	act.expect(page, http.StatusOK, "không đọc được dữ liệu của")
 }
 
+// Version 3 changes a condition in each of the steps "examine" and "sign", which the open case has yet to complete.
 func TestCaseMigrationPageLetsAdministratorAcceptChangedCondition(t *testing.T) {
 	act, _ := newAdministered(t)
 	adopt := func(version, condition string) {

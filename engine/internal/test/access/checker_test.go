@@ -7,11 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/apicall"
-	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,17 +20,16 @@ import (
 func TestWhoMayDoWhat(t *testing.T) {
 	w := newTown(t)
 	w.Load(wardLike("near", "north"))
-	callers := map[string]snapshot.Scope{
-		"clerk":         w.officer("binh"),
-		"head":          w.officer("an"),
-		"auditor":       w.officer("em"),
-		"administrator": w.officer("gam"),
-		"inspector":     w.officer("province:huong"),
-		"stranger":      w.officer("province:khoa"),
-		"namesake":      w.officer("near:binh"),
-		"portal":        w.service(portal, "binh"),
-		"worker":        w.service(worker, ""),
-		"operator":      w.operator(),
+	callers := map[string]*engine.Client{
+		"clerk":         w.client("binh"),
+		"head":          w.client("an"),
+		"auditor":       w.client("em"),
+		"administrator": w.client("gam"),
+		"inspector":     w.client("province:huong"),
+		"stranger":      w.client("province:khoa"),
+		"namesake":      w.client("near:binh"),
+		"portal":        w.serviceClient(portal, "binh"),
+		"operator":      w.Operator(),
 	}
 	for _, row := range []struct {
 		op             auth.Operation
@@ -59,12 +56,19 @@ func TestWhoMayDoWhat(t *testing.T) {
 		{auth.OpPasswordReset, "binh", "administrator"},
 		{"an unknown operation", "", ""},
 	} {
-		for name, scope := range callers {
+		answers := map[string]error{
+			// Can is closed to workers, so ask the Checker that the methods for workers use.
+			"worker": w.checker(w.service(worker, "")).Check(t.Context(), row.op, "ward", row.about),
+		}
+		for name, client := range callers {
+			answers[name] = client.InDistrict("ward").Can(t.Context(), row.op, row.about)
+		}
+		for name, err := range answers {
 			want := errs.ErrDenied
 			if name == "operator" || slices.Contains(strings.Fields(row.allowed), name) {
 				want = nil
 			}
-			if err := w.checker(scope).Check(t.Context(), row.op, "ward", row.about); !errors.Is(err, want) {
+			if !errors.Is(err, want) {
 				t.Errorf("the %s asks for %s about %q: %v, want %v", name, row.op, row.about, err, want)
 			}
 		}
@@ -75,62 +79,67 @@ func TestCallerMustBeNamedAndServiceMayActOnlyAsItWasAllowed(t *testing.T) {
 	w := newTown(t)
 	trusted := portal
 	trusted.ForHeads = true
-	closedToWorkers := w.service(worker, "")
-	closedToWorkers.AdmitsOutsiders = false
 
 	for name, c := range map[string]struct {
-		scope snapshot.Scope
-		want  error
+		client *engine.Client
+		want   error
 	}{
-		"an officer without a district":         {w.officer(":binh"), errs.ErrUnauthenticated},
-		"a district without an officer":         {w.officer(""), errs.ErrUnauthenticated},
-		"a service without a name":              {w.service(view.Service{}, "binh"), errs.ErrUnauthenticated},
-		"a portal for a clerk":                  {w.service(portal, "binh"), nil},
-		"a portal for nobody":                   {w.service(portal, ""), errs.ErrDenied},
-		"a portal for a head":                   {w.service(portal, "an"), errs.ErrDenied},
-		"a trusted portal for a head":           {w.service(trusted, "dung"), nil},
-		"a trusted portal for an auditor":       {w.service(trusted, "em"), errs.ErrDenied},
-		"a worker":                              {w.service(worker, ""), nil},
-		"a worker for a clerk":                  {w.service(worker, "binh"), errs.ErrDenied},
-		"a worker that asks about the past":     {w.service(worker, "").Rewound(Monday), errs.ErrDenied},
-		"a worker in a method for people alone": {closedToWorkers, errs.ErrDenied},
+		"an officer without a district":     {w.client(":binh"), errs.ErrUnauthenticated},
+		"a district without an officer":     {w.client(""), errs.ErrUnauthenticated},
+		"a service without a name":          {w.serviceClient(view.Service{}, "binh"), errs.ErrUnauthenticated},
+		"a portal for a clerk":              {w.serviceClient(portal, "binh"), nil},
+		"a portal for nobody":               {w.serviceClient(portal, ""), errs.ErrDenied},
+		"a portal for a head":               {w.serviceClient(portal, "an"), errs.ErrDenied},
+		"a trusted portal for a head":       {w.serviceClient(trusted, "dung"), nil},
+		"a trusted portal for an auditor":   {w.serviceClient(trusted, "em"), errs.ErrDenied},
+		"a worker":                          {w.serviceClient(worker, ""), nil},
+		"a worker for a clerk":              {w.serviceClient(worker, "binh"), errs.ErrDenied},
+		"a worker that asks about the past": {w.serviceClient(worker, "").At(Monday), errs.ErrDenied},
 	} {
-		if _, _, err := apicall.Begin(t.Context(), c.scope, apicall.Present); !errors.Is(err, c.want) {
-			t.Errorf("%s: %v, want %v", name, err, c.want)
+		if _, err := c.client.Cases(t.Context(), view.Query{Task: "registry"}); !errors.Is(err, c.want) {
+			t.Errorf("%s lists the cases: %v, want %v", name, err, c.want)
 		}
+	}
+	if err := w.serviceClient(worker, "").Can(t.Context(), auth.OpCaseList, ""); !errors.Is(err, errs.ErrDenied) {
+		t.Errorf("a worker calls Can, which is only for people: %v, want ErrDenied", err)
 	}
 }
 
-func TestOnlyCurrentOfficerOfKnownDistrictIsServing(t *testing.T) {
+func TestOnlyOfficerOfKnownDistrictIsToldThatCaseIsNotFound(t *testing.T) {
 	w := newTown(t)
-	for name, want := range map[string]error{"binh": nil, "nobody": errs.ErrDenied, "nowhere:binh": errs.ErrDenied} {
-		ctx, call, err := apicall.Begin(t.Context(), w.officer(name), apicall.Present)
-		Must(t, err)
-		if err := call.Rights.CheckServing(ctx); !errors.Is(err, want) {
-			t.Errorf("%s: CheckServing = %v, want %v", name, err, want)
+	for name, want := range map[string]error{
+		"binh": errs.ErrNotFound, "nobody": errs.ErrDenied, "nowhere:binh": errs.ErrDenied,
+	} {
+		if _, err := w.client(name).Case(t.Context(), "no-such-case"); !errors.Is(err, want) {
+			t.Errorf("%s asks for a missing case: %v, want %v", name, err, want)
 		}
 	}
 }
 
+// Huong audits both the province and the ward, Khoa only the province, and Em only the ward.
 func TestOperationOnAllDistrictsNeedsPermissionInEach(t *testing.T) {
 	w := newTown(t)
 	for name, want := range map[string]error{
 		"province:huong": nil, "province:khoa": errs.ErrDenied, "em": errs.ErrDenied,
 	} {
-		if err := w.checker(w.officer(name)).Check(t.Context(), auth.OpAudit, "", ""); !errors.Is(err, want) {
+		if err := w.client(name).InDistrict("").Can(t.Context(), auth.OpAudit, ""); !errors.Is(err, want) {
 			t.Errorf("%s audits all districts: %v, want %v", name, err, want)
 		}
 	}
 }
 
-// Em also audits the district "near", which Gam does not administer.
 func TestAdministratorCannotTakeOverLoginThatHasPowersElsewhere(t *testing.T) {
 	w := newTown(t)
+	gam := w.client("gam").InDistrict("ward")
+	Must(t, gam.Can(t.Context(), auth.OpPasswordReset, "em"))
+	Must(t, gam.Can(t.Context(), auth.OpDistrictErase, "em"))
+
+	// Em now also audits the district "near", which Gam does not administer.
 	w.Load(Replaced(hamlet("near"), "roles: {}", `roles: {auditor: ["ward:control"]}`+"\nprovince: north"))
 	for op, want := range map[auth.Operation]error{
 		auth.OpPasswordReset: errs.ErrDenied, auth.OpDistrictErase: errs.ErrDenied, auth.OpTokenRevoke: nil,
 	} {
-		if err := w.checker(w.officer("gam")).Check(t.Context(), op, "ward", "em"); !errors.Is(err, want) {
+		if err := gam.Can(t.Context(), op, "em"); !errors.Is(err, want) {
 			t.Errorf("%s for Em: %v, want %v", op, err, want)
 		}
 	}
@@ -156,25 +165,6 @@ func TestReportOnMergedDistrictCoversTheDistrictsOfItsDate(t *testing.T) {
 		got, err := w.checker(w.operator().ConfinedTo("city").Rewound(at)).DistrictsToReport(t.Context())
 		if err != nil || strings.Join(got, " ") != want {
 			t.Errorf("as of %v, the report covers %v, %v; want %s", at, got, err, want)
-		}
-	}
-}
-
-func TestOperatorWhoMustChooseDistrictIsShownTheFirstFive(t *testing.T) {
-	w := town{City: AnotherNode(t, memory.New(memory.Config{Virtual: true}), nil)}
-	Must(t, w.Advance(t.Context(), Monday))
-	w.Load(hamlet("a") + "title: Hill\n")
-	for _, c := range []struct{ added, want string }{
-		{"b", "(a: Hill, b)"},
-		{"c", "(a: Hill, b, c)"},
-		{"d", "(a: Hill, b, c, d)"},
-		{"e", "(a: Hill, b, c, d, e)"},
-		{"f", "(a: Hill, b, c, d, e, …)"},
-	} {
-		w.Load(hamlet(c.added))
-		_, err := w.checker(w.operator()).OneDistrict(t.Context())
-		if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "there are several districts "+c.want) {
-			t.Errorf("OneDistrict = %v, want the choice %s", err, c.want)
 		}
 	}
 }

@@ -81,9 +81,11 @@ func TestCaseIsHiddenByTodaysReadersInQueryAboutThePast(t *testing.T) {
 	key := w.open("ward", "report")
 	Must(t, w.Advance(t.Context(), Monday.Add(time.Hour)))
 	w.exclude(key, "binh")
-	for _, at := range []time.Time{Monday.Add(-time.Minute), Monday.Add(time.Minute)} { // around its opening
-		if isHidden, err := w.checker(w.officer("binh").Rewound(at)).Hides(t.Context(), key); err != nil || !isHidden {
-			t.Errorf("as of %v, Hides = %t, %v for an officer who was excluded later", at, isHidden, err)
+
+	beforeExclusion := Monday.Add(time.Minute)
+	for officer, want := range map[string]error{"lan": nil, "binh": errs.ErrNotFound} {
+		if _, err := w.client(officer).At(beforeExclusion).Case(t.Context(), key.Case.String()); !errors.Is(err, want) {
+			t.Errorf("%s reads the case as it was before Binh was excluded: %v, want %v", officer, err, want)
 		}
 	}
 }
@@ -111,23 +113,25 @@ func TestNumberOfDamagedCaseIsOnlyForThoseWhoSeeWholeDistrict(t *testing.T) {
 	}
 }
 
-// Each letter stands for a case that the search matches: v is visible to Chi, and h is hidden. The limit is 2.
+// Each letter stands for a case that the search matches: v is visible to Chi, and h is hidden.
 func TestHiddenCasesDoNotCountTowardsLimitOfSearch(t *testing.T) {
-	w := newTown(t)
-	ids := map[rune]uuid.UUID{'v': w.open("ward", "licence").Case, 'h': w.openReport().Case}
-	chi := w.checker(w.officer("chi"))
-	idsOf := func(letters string) (all []uuid.UUID) {
+	const limit = 2
+	for _, letters := range []string{"vvv", "vh", "hvvvv", "hhhhvh"} {
+		w := newTown(t)
+		var matches, visible []uuid.UUID
 		for _, letter := range letters {
-			all = append(all, ids[letter])
+			if letter == 'h' {
+				matches = append(matches, w.openReport().Case)
+			} else {
+				id := w.open("ward", "licence").Case
+				matches, visible = append(matches, id), append(visible, id)
+			}
 		}
-		return all
-	}
-	for matches, want := range map[string]string{"vvv": "vv", "vh": "v", "hvvvv": "vv", "hhhhvh": "v"} {
-		got, err := chi.SearchPastHidden(t.Context(), "ward", 2, func(n int) ([]uuid.UUID, error) {
-			return idsOf(matches[:min(n, len(matches))]), nil
-		})
-		if err != nil || !slices.Equal(got, idsOf(want)) {
-			t.Errorf("%s: found %v, %v; want %s", matches, got, err, want)
+
+		search := func(n int) ([]uuid.UUID, error) { return slices.Clone(matches[:min(n, len(matches))]), nil }
+		got, err := w.checker(w.officer("chi")).SearchPastHidden(t.Context(), "ward", limit, search)
+		if want := visible[:min(limit, len(visible))]; err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: found %v, %v; want the first visible cases %v", letters, got, err, want)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func TestDeskReceivesOnlyForOtherDistrictsOfItsProvinceInThisDatabase(t *testing
 	}
 }
 
-func TestDeskGetsOneDenialForOtherOperationsAndForMissingOrDamagedCases(t *testing.T) {
+func TestDeskOfAnotherWardMayActOnItsCaseButIsDeniedAuditsAndMissingOrDamagedCases(t *testing.T) {
 	w := newTown(t)
 	w.Load(wardLike("near", "north"))
 	received := w.open("near", "licence")

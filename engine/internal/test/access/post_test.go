@@ -28,10 +28,10 @@ units: {desk: {officers: {an: [clerk], gam: [administrator]}}}
 	for op, want := range map[auth.Operation]error{
 		auth.OpProcedureAdopt: errs.ErrDenied, auth.OpCaseMigrate: errs.ErrDenied, auth.OpDistrictLoad: nil,
 	} {
-		if err := w.checker(w.officer("reed:gam")).Check(t.Context(), op, "reed", ""); !errors.Is(err, want) {
+		if err := w.client("reed:gam").InDistrict("reed").Can(t.Context(), op, ""); !errors.Is(err, want) {
 			t.Errorf("%s by the ward's administrator: %v, want %v", op, err, want)
 		}
-		if err := w.checker(w.officer("delta:son")).Check(t.Context(), op, "reed", ""); err != nil {
+		if err := w.client("delta:son").InDistrict("reed").Can(t.Context(), op, ""); err != nil {
 			t.Errorf("%s by the province's administrator: %v", op, err)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
@@ -62,16 +61,16 @@ func TestServiceWorksInItsDistrictAndThoseMergedIntoIt(t *testing.T) {
 		{"city", "city", nil},
 		{"city", "ward", nil},
 		{"city", "province", errs.ErrDenied},
-		{"ward", "ward", errs.ErrDenied},
+		{"ward", "ward", errs.ErrDenied}, // the service's own district no longer exists
 	} {
-		scope := w.service(worker, "")
-		scope.Who.District = c.home
-		if err := w.checker(scope).Check(t.Context(), auth.OpCaseList, c.district, ""); !errors.Is(err, c.want) {
+		client := w.As(view.Identity{District: c.home, Service: &worker}).InDistrict(c.district)
+		if _, err := client.Cases(t.Context(), view.Query{Task: "registry"}); !errors.Is(err, c.want) {
 			t.Errorf("a service of %s lists the cases of %s: %v, want %v", c.home, c.district, err, c.want)
 		}
 	}
 }
 
+// Both services were granted the licence and the confidential report, but not the permit.
 func TestServiceOpensOnlyCasesOfItsProceduresThatAreNotConfidential(t *testing.T) {
 	w := newTown(t)
 	online := w.operator()

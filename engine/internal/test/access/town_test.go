@@ -116,17 +116,25 @@ func hamlet(district string) string {
 		"units: {hall: {title: Hall, officers: {" + district + "-auditor: [auditor]}}}\n"
 }
 
-// officer returns the scope of an officer of the ward, or of another district if name is written "district:id".
-func (w town) officer(name string) snapshot.Scope {
+// client returns the client of an officer of the ward, or of another district if name is written "district:id".
+func (w town) client(name string) *engine.Client {
 	if district, id, isElsewhere := strings.Cut(name, ":"); isElsewhere {
-		return apicall.Unwrap(w.AsOfficer(district, id))
+		return w.AsOfficer(district, id)
 	}
-	return apicall.Unwrap(w.AsOfficer("ward", name))
+	return w.AsOfficer("ward", name)
 }
 
-// service returns the scope of a service of the ward that acts for an officer, or on its own if officer is "".
+// serviceClient returns the client of a service of the ward that acts for an officer, or on its own if officer is "".
+func (w town) serviceClient(s view.Service, officer string) *engine.Client {
+	return w.As(view.Identity{District: "ward", Officer: officer, Service: &s})
+}
+
+// officer is like client, for a test that calls a Checker.
+func (w town) officer(name string) snapshot.Scope { return apicall.Unwrap(w.client(name)) }
+
+// service is like serviceClient, for a test that calls a Checker as a method does that is open to workers.
 func (w town) service(s view.Service, officer string) snapshot.Scope {
-	return apicall.Unwrap(w.As(view.Identity{District: "ward", Officer: officer, Service: &s})).WithOutsiders()
+	return apicall.Unwrap(w.serviceClient(s, officer)).WithOutsiders()
 }
 
 func (w town) operator() snapshot.Scope { return apicall.Unwrap(w.Operator()) }

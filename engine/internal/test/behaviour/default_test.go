@@ -77,6 +77,11 @@ func TestEngineWithoutLanguageRespondsInEnglish(t *testing.T) {
 	testcity.Must(t, err)
 	english, err := alice.InLanguage("en").Case(t.Context(), "PP-1")
 	testcity.Must(t, err)
+	vietnamese, err := alice.InLanguage("vi").Case(t.Context(), "PP-1")
+	testcity.Must(t, err)
+	if message := english.History[0].Message; message == vietnamese.History[0].Message {
+		t.Fatalf("the first entry reads %q in both languages", message)
+	}
 	if got, want := opened.History[0].Message, english.History[0].Message; got != want {
 		t.Errorf("the first entry reads %q, want %q", got, want)
 	}

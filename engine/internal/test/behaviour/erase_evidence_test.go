@@ -156,6 +156,7 @@ func TestDayOffDeclaredAfterErasureOfReasonsDoesNotLetCaseBeReopened(t *testing.
 	}
 }
 
+// An heads the desk. Her erasure removes the desk's own reasons, but not the one that Chi gave in the office.
 func TestTransferDoesNotUnlockReasonsOfAnotherUnit(t *testing.T) {
 	c := AnotherNode(t, memory.New(memory.Config{Virtual: true}), nil)
 	ward := Replaced(Ward, "calendar:", "province: north\ncalendar:")
@@ -164,6 +165,7 @@ func TestTransferDoesNotUnlockReasonsOfAnotherUnit(t *testing.T) {
 	id := c.Open("").Case
 	c.Act(id, "pass", "an")
 	say(c, "ward", "chi", id, "back", "Wrong date of birth")
+	say(c, "ward", "an", id, engine.Note, "Ask again")
 	transfer := engine.Command{Event: engine.Transfer, Input: map[string]any{"district": "other", engine.KeyReason: "Moved"}}
 	Must(t, ErrOf(c.AsOfficer("ward", "an").Do(t.Context(), id, transfer)))
 	Must(t, c.RunOnce(t.Context()))
@@ -280,12 +282,12 @@ func TestReasonsInChildCaseOfSameDistrictAreErasedOnlyOnceParentCannotBeReopened
 	child := c.Row("ward", id).Children[0].ID
 	say(c, "ward", "chi", child, "object", "It is not")
 
-	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason)))
+	Must(t, ErrOf(eraseAs(c, "ward", "an", id, engine.KeyReason))) // erases only her own question
 	wantReasons(c, "ward", id, "It is not")
 	wantReasons(c, "ward", child, "It is not")
 
 	c.Act(id, "withdraw", "an")
-	wantProtected(c, "ward", "an", id, engine.KeyReason, "until 16/03/2026")
+	wantProtected(c, "ward", "an", id, engine.KeyReason, "until 16/03/2026") // ten working days after 2 March
 	wantReasons(c, "ward", child, "It is not")
 
 	outlastReopening(c)
