@@ -497,6 +497,17 @@ func TestFailedSignInIsLoggedWithReasonAddressAndOfficer(t *testing.T) {
 	}
 }
 
+// Otherwise an attacker could fill the limiter's memory with long logins. The limit is five wrong attempts.
+func TestOverlongLoginsShareOneRateLimit(t *testing.T) {
+	o := newOffice(t)
+	for length, sixth := range map[int]error{20: errs.ErrUnauthenticated, 10_000: signin.ErrTooManyAttempts} {
+		for _, letter := range []string{"a", "b", "c", "d", "e"} {
+			o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: strings.Repeat(letter, length)})
+		}
+		o.refused(sixth, signin.Credentials{Login: strings.Repeat("f", length)})
+	}
+}
+
 // After five wrong passwords, the sixth attempt would be refused.
 func TestSuccessfulSignInsDoNotCountAgainstRateLimit(t *testing.T) {
 	o := newOffice(t)
