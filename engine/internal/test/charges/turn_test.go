@@ -196,7 +196,7 @@ func TestNewTurnInSameDayStepLastsAtLeastTwoHours(t *testing.T) {
 
 // The step has 1 working day. It reaches Binh an hour before closing time on Monday, so he has 9 hours, until closing
 // time on Tuesday. He releases the case, and Cuc claims it on Thursday morning. Her turn of 16 hours ends on Friday,
-// but the step's limit stays 9 hours, and Land pays for the 9 by which it has passed them.
+// but the step had already passed its limit of 9 hours, and Land pays for the excess.
 func TestLongerTurnDoesNotUndoEarlierExcess(t *testing.T) {
 	w := newWard(t, edited(licence, "32 working hours", "1 working day"), wardFile)
 	w.play("0 em open\n0 em claim\n7 em pass unit=land\n7 binh claim\n7.5 binh release\n24 cuc claim\n25")
