@@ -108,6 +108,7 @@ New cases in b:
 `)
 }
 
+// A forecast is brief if it has more than five procedures. Of these seven, only permit6 gets another fee.
 func TestForecastOfManyProceduresListsChangedFeesFirstAndOmitsTermsThatStay(t *testing.T) {
 	p, _ := newStandard(t)
 	list := func(version int, lastTerms price) (files []source.File) {
@@ -123,7 +124,12 @@ func TestForecastOfManyProceduresListsChangedFeesFirstAndOmitsTermsThatStay(t *t
   permit6, in force from now: version 2 instead of version 1
     fee: 80 dollars instead of 50 dollars
   permit0, in force from now: version 2 instead of version 1
-  permit1, `)
+  permit1, in force from now: version 2 instead of version 1
+  permit2, in force from now: version 2 instead of version 1
+  permit3, in force from now: version 2 instead of version 1
+  permit4, in force from now: version 2 instead of version 1
+  permit5, in force from now: version 2 instead of version 1
+`)
 }
 
 func TestDistrictFileSaysThatItChangesFee(t *testing.T) {

@@ -327,6 +327,7 @@ roles: {administrator: top, auditor: top}
 	})
 }
 
+// Each change runs once without a fault, to list its writes, and then once for each write, with the store failing there.
 func TestAuditPassesWhicheverWriteOfChangeToDistrictFails(t *testing.T) {
 	ward := Replaced(Ward, "an: [desk]", "an: {name: An, login: an.ho, roles: [desk]}")
 	schedule := func(text string) func(*City) error {
@@ -355,7 +356,7 @@ func TestAuditPassesWhicheverWriteOfChangeToDistrictFails(t *testing.T) {
 				}
 
 				faulty.Inject(fault)
-				if err := change(c); !errors.Is(err, errs.ErrUnavailable) {
+				if err := change(c); fault.Op == "" || !errors.Is(err, errs.ErrUnavailable) {
 					Must(t, err)
 				}
 				calls := faulty.Calls()
@@ -370,7 +371,12 @@ func TestAuditPassesWhicheverWriteOfChangeToDistrictFails(t *testing.T) {
 			}
 
 			var calls []string
-			t.Run(name, func(t *testing.T) { calls = attempt(t, storetest.Fault{}) })
+			t.Run(name, func(t *testing.T) {
+				calls = attempt(t, storetest.Fault{})
+				if !slices.ContainsFunc(calls, func(call string) bool { return slices.Contains(writes, call) }) {
+					t.Errorf("the change made the calls %q, want a write that could fail", calls)
+				}
+			})
 			counts := map[string]int{}
 			for _, call := range calls {
 				counts[call]++

@@ -11,22 +11,27 @@ import (
 
 // See [matter.play] for the notation of stories.
 
-// Lea asks the applicant first for the plan, and later for the draft, which is piecemeal. In the second story the
-// county objects just before her second request, and in the third just before her first.
+// Lea asks the applicant first for the plan, and later for the draft.
 func TestRequestIsNotPiecemealIfEitherRequestRelaysObjection(t *testing.T) {
-	const (
-		objection = "4 lea consult; 5 county/pat @object reason; "
-		forPlan   = " lea request lacks=plan reason; "
-		forDraft  = " lea request lacks=draft reason"
-	)
-	for story, want := range map[string]bool{
-		"1" + forPlan + "2 dan supplied plan=2; 6" + forDraft:                  true,
-		"1" + forPlan + "2 dan supplied plan=2; " + objection + "6" + forDraft: false,
-		objection + "6" + forPlan + "7 dan supplied plan=2; 8" + forDraft:      false,
+	for _, c := range []struct {
+		name, story string
+		isPiecemeal bool
+	}{
+		{"no objection", "1 lea request lacks=plan reason; 2 dan supplied plan=2; 6 lea request lacks=draft reason", true},
+		{
+			"the second request relays one",
+			"1 lea request lacks=plan reason; 2 dan supplied plan=2; " +
+				"4 lea consult; 5 county/pat @object reason; 6 lea request lacks=draft reason", false,
+		},
+		{
+			"the first request relays one",
+			"4 lea consult; 5 county/pat @object reason; 6 lea request lacks=plan reason; " +
+				"7 dan supplied plan=2; 8 lea request lacks=draft reason", false,
+		},
 	} {
 		isPiecemeal := func(f view.Finding) bool { return strings.Contains(f.Message, "the request left out") }
-		if got := slices.ContainsFunc(playMatter(t, story).show(i18n.EN).Findings, isPiecemeal); got != want {
-			t.Errorf("%s: piecemeal is %t, want %t", story, got, want)
+		if got := slices.ContainsFunc(playMatter(t, c.story).show(i18n.EN).Findings, isPiecemeal); got != c.isPiecemeal {
+			t.Errorf("%s: piecemeal is %t, want %t", c.name, got, c.isPiecemeal)
 		}
 	}
 }
