@@ -199,6 +199,20 @@ func TestLinkToVoidedDuplicateDoesNotHideRefilingFromAudit(t *testing.T) {
 	d.wantAudited(d.handOver(mustOpen(d.City, again), march(3, 10)), "voided")
 }
 
+func TestReopeningWarnsThatItUndoesPayment(t *testing.T) {
+	d := newCopyDesk(t)
+	id := d.certify("Âu Văn Hai", march(2, 9))
+	want := "Amount paid: 10,000 VND in case " + d.CaseOf("ward", id).Number
+	for _, cmd := range []engine.Command{because(engine.Reopen, "oanh", time.Time{}), {Event: engine.Confirm, Actor: "nam"}} {
+		options, err := d.InLanguage("en").Options(t.Context(), id, cmd)
+		Must(t, err)
+		if got := options.Options[0].Preview.String(); !strings.Contains(got, want) || !strings.Contains(got, "record it again") {
+			t.Errorf("the preview of %s is %q, want %q and the advice to record it again", cmd.Event, got, want)
+		}
+		expect(d.City, "", id, cmd)
+	}
+}
+
 // A copy is paid for at the hand-over, so a copy under the wrong procedure must be reopened before it can be voided.
 func TestVoidSaysWhatWasPaidBeforeTheHandOverWasUndone(t *testing.T) {
 	d := newCopyDesk(t)

@@ -62,6 +62,17 @@ func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 	}
 }
 
+// Both offices are asked at hour 24. Fire's silence counts as agreement at hour 40, and Roads answers at 44.
+func TestLateCaseSaysWhichOfficeStayedSilent(t *testing.T) {
+	w := newWard(t, edited(licence, "88 working hours", "40 working hours",
+		"at: fire, within: 24 working hours", "at: fire, within: 16 working hours, silence: agrees"), wardFile)
+	w.play(reachesBinh + "\n24 binh consult\n44 minh agree in=roads")
+
+	detail := must(w.engine.Operator().InDistrict("ward").InLanguage("en").Case(t.Context(), w.id))
+	wantLines(t, []string{detail.Breakdown.Shares[0].Why},
+		"Waited 20 h for Fire, Roads to answer, within the time that the procedure allows; no answer came from Fire.")
+}
+
 // Minh's unit never had the case, so he sees its steps but not its personal data.
 func TestReasonOfReturnIsQuotedOnlyToReadersOfPersonalData(t *testing.T) {
 	w := newWard(t, edited(licence, "88 working hours", "40 working hours"), wardFile)
