@@ -64,7 +64,8 @@ func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
 			w.step()
 		}
 		for _, g := range w.found(w.entries, w.now) {
-			if g.Indicator == f.Indicator && slices.Equal(g.Evidence, f.Evidence) {
+			// A unit's finding is withdrawn once one of its officers is named. The route that is left is another finding.
+			if g.Indicator == f.Indicator && slices.Equal(g.Evidence, f.Evidence) && !g.IsRoute() {
 				now := w.found(w.entries, w.now)
 				if at := finding.IndexByID(now, id); at < 0 || !slices.Equal(now[at].Evidence, f.Evidence) {
 					r.Fatalf("%s leads to %d of %+v", id, at, now)
