@@ -3,7 +3,7 @@
 # that will be stable in version 1.
 set -euo pipefail
 
-previous=0.10.0 commit=034c303aeeafb6a4e182e1445ddb62b72f6d9fbc
+previous=0.11.0 commit=700e10aa9284df657e71eb3c4b30905d50ae6adc
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
