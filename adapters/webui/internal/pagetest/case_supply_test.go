@@ -3,10 +3,12 @@ package pagetest
 import (
 	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/procedures"
 )
 
 // The desk says when the applicant came, within the bounds that its form shows, and the page explains the due date.
@@ -41,4 +43,20 @@ func TestOfficerTakesBackNeedlessRequestAndDeskIsToldWhoCan(t *testing.T) {
 	act.expect(page, http.StatusOK, "Rút lại yêu cầu bổ sung", "như chưa từng dừng")
 	act.press("nga", page, number, "take_back", url.Values{"value.reason": {"Không cần"}})
 	act.expect(act.get("nga", "/cases/"+number), http.StatusOK, "Trình ký")
+}
+
+// A result that awaits collection also waits for the applicant, and its stamp cannot be taken back either.
+func TestDeskIsNotToldAboutNeedlessRequestAfterIssuingResult(t *testing.T) {
+	act := newEmptyWard(t)
+	file, err := procedures.District("phuong-hoan-kiem")
+	act.check(err)
+	act.load(strings.NewReplacer( // the desk stamps its own results
+		"login: em, roles: [one_stop]", "login: em, roles: [one_stop, clerk]",
+		"clerk: [van-thu]", "clerk: [trung-tam]",
+	).Replace(string(file)))
+
+	number := act.fileMaritalStatus("em", "Đỗ Đức Tuấn", "em accept", "nga submit", "anh sign", "em stamped")
+	page := act.get("em", "/cases/"+number)
+	act.expect(page, http.StatusOK, "Đang chờ người nộp")
+	act.expectNone(page, "Nếu thật ra không cần bổ sung")
 }
