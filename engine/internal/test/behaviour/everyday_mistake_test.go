@@ -94,7 +94,7 @@ func TestRequestThatIsTakenBackAfterTheDueDateLeavesTheCaseLate(t *testing.T) {
 	got := c.send(march(9, 10), "lan", "issued", nil, "")
 
 	isExpiry := func(e journal.Entry) bool {
-		return e.Kind == journal.Expired && e.Deadline.Timer == "legal" && e.EffectiveAt().Sub(march(5, 17)) < time.Second
+		return e.Kind == journal.Expired && e.Deadline.Timer == "legal" && e.EffectiveAt().Sub(march(5, 17)).Abs() < time.Second
 	}
 	if !slices.ContainsFunc(c.Entries("ward", c.id), isExpiry) {
 		t.Error("the time limit did not expire as of 5 March")
@@ -186,6 +186,21 @@ func TestCorrectionNeedsConfirmationFromTheSignatureOn(t *testing.T) {
 		t.Errorf("the head is told only %q", says)
 	}
 	c.CheckAudit()
+}
+
+func TestCorrectionOfPaymentDoesNotWarnAboutSignedPaper(t *testing.T) {
+	c := openBusiness(t, economyWard)
+	c.send(march(3, 9), "kim", "submit", inputs{"tax_reply": engine.OnPaper}, "")
+	c.send(march(3, 9), "son", "sign", nil, "")
+	c.send(march(3, 10), "lan", "issued", nil, "")
+	c.send(march(3, 11), "oanh", "give_result", inputs{"fee_paid": 10000}, "")
+
+	cmd := engine.Command{Actor: "oanh", Event: engine.Correct, Input: inputs{engine.KeyReason: "Mistyped", "fee_paid": 100000}}
+	options, err := c.InLanguage("en").Options(t.Context(), c.id, cmd)
+	Must(t, err)
+	if says := options.Options[0].Preview.String(); strings.Contains(says, "issued again") {
+		t.Errorf("the preview is %q, want nothing about the signed paper", says)
+	}
 }
 
 func TestOnlyOfficersWithTheSameNameAreShownWithTheirLogins(t *testing.T) {
