@@ -55,11 +55,11 @@ func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
 // VoidedAt returns when the void of the case took effect, or zero if the case is not voided.
 func (c *Case) VoidedAt() time.Time { return c.Fold.voidedAt }
 
-// AmountPaid returns the last payment that was recorded in the case, formatted for a district in zone. The result is
-// zero if nothing was paid.
+// AmountPaid returns the payment that is recorded in the case, formatted for a district in zone. The result is zero if
+// nothing was paid.
 //
-// A payment counts even if a reopening has undone it. Most fees are recorded at the hand-over, which must be undone
-// before the case can be voided.
+// If a reopening has left the case without a payment, AmountPaid returns the one that was undone. Most fees are
+// recorded at the hand-over, which must be undone before the case can be voided.
 func (c *Case) AmountPaid(zone calendar.Zone) i18n.Text {
 	if paid := c.lastPayment(); paid > 0 {
 		return MoneyText(strconv.FormatInt(paid, 10), zone)

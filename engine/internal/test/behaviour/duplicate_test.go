@@ -117,7 +117,7 @@ func TestDoubledCopyIsVoidedWithOneRequestAndOneConfirmation(t *testing.T) {
 		t.Errorf("the double was voided at %v, want the time of the confirmation", got.Ended)
 	}
 	expect(d.City, "final", double, because(engine.Reopen, "oanh", march(33, 10)))
-	d.wantAudited(double, "Voided as a duplicate of "+number+"; 10,000 VND was paid")
+	d.wantAudited(double, "Voided as a duplicate of "+number+"; 10,000 VND was recorded as paid")
 }
 
 func TestAuditListsFeeOfDoubledCopyThatWasReopenedBeforeItsVoid(t *testing.T) {
@@ -127,7 +127,7 @@ func TestAuditListsFeeOfDoubledCopyThatWasReopenedBeforeItsVoid(t *testing.T) {
 		expect(d.City, "", double, cmd)
 		d.MustDo(double, engine.Confirm, "nam", cmd.At)
 	}
-	d.wantAudited(double, "Voided as a duplicate of "+d.CaseOf("ward", first).Number+"; 10,000 VND was paid")
+	d.wantAudited(double, "Voided as a duplicate of "+d.CaseOf("ward", first).Number+"; 10,000 VND was recorded as paid")
 }
 
 func TestVoidingAsDuplicateOfFinishedCaseHidesNoDelayAndPocketsNoFee(t *testing.T) {
@@ -228,7 +228,7 @@ func TestVoidSaysWhatWasPaidBeforeTheHandOverWasUndone(t *testing.T) {
 	if got := d.CaseOf("ward", mustOpen(d.City, replacement)).Caveat; !strings.HasPrefix(got, want) {
 		t.Errorf("the replacement warns %q, want %q", got, want)
 	}
-	d.wantAudited(id, "Voided; 10,000 VND was paid")
+	d.wantAudited(id, "Voided; 10,000 VND was recorded as paid")
 }
 
 func TestVoidAndReplacementSayHowMuchWasPaid(t *testing.T) {
@@ -251,7 +251,7 @@ func TestVoidAndReplacementSayHowMuchWasPaid(t *testing.T) {
 		return says
 	}
 	for _, says := range void(a.search) {
-		if !strings.Contains(says, "Amount paid: 15 in case "+paidIn) || !strings.Contains(says, "(15 was paid)") {
+		if !strings.Contains(says, "Amount paid: 15 in case "+paidIn) || !strings.Contains(says, "(15 was recorded as paid)") {
 			t.Errorf("the payment is missing from %q", says)
 		}
 	}
