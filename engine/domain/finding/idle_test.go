@@ -1,6 +1,7 @@
 package finding_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -35,4 +36,9 @@ func TestIdleFindingSaysWhetherTheStallGoesOn(t *testing.T) {
 
 	w.do("20/05/2026 17:00 expert submit")
 	w.wantSentence("idle", "(104 h of working time); by then the step was late")
+	for _, f := range w.findings() {
+		if strings.Contains(f.Condition.EN, "still no action") {
+			t.Errorf("after the submission, %s says %q", f.Indicator, f.Condition.EN)
+		}
+	}
 }

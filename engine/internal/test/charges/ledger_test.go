@@ -200,7 +200,7 @@ func TestChargesAreSteadyUntilSomebodyNewIsCharged(t *testing.T) {
 
 // A quarter of the limit for signing is 4 hours. The chair returns the case after 3, and then takes another 15. Binh's
 // turns of 30 and 4 hours are also 2 over their limit, but there the chair's 3 lost hours are free.
-func TestBriefReturnForNothingIsFreeExceptInSendersOwnNewTurn(t *testing.T) {
+func TestBriefEmptyReturnIsFreeExceptInSendersOwnNewTurn(t *testing.T) {
 	w := newWard(t, licenceWithArea, wardFile)
 	w.play(reachesBinh + "\n34 binh submit area=7\n37 chair back reason\n41 binh submit area=7\n56")
 	w.wantStep("examine 34/32: procedure 2")
