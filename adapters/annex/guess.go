@@ -114,6 +114,7 @@ func isTotal(texts []string) bool {
 
 // guessStepsAndTotals makes a first guess at the kind of each row that has none:
 //
+//   - A row whose owner says what the case waits for is a wait.
 //   - A row that begins with "tổng" (total) is a total, unless it is clearly a step.
 //   - A row that says who does the work (the actor), or has a label such as "Bước 1" (step 1), is a step.
 //   - Any other row is a note, which later passes may reclassify.
@@ -128,6 +129,8 @@ func (g *guesser) guessStepsAndTotals(entries []*entry) {
 		// there.
 		namesSomebody := e.actor != "" && !totalWords().MatchString(e.actor)
 		switch {
+		case e.Owner == forApplicant, e.Owner == forDate:
+			e.Kind = KindWait
 		case e.heading == nil, e.isPageFurniture():
 			// Rows above the first header row have no columns to read, and page or column numbers are not steps.
 			e.Kind = KindNote

@@ -117,6 +117,15 @@ func TestReimportKeepsManuallySetRowKindsAndInfersTheRest(t *testing.T) {
 		check(t, reimported(t, report), "1 Cấp phép, 4 ngày: officer(1 ngày) one_stop(0,5 ngày) *signer(2,5 ngày)")
 	})
 
+	t.Run("an emptied kind of a row that waits for the applicant", func(t *testing.T) {
+		report := imported(t, plain)
+		rowAt(t, report, 3).Kind = ""
+		rowAt(t, report, 3).Owner = "applicant"
+		if got := rowAt(t, reimported(t, report), 3).Kind; got != KindWait {
+			t.Errorf("the row became a %s, want a wait", got)
+		}
+	})
+
 	t.Run("an earlier check does not accept a new decision", func(t *testing.T) {
 		report := imported(t, plain)
 		rowAt(t, report, 3).IsChecked = true
