@@ -73,7 +73,10 @@ func (g turnGenerator) compareDates() {
 	h := g.history()
 	a, timer := attribution.Of(h), &h.Case.StepTimer
 	last := &a.Spans[len(a.Spans)-1]
-	if last.AwaitsOpinion && !timer.Paused() && !timer.Expired {
+	// An expired timer does not pause for an opinion, which shows if the step is extended afterwards.
+	isOpinion := func(child casefile.Child) bool { return child.Name == "registry" }
+	ranDuringOpinion := g.did["prolong"] && len(g.overdue) > 0 && slices.ContainsFunc(h.Case.Children, isOpinion)
+	if last.AwaitsOpinion && !timer.Paused() && !timer.Expired && !ranDuringOpinion {
 		g.fail(a, "the step timer runs while an opinion is awaited")
 	}
 	if last.Turn == nil || last.Wait != "" || last.AwaitsOpinion {
@@ -90,11 +93,8 @@ func (g turnGenerator) compareDates() {
 			apart -= h.Calendar.Between(wait.From, wait.To)
 		}
 	}
-	// The breakdown allows more if the timer also counted the time for which the case was closed by mistake, if the
+	// The breakdown also allows more if the timer counted the time for which the case was closed by mistake, if the
 	// staff changed during the turn, or if the date cannot move because the step was recalled from another office.
-	// An expired timer does not pause for an opinion either, which shows if the step is extended afterwards.
-	isOpinion := func(child casefile.Child) bool { return child.Name == "registry" }
-	ranDuringOpinion := g.did["prolong"] && len(g.overdue) > 0 && slices.ContainsFunc(h.Case.Children, isOpinion)
 	mayBeLater := g.did["reopening"] || g.did["dismissal"] || g.visit.isRecalled || ranDuringOpinion
 	isUsedUp := timer.Limit.N == 1 // the holder has missed an earlier date, and is shown one more minute
 	if apart >= time.Second && !isUsedUp && !(mayBeLater && due.After(timer.Due)) {
