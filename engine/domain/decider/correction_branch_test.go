@@ -127,6 +127,22 @@ func TestFieldCorrectionReevaluatesPastBranchConditionWithEventCountsOfThatTime(
 	o.play("02 11:00", "sign", journal.EventCorrect+" reason=x large=true")
 }
 
+// A large shed must be inspected. That choice is made first in a step, and then at the opening.
+func TestCorrectionThatWouldHaveSentTheCaseToAnotherStepIsRefused(t *testing.T) {
+	const correct = "duc correction.replace reason=x large=true"
+
+	w := newWorld(t, shed)
+	w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc pass")
+	reason := w.refused(t, "2026-03-02 11:00", correct, casefile.CodeGuard).Reason.EN
+	if want := "send the case back to “Examine”"; !strings.Contains(reason, want) {
+		t.Errorf("the reason is %q, want it to say %q", reason, want)
+	}
+
+	w = newWorld(t, edited(t, shed, "[large], to: check", "[large], choose: [{when: data.large, to: inspect}, {to: check}]"))
+	w.do(t, "2026-03-02 09:00", "duc open large=false")
+	w.refused(t, "2026-03-02 11:00", correct, casefile.CodeGuard)
+}
+
 func TestCorrectingBirthCaseToFoundlingIsRefusedOncePublicNoticeStepWasSkipped(t *testing.T) {
 	read := func(name string) ([]byte, error) {
 		return os.ReadFile("../../../procedures/catalogue/" + name + ".yaml")

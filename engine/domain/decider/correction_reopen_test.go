@@ -154,6 +154,23 @@ func TestLapsedCaseIsReopenedWithTheDocumentsOnlyIfTheyCameDuringTheWait(t *test
 	}
 }
 
+// The wait has no limit, but an automatic transition closes the forgotten case on 4 March.
+func TestCaseThatLapsedInAWaitWithoutALimitIsReopenedWithTheDocuments(t *testing.T) {
+	w := newWorld(t, edited(t, shed,
+		"applicant\n    within: 2 working days", "applicant\n    within: It may be brought at any time",
+		"Lapse, after: expiry", "Lapse, after: 2 working days"))
+	w.doAll(t, "02 09:00 duc open large=false", "02 10:00 duc ask reason=x lacks=plan")
+	w.sweep(t, "2026-03-05 09:00")
+	w.isIn(t, "lapsed", 0)
+
+	cmd := w.cmd(reopenByDesk + " plan")
+	cmd.Stated = inMarch("03 10:00")
+	if err := w.sendConfirmed(t, "05 10:00", cmd); err != nil {
+		t.Fatal(err)
+	}
+	w.isIn(t, "check", 0)
+}
+
 // A large shed must be inspected, so the case has skipped a step.
 func TestClosingAndReopeningACaseDoesNotLetItSkipAStepThatACorrectedValueRequires(t *testing.T) {
 	const correct = "duc correction.replace reason=x large=true"

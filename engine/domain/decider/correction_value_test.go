@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/sla"
 )
 
 // For the notation of times and commands, see world_test.go.
@@ -100,6 +101,32 @@ func TestCorrectedValueSelectsALimitThatCountsFromTheStartUnlessTheOldOneHasExpi
 			w.due(t, "legal", tt.wantDue)
 		})
 	}
+}
+
+// The case is received on Monday 2 March. Version 2 gives a small plot 6 working days, and a large plot still 10.
+func TestEachCorrectionOfAMigratedCaseSelectsTheLimitOfTheNewVersion(t *testing.T) {
+	w := newWorld(t, plot)
+	w.do(t, "2026-03-02 09:00", "duc open area=50 plan")
+	next := edited(t, plot, "5 working days]", "6 working days]")
+	if got := w.migrate(t, "02 10:00", next, MigrationInput{}); got != "" {
+		t.Fatalf("the obstacle is %q, want none", got)
+	}
+
+	w.doAll(t, "03 09:00 duc correction.replace reason=x area=500", "03 09:00 dao correction.confirm")
+	w.due(t, "legal", "2026-03-16 17:00")
+	w.doAll(t, "04 09:00 duc correction.replace reason=x area=50", "04 09:00 dao correction.confirm")
+	w.due(t, "legal", "2026-03-10 17:00")
+}
+
+// A limit is chosen once, when it starts. The step starts on Monday at 09:00 with the 8 working hours of a small plot,
+// and keeps them although the plot is then measured as large.
+func TestCorrectingAnUnrelatedValueDoesNotChooseAStepsShareAgain(t *testing.T) {
+	const shares = "[{when: data.area > 100, within: 16 of 40 working hours}, 8 of 40 working hours]"
+	w := newWorld(t, edited(t, plot, "within: 3 working days", "within: "+shares,
+		"      submit:", "      measure: {title: Measure, needs: [area]}\n      submit:"))
+	w.doAll(t, "02 09:00 duc open area=50 plan", "02 10:00 duc measure area=500")
+	w.do(t, "2026-03-02 11:00", "duc correction.replace reason=x street=Elm")
+	w.due(t, sla.StepTimer, "2026-03-03 09:00")
 }
 
 func TestCorrectionMayPostponeTheApplicantsLastDayButNotBringItForward(t *testing.T) {

@@ -56,7 +56,8 @@ func newStall(t *testing.T) *world {
 }
 
 // migrate adopts text as version 2 at a time of March, and migrates the case to it with the given mappings and waivers.
-// It returns the obstacle that the refusal names, or "" if the case has migrated.
+// The command comes from the command line. migrate returns the obstacle that the refusal names, or "" if the case has
+// migrated.
 func (w *world) migrate(t *testing.T, when, text string, input MigrationInput) (obstacle string) {
 	t.Helper()
 	input.From, input.To = 1, machine(t, edited(t, text, "version: 1", "version: 2"))
@@ -65,7 +66,8 @@ func (w *world) migrate(t *testing.T, when, text string, input MigrationInput) (
 	})
 
 	reason := journal.Input{Name: procedure.NeedReason, Commitment: committed("x")}
-	err := w.send(t, &Command{Migration: &input, Inputs: []journal.Input{reason}}, inMarch(when))
+	cmd := &Command{Migration: &input, Inputs: []journal.Input{reason}, Channel: journal.ChannelCommandLine}
+	err := w.send(t, cmd, inMarch(when))
 	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok && refusal.Code == casefile.CodeNotMigrated {
 		return refusal.Args["obstacle"]
 	}
@@ -123,6 +125,17 @@ states:
 				t.Errorf("the obstacle is %q, want %q", got, tt.obstacle)
 			}
 		})
+	}
+}
+
+// An audit counts the entries that were made from the command line, where a caller can act under any name.
+func TestJournalRecordsThatAMigrationCameFromTheCommandLine(t *testing.T) {
+	w := newStall(t)
+	if got := w.migrate(t, "02 10:00", stall, MigrationInput{}); got != "" {
+		t.Fatalf("the obstacle is %q, want none", got)
+	}
+	if last := w.journal[len(w.journal)-1]; last.Kind != journal.Migrated || last.Channel != journal.ChannelCommandLine {
+		t.Errorf("the last entry is %q from %q, want a migration from the command line", last.Kind, last.Channel)
 	}
 }
 

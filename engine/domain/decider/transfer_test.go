@@ -87,6 +87,24 @@ func TestTimeLimitOfATransferredCaseStartsAgainAtItsArrivalAndNotAtItsAcceptance
 	second.due(t, "legal", "2026-03-11 17:00")
 }
 
+// The case arrives on Wednesday 4 March with 5 working days. Either of two steps can accept it.
+func TestPassingOnATransferredCaseBeforeItsAcceptanceDoesNotRestartItsTimeLimit(t *testing.T) {
+	const secondDesk = `      refer: {title: Refer, to: referred}
+  referred:
+    owner: desk
+    duty: Receive
+    within: 2 working days
+    transitions:
+      accept: {issues: receipt, to: work}
+  work:
+`
+	first := inProvince(t, edited(t, accepted, "  work:\n", secondDesk))
+	first.doAll(t, "02 09:00 duc open", "02 09:00 duc accept")
+	second := first.successor(t, "04 09:00")
+	second.doAll(t, "05 09:00 duc refer", "06 09:00 duc accept")
+	second.due(t, "legal", "2026-03-11 17:00")
+}
+
 func TestCaseCannotBeTransferredAfterADecisionOrALaterFeeOrWhileACorrectionIsPending(t *testing.T) {
 	withFee := edited(t, accepted, "data:\n", "data:\n  fee_due: {type: money, title: Fee}\n",
 		`["large?"]`, `["large?", "fee_due?"]`, "Accept,", `Accept, needs: ["fee_due?"],`)

@@ -105,6 +105,12 @@ func TestTransitionsThatAdvanceCaseAreRefusedUntilWaitingPeriodEnds(t *testing.T
 	w.do(t, "2026-03-18 00:00", "duc posted")
 }
 
+func TestResultCannotBeIssuedDuringWaitingPeriodEvenIfCaseStaysInItsState(t *testing.T) {
+	w := newPosting(t, prolong, "announce: {title: Công bố | Announce, issues: result}")
+	w.tooEarly(t, "2026-03-02 10:01", "duc announce", "2026-03-18 00:00")
+	w.do(t, "2026-03-18 08:00", "duc announce")
+}
+
 func TestWaitingPeriodDoesNotBlockWithdrawalRefusalOrSendingBack(t *testing.T) {
 	for _, line := range []string{"withdraw", "refuse", "conclude is_clear=false", "send_back reason=x", "object", "request reason=x lacks=plan"} {
 		newPosting(t).do(t, "2026-03-02 10:01", "duc "+line)
