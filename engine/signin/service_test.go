@@ -94,6 +94,17 @@ func TestAdministratorMayReuseOwnServiceNameButNeverTheOperators(t *testing.T) {
 	}
 }
 
+func TestOperatorCanIssueServiceTokenWhileOfficerHasTokenOfTheirOwn(t *testing.T) {
+	o := newOffice(t)
+	_, err := o.As(gam, i18n.EN).NewToken(t.Context(), "", "", day)
+	must(t, err)
+
+	token, err := o.operator().NewServiceToken(t.Context(), "ward", view.Service{Name: "portal", ForApplicants: true}, day)
+	must(t, err)
+	_, err = o.AuthenticateToken(t.Context(), token.Secret)
+	must(t, err)
+}
+
 func TestServiceTokenEndsWhenItsIssuerStaysButNoLongerAdministers(t *testing.T) {
 	o := newOffice(t)
 	token, err := o.issueAsAdministrator("ward", "kiosk")

@@ -160,6 +160,25 @@ func (f caseTree) want(state, kinds string) {
 	}
 }
 
+// The parent acts on both opinions, and is then transferred. A rollback to the wait would undo that transfer.
+func TestReopeningChildCaseCannotUndoParentsTransfer(t *testing.T) {
+	f := newCaseTree(t)
+	ward := Replaced(licenceWard("office", ", em: [boss]", nil), "licence", "works") + "province: north\n"
+	f.Load(ward)
+	f.Load(Replaced(ward, "district: ward", "district: west"))
+	f.inChild(0, "agree", march(3, 9))
+	f.inChild(1, "agree", march(3, 9))
+	f.do("", engine.Command{Event: engine.Transfer, Actor: "chi", At: march(3, 10), Input: toDistrict("west")})
+
+	f.inChild(0, engine.Reopen, march(3, 11))
+	if pending := f.parent().Pending; pending != nil {
+		t.Errorf("the head is asked to confirm %q in the transferred case", pending.Event)
+	}
+	if _, err := f.InDistrict("ward").Do(t.Context(), f.id, confirm("chi", march(3, 14))); RefusalCode(err) == "" {
+		t.Errorf("confirming a rollback: %v, want a refusal", err)
+	}
+}
+
 // Reopening a child takes the parent back to a wait that came before its timer started, so the parent is no longer
 // late.
 func TestAuditListsReopeningOfChildCaseThatMakesLateParentOnTimeAgain(t *testing.T) {

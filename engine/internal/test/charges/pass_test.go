@@ -308,6 +308,8 @@ func TestObjectionIsReturnThatComesBackWhenSameOfficeIsFirstAskedAgain(t *testin
 func TestOnlyFirstPromptRequestForDocumentsRelaysObjection(t *testing.T) {
 	const objected = "10 binh consult\n11 lam object in=fire reason\n"
 	const returned = objected + "11 minh agree in=roads\n12 chair back reason\n"
+	procedure := edited(licenceWithTaxQuery, "lacks], at_most: 1", "lacks], at_most: 2", "      proceed: {",
+		"      rethink: {title: Examine again, needs: [reason], sends_back: true, to: examine}\n      proceed: {")
 
 	for _, c := range []struct {
 		name, before, hour string
@@ -319,9 +321,10 @@ func TestOnlyFirstPromptRequestForDocumentsRelaysObjection(t *testing.T) {
 		{"a second request", returned + "13 binh ask lacks=plan reason\n14 em supplied plan", "15", false},
 		{"after a return by an outside body", "10 binh refer\n12 binh query reason", "13", true},
 		{"after a return by the signer", "10 binh refer\n11 binh assessed\n12 chair back reason", "13", false},
+		{"after the officer's own return from a wait", "10 binh consult\n12 binh rethink reason", "13", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWard(t, edited(licenceWithTaxQuery, "lacks], at_most: 1", "lacks], at_most: 2"), wardFile)
+			w := newWard(t, procedure, wardFile)
 			w.play(reachesBinh + "\n" + c.before)
 			w.play(c.hour + " binh ask lacks=plan reason")
 

@@ -82,6 +82,13 @@ func TestEachHolderOfStepHasDueDateOfTheirOwn(t *testing.T) {
 	}
 }
 
+// Binh has used 6 of the step's 32 hours when he asks Works for an opinion. Works has not answered yet.
+func TestOfficerWhoTakesOverDuringWaitForOpinionGetsWholeLimit(t *testing.T) {
+	w := newWard(t, licence, wardFile)
+	w.play(reachesBinh + "\n10 binh request.ask request=works reason\n20 an assign officer=cuc\n25")
+	wantLines(t, turnsOf(attribution.Of(w.history()), "examine"), "binh 6/32\ncuc 0/32")
+}
+
 // Binh asks the applicant for a plan, and his head gives the waiting case to Cuc.
 func TestAssignmentDuringWaitForApplicantOutlastsWait(t *testing.T) {
 	const assigned = reachesBinh + "\n28 binh ask lacks=plan reason\n30 an assign officer=cuc\n"
