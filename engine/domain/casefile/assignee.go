@@ -29,7 +29,7 @@ func (f *FoldState) LastUnit(role string) string {
 // forgetDisowningUnit clears the last unit of the assignee's role if transition e says that the case is somebody
 // else's; see [procedure.Competent]. Call it before c.Assignee is updated from e.
 func (c *Case) forgetDisowningUnit(e *journal.Entry) {
-	if e.Rules < journal.Edition8 || journal.FindFieldValue(e.Data, procedure.Competent) == nil {
+	if !e.Rules.AvoidsDisowningUnit() || journal.FindFieldValue(e.Data, procedure.Competent) == nil {
 		return
 	}
 	isOfAssignee := func(last RoleUnit) bool { return last.Role == c.Assignee.Role }
@@ -151,7 +151,7 @@ func (c *Case) rememberOfficer(e *journal.Entry) {
 		e.Kind == journal.Recomputed || e.Kind == journal.Excluded
 	isDropped := mayDrop && !isWaiting && c.Assignee.Officer != "" && e.Assignee.Officer == ""
 	post, officer := RoleUnit{c.Assignee.Role, c.Assignee.Unit}, e.HeldBy
-	if isWaiting && e.Rules >= journal.Edition8 {
+	if isWaiting && e.Rules.AssignsWhileWaiting() {
 		if e.Kind == journal.Assigned {
 			officer = e.Assignee.Officer
 		}

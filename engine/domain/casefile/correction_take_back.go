@@ -90,7 +90,7 @@ func beginsWaitForDocuments(e *journal.Entry) bool {
 // effect of e can be carried over to the restored case, concerns only the wait, or is decided again afterwards, as the
 // effect of a new calendar is.
 func keepsRequestRevocable(e *journal.Entry) bool {
-	if e.Rules < journal.Edition10 {
+	if !e.Rules.RevokesRequests() {
 		return false
 	}
 	switch e.Kind {

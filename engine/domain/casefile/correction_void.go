@@ -38,7 +38,7 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 	c.TransferredTo = e.TransferredTo
 	c.Fold.endingBreaksOriginalDue = e.BreaksOriginalDue
 	// The new case in the other district has recorded this answer, so it must be that of the entry's own rules.
-	isLate := c.HasMissedLimit() || (e.Rules < journal.Edition8 && c.WasLateUnderEdition7())
+	isLate := c.HasMissedLimitUnder(e.Rules)
 	c.Fold.leftLate = c.IsTransferred() && isLate
 	c.Suspension = journal.Suspension{}
 	c.Fold.ParentTransition = ""

@@ -93,14 +93,14 @@ func (f *Facts) Overdue(timer string) bool {
 // Expired reports whether the latest run of the named timer has missed its limit: it expired by f.Instant, or stopped
 // after its due date. Unlike [Facts.Overdue], it ignores earlier runs. It returns false if the timer has never started.
 //
-// From [journal.Edition8], it also returns false if f.Draft has moved the timer's date into the future.
+// With [journal.Edition.PostponesExpiry], it also returns false if f.Draft has moved the timer's date ahead.
 func (f *Facts) Expired(declared string) bool {
 	timer := f.Case.DeclaredTimer(declared)
 	if timer == nil {
 		return false
 	}
 	isPostponed := func(c sla.Change) bool { return c.Timer == declared && c.Kind == sla.Move && c.DueAhead }
-	if f.Draft != nil && f.Draft.Rules >= journal.Edition8 && slices.ContainsFunc(f.Draft.TimerChanges, isPostponed) {
+	if f.Draft != nil && f.Draft.Rules.PostponesExpiry() && slices.ContainsFunc(f.Draft.TimerChanges, isPostponed) {
 		return false
 	}
 	return timer.EndedLate() || (timer.Expired && !timer.Due.After(f.Instant))

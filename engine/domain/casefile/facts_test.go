@@ -43,7 +43,7 @@ func TestFromEdition8GuardIgnoresAnExpiryIfTheNewEntryMovesTheDateIntoTheFuture(
 	movedAhead := sla.Change{Timer: "legal", Kind: sla.Move, DueAhead: true}
 	for _, tt := range []struct {
 		name      string
-		edition   int
+		edition   journal.Edition
 		change    sla.Change
 		isExpired bool
 	}{

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -97,11 +98,11 @@ func (c *Case) HasMissedLimit() bool {
 	return madeLate(c.StepTimer) || slices.ContainsFunc(c.Timers, madeLate)
 }
 
-// WasLateUnderEdition7 is [Case.HasMissedLimit] for decisions under edition 7 of the rules, in which missing any
-// declared timer made a case late.
-func (c *Case) WasLateUnderEdition7() bool {
+// HasMissedLimitUnder is [Case.HasMissedLimit] for a decision under the given rules. Without
+// [journal.Edition.ExcusesInnerTimers], missing any declared timer makes a case late.
+func (c *Case) HasMissedLimitUnder(rules journal.Edition) bool {
 	hasRunOut := func(t sla.Timer) bool { return t.Expired || t.WasLate() }
-	return c.HasMissedLimit() || slices.ContainsFunc(c.Timers, hasRunOut)
+	return c.HasMissedLimit() || (!rules.ExcusesInnerTimers() && slices.ContainsFunc(c.Timers, hasRunOut))
 }
 
 // IsPastResultDue reports whether the case is still open although the date for its result has passed. In a child case,

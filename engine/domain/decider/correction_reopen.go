@@ -17,7 +17,7 @@ import (
 // counted in working days, so it can move later if days off are added to the district's calendar after the case ends.
 func (d *env) lastTimeToReopen(now time.Time) time.Time {
 	latest := d.latestCalendar(now)
-	if d.isBefore(journal.Edition8) {
+	if !d.rules().ReopensUntilDue() {
 		return d.c.TenDaysAfterEnding(d.cal, latest)
 	}
 	return d.c.ReopenUntil(d.cal, latest)
@@ -187,7 +187,7 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 	e.Wait = before.Wait
 	e.Assignee = d.withUnitDetails(before.Assignee)
 	// The case goes to the unit's queue if its officer is now on leave, or may no longer read a confidential case.
-	isAway := !d.isBefore(journal.Edition9) && !d.view.AwayUntil(e.Assignee.Officer, e.At).IsZero()
+	isAway := d.rules().ReopensToQueue() && !d.view.AwayUntil(e.Assignee.Officer, e.At).IsZero()
 	if isAway || d.isShutOut(e.Assignee.Officer) {
 		e.Assignee = e.Assignee.WithOfficer("")
 	}

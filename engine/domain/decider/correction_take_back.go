@@ -54,7 +54,7 @@ func (d *env) checkTakeBack(now time.Time) error {
 
 // hasRevocableRequest reports whether the last transition is a request for documents that can be revoked.
 func (d *env) hasRevocableRequest() bool {
-	return !d.isBefore(journal.Edition10) && d.c.Fold.LastTransition.IsRequest
+	return d.rules().RevokesRequests() && d.c.Fold.LastTransition.IsRequest
 }
 
 // revokesRequest reports whether the command would take back a request for documents that its actor cannot simply undo.

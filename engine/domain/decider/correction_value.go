@@ -107,7 +107,7 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 	if d.c.Ended() || d.m.Confidential || d.c.Fold.HasResult || len(e.Correction.Extensions) > 0 {
 		return false
 	}
-	if !d.isBefore(journal.Edition10) && d.c.IsSigned(d.m) {
+	if d.rules().ConfirmsCorrectionsOnceSigned() && d.c.IsSigned(d.m) {
 		return false
 	}
 

@@ -39,7 +39,7 @@ func (d *env) checkVoidAfterEnding(now time.Time) error {
 	if !d.c.Ended() {
 		return nil
 	}
-	if d.isBefore(journal.Edition10) || slices.Contains(d.cmd.Disabled, journal.EventReopen) {
+	if !d.rules().VoidsAfterEnding() || slices.Contains(d.cmd.Disabled, journal.EventReopen) {
 		return d.refuse(casefile.CodeFinal, textVoidTooLate)
 	}
 	if d.checkStillReopenable(now) != nil {
@@ -78,7 +78,7 @@ func (d *decider) void(e *journal.Entry) error {
 		reason := i18n.T("the two cases were opened for different applicants, and one of them is finished, so they cannot be duplicates; check the number of the other case, or void this one without naming another, after reopening it if it has ended")
 		return d.refuse(casefile.CodeFinal, reason)
 	}
-	isLate := d.c.HasMissedLimit() || (d.isBefore(journal.Edition8) && d.c.WasLateUnderEdition7())
+	isLate := d.c.HasMissedLimitUnder(d.rules())
 	if d.cmd.HasOtherApplicant && isLate {
 		reason := i18n.T("a case that has missed a due date can be voided as a duplicate only if the other case has the same applicant; finish the case, or void it without marking it as a duplicate")
 		return d.refuse(casefile.CodeFinal, reason)

@@ -33,7 +33,7 @@ type editionWalk struct {
 	*office // the district's organisation and calendars
 	walkRecord
 
-	edition  int
+	edition  journal.Edition
 	random   *rand.PCG
 	versions []*procedure.Machine // versions 1 to 3 of the procedure
 	adopted  int                  // the index of the version in force
@@ -102,10 +102,10 @@ func firstState(m *procedure.Machine) string { return m.Open.Branches[0].To }
 
 // newEditionWalk returns a walk in a district where each role is held by one or two units. The unit "desk-1" has the
 // head "desk-1-a" and the officer "desk-1-b", and so on. Above them all is the unit "board", led by "head".
-func newEditionWalk(tb testing.TB, edition int, name string, seed int) *editionWalk {
+func newEditionWalk(tb testing.TB, edition journal.Edition, name string, seed int) *editionWalk {
 	w := &editionWalk{
 		edition: edition, versions: versionsToWalk(tb, name), now: at("2026-03-02 09:00"),
-		random: rand.NewPCG(uint64(seed*100+edition), uint64(crc32.ChecksumIEEE([]byte(name)))),
+		random: rand.NewPCG(uint64(seed*100+int(edition)), uint64(crc32.ChecksumIEEE([]byte(name)))),
 	}
 	m := w.versions[0]
 	w.file = organisation.File{

@@ -53,7 +53,7 @@ func TestGoldenJournalStillDecodesAndReplays(t *testing.T) {
 }
 
 // journalUnder returns the journal that the commands of a case give under an edition of the rules.
-func journalUnder(t *testing.T, edition int, w *world) (journal []journal.Entry) {
+func journalUnder(t *testing.T, edition journal.Edition, w *world) (journal []journal.Entry) {
 	c := &casefile.Case{ID: w.c.ID, District: w.c.District, Applicant: w.c.Applicant}
 	for i := range w.journal {
 		cmd := CommandOf(w.m, c, &w.journal[i])

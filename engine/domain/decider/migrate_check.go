@@ -63,7 +63,7 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 // becomesInternal reports whether a migration would turn an application into an internal task. Statistics count such
 // tasks apart, so a late application would drop out of the on-time rate.
 func (d *env) becomesInternal(to *procedure.Machine) bool {
-	if d.isBefore(journal.Edition9) || d.m.IsInternal() {
+	if !d.rules().KeepsApplicationsExternal() || d.m.IsInternal() {
 		return false
 	}
 	// The receipt may have been issued under a version from which the case has migrated.

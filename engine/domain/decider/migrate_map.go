@@ -63,7 +63,7 @@ func (d *env) stateMap() journal.StateMap {
 // waivesConditionsOf reports whether the command is a migration that accepts changed conditions in step, which is named
 // as in the old version.
 func (d *env) waivesConditionsOf(step string) bool {
-	if d.cmd.Migration == nil || d.isBefore(journal.Edition9) {
+	if d.cmd.Migration == nil || !d.rules().WaivesConditions() {
 		return false
 	}
 	return slices.Contains(d.cmd.Migration.WaivedConditions, step)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -70,8 +71,8 @@ func TestCaseIsLateOnlyIfMissedTimerGaveApplicantsDateWhenItExpired(t *testing.T
 		if got := c.HasMissedLimit(); got != test.isLate || (len(missed) > 0) != test.isLate {
 			t.Errorf("missing %s: HasMissedLimit() = %t with the limits %v, want %t", name, got, missed, test.isLate)
 		}
-		if !c.WasLateUnderEdition7() {
-			t.Errorf("missing %s: WasLateUnderEdition7() = false, want true", name)
+		if !c.HasMissedLimitUnder(journal.Edition7) {
+			t.Errorf("missing %s: HasMissedLimitUnder(7) = false, want true", name)
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 // followTurn adds to e, the entry being built, the changes to the step timer that the rest of e calls for.
 func (d *decider) followTurn(e *journal.Entry) error {
-	if e.Rules < journal.Edition8 || d.c.Ended() {
+	if !e.Rules.TimesEachTurn() || d.c.Ended() {
 		return nil
 	}
 
@@ -85,7 +85,7 @@ func (d *decider) changesHolder(e *journal.Entry) bool {
 	if e.Kind == journal.Reorganised { // a unit's successor carries on with its turns
 		current.Unit = next.Unit
 	}
-	isAssigned := e.Rules >= journal.Edition10 && casefile.AssignsToAnother(e)
+	isAssigned := e.Rules.BeginsTurnOfSoleOfficer() && casefile.AssignsToAnother(e)
 	switch {
 	case next == current || next == sla.Holder{Unit: current.Unit}:
 		return false
@@ -148,7 +148,7 @@ func (d *decider) usedOfTurn(e *journal.Entry, step string, isStart bool) int64 
 	}
 
 	// An officer who alone can do the step holds the case even while it is in the queue, unless a head assigns it.
-	wasAssigned := e.Rules >= journal.Edition10 && beganAfterQueue(holder, step, visits)
+	wasAssigned := e.Rules.BeginsTurnOfSoleOfficer() && beganAfterQueue(holder, step, visits)
 	if officer := d.soleOfficer(e.Assignee); officer != "" && !wasAssigned {
 		queued := d.counter().UsedBy(sla.Holder{Unit: holder.Unit}, step, visits)
 		return queued + d.counter().UsedBy(sla.Holder{Unit: holder.Unit, Officer: officer}, step, visits)
@@ -201,7 +201,7 @@ func (d *env) awaitsOpinionAfter(e *journal.Entry) bool {
 }
 
 // followTotal keeps a step that gets the rest of the total due with the total timer, whenever e changes either timer.
-// A turn that began before journal.Edition8 keeps its own date.
+// A turn that began without [journal.Edition.TimesEachTurn] keeps its own date.
 func (d *decider) followTotal(e *journal.Entry) error {
 	state := d.restStepAfter(e)
 	if state == nil {

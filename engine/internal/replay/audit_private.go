@@ -308,7 +308,7 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 		if i < 0 || len(stored.Salt) > 0 { // a search key has no salt
 			return ca.wrongSearchValue(stored)
 		}
-		if isUnindexed(stored) && ca.entries[stored.Seq-1].Rules >= journal.Edition8 {
+		if isUnindexed(stored) && ca.entries[stored.Seq-1].Rules.KeepsConfidentialUnindexed() {
 			return ca.wrongSearchValue(stored)
 		}
 		unmatched = slices.Delete(unmatched, i, i+1)

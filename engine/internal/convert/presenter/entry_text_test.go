@@ -13,7 +13,7 @@ import (
 func TestStepExpiryBlamesNobodyIfOldRulesDeductedEarlierTurns(t *testing.T) {
 	for _, test := range []struct {
 		name                    string
-		startRules, expiryRules int
+		startRules, expiryRules journal.Edition
 		used                    int64
 		want                    bool
 	}{
@@ -36,7 +36,8 @@ func TestStepExpiryBlamesNobodyIfOldRulesDeductedEarlierTurns(t *testing.T) {
 }
 
 func TestTimeOfEarlierTurnsIsNotAttributedToPresentTurn(t *testing.T) {
-	for rules, want := range map[int]string{7: "Earlier turns in this step used 55", 8: "This turn had already used 55"} {
+	notes := map[journal.Edition]string{7: "Earlier turns in this step used 55", 8: "This turn had already used 55"}
+	for rules, want := range notes {
 		c := &Case{File: &casefile.Case{}}
 		c.File.StepTimer.Balance = sla.Balance{Allowed: 45, Used: 55}
 		c.File.Fold.Turn.Rules = rules

@@ -415,7 +415,7 @@ func TestReturnIsChargedAsCorrectionOnlyIfPersonalValueChanged(t *testing.T) {
 
 	for _, c := range []struct {
 		name, number string
-		edition      int
+		edition      journal.Edition
 		want         string
 	}{
 		{"changed", "8", 8, "examine 60/32: land 28"},
@@ -442,13 +442,13 @@ func TestReturnIsChargedAsCorrectionOnlyIfPersonalValueChanged(t *testing.T) {
 }
 
 // decideUnder returns a function that sends a command to one new case of the ward, under a given edition of the rules.
-func (w *ward) decideUnder() func(edition, hour int, cmd decider.Command) *history.History {
+func (w *ward) decideUnder() func(edition journal.Edition, hour int, cmd decider.Command) *history.History {
 	w.play("0 em open")
 	loaded := w.history()
 
 	c := &casefile.Case{ID: "upgraded", District: "ward"}
 	var entries []journal.Entry
-	return func(edition, hour int, cmd decider.Command) *history.History {
+	return func(edition journal.Edition, hour int, cmd decider.Command) *history.History {
 		w.t.Helper()
 		cmd.ID = "id"
 		now := instant(hour * 60).UTC()
