@@ -35,7 +35,7 @@ func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInpu
 	for _, isElsewhere := range []bool{false, true} {
 		setElsewhere(past, isElsewhere)
 		before = attribution.Of(past)
-		if before.CheckRuling(entry.Actor, &input.Ruling) != nil { // the ruling may date from an earlier release
+		if !entry.Rules.ExemptsVoidWaits() && before.CheckRuling(entry.Actor, &input.Ruling) != nil {
 			before = attribution.OfIgnoringVoidWaits(past)
 		}
 		input.Refusal = before.CheckRuling(entry.Actor, &input.Ruling)
