@@ -39,10 +39,10 @@ procedures: {certified-copy: {}, certified-signature: {}}
 // unchecked lists, by table, the columns in which an audit cannot detect a change, because a store could have written
 // the new value. Altering them must not make the audit fail.
 var unchecked = map[string]string{
-	"summary":  "edition again_at",                    // they only say when to renew a row
-	"revision": "number",                              // it only tells a node when to read totals again
-	"reader":   "reader",                              // others keep it
-	"district": "lease_epoch lease_owner lease_until", // who works on the district
+	"summary":  "edition again_at",              // they only say when to renew a row
+	"revision": "number",                        // it only tells a node when to read totals again
+	"reader":   "reader",                        // others keep it
+	"district": "fence lease_owner lease_until", // who works on the district
 }
 
 // lost lists the tables from which a row may be deleted without the audit noticing.
@@ -298,7 +298,7 @@ func TestAuditDetectsOrphanRows(t *testing.T) {
 		{"private", "update motcua.private set name = 'copies' where name = 'requester'", `"copies"`},
 		{"private", "delete from motcua.private where name = 'requester'", "no entry records its erasure"},
 		{"district", "update motcua.district set lease_owner = null", "lease_owner"},
-		{"district", "update motcua.district set lease_epoch = 0", "lease_owner"},
+		{"district", "update motcua.district set fence = 0", "lease_owner"},
 		{"district", "update motcua.district set name = 'elsewhere'", ""},
 		{"district", "insert into motcua.district (district_id, name) values (5, 'elsewhere')", "district.district_id"},
 		{

@@ -104,7 +104,7 @@ func TestHealthCheckNamesHoldersOfOldTransactionSnapshots(t *testing.T) {
 // Health warns if the owner cannot see other users' sessions.
 func TestHealthWarnsIfOtherSessionsAreInvisible(t *testing.T) {
 	s := fresh(t, false)
-	login(t, address(s), "", "alter function motcua.health_v8() owner to $")
+	login(t, address(s), "in role motcua_app", "alter function motcua.health owner to $")
 	found, err := s.Health(ctx)
 	if err != nil || len(found) != 1 || found[0].Name != "pg_read_all_stats" {
 		t.Errorf("Health = %v, %v; want only pg_read_all_stats", found, err)

@@ -11,7 +11,7 @@ import (
 // commitSQL returns the source of the SQL commit function that the migrations create.
 func commitSQL(t testing.TB) (text string) {
 	t.Helper()
-	if err := fresh(t, false).db.Get(&text, "select pg_get_functiondef('motcua.commit_v8'::regproc)"); err != nil {
+	if err := fresh(t, false).db.Get(&text, "select pg_get_functiondef('motcua.commit'::regproc)"); err != nil {
 		t.Fatal(err)
 	}
 	return text

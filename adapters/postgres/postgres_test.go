@@ -82,7 +82,7 @@ func TestStore(t *testing.T) {
 }
 
 // This is the closest that a test without Citus gets to the store's behaviour on Citus: one call for each district, and
-// no use of batch_v8.
+// no use of motcua.batch.
 func TestStorePassesConformanceSuiteWhenBatchesAreCommittedSeparatelyPerDistrict(t *testing.T) {
 	runSuite(t, address(fresh(t, false)), byDistrict)
 }

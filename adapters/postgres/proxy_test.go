@@ -40,7 +40,7 @@ func TestStatementExecutesOnceWhenConnectionIsCut(t *testing.T) {
 	for i := range 24 {
 		c := transition("d1", uuid.Must(uuid.NewV7()), 0)
 		how := []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend}[i%3]
-		p.CutOn("commit_v8", how, []time.Duration{0, 2 * time.Millisecond, 20 * time.Millisecond}[i/3%3])
+		p.CutOn("motcua.commit(", how, []time.Duration{0, 2 * time.Millisecond, 20 * time.Millisecond}[i/3%3])
 		_, err := s.Commit(ctx, []store.Change{c})
 		if !errors.Is(err, store.ErrUnavailable) {
 			t.Fatalf("cut %d: error %v, want unavailable", i, err)
@@ -86,7 +86,7 @@ func TestBareDriverExecutesStatementTwiceWhenConnectionIsCut(t *testing.T) {
 
 	// On a busy machine the second execution may overtake the first, and then wins.
 	testenv.WaitUntil(t, "the replay of a first execution that nobody was told of", func() bool {
-		p.CutOn("commit_v8", pgtest.CutEOF, 50*time.Millisecond)
+		p.CutOn("motcua.commit(", pgtest.CutEOF, 50*time.Millisecond)
 		out, err := s.Commit(ctx, []store.Change{transition("d1", uuid.Must(uuid.NewV7()), 0)})
 		must(t, err)
 		return out[0].Kind == store.Replayed

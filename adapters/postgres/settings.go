@@ -304,7 +304,7 @@ const (
 )
 
 // vacuumBlocker describes something that keeps PostgreSQL's vacuum from removing dead rows, such as a session with an
-// old snapshot. It is a row from the SQL function health_v8.
+// old snapshot. It is a row from the SQL function motcua.health.
 //
 // That function always adds a dummy row whose What field is empty, so that the Seen flag is reported even if there are
 // no blockers.

@@ -65,7 +65,7 @@ func TestEveryStatementQueriesOneShard(t *testing.T) {
 		if form := refusedByCitus.FindString(s); form != "" && crossing[name] != "never sent to Citus" {
 			t.Errorf("%s has a form that Citus refuses: %s", name, form)
 		}
-		if regexp.MustCompile(`_v\d+\(\$`).MatchString(s) && !regexp.MustCompile(`^select motcua\.\w+\([$0-9, ]*\)$`).MatchString(s) {
+		if regexp.MustCompile(`motcua\.\w+\(\$`).MatchString(s) && !regexp.MustCompile(`^select motcua\.\w+\([$0-9,\s]*\)$`).MatchString(s) {
 			t.Errorf("%s is more than a call, so Citus would not send it to a worker: %s", name, s)
 		}
 	}
@@ -111,7 +111,7 @@ func TestEveryFunctionWritesOneShard(t *testing.T) {
 		}
 	}
 	// The first is never called on Citus, and the second only reads.
-	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch_v8", "virtual_v8"}) {
+	if names := slices.Sorted(maps.Keys(others)); !slices.Equal(names, []string{"batch", "virtual"}) {
 		t.Errorf("functions that use tables of districts and are not sent to a worker: %v", names)
 	}
 }

@@ -58,6 +58,7 @@ func migrated(t *testing.T) string {
 func TestSQLHasNoDateArithmeticOrWildcardColumns(t *testing.T) {
 	all := statements(t)
 	all["the migrations"] = migrated(t)
+	all["the functions"] = regexp.MustCompile(`(?m)--.*$`).ReplaceAllString(functions, "")
 	delete(all, "sqlFacts") // the clock of the server, as a number
 	delete(all, "sqlWorkerFacts")
 	for name, s := range all {
@@ -75,8 +76,10 @@ func TestSQLHasNoDateArithmeticOrWildcardColumns(t *testing.T) {
 			t.Errorf("%s: what keeps the schema from growing over many servers", name)
 		}
 	}
-	if n := strings.Count(migrated(t), "interval '"); n != 1 {
-		t.Errorf("%d intervals, want that of the lease only", n)
+	for _, name := range []string{"the migrations", "the functions"} {
+		if n := strings.Count(all[name], "interval '"); n != 1 {
+			t.Errorf("%s have %d intervals, want that of the lease only", name, n)
+		}
 	}
 }
 
@@ -381,7 +384,7 @@ func TestDistrictTablesHaveRowSecurityAndIndexesThatStartWithDistrictID(t *testi
 		t.Errorf("only %d functions", len(functions))
 	}
 	for _, f := range functions {
-		if !f.Definer || f.Public || f.Mine || !regexp.MustCompile(`^[a-z]+_v\d+$`).MatchString(f.Name) {
+		if !f.Definer || f.Public || f.Mine || !regexp.MustCompile(`^[a-z_]+(_v[1-8])?$`).MatchString(f.Name) {
 			t.Errorf("function %s", fmt.Sprintf("%+v", f))
 		}
 	}

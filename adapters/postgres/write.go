@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Result codes of the SQL functions that modify the database, such as cursor_v8. resultConflict means that the stored
-// state is not what the caller expected. resultPast means that a new configuration record is dated too early. Changes
-// to cases have their own codes; see kindWon.
+// Result codes of the SQL functions that modify the database, such as motcua.cursor. resultConflict means that the
+// stored state is not what the caller expected. resultPast means that a new configuration record is dated too early.
+// Changes to cases have their own codes; see kindWon.
 const (
 	resultDone     = 1
 	resultConflict = 2
@@ -71,9 +71,9 @@ func (s *Store) Append(
 	return appendError(answer, district, expect)
 }
 
-// appendError converts the JSON result of the SQL function append_v8, which appends to a district's configuration log,
-// into a Go error. It returns nil if the records were appended. The district's name and the expected log position only
-// add detail to the error.
+// appendError converts the JSON result of the SQL function motcua.append, which appends to a district's configuration
+// log, into a Go error. It returns nil if the records were appended. The district's name and the expected log position
+// only add detail to the error.
 func appendError(answer []byte, district string, expect int64) error {
 	var result struct {
 		Kind int
@@ -261,8 +261,9 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function summarise_v8 writes many
-// summaries at once, and takes one array for each column. The order must match putSummary, which fills those arrays.
+// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function motcua.summarise writes
+// many summaries at once, and takes one array for each column. The order must match putSummary, which fills those
+// arrays.
 var summaryTypes = [...]oid.Oid{
 	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,
 	oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text,

@@ -85,7 +85,7 @@ func (s *storm) inject(ctx context.Context, card string, p *process) error {
 		p.proxy.CutAll(how)
 	case "cut mid-commit":
 		how = []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend}[s.r.IntN(3)]
-		p.proxy.CutOn([]string{"commit_v8", "batch_v8"}[s.r.IntN(2)], how, time.Duration(s.r.IntN(20))*time.Millisecond)
+		p.proxy.CutOn([]string{"motcua.commit(", "motcua.batch("}[s.r.IntN(2)], how, time.Duration(s.r.IntN(20))*time.Millisecond)
 	case "rob":
 		return s.stealLeases(ctx, s.faultLength())
 	}

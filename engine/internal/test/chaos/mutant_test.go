@@ -74,7 +74,7 @@ func mutate(address, guard, instead string) error {
 	}
 	defer db.Close()
 	var text string
-	if err := db.QueryRow(`select pg_get_functiondef('motcua.commit_v8'::regproc)`).Scan(&text); err != nil {
+	if err := db.QueryRow(`select pg_get_functiondef('motcua.commit'::regproc)`).Scan(&text); err != nil {
 		return err
 	}
 	if n := strings.Count(text, guard); n != 1 {
@@ -83,7 +83,7 @@ func mutate(address, guard, instead string) error {
 	if err := pgtest.Exec(address, strings.Replace(text, guard, instead, 1)); err != nil {
 		return err
 	}
-	if err := db.QueryRow(`select pg_get_functiondef('motcua.batch_v8'::regproc)`).Scan(&text); err != nil {
+	if err := db.QueryRow(`select pg_get_functiondef('motcua.batch'::regproc)`).Scan(&text); err != nil {
 		return err
 	}
 	return pgtest.Exec(address, strings.Replace(text, "with locked as (", "raise sqlstate 'MC002'; with locked as (", 1))
