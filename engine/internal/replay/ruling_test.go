@@ -1,6 +1,8 @@
 package replay_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/domain/canonical"
 	"github.com/motcua/motcua/engine/domain/decider"
 	past "github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -78,19 +81,67 @@ var rulingActs = []attack{
 
 // Chi has the case from Monday at 10:00. Bình, of the desk, asks at 11:00 to void it, which Chi confirms on Thursday.
 // Releases up to 0.7.0 left that wait with Chi, and later ones charge it to the desk.
-func TestAuditAcceptsRulingOnTheWaitForAVoidFromTheHeadWhomEitherReleaseAllowed(t *testing.T) {
+// Edition 7 covers both.
+func TestAuditAcceptsRulingOnTheWaitForAVoidOnlyFromAHeadWhomItsEditionAllowed(t *testing.T) {
 	void := engine.Command{Event: engine.Void, Input: map[string]any{engine.KeyReason: "entered by mistake"}}
-	for head, failedAt := range map[string]auditview.Check{"an": "", "chi": "", "dao": auditview.CheckRules} {
+	for _, test := range []struct {
+		edition  journal.Edition
+		head     string
+		failedAt auditview.Check
+	}{
+		{journal.Edition7, "an", ""},
+		{journal.Edition7, "chi", ""},
+		{journal.Edition7, "dao", auditview.CheckRules},
+		{journal.Edition8, "an", ""},
+		{journal.Edition8, "chi", auditview.CheckRules},
+		{journal.RulesEdition, "an", ""},
+		{journal.RulesEdition, "chi", auditview.CheckRules},
+	} {
 		w := newWard(t, inMemory())
 		w.play(
 			load(monday.Add(-time.Hour), "an", withAdvisers("office")),
 			open(monday, "slip"), transition(monday.Add(time.Hour), "slip", "pass", "binh"),
 			command(monday.Add(2*time.Hour), "slip", "binh", auth.SignedIn, void),
 			transition(thursday, "slip", engine.Confirm, "chi"),
-			forgeRuling(thursday, "slip", head, monday.Add(day), monday.Add(2*day)),
+			forgeRuling(thursday, "slip", test.head, monday.Add(day), monday.Add(2*day)),
 		)
-		t.Run(head, func(t *testing.T) { expect(t, auditOf(t, w.store, nil), failedAt) })
+		t.Run(fmt.Sprint(test.head, test.edition), func(t *testing.T) {
+			districts, err := w.store.Districts(t.Context(), "ward")
+			must(t, err)
+			row, err := store.Case(t.Context(), w.store, "ward", uuid.MustParse(id("slip")))
+			must(t, err)
+			live := storeaudit.LiveSource(t.Context(), w.store, node.New(node.Config{Store: w.store}), nil, storeaudit.Options{})
+			v, err := replay.AuditCase(underEdition{live, test.edition}, districts[0], &row)
+			must(t, err)
+			expect(t, v, test.failedAt)
+		})
 	}
+}
+
+// underEdition is a source whose journals claim another rules edition, with valid hashes.
+type underEdition struct {
+	replay.Source
+	edition journal.Edition
+}
+
+func (s underEdition) Read(rows []store.Row) ([]replay.StoredCase, error) {
+	cases, err := s.Source.Read(rows)
+	for i := range cases {
+		cases[i].Journal = slices.Clone(cases[i].Journal)
+		var prev [32]byte
+		for j := range cases[i].Journal {
+			rec := &cases[i].Journal[j]
+			e, err := record.DecodeEntry(*rec)
+			if err != nil {
+				return nil, err
+			}
+			e.Rules = s.edition
+			rec.Bytes = journal.EncodeEntry(nil, prev, &e)
+			rec.Hash = canonical.Hash(rec.Bytes)
+			prev = rec.Hash
+		}
+	}
+	return cases, err
 }
 
 // newOfficeThatAsksTown returns an office whose case "house" has asked the district town for an opinion on 9 March at
