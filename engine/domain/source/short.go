@@ -182,21 +182,11 @@ func (s *shortForm) keys() mapping {
 }
 
 // template validates the "follows" key of a procedure file. The key names the template that expands the file's steps
-// into a state machine, and [oneStop] is the only valid name. If the file names a template that has been removed, the
-// error explains how to update the file.
+// into a state machine, and [oneStop] is the only valid name.
 func (r *reader) template(n *node, path string) {
 	name := r.name(n, path)
-	if name == "" || name == oneStop {
-		return
-	}
-
-	f := r.addError("C04", path, excerpt(name), oneStop)
-	if name == "one-stop-1" || name == "one-stop-2" {
-		f.Cause = CauseDecidingStep
-		f.Message = i18n.T("the template “%s” was removed; write “follows: %s”, and mark the step that approves or signs the result with “decides: true”", name, oneStop)
-	}
-	if name == "one-stop-1" {
-		f.Message = i18n.T("%v; also delete the keys examines, action and back_at_most, if a step has them", f.Message)
+	if name != "" && name != oneStop {
+		r.addError("C04", path, excerpt(name), oneStop)
 	}
 }
 

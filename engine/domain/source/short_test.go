@@ -3,7 +3,6 @@ package source
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -124,29 +123,5 @@ func TestShortFormDiagnosticsGiveLineAndColumnInOriginalFileNotInExpansion(t *te
 		if len(diags) == 0 || !strings.HasPrefix(diags[0].String(), "p:"+x.want) {
 			t.Errorf("%s: want %s, got\n%s", x.new, x.want, formatDiagnostics(diags))
 		}
-	}
-}
-
-func TestRemovedTemplateDiagnosticSuggestsReplacement(t *testing.T) {
-	good := string(readFile(t, shortFolder+"/plain.yaml"))
-	for template, keys := range map[string]string{"one-stop-1": ", examines: true, action: Trình, back_at_most: 2", "one-stop-2": ""} {
-		old := strings.NewReplacer(oneStop, template, decides, "", "duty: Thẩm định", "duty: Thẩm định"+keys).Replace(good)
-		_, _, diags := Procedure("p", []byte(old), nil)
-		if len(diags) == 0 || !strings.HasPrefix(diags[0].String(), "p:7:1 follows: C04") || diags[0].Warning {
-			t.Fatalf("faults of a file that follows %s:\n%s\nwant the error C04 for follows at 7:1 first", template, formatDiagnostics(diags))
-		}
-
-		advice := []string{template, "“follows: one-stop-3”", "“decides: true”"}
-		if keys != "" {
-			advice = append(advice, "examines", "action", "back_at_most")
-		}
-		for _, told := range []string{diags[0].Text().VI, diags[0].Text().EN} {
-			if slices.ContainsFunc(advice, func(part string) bool { return !strings.Contains(told, part) }) {
-				t.Errorf("%q lacks one of %q", told, advice)
-			}
-		}
-
-		mended := strings.NewReplacer(template, oneStop, "duty: Phê duyệt", "duty: Phê duyệt"+decides).Replace(old)
-		sound(t, []byte(strings.Replace(mended, keys, "", 1)))
 	}
 }

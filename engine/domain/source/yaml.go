@@ -416,7 +416,7 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 		return
 	}
 
-	name := currentKey(path, keyToken.Value)
+	name := keyToken.Value
 
 	// Officer IDs have their own limit, and may be longer than other names.
 	isOfficerID := strings.HasSuffix(path, ".officers") && len(name) <= organisation.MaxOfficerID
@@ -438,20 +438,6 @@ func (r *reader) buildPair(parent *node, entry *ast.MappingValueNode, path strin
 		return
 	}
 	parent.pairs = append(parent.pairs, pair{key, r.build(entry.Value, at)})
-}
-
-// currentKey returns the current name of a YAML key. Release 0.7.0 renamed "clocks" to "timers" and "moves" to
-// "transitions", but databases still hold procedure files with the old keys. path locates the map that contains key, so
-// that a name chosen by the author, such as a state called "moves", is left unchanged.
-func currentKey(path, key string) string {
-	isState := strings.HasPrefix(path, "states.") && strings.Count(path, ".") == 1
-	switch {
-	case key == "clocks" && path == "":
-		return "timers"
-	case key == "moves" && isState:
-		return "transitions"
-	}
-	return key
 }
 
 // buildScalar converts a value other than a map or list from the YAML library's syntax tree into a [node]. It ignores

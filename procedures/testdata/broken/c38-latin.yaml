@@ -11,7 +11,7 @@ documents:
   application: Đơn | Application
 data:
   floors: {type: integer, title: Số tầng | Floors}
-clocks:
+timers:
   legal:
     title: Thời hạn | Time limit
     basis: [Nghị định 1]
@@ -24,7 +24,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: sign}
       request: {title: Yêu cầu bổ sung | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
   supplement:
@@ -32,14 +32,14 @@ states:
     duty: Theo dõi | Follow up
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: application, to: check}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
   sign:
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: submit, to: collect}
       send_back: {title: Trả lại | Send back, needs: reason, sends_back: true, to: check}
   collect:
@@ -47,7 +47,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: Lúc nào cũng được | At any time
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}

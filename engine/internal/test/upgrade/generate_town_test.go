@@ -50,7 +50,7 @@ data:
   visit_on: {type: date, title: Ngày kiểm tra | Day of the visit}
   promised: {type: date, title: Ngày hẹn mới | New date}
 loop_policy: {at_most: 2, refuse: Hãy trao đổi trực tiếp | Talk to each other}
-clocks:
+timers:
   legal:
     title: Thời hạn | Time limit
     basis: [Quy chế biển hiệu]
@@ -65,7 +65,7 @@ states:
     duty: Kiểm tra | Check
     within: 4 working hours
     warn_at: 1 working hour before
-    moves:
+    transitions:
       pass: {title: Chuyển | Pass on, to: examine}
       hurry: {title: Chuyển gấp | Hurry, after: 1 working hour, when: has(data.urgent) && data.urgent, to: examine}
       ask: {title: Yêu cầu bổ sung | Ask, needs: [reason, lacks], issues: supplement_request, to: supplement}
@@ -76,7 +76,7 @@ states:
     duty: Chờ bổ sung | Await the drawing
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       send: {title: Gửi | Send, by: [applicant, one_stop], needs: ["drawing?"]}
       supplied: {title: Đã bổ sung | Supplied, needs: ["drawing?"], to: check}
       lapse: {title: Không bổ sung | Never supplied, after: expiry, to: refused}
@@ -88,7 +88,7 @@ states:
     opens:
       road: {at: survey, within: 3 working days}
       site: {at: survey, within: 3 working days}
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến | Answered, after: all children, to: examine}
       give_up: {title: Thôi chờ | Stop waiting, to: check}
   visit:
@@ -96,14 +96,14 @@ states:
     duty: Chờ ngày kiểm tra | Await the visit
     waits_for: date
     within: until visit_on
-    moves:
+    transitions:
       postpone: {title: Hoãn | Postpone, needs: [visit_on]}
       visited: {title: Đã đến ngày | The day has come, after: expiry, to: examine}
   examine:
     owner: examiner
     duty: Thẩm định | Examine
     within: 2 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: granted}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: check}
       hold: {title: Tạm dừng | Suspend, needs: [reason], suspends: 5 days}
@@ -130,7 +130,7 @@ states:
     within: 3 working days
     opens:
       inquiry: {procedure: verification-request, at: elsewhere, with: {inquiry: inquiry}}
-    moves:
+    transitions:
       answered: {title: Đã trả lời | Answered, after: all children, to: verified}
       withdraw: {title: Rút | Withdraw, to: withdrawn}
   verified: {title: Đã xác minh | Verified, outcome: done}

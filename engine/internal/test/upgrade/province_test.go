@@ -23,7 +23,7 @@ version: 1
 title: Cấp thẻ đi phà | Ferry pass
 legal: {basis: [Quy chế]}
 roles: {one_stop: Một cửa | One-stop desk}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, within: 5 working days, basis: [Quy chế]}
 open: {title: Nộp | File, by: one_stop, to: check}
 states:
@@ -31,7 +31,7 @@ states:
     owner: one_stop
     duty: Kiểm tra | Check
     within: 5 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, to: granted}
       withdraw: {title: Rút | Withdraw, to: withdrawn}
   granted: {title: Đã cấp | Granted, outcome: done}
@@ -171,4 +171,15 @@ func (in *installation) checkChain(t *testing.T, name string, earlierNames ...st
 		want = append(want, in.want.Cases[earlier])
 	}
 	equal(t, "the trail of "+name, got, want)
+}
+
+// checkStoredProcedure checks that a procedure which releases up to 0.11.0 stored with the keys "clocks" and "moves" is
+// shown as a file that is valid today, and that publishing this file changes nothing.
+func (in *installation) checkStoredProcedure(t *testing.T) {
+	shown, err := in.eng.Operator().Procedure(t.Context(), "ferry-pass", 1)
+	must(t, err)
+	equal(t, "the file", string(shown.File), ferryPass)
+
+	_, err = admin.For(in.eng.Operator()).Publish(t.Context(), source.File{Name: "ferry-pass.yaml", Text: shown.File})
+	must(t, err)
 }

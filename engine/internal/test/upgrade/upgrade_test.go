@@ -56,6 +56,7 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 		t.Run("key, draft and settings", in.checkKeyDraftAndSettings)
 		t.Run("applicant", in.checkApplicant)
 		t.Run("standard", in.checkStandard)
+		t.Run("stored procedure", in.checkStoredProcedure)
 		t.Run("transfers", in.checkTransfers)
 		t.Run("reason for advice", in.checkReasonForAdvice)
 
