@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-//go:embed catalogue/*.yaml examples/*.yaml retired/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
+//go:embed catalogue/*.yaml examples/*.yaml districts/*.yaml calendars/*.yaml skeletons/*.yaml
 //go:embed LANGUAGE.md procedure.schema.json
 var files embed.FS
 
@@ -34,7 +34,6 @@ type collection struct {
 var (
 	catalogue = collection{i18n.T("procedure"), "catalogue"}
 	examples  = collection{catalogue.what, "examples"}
-	retired   = collection{catalogue.what, "retired"}
 	districts = collection{i18n.T("sample district"), "districts"}
 	calendars = collection{i18n.T("calendar"), "calendars"}
 )
@@ -78,19 +77,15 @@ func (e *UnknownError) Text() i18n.Text {
 	return i18n.T("no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }
 
-// Names returns the sorted names of the built-in procedures. It omits the examples and retired procedures, which [Load]
-// also accepts.
+// Names returns the sorted names of the built-in procedures. It omits the examples, which [Load] also accepts.
 func Names() []string { return catalogue.names() }
 
 // Load returns the YAML file of the named built-in procedure, or an [*UnknownError]. The caller may modify the bytes.
 //
-// Load also accepts some procedures that [Names] does not list. These are examples that only illustrate a feature, and
-// retired procedures that older files may still refer to.
+// Load also accepts the examples, which only illustrate a feature, and which [Names] does not list.
 func Load(name string) ([]byte, error) {
-	for _, unlisted := range []collection{examples, retired} {
-		if b, err := unlisted.load(name); err == nil {
-			return b, nil
-		}
+	if b, err := examples.load(name); err == nil {
+		return b, nil
 	}
 	return catalogue.load(name)
 }

@@ -231,11 +231,6 @@ func parseRecords(records [][]string) (*Worksheet, error) {
 // names may be in Vietnamese or English.
 func checkHeading(cells []string) error {
 	for i, name := range markColumns {
-		// Also accept "doubt", the column's name before release 0.7.0, because offices keep old worksheets that hold
-		// their answers.
-		if name == "question" && i < len(cells) && cells[i] == "doubt" {
-			continue
-		}
 		if i >= len(cells) || headingWords.english(cells[i]) != name {
 			cell := string(rune('A'+i)) + "1"
 			wanted := i18n.Text{VI: headingWords.vietnamese(name), EN: name}

@@ -263,11 +263,3 @@ func TestCleanCellRemovesFormulaEscape(t *testing.T) {
 		}
 	}
 }
-
-// Before 0.7.0, the English heading of the column "question" was "doubt".
-func TestWorksheetWithColumnHeadingOfEarlierReleaseIsAccepted(t *testing.T) {
-	heading := strings.Split("line,key,kind,at,owner,decides,issues,checked,doubt", ",")
-	if err := checkHeading(heading); err != nil {
-		t.Fatal(err)
-	}
-}

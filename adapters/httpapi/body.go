@@ -272,34 +272,11 @@ var validationMessages = []struct {
 // looks like an identifier rather than personal data. An error response may repeat such a name.
 var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
 
-// inputExamples helps clients that still send a command in an older format. Each key is a former top-level member of
-// the request body, which has moved into "input". Each value shows the current format, for the error message.
-var inputExamples = map[string]string{
-	"values":      `{"input": {"copies": 2}}`,
-	"documents":   `{"input": {"plan": ["UPLOAD-ID"]}}`,
-	"lacks":       `{"input": {"lacks": ["plan"]}}`,
-	"items":       `{"input": {"items": ["TEXT"]}}`,
-	"amounts":     `{"input": {"extend-TIMER": "2 working days"}}`,
-	"unit":        `{"input": {"unit": "UNIT"}}`,
-	"child_units": `{"input": {"unit-CHILD": "UNIT"}}`,
-	"officer":     `{"input": {"officer": "OFFICER"}}`,
-	"answer":      `{"input": {"answer": 7}}`,
-}
-
 // translateValidation converts a validation error from the huma framework into a field error in the caller's language.
 //
 // If the caller sent an unknown field, its name might be personal data. The result therefore repeats the name only if
 // it looks like an identifier.
 func (c *call) translateValidation(diag *huma.ErrorDetail) wire.InvalidInput {
-	// An older request format had top-level members, such as "officer", that now belong under "input". If a client
-	// still sends one, show it the current format. Skip operations that have no "input", where the name may be valid.
-	member, isInBody := strings.CutPrefix(diag.Location, "body.")
-	example, isFormerMember := inputExamples[member]
-	if isInBody && isFormerMember && c.takesInput() {
-		detail := i18n.T("“%s” has been replaced by “input”; write it like %s", member, example)
-		return wire.InvalidInput{Place: diag.Location, Code: "unknown", Detail: detail.In(c.lang)}
-	}
-
 	for _, known := range validationMessages {
 		match := known.pattern.FindStringSubmatchIndex(diag.Message)
 		if match == nil {

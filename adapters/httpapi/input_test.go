@@ -61,27 +61,15 @@ func TestErrorListsEveryInvalidInputWithoutItsValue(t *testing.T) {
 	}
 }
 
-func TestObsoleteRequestFieldIsRefusedWithItsReplacement(t *testing.T) {
+func TestFormValueOutsideInputIsRefusedAsUnknownMember(t *testing.T) {
 	w := newFixture(t)
 	commands := "/api/v1/cases/" + w.open(t).Number + "/commands"
-	for member, want := range map[string]string{
-		`"values": {"reason": "Blurred"}`: `{"input": {"copies": 2}}`,
-		`"amounts": {"visit": "1 day"}`:   `{"input": {"extend-TIMER": `,
-		`"officer": "binh"`:               `{"input": {"officer": `,
-	} {
-		var problem wire.Problem
-		w.send(t, "xa-a/an", http.MethodPost, commands, `{"event": "note", `+member+`}`).expect(http.StatusUnprocessableEntity, &problem)
-		if !strings.Contains(problem.Detail, want) {
-			t.Errorf("command with %s is refused with %q, want it to suggest %s", member, problem.Detail, want)
-		}
-	}
 
-	// In an invitation, "officer" is still a valid field, so the error must not suggest a replacement.
 	var problem wire.Problem
-	w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": 7}`, w.sessionHeader(t, "xa-a", "chi")).
+	w.send(t, "xa-a/an", http.MethodPost, commands, `{"event": "note", "officer": "binh"}`).
 		expect(http.StatusUnprocessableEntity, &problem)
-	if strings.Contains(problem.Detail, "input") {
-		t.Errorf("invitation with a number as officer is refused with %q, want no mention of input", problem.Detail)
+	if got := problem.FieldErrors; len(got) != 1 || got[0].Place != "body.officer" || got[0].Code != "unknown" {
+		t.Errorf("the command is refused with %+v, want body.officer as unknown", got)
 	}
 }
 

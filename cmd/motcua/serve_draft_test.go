@@ -94,8 +94,8 @@ func TestEveryShippedProcedureRunsAsDemoOrSaysWhyNot(t *testing.T) {
 	must(t, err)
 	t.Chdir(t.TempDir())
 
-	onlyChildren := map[string]bool{"record-answer.yaml": true, "task-opinion.yaml": true, "verification-request.yaml": true}
-	for _, folder := range []string{"catalogue", "examples", "retired"} {
+	onlyChildren := map[string]bool{"record-answer.yaml": true, "task-opinion.yaml": true}
+	for _, folder := range []string{"catalogue", "examples"} {
 		for _, file := range yamlFiles(filepath.Join(top, "procedures", folder)) {
 			name := filepath.Base(file)
 			t.Run(name, func(t *testing.T) {

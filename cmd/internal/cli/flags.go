@@ -45,14 +45,10 @@ type FlagGroup struct {
 }
 
 // GroupFlags groups the flags of a set by the heading under which the help lists them; see [Flags.Under]. The flags
-// without a heading come first. Hidden flags are omitted.
+// without a heading come first.
 func GroupFlags(set *pflag.FlagSet) []FlagGroup {
 	groups := []FlagGroup{{}}
 	set.VisitAll(func(flag *pflag.Flag) {
-		if flag.Hidden {
-			return
-		}
-
 		heading := strings.Join(flag.Annotations[headingAnnotation], "")
 		i := slices.IndexFunc(groups, func(group FlagGroup) bool { return group.Heading == heading })
 		if i < 0 {

@@ -118,11 +118,7 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	}
 
 	var known []string
-	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		if !flag.Hidden {
-			known = append(known, flag.Name)
-		}
-	})
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) { known = append(known, flag.Name) })
 
 	typed := unknown.GetSpecifiedName()
 	return withSuggestion(i18n.T("unknown flag: --%s", typed), nearNames("--", typed, known))

@@ -50,8 +50,8 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 	var all []Setting
 	var diags []i18n.Text
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-		// These are not settings: --config names the file itself, and a hidden flag is not offered to users.
-		if flag.Name == "help" || flag.Name == "config" || flag.Hidden {
+		// These are not settings: --config names the file itself.
+		if flag.Name == "help" || flag.Name == "config" {
 			return
 		}
 

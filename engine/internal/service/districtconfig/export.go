@@ -61,7 +61,7 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 			title)
 	}
 	return errs.New(errs.ErrConflict,
-		"%v has changed since this file was exported, or an earlier release of motcua exported it; export the file again, and repeat your edits in the new copy",
+		"%v has changed since this file was exported; export the file again, and repeat your edits in the new copy",
 		title)
 }
 

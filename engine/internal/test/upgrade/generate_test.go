@@ -48,7 +48,7 @@ legal: {basis: [Quy chế chợ]}
 roles:
   one_stop: Một cửa | One-stop desk
   inspector: Thanh tra | Inspector
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, within: 10 working days, basis: [Quy chế chợ]}
 open: {title: Nộp | File, by: one_stop, to: check}
 states:
@@ -56,7 +56,7 @@ states:
     owner: one_stop
     duty: Kiểm tra | Check
     within: 1 working hour
-    moves:
+    transitions:
       ask: {title: Xin ý kiến | Ask, to: consult}
   consult:
     owner: one_stop
@@ -65,7 +65,7 @@ states:
     within: 5 working days
     opens:
       safety: {at: inspector, within: 3 working days}
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến | Answered, after: all children, choose: [{when: children.safety.state == 'objected', to: check}, {to: granted}]}
       give_up: {title: Thôi chờ | Stop waiting, to: check}
   granted: {title: Đã cấp | Granted, outcome: done}
@@ -79,11 +79,11 @@ version: 1
 title: Đóng dấu | Stamp
 legal: {basis: [Quy chế]}
 roles: {one_stop: Một cửa | One-stop desk}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, within: 1 working hour, basis: [Quy chế]}
 open: {title: Nộp | File, by: one_stop, to: check}
 states:
-  check: {owner: one_stop, duty: Kiểm tra | Check, within: 1 working hour, moves: {stamp: {title: Dấu | Stamp, to: done}}}
+  check: {owner: one_stop, duty: Kiểm tra | Check, within: 1 working hour, transitions: {stamp: {title: Dấu | Stamp, to: done}}}
   done: {title: Xong | Done, outcome: done}
 `
 
@@ -141,6 +141,44 @@ procedures:
   licence: {}
   market-stall: {}
   quick-stamp: {}
+`
+
+const verificationRequest = `language: 1
+procedure: verification-request
+version: 1
+title: Xác minh theo đề nghị của UBND cấp xã khác | Verification asked for by another commune
+sector: Nội bộ và phối hợp | Internal work
+legal:
+  basis: ["Nghị định 123/2015/NĐ-CP: Điều 22 (trả lời trong 3 ngày làm việc)"]
+  source: Cổng Dịch vụ công quốc gia, thủ tục 1.001193, bản lưu ngày 18/7/2026
+  unverified: [im lặng không phải là đồng ý hay từ chối]
+roles:
+  verifier: Ủy ban nhân dân nơi được hỏi | The commune that is asked
+documents:
+  inquiry: Văn bản đề nghị xác minh | Request for verification
+  reply: Văn bản trả lời | Reply
+timers:
+  answer:
+    title: Thời hạn trả lời | Time limit to answer
+    basis: ["Nghị định 123/2015/NĐ-CP"]
+    within: 3 working days
+    warn_at: [1 working day before]
+open: {title: Hỏi | Ask, by: parent, needs: [inquiry], to: asked}
+states:
+  asked:
+    national_status: 4
+    owner: verifier
+    duty: "Tra cứu, trả lời nơi hỏi | Look it up, answer"
+    within: 3 working days
+    transitions:
+      confirm: {title: Xác nhận | Confirm, needs: [reply], issues: notice, to: confirmed}
+      cannot: {title: Không xác minh được | Cannot be verified, needs: [reply, reason], issues: notice, to: unknown}
+      silence: {title: Không trả lời | No answer, after: expiry, to: silent}
+      recall: {title: Nơi hỏi không cần nữa | No longer needed, by: parent, to: recalled}
+  confirmed: {title: Đã xác nhận | Confirmed, outcome: done, national_status: 10}
+  unknown: {title: Không xác minh được | Could not be verified, outcome: refused, national_status: 8}
+  silent: {title: Không trả lời trong hạn | Not answered in time, outcome: lapsed, national_status: 8}
+  recalled: {title: Đã thu hồi | Recalled, outcome: cancelled, national_status: 8}
 `
 
 const listWard = `language: 1
@@ -227,6 +265,7 @@ func (g generator) fill() {
 	publish(replace(licence, "Cấp lại giấy phép", "Cấp lại giấy phép bị mất"))
 	publish(marketStall)
 	publish(quickStamp)
+	publish(verificationRequest)
 	get(admin.For(operator).LoadDistricts(g.ctx, []source.File{{Name: "list-ward.yaml", Text: []byte(listWard)}}, admin.LoadOptions{}))
 	get(admin.For(operator).LoadDistricts(g.ctx, []source.File{{Name: "ward.yaml", Text: []byte(ward)}}, admin.LoadOptions{}))
 	g.wait(time.Minute)

@@ -43,13 +43,11 @@ func TestChangedShippedProcedureHasNewVersion(t *testing.T) {
 	}
 }
 
-// shippedProcedures compiles the catalogue, the examples and the retired procedures, and returns them by name.
+// shippedProcedures compiles the catalogue and the examples, and returns them by name.
 func shippedProcedures(t *testing.T) map[string]*procedure.Machine {
 	names := procedures.Names()
-	for _, folder := range []string{"examples", "retired"} {
-		for _, path := range get(filepath.Glob(filepath.Join(root, "procedures", folder, "*.yaml"))) {
-			names = append(names, strings.TrimSuffix(filepath.Base(path), ".yaml"))
-		}
+	for _, path := range get(filepath.Glob(filepath.Join(root, "procedures", "examples", "*.yaml"))) {
+		names = append(names, strings.TrimSuffix(filepath.Base(path), ".yaml"))
 	}
 
 	shipped := map[string]*procedure.Machine{}
