@@ -105,7 +105,7 @@ func (a *applicant) need(p *i18n.Printer) string {
 	switch {
 	case waiting.Machine.State(waiting.File.State).IsPayment():
 		return p.Tr("needs a payment")
-	case asksForDocuments(waiting.History.Entries[a.status.Seq-1].Entry):
+	case waiting.History.Entries[a.status.Seq-1].AsksForDocuments():
 		return p.Tr("needs more documents")
 	default:
 		return p.Tr("needs your response")

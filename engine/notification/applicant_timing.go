@@ -21,9 +21,9 @@ import (
 // A message also waits for office hours, unless the applicant's deadline would pass first. For example, a request that
 // is made at 16:55 and must be answered within four hours is sent at 17:05, although the office closes at 17:00.
 func postponeUntilFinalAndOpen(d *presenter.Case, cal *calendar.Calendar, now time.Time) error {
-	lastEntryAt := d.Entries[len(d.Entries)-1].At
+	lastEntryAt := d.File.At
 	if asking := d.Asking(); len(asking) > 0 {
-		lastEntryAt = calendar.Later(d.LastChange().At, asking[0].LastChange().At)
+		lastEntryAt = calendar.Later(d.History.LastChange().At, asking[0].History.LastChange().At)
 	}
 	finalAt := lastEntryAt.Add(casefile.TakeBackWithin)
 	if !finalAt.After(now) && isOpen(cal, now) {
@@ -54,10 +54,10 @@ func (a *applicant) isEarlierWait(delivery subscription.Delivery) bool {
 
 	switch waiting := a.FirstWaiting(); delivery.Case.String() {
 	case waiting.File.ID:
-		isLater := delivery.Seq > max(a.status.Seq, waiting.LastChange().Seq) && delivery.Seq <= waiting.File.Seq
+		isLater := delivery.Seq > max(a.status.Seq, waiting.History.LastChange().Seq) && delivery.Seq <= waiting.File.Seq
 		return isLater && waiting.History.Entries[delivery.Seq-1].Before.Wait == procedure.WaitsForApplicant
 	case a.File.ID: // a child case is waiting; if that is news, requeueRoot delivers the root's last change again
-		return delivery.Seq > a.LastChange().Seq
+		return delivery.Seq > a.History.LastChange().Seq
 	default:
 		return false
 	}

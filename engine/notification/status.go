@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -56,17 +55,17 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	case d.File.IsTransferred():
 		return status{Topic: view.TopicStatus, Ending: transferred}
 	case d.File.Ended():
-		return status{Topic: view.TopicResult, Seq: lastDecision(d), Ending: d.File.State}
+		return status{Topic: view.TopicResult, Seq: d.History.ResolvedBy(), Ending: d.File.State}
 	case progress.IsReady && len(d.Asking()) == 0:
-		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
+		return status{Topic: view.TopicResult, Seq: d.History.ResolvedBy()}
 	}
 
 	// Find the journal entry, in this case or a child case, that asked the applicant for something. If there is none
 	// (0), the case counts as ready or in progress.
 	waiting := d.FirstWaiting()
-	request := awaitedRequest(waiting)
+	request := waiting.History.WaitBegan()
 	if request == 0 && progress.IsReady {
-		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
+		return status{Topic: view.TopicResult, Seq: d.History.ResolvedBy()}
 	}
 	if request == 0 {
 		return status{Topic: view.TopicStatus, Seq: d.Revocation(), Due: deref(progress.Promised)}
@@ -77,36 +76,6 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		supplement.Part = waiting.File.ID
 	}
 	return supplement
-}
-
-// lastDecision returns the sequence number of the journal entry that most recently decided the case, or 0 if there is
-// none. A case counts as decided once no office has any work left to do on it.
-func lastDecision(d *presenter.Case) int64 {
-	for _, e := range slices.Backward(d.History.Entries) {
-		if e.Settles {
-			return e.Seq
-		}
-	}
-	return 0
-}
-
-// awaitedRequest returns the sequence number of the journal entry with which the case began to wait for the applicant:
-// the latest request for documents, or else the transition into the current state. The result is 0 if the case is not
-// waiting for the applicant, or if the requested documents have arrived.
-func awaitedRequest(d *presenter.Case) int64 {
-	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
-		return 0
-	}
-	for _, e := range slices.Backward(d.History.Entries) {
-		if asksForDocuments(e.Entry) || e.Kind.ChangesState() {
-			return e.Seq
-		}
-	}
-	return 0
-}
-
-func asksForDocuments(e *journal.Entry) bool {
-	return len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
 // isInProgress reports whether s describes an open case that has no result yet and has no outstanding request to its
@@ -166,12 +135,6 @@ func (s status) isCollected(d *presenter.Case) bool {
 	// s.Seq is the number of the journal entry that decided the case. If that entry did not also end the case, the
 	// result then waited for collection.
 	return s.Ending != "" && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
-}
-
-// hasEndedBefore reports whether case d has ended, and did so before the given time.
-func hasEndedBefore(d *presenter.Case, at time.Time) bool {
-	endsLater := func(e journal.Entry) bool { return e.Outcome != "" && !e.At.Before(at) }
-	return d.File.Ended() && !slices.ContainsFunc(d.Entries, endsLater)
 }
 
 // informed records the last notification that was sent to a case's applicant. It also records whether a mail server or
@@ -267,7 +230,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	// Comparing with current.Seq is not enough, because that may refer to a later request, such as for a fee. It may
 	// even refer to the journal of a child case (current.Part).
 	isSameEntry := notified.Seq == current.Seq && current.Part == ""
-	isStillReady := progress.IsReady && notified.Seq == lastDecision(presented)
+	isStillReady := progress.IsReady && notified.Seq == presented.History.ResolvedBy()
 	isSameResult := notified.Ending == "" && (isSameEntry || isStillReady)
 	switch {
 	case current.cancelsAppointment(notified, presented, progress):
@@ -294,7 +257,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 // cases that never get messages: confidential cases and cases without contact details.
 func (i *informed) mayBeLostInRestore(d *presenter.Case) bool {
 	restoredAt := d.ConfigLog.LastRestore().At
-	wasOpen := d.Entries[0].At.Before(restoredAt) && !hasEndedBefore(d, restoredAt)
+	wasOpen := d.File.Opened.Before(restoredAt) && !d.History.EndedBefore(restoredAt)
 	return wasOpen && i.At.Before(restoredAt) && contactOf(d.File) != "" && !d.Machine.Confidential
 }
 
@@ -302,12 +265,11 @@ func (i *informed) mayBeLostInRestore(d *presenter.Case) bool {
 // its result is due on a certain date. Until a message has been sent, this is all that the applicant is assumed to
 // know. hasReceipt is false if no receipt was issued.
 func statusOnReceipt(d *presenter.Case) (_ status, hasReceipt bool) {
-	issuesReceipt := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
-	i := slices.IndexFunc(d.History.Entries, issuesReceipt)
-	if i < 0 {
+	receipts := d.History.Receipts()
+	if len(receipts) == 0 {
 		return status{}, false
 	}
-	return status{Topic: view.TopicStatus, Due: d.PromisedAfter(int64(i) + 1)}, true
+	return status{Topic: view.TopicStatus, Due: d.History.CaseAfter(receipts[0].Seq).Due().Told}, true
 }
 
 // contactOf returns a hash of the field that holds the applicant's e-mail address or telephone number. Storing the hash

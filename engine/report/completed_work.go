@@ -86,7 +86,7 @@ func (w *officerWork) add(c *presenter.Case) {
 // that officer opened it. Every visit is recorded, whoever worked on it, because the log compares the officer with
 // colleagues.
 func (w *officerWork) addWork(c *presenter.Case) {
-	if opening := &c.Entries[0]; opening.Actor == w.officer {
+	if opening := c.History.Entries[0].Entry; opening.Actor == w.officer {
 		w.receipts = append(w.receipts, describeReceipt(c, opening))
 	}
 

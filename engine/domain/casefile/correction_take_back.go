@@ -82,8 +82,7 @@ func (c *Case) recordLastTransition(e *journal.Entry) {
 }
 
 func beginsWaitForDocuments(e *journal.Entry) bool {
-	asks := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
-	return asks && e.ByOfficer() && e.Kind == journal.Moved && e.Wait == procedure.WaitsForApplicant
+	return e.AsksForDocuments() && e.ByOfficer() && e.Kind == journal.Moved && e.Wait == procedure.WaitsForApplicant
 }
 
 // keepsRequestRevocable reports whether a request for documents can still be taken back after e. That is so if the

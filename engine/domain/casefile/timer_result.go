@@ -39,6 +39,37 @@ func (c *Case) ResultTimer() *sla.Timer {
 	return result
 }
 
+// LastResultTimer returns the [Case.ResultTimer] or, if no timer is active, the timer that stopped last. It returns nil
+// if no timer has started.
+func (c *Case) LastResultTimer() (last *sla.Timer) {
+	if timer := c.ResultTimer(); timer != nil {
+		return timer
+	}
+	for i := range c.Timers {
+		if timer := &c.Timers[i]; last == nil || timer.Stopped.After(last.Stopped) ||
+			(timer.Stopped.Equal(last.Stopped) && encloses(timer, last)) {
+			last = timer
+		}
+	}
+	return last
+}
+
+// ResultDue says when the result of a case is due. A date is zero if there is none, as while the timer is paused.
+type ResultDue struct {
+	Legal time.Time // the date that the law sets, by which figures judge the case
+	Told  time.Time // the date to tell the applicant: Legal, or a later date that an apology has promised
+	Limit sla.Limit // the time limit from which Legal was counted
+}
+
+// Due returns the dates of the [Case.LastResultTimer]. Every paper, page and message takes its due date from here.
+func (c *Case) Due() ResultDue {
+	timer := c.LastResultTimer()
+	if timer == nil {
+		return ResultDue{}
+	}
+	return ResultDue{Legal: timer.Due, Told: calendar.Later(timer.Due, timer.Promised), Limit: timer.Limit}
+}
+
 // encloses reports whether outer rather than inner gives the applicant's date while both are active.
 func encloses(outer, inner *sla.Timer) bool {
 	switch {

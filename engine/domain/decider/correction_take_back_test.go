@@ -68,7 +68,7 @@ func TestUndoingTransitionRestoresCaseStateFromBeforeTransition(t *testing.T) {
 	if leavesNoTrace(w.journal, forgetful) == nil {
 		t.Error("a visit too many is not found")
 	}
-	if left := journal.WithoutTakenBack(w.journal); len(left) != 2 || left[1].Kind != journal.Claimed {
+	if left := standingTransitions(w.journal); len(left) != 0 {
 		t.Errorf("what stands: %+v", left)
 	}
 }

@@ -97,10 +97,23 @@ func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*w
 	return nil
 }
 
+// standingTransitions returns the transitions in entries that were not undone. Package history cannot be asked, because
+// it imports this package.
+func standingTransitions(entries []journal.Entry) (standing []journal.Entry) {
+	for _, e := range entries {
+		if e.TakesBack > 0 {
+			standing = slices.DeleteFunc(standing, func(earlier journal.Entry) bool { return earlier.Seq >= e.TakesBack })
+		} else if e.IsTransition() {
+			standing = append(standing, e)
+		}
+	}
+	return standing
+}
+
 // fourEyes checks that nobody who checked or inspected the case also signed it.
 func fourEyes(journalEntries []journal.Entry) error {
 	persons := map[string]bool{}
-	for _, e := range journal.WithoutTakenBack(journalEntries) {
+	for _, e := range standingTransitions(journalEntries) {
 		if e.Kind != journal.Moved {
 			continue
 		}

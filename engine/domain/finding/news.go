@@ -1,26 +1,18 @@
 package finding
 
-import (
-	"slices"
-
-	"github.com/motcua/motcua/engine/domain/history"
-	"github.com/motcua/motcua/engine/domain/journal"
-)
+import "slices"
 
 // NewSince returns the indexes of the findings that have appeared since an earlier point in a case, so that they can be
 // announced. An existing finding also counts as new if it now reports a different kind of problem, or names another
 // party.
 //
-// h is the case's history, found holds its current findings, and earlier is its journal up to that point. NewSince
-// returns an error if that journal cannot be replayed, or if related cases cannot be loaded.
-func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry) (indexes []int, err error) {
+// h is the case's history, found holds its current findings, and seq is the last entry at that point, or 0. NewSince
+// returns an error if the journal cannot be replayed.
+func NewSince(r ConfigLog, h *History, found []Finding, seq int64) (indexes []int, err error) {
 	var known []Finding
-	if len(found) > 0 && len(earlier) > 0 {
-		then, err := history.Of(r, h.Versions[0], earlier, earlier[len(earlier)-1].At, h.Versions[1:]...)
+	if len(found) > 0 && seq > 0 {
+		then, err := h.Rewind(seq, h.Entries[seq-1].At)
 		if err != nil {
-			return nil, err
-		}
-		if err := history.Link(h.LoadLinked, then); err != nil {
 			return nil, err
 		}
 		known = Find(r, then)

@@ -27,8 +27,8 @@ func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entr
 			return err
 		}
 		found := finding.Find(r, h)
-		news, newsErr := finding.NewSince(r, h, found, entries[:n])
-		repeats, repeatsErr := finding.NewSince(r, h, found, entries[:n+1])
+		news, newsErr := finding.NewSince(r, h, found, e.Seq-1)
+		repeats, repeatsErr := finding.NewSince(r, h, found, e.Seq)
 		if err := errors.Join(newsErr, repeatsErr); err != nil {
 			return err
 		}

@@ -42,7 +42,7 @@ func opensAppealWindow(entries []Entry) bool {
 // office, either from a wait or by being sent back.
 func hasFreshDecision(entries []Entry) bool {
 	for _, e := range slices.Backward(entries) {
-		if e.issuesDecision() {
+		if e.IssuesDecision() {
 			return true
 		}
 		if e.Route.IsReturn() || e.Before.Wait.CanFollowResult() {

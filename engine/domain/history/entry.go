@@ -13,7 +13,12 @@ import (
 // Entry is a journal entry with information derived from the rest of the history, such as the state of the case before
 // the entry.
 type Entry struct {
+	// Entry has only the effects that still stand. For example, it is a blank placeholder if it was taken back.
 	*journal.Entry
+	// Recorded is the entry as it was written, for a display of the journal.
+	Recorded *journal.Entry
+	// IsUndone is true if a later entry has cancelled this one, by taking it back, or by reopening or voiding the case.
+	IsUndone bool
 	// Before is a partial copy of the case just before the entry. It omits field values, documents, the counts of
 	// states and events, and most child cases; see [History.snapshot].
 	Before *casefile.Case

@@ -12,15 +12,7 @@ import (
 // applicant. Callers tell the applicant about these entries, so that the applicant can object.
 //
 // A transition that was taken back is left out, and so is a withdrawal that was undone by reopening the case.
-func (h *History) OnBehalf() []*Entry {
-	var found []*Entry
-	for i := range h.Entries {
-		if e := &h.Entries[i]; e.isOnBehalf() {
-			found = append(found, e)
-		}
-	}
-	return found
-}
+func (h *History) OnBehalf() []*Entry { return h.all((*Entry).isOnBehalf) }
 
 func (e *Entry) isOnBehalf() bool {
 	isOfficerTransition := e.Kind == journal.Moved && e.Transition != nil && e.ByOfficer()

@@ -202,27 +202,27 @@ func (h *History) WithRuling(ruling *journal.Ruling) *History {
 	return &after
 }
 
-// After returns the case's version of the procedure and the state of the case just after entry e. Unless e is the last
-// entry, the state is a partial copy, as described for [Entry.Before].
+// After returns the case's version of the procedure and the state of the case just after entry e.
 func (h *History) After(e *Entry) (*procedure.Machine, *casefile.Case) {
 	if int(e.Seq) == len(h.Entries) {
 		return h.Machine, h.Case
 	}
-
-	next := &h.Entries[e.Seq] // the next entry, because sequence numbers start at 1
-	return next.Machine, next.Before
+	return h.Entries[e.Seq].Machine, h.CaseAfter(e.Seq) // sequence numbers start at 1, so this is the next entry
 }
 
-// Refusal returns the last entry in which the office issued a refusal of the application, or nil if there is none. It
-// ignores a refusal that was later withdrawn as incorrect.
-func (h *History) Refusal() *Entry {
-	entries := sinceLastReissue(h.Entries)
-	for i := range slices.Backward(entries) {
-		if e := &entries[i]; slices.Contains(e.Issued, procedure.Refusal) {
-			return e
-		}
+// CaseAfter returns the state of the case just after entry seq. Unless that is the last entry, the state is a partial
+// copy, as described for [Entry.Before].
+func (h *History) CaseAfter(seq int64) *casefile.Case {
+	if int(seq) == len(h.Entries) {
+		return h.Case
 	}
-	return nil
+	return h.Entries[seq].Before
+}
+
+// CaseAt is like [History.CaseAfter], for the last entry that had taken effect at the given time.
+func (h *History) CaseAt(at time.Time) *casefile.Case {
+	c, _ := h.caseAt(at, 0)
+	return c
 }
 
 // DistrictAt returns the ID of the district that was responsible for the case at the given time. That is the district

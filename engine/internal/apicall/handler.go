@@ -151,7 +151,6 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 			Machine:  h.Machine,
 			Number:   journal.Number,
 			Now:      entry.At,
-			Entries:  journal.Entries,
 			History:  h,
 		}
 		err := call.Read.AddProcedure(ctx, described)
@@ -178,7 +177,7 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 }
 
 // deliveredEvent builds the event that a subscriber receives for a journal entry. The entry must be the last in
-// described.Entries. The case's History and procedure definition must already be loaded.
+// its journal. The case's History and procedure definition must already be loaded.
 func deliveredEvent(described *presenter.Case, entry *journal.Entry, delivery *subscription.Delivery) view.Event {
 	event := described.Event(entry, delivery.Position)
 	// Include the hash in the ID, because after a restore from a backup a different entry may get the same sequence

@@ -6,8 +6,10 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/service/districtconfig"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 )
@@ -154,22 +156,11 @@ func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *case
 // hasBeenAtOwnTask reports whether a case has ever been in a state whose automated task belongs to the calling program.
 // It reads the case's whole journal.
 func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
-	var visited []string
-	for entry, err := range c.Journal(ctx, record.CaseKey(file.District, file.ID), 0) {
-		if err != nil {
-			return false, err
-		}
-
-		// A migration may rename states, and m has only the names of the case's current version.
-		if entry.Migration != nil {
-			for i, name := range visited {
-				visited[i] = entry.Migration.States.Rename(name)
-			}
-		}
-		visited = append(visited, entry.To)
+	journal, err := c.Node.Cases.ReadJournal(ctx, record.CaseKey(file.District, file.ID))
+	if err != nil {
+		return false, errmap.Wrap(err)
 	}
-
-	return slices.ContainsFunc(visited, func(name string) bool {
+	return slices.ContainsFunc(history.StatesEntered(journal.Entries), func(name string) bool {
 		state := m.State(name) // nil if the current version has no such state
 		return state != nil && c.Who.HasTask(state.Task)
 	}), nil

@@ -116,14 +116,11 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 		return nil, nil
 	}
 
-	entries := c.Entries
-	if entries == nil { // the journal is not loaded yet, as after DescribeFully
-		journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
-		if err != nil {
-			return nil, err
-		}
-		entries = journal.Entries
+	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+	if err != nil {
+		return nil, err
 	}
+	entries := journal.Entries
 
 	// The opening entry and each migration entry select a version. Stop before the last such entry, which selects the
 	// current version.

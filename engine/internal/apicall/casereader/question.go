@@ -23,7 +23,7 @@ import (
 // Detecting findings in a long journal is expensive, so queries cache the result for such cases. The cached result is
 // used until the case or its district's configuration changes, or the passing of time could change the findings.
 func (r *Reader) OpenQuestions(c *presenter.Case) []journal.Question {
-	if !r.IsQuery() || len(c.Entries) < txn.MinLongJournal {
+	if !r.IsQuery() || c.File.Seq < txn.MinLongJournal {
 		return openQuestions(c, c.Found())
 	}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/attribution"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/internal/apicall/authz"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -163,61 +164,27 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 	return c, r.AddProcedure(ctx, c)
 }
 
-// addEntries loads a case's journal into c.Entries, along with the details of its procedure. It redacts references to
-// other cases that the caller must not see; see hideDuplicateOf.
-//
-// It also updates c.File to match the entries, because the case may have changed since it was first read.
-func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) {
-	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
-	if err != nil {
-		return errmap.Wrap(err)
-	}
-	migrationsBefore := len(c.File.Former)
-	c.Entries = journal.Entries
-	c.File = journal.Case
-	c.Head = journal.Head
-	c.ETag = journal.ETag
-	if err := r.hideDuplicateOf(ctx, c); err != nil {
-		return err
-	}
-
-	// If the case was migrated after it was first read, reload its procedure version.
-	if len(c.File.Former) != migrationsBefore {
-		c.Definition = nil
-		c.Machine, err = r.Node.Machines.Of(ctx, c.File)
-		if err != nil {
-			return errmap.Wrap(err)
-		}
-	}
-
-	return r.AddProcedure(ctx, c)
-}
-
-// hideDuplicateOf redacts the numbers of other cases from c.Entries, if the caller works at another district's front
+// hideDuplicateOf returns entries without the numbers of other cases, if the caller works at another district's front
 // desk. Such a caller may know only of the cases that their desk received. An entry that marks the case as a duplicate
 // would otherwise reveal the number of the original.
-func (r *Reader) hideDuplicateOf(ctx context.Context, c *presenter.Case) error {
-	isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, c.File.District)
-	if err != nil {
-		return err
-	}
-	if !isOnlyDesk {
-		return nil
+func (r *Reader) hideDuplicateOf(ctx context.Context, district string, entries []journal.Entry) ([]journal.Entry, error) {
+	isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, district)
+	if err != nil || !isOnlyDesk {
+		return entries, err
 	}
 
 	// The entries and their corrections are shared with caches, so modify only copies.
-	c.Entries = slices.Clone(c.Entries)
-	for i := range c.Entries {
-		if correction := c.Entries[i].Correction; correction != nil && correction.DuplicateOf != "" {
-			redacted := *correction
-			redacted.DuplicateOf = "…"
-			c.Entries[i].Correction = &redacted
+	entries = slices.Clone(entries)
+	for i := range entries {
+		if correction := entries[i].Correction; correction != nil && correction.DuplicateOf != "" {
+			entries[i].Correction = new(*correction)
+			entries[i].Correction.DuplicateOf = "…"
 		}
 	}
-	return nil
+	return entries, nil
 }
 
-// AddJournal loads a case's journal into c.Entries, and builds c.History from it. It also loads the histories of the
+// AddJournal loads a case's journal, and builds c.History from it. It also loads the histories of the
 // related cases that affect this case's statistics: its requests to other offices, and any voided case that it
 // replaces.
 //
@@ -242,13 +209,33 @@ func (r *Reader) Link(ctx context.Context, page ...*history.History) error {
 
 // AddHistory loads a case's journal and builds c.History from it. Unlike [Reader.AddJournal], it does not load the
 // histories of related cases.
+//
+// It also loads the details of the procedure, and updates c.File to match the journal, because the case may have
+// changed since it was first read.
 func (r *Reader) AddHistory(ctx context.Context, c *presenter.Case) (err error) {
-	if err := r.addEntries(ctx, c); err != nil {
+	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	wasMigrated := len(journal.Case.Former) != len(c.File.Former)
+	c.File, c.Head, c.ETag = journal.Case, journal.Head, journal.ETag
+	if wasMigrated {
+		c.Definition = nil
+		c.Machine, err = r.Node.Machines.Of(ctx, c.File)
+		if err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	if err := r.AddProcedure(ctx, c); err != nil {
+		return err
+	}
+	entries, err := r.hideDuplicateOf(ctx, c.File.District, journal.Entries)
+	if err != nil {
 		return err
 	}
 
 	until := calendar.Later(r.At, c.File.At)
-	c.History, err = history.Of(c.ConfigLog, c.Machine, c.Entries, until, c.Former...)
+	c.History, err = history.Of(c.ConfigLog, c.Machine, entries, until, c.Former...)
 	return errmap.Wrap(err)
 }
 

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -65,14 +64,8 @@ func (c *Case) AskTitle() string {
 //
 // c.Private must be loaded.
 func (c *Case) AskReason() string {
-	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
-		isRequest := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
-		if isRequest || slices.Contains(e.Issued, procedure.Notice) {
-			return c.reasonForApplicant(&e)
-		}
-		if e.Kind.ChangesState() { // any earlier request belongs to a previous state
-			break
-		}
+	if request := c.History.Request(); request != nil {
+		return c.reasonForApplicant(request)
 	}
 	return ""
 }
@@ -83,15 +76,7 @@ func (c *Case) Revocation() int64 {
 	if !c.History.Resolved.IsZero() || len(c.Asking()) > 0 {
 		return 0
 	}
-	for i := range slices.Backward(c.Entries) {
-		if c.Entries[i].RevokesRequest() {
-			return c.Entries[i].Seq
-		}
-		if len(c.History.Entries[i].Lacks) > 0 { // a later request, which stands
-			break
-		}
-	}
-	return 0
+	return c.History.Revocation()
 }
 
 // FeeToPay returns the fee that the applicant must pay now, both as a number and formatted for display. It returns nil
@@ -133,64 +118,23 @@ func isByApplicant(transition *procedure.Transition) bool {
 	return slices.Contains(transition.By, procedure.ByApplicant)
 }
 
-// LastChange returns the latest entry that may have changed what the applicant sees or is asked to do. It is used to
-// detect that an applicant is acting on an outdated page. Internal entries, such as notes, assignments and timer
-// warnings, are skipped. If no later entry qualifies, LastChange returns the opening entry. c.Entries must be loaded.
-func (c *Case) LastChange() *journal.Entry {
-	for i := range slices.Backward(c.Entries) {
-		switch e := &c.Entries[i]; e.Kind {
-		case journal.Moved, journal.Stayed, journal.Supplied, journal.HandedBack,
-			journal.TakenBack, journal.Corrected, journal.Reopened, journal.Migrated:
-			return e
-		}
-	}
-	return &c.Entries[0]
-}
-
-// IsTakenUp reports whether the office has started work on the case, so that the applicant sees it as in progress and
-// not merely filed. This is true once an officer or the office's program has acted on the case, unless the action was
-// undone. It is also true of a case that was transferred from another district.
-func (c *Case) IsTakenUp() bool {
-	return slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), func(e journal.Entry) bool {
-		return e.ByOfficer() || e.Actor == journal.Program || e.OpensSuccessor()
-	})
-}
-
 // CurrentReason returns the explanation to show the applicant with the current status of the case, or "" if there is
 // none. The explanation comes from:
 //
 //   - the refusal, if the application was refused
-//   - the closing notice, if the case ended in another way
+//   - the closing notice, if the case ended in another way; without a notice, the reason is internal
 //   - the latest apology for delay, if the office still has work to do
 //
 // c.Private must be loaded.
 func (c *Case) CurrentReason() string {
-	if refusal := c.refusal(); refusal != nil {
+	if refusal := c.History.RefusalInForce(); refusal != nil {
 		return c.reasonForApplicant(refusal)
 	}
-	if c.File.Ended() {
-		return c.closingReason()
+	if ending := c.History.Ending(); ending != nil {
+		return textIf(ending.Issues(procedure.Notice), c.reasons()[ending.Seq])
 	}
-	if !c.History.Resolved.IsZero() {
-		return ""
-	}
-
-	for _, e := range slices.Backward(c.entriesSinceReissue()) {
-		if slices.Contains(e.Issued, procedure.Apology) {
-			return c.reasons()[e.Seq]
-		}
-	}
-	return ""
-}
-
-// closingReason returns the reason given to the applicant in the notice that ended the case, such as why the
-// application was granted only in part. It returns "" if the ending issued no notice, because the reason is then
-// internal to the office.
-func (c *Case) closingReason() string {
-	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
-		if e.Outcome != "" {
-			return textIf(slices.Contains(e.Issued, procedure.Notice), c.reasons()[e.Seq])
-		}
+	if apology := c.History.Apology(); apology != nil && c.History.Resolved.IsZero() {
+		return c.reasons()[apology.Seq]
 	}
 	return ""
 }

@@ -69,7 +69,7 @@ func (c *Case) AddObjection(doc *view.Child, child *casefile.Child) {
 
 // RefusalReason returns the reason for which the case was refused, or "" if c.Private holds none.
 func (c *Case) RefusalReason() string {
-	if refusal := c.refusal(); refusal != nil {
+	if refusal := c.History.RefusalInForce(); refusal != nil {
 		return c.reasons()[refusal.Seq]
 	}
 	return ""

@@ -54,6 +54,5 @@ func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
 		}
 	}
 
-	due, _ := promisedDue(file.Timers)
-	return timeOrNull(due)
+	return timeOrNull(file.Due().Told)
 }

@@ -17,12 +17,11 @@ import (
 // the due date.
 func (c *Case) dueChanges(t *sla.Timer) []view.DueChange {
 	changes := []view.DueChange{}
-	entries := journal.WithoutTakenBack(c.Entries)
-	for i := range entries {
-		e := &entries[i]
+	for _, written := range c.History.Written() {
+		e := written.Entry
 		for j := range e.TimerChanges {
 			change := &e.TimerChanges[j]
-			if change.Timer != t.Name {
+			if change.Timer != t.Name || !written.Stands() {
 				continue
 			}
 

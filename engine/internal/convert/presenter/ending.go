@@ -18,22 +18,6 @@ import (
 // An office can withdraw a wrong result in order to issue a new one. The summary then says whether the signed document
 // and the official number are still those of the withdrawn result.
 func (c *Case) Ending() view.ResultSummary {
-	var hasDraft, isRefusal bool
-	isDraft := func(d journal.Document) bool { return d.Name == procedure.Draft }
-	for i := range c.History.Entries {
-		e := &c.History.Entries[i]
-		if slices.ContainsFunc(e.Documents, isDraft) {
-			hasDraft = true
-		} else if e.Route.IsReturn() { // a draft that was sent back must not appear to be awaiting approval
-			hasDraft = false
-		}
-
-		// A case may issue more than one decision, and the latest applies.
-		if slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal) {
-			isRefusal = slices.Contains(e.Issued, procedure.Refusal)
-		}
-	}
-
 	doc := view.ResultSummary{
 		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),
 		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
@@ -41,7 +25,7 @@ func (c *Case) Ending() view.ResultSummary {
 
 	// Omit the draft once there is a decision, because the draft could be mistaken for it.
 	if isDecided := !c.History.Decided().IsZero(); isDecided {
-		doc.IsRefusal = isRefusal
+		doc.IsRefusal = !c.File.RefusedAt().IsZero()
 		c.addHandOver(&doc)
 		return doc
 	}
@@ -50,15 +34,9 @@ func (c *Case) Ending() view.ResultSummary {
 		c.addHandOver(&doc)
 	}
 
-	if !hasDraft || !c.IsReadable {
-		return doc
-	}
-
-	for _, document := range c.File.Documents {
-		if isDraft(document) {
-			for i := range document.Files.List() {
-				doc.Draft = append(doc.Draft, FileRef(document.Name, i))
-			}
+	if draft := journal.FindDocument(c.File.Documents, procedure.Draft); draft != nil && c.IsReadable && c.History.HasDraft() {
+		for i := range draft.Files.List() {
+			doc.Draft = append(doc.Draft, FileRef(draft.Name, i))
 		}
 	}
 	return doc
@@ -109,26 +87,14 @@ func (c *Case) signerTitle(e *history.Entry) string {
 	return i18n.T("prescribed::CHAIR").In(i18n.VI)
 }
 
-// proposedReason returns the reason that an officer gave for a decision, such as a refusal, so that the step that
-// issues the decision can reuse it. It returns "" if there is no such reason, or if the reason is not loaded in
-// c.Private.
-//
-// One officer proposes the decision, and another may then sign it. So proposedReason searches the last two transitions
-// in the given entries, latest first. It gives up at a transition that was not made by an officer, or that asked the
-// applicant for missing documents.
-func (c *Case) proposedReason(entries []journal.Entry) string {
-	transitions := slices.DeleteFunc(journal.WithoutTakenBack(entries), func(e journal.Entry) bool {
-		return e.Kind != journal.Moved
-	})
-
-	lastTwo := transitions[max(0, len(transitions)-2):] // the proposal, and the signature if there is one
-	for _, e := range slices.Backward(lastTwo) {
-		if !e.ByOfficer() || len(e.Lacks) > 0 {
-			break
-		}
-		if !e.Reason.IsZero() {
-			return c.reasons()[e.Seq]
-		}
+// proposedReason returns the reason of the [history.History.Proposal] for a decision that is issued after entry seq. It
+// returns "" if there is none, or if the history or the reason is not loaded.
+func (c *Case) proposedReason(seq int64) string {
+	if c.History == nil {
+		return ""
+	}
+	if proposal := c.History.Proposal(seq); proposal != nil {
+		return c.reasons()[proposal.Seq]
 	}
 	return ""
 }
@@ -139,22 +105,17 @@ func (c *Case) proposedReason(entries []journal.Entry) string {
 //   - A refusal may be signed by a leader and then issued by a clerk. The applicant gets the reason that was signed,
 //     not the clerk's.
 //   - The reason for a transfer is meant for the receiving office, so the result is "".
-func (c *Case) reasonForApplicant(e *journal.Entry) string {
+func (c *Case) reasonForApplicant(e *history.Entry) string {
 	if e.Kind == journal.Transferred || e.OpensSuccessor() { // the entry that sends or receives a transfer
 		return ""
 	}
 
 	entered := c.reasons()[e.Seq]
-	at := slices.IndexFunc(c.History.Entries, func(other history.Entry) bool { return other.Seq == e.Seq })
-	if at < 0 || !slices.Contains(e.Issued, procedure.Refusal) {
+	isByClerk := e.Before.Assignee.Role == procedure.RankClerk
+	if !e.Issues(procedure.Refusal) || !isByClerk || c.History.SignatureOf(e) == nil {
 		return entered
 	}
-
-	isByClerk := c.History.Entries[at].Before.Assignee.Role == procedure.RankClerk
-	if !isByClerk || c.History.SignatureOf(at) == nil {
-		return entered
-	}
-	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), entered)
+	return cmp.Or(c.proposedReason(e.Seq-1), entered)
 }
 
 // refusalReasonHelp returns help text for the reason field of a form, if the form's transition is part of refusing an

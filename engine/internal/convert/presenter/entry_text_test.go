@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
@@ -24,12 +25,16 @@ func TestStepExpiryBlamesNobodyIfOldRulesDeductedEarlierTurns(t *testing.T) {
 		{"the holder's own turn, resumed", 8, 8, 25, false},
 	} {
 		start := sla.Change{Timer: sla.StepTimer, Kind: sla.Start, Balance: sla.Balance{Allowed: 45, Used: test.used}}
-		c := &Case{File: &casefile.Case{}, Entries: []journal.Entry{
+		entries := []journal.Entry{
 			{Seq: 1, Rules: test.startRules, TimerChanges: []sla.Change{start}},
 			{Seq: 2, Rules: test.expiryRules, Deadline: journal.DeadlineEvent{Timer: sla.StepTimer, Class: journal.Overdue}},
 			{Seq: 3, Rules: 8, TimerChanges: []sla.Change{{Timer: sla.StepTimer, Kind: sla.Start}}},
-		}}
-		if got := c.isSharedExpiry(&c.Entries[1]); got != test.want {
+		}
+		c := &Case{File: &casefile.Case{}, History: &history.History{}}
+		for i := range entries {
+			c.History.Entries = append(c.History.Entries, history.Entry{Recorded: &entries[i]})
+		}
+		if got := c.isSharedExpiry(&entries[1]); got != test.want {
 			t.Errorf("%s: isSharedExpiry = %v, want %v", test.name, got, test.want)
 		}
 	}

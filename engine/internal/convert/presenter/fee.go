@@ -22,7 +22,7 @@ func (c *Case) Fee() string {
 func (c *Case) OutstandingFee() string {
 	paid := c.File.Value(procedure.FeePaid)
 	isPaid := paid.Type == procedure.Money && paid.Int >= c.File.Value(procedure.FeeDue).Int
-	if isPaid || c.File.Ended() || c.refusal() != nil {
+	if isPaid || c.File.Ended() || c.History.RefusalInForce() != nil {
 		return ""
 	}
 	return c.Fee()

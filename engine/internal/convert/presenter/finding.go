@@ -87,7 +87,7 @@ func (c *Case) recipientsOf(f *finding.Finding) []string {
 // subscribers with that entry. It omits any explanations that officers gave. See [finding.NewSince].
 func (c *Case) NewFindings() (docs []view.Finding, err error) {
 	found := c.Found()
-	news, err := finding.NewSince(c.ConfigLog, c.History, found, c.Entries[:len(c.Entries)-1])
+	news, err := finding.NewSince(c.ConfigLog, c.History, found, c.File.Seq-1)
 	for _, i := range news {
 		docs = append(docs, c.foundAt(found, i))
 	}

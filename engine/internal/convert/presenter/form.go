@@ -194,8 +194,8 @@ func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	case casefile.AnswerName:
 		// The choice is an explanation that an officer gave, identified by its entry's sequence number. Add the
 		// officer's name if that entry is loaded. The number always parses, because package decider formatted it.
-		if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
-			return c.actor(&c.Entries[seq-1]) + ", " + title
+		if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.History.Written()) {
+			return c.actor(c.History.Entries[seq-1].Recorded) + ", " + title
 		}
 	case procedure.NeedLacks:
 		if _, isExtra := journal.ExtraDocumentTitle(choice.Value); isExtra {

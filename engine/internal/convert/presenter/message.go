@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar/timetext"
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
@@ -57,14 +56,14 @@ func (c *Case) statusMessage() string {
 
 	var sentences []string
 	// Once the result is ready, the delay is over, so do not repeat an earlier apology.
-	isApologetic := c.hasApologised() && !progress.IsReady
+	isApologetic := c.History.Apology() != nil && !progress.IsReady
 	isPromiseBroken := progress.Promised != nil && progress.IsLate
 	switch {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage())
 	case c.File.Suspended():
 		sentences = append(sentences, c.tr("The office has suspended its work on the case."))
-	case !c.IsTakenUp(): // the application was filed, but nobody at the office has acted on it yet
+	case !c.History.IsTakenUp(): // the application was filed, but nobody at the office has acted on it yet
 		sentences = append(sentences, c.tr("We have received your application."))
 	case !isApologetic && !isPromiseBroken: // otherwise the message begins with the apology, or with the delay
 		sentences = append(sentences, c.tr("The case is being processed."))
@@ -123,7 +122,7 @@ func (c *Case) endingMessage() string {
 // isRefused reports whether the application is currently refused. It returns false if the entry that issued the refusal
 // also issued a result, as when an application is granted in part.
 func (c *Case) isRefused() bool {
-	refusal := c.refusal()
+	refusal := c.History.RefusalInForce()
 	return refusal != nil && !slices.Contains(refusal.Issued, procedure.Result)
 }
 
@@ -206,8 +205,7 @@ func (c *Case) addressMessage() string {
 // reissueMessage returns a warning for the applicant if the office has withdrawn its first decision in order to issue a
 // new one, and otherwise "". The warning is needed because the applicant may already have downloaded the old decision.
 func (c *Case) reissueMessage() string {
-	isReissue := func(e journal.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
-	return textIf(slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), isReissue),
+	return textIf(c.History.LastReissue() > 0,
 		c.tr("The office has withdrawn its first decision, so do not use any copy of that decision."))
 }
 
@@ -335,15 +333,6 @@ func (c *Case) promiseMessage(progress *Progress) string {
 // DueInWords formats a due date in the long form that is used in messages to applicants.
 func (c *Case) DueInWords(due time.Time) string {
 	return timetext.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
-}
-
-// hasApologised reports whether the office has issued an apology for a delay, and that apology still applies. An
-// apology no longer applies if it was undone, or if the office has since withdrawn its decision in order to issue a new
-// one.
-func (c *Case) hasApologised() bool {
-	return slices.ContainsFunc(c.entriesSinceReissue(), func(e journal.Entry) bool {
-		return slices.Contains(e.Issued, procedure.Apology)
-	})
 }
 
 // WantsResultOnline reports whether the applicant has chosen to download the result. It returns false for a

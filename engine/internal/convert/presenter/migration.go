@@ -226,14 +226,9 @@ func versionChange(migration *journal.Migration) *view.VersionChange {
 // A later migration to another procedure version may have renamed states, so that the name now means something else.
 // The title is then taken from the version before that migration.
 func (c *Case) titleOfTarget(seq int64, state string) string {
-	for i := range c.Entries {
-		e := &c.Entries[i]
-		mapsStates := e.Migration != nil && len(e.Migration.States) > 0
-		if mapsStates && e.Seq > seq {
-			return c.formerTitle(e.Migration, state)
-		}
+	if renaming := c.History.RenamingAfter(seq); renaming != nil {
+		return c.formerTitle(renaming.Migration, state)
 	}
-
 	return c.title(c.Labels.States, state)
 }
 

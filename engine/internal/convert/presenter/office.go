@@ -43,37 +43,14 @@ func (c *Case) stepsRequestOf(entry *journal.Entry) *casefile.Child {
 	return nil
 }
 
-// wasAnswerApplied reports whether a journal entry records another office's answer, and the case has since acted on
-// that answer.
-//
-// A case can ask another office to do some of its steps. One entry records the office's answer, and a later entry makes
-// the transition that the office chose. Both have the same reason and documents, which should be shown only once.
-func (c *Case) wasAnswerApplied(entry *journal.Entry) bool {
-	if !entry.Child.IsSteps {
-		return false
-	}
-
-	for i := range c.Entries {
-		// Skip corrections: the office may correct its answer while a suspended case has yet to make the transition.
-		next := &c.Entries[i]
-		if next.Seq > entry.Seq && next.Child.ID == entry.Child.ID && next.Kind != journal.Corrected {
-			return next.Kind == journal.Moved
-		}
-	}
-	return false
-}
-
 // forOfficeClause returns a phrase such as "recorded by the desk for Tax office" if an officer entered this transition
 // on behalf of an outside office. Otherwise, or if c.History is not loaded, it returns "".
 func (c *Case) forOfficeClause(entry *journal.Entry) string {
-	if c.History == nil { // as in the response to a command; the entry alone does not show where the case was
+	if entry.Seq > int64(len(c.History.Written())) { // as in the response to a command
 		return ""
 	}
-
-	for i := range c.History.Entries {
-		if e := &c.History.Entries[i]; e.Seq == entry.Seq && e.IsTransitionForOffice() {
-			return c.tr("recorded by the desk for %s", c.officeLabel(e.Before.Assignee.Office, e.Machine, c.History))
-		}
+	if e := &c.History.Entries[entry.Seq-1]; e.IsTransitionForOffice() {
+		return c.tr("recorded by the desk for %s", c.officeLabel(e.Before.Assignee.Office, e.Machine, c.History))
 	}
 	return ""
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
-	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
@@ -50,7 +49,7 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 		// over. Any other refusal needs a reason of its own.
 		isProposed := i == 0 || procedure.HasNeed(needs, procedure.CollectedBy)
 		if option.Transition != nil && isProposed && issuesRefusal(option.Transition) {
-			doc.Reason = c.proposedReason(c.Entries)
+			doc.Reason = c.proposedReason(c.File.Seq)
 		}
 		return doc
 	})
@@ -130,10 +129,7 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 	// The national portal counts a case as late after a second request for documents, so let the form warn that there
 	// was an earlier request.
 	if needs(procedure.NeedLacks) && c.History != nil {
-		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 || e.IsRevokedRequest }
-		if i := slices.IndexFunc(c.History.Entries, asksForDocuments); i >= 0 {
-			doc.AskedBefore = c.History.Entries[i].Seq
-		}
+		doc.AskedBefore = c.History.FirstRequest()
 	}
 
 	canSucceed := false // whether some branch leaves the case open or gives it a result

@@ -95,14 +95,7 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 
 	// Other slips show when the result is due. A child case cannot change that date, so take it from the root as it was
 	// when the slip was issued.
-	rootThen := root.History.Case
-	for i := range root.History.Entries {
-		if e := &root.History.Entries[i]; e.At.After(issued) {
-			rootThen = e.Before
-			break
-		}
-	}
-	due, limit := promisedDue(rootThen.Timers)
-	slip.Due = root.slipDue(root.History.Calendar, due)
-	slip.Limit = limit.In(c.Lang)
+	due := root.History.CaseAt(issued).Due()
+	slip.Due = root.slipDue(root.History.Calendar, due.Told)
+	slip.Limit = c.limitOf(due)
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/finding"
-	"github.com/motcua/motcua/engine/domain/history"
 )
 
 // Review holds the findings that one case contributes to the report for a period.
@@ -74,14 +73,10 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 		return nil, nil
 	}
 
-	past, err := history.Of(c.ConfigLog, c.Machine, c.Entries, end, c.Former...)
+	past, err := c.History.InHindsight(end)
 	if err != nil {
 		return nil, err
 	}
-	if err := history.Link(c.History.LoadLinked, past); err != nil {
-		return nil, err
-	}
-	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
 	found := finding.Find(c.ConfigLog, past)
 	// If the case was voided and replaced, its time counts towards the replacement. So drop findings such as lateness

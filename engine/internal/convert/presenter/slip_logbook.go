@@ -1,8 +1,6 @@
 package presenter
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -50,9 +48,9 @@ func (c *Case) LogbookRow() view.SlipCase {
 		note := timetext.ProvisionalNote(timetext.IsProvisional(cal, due)).In(c.Lang)
 		return cal.Zone().FormatDate(cal.DueDate(due)) + note
 	}
-	binding := c.bindingDue()
+	binding := c.History.BindingDue()
 	row.Due = dueDay(binding)
-	if promised, _ := promisedDue(c.File.Timers); promised.After(binding) && dueDay(promised) != row.Due {
+	if promised := c.File.Due().Told; promised.After(binding) && dueDay(promised) != row.Due {
 		row.NewDue = dueDay(promised)
 	}
 
@@ -75,7 +73,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 		case procedure.CollectedBy:
 			row.Recipient = field.Value
 		case procedure.ResultNumber:
-			if !c.hasWithdrawnNumber() {
+			if !c.File.IsWithdrawn(c.Machine, procedure.ResultNumber) {
 				row.Notes = append(row.Notes, field.Title+": "+field.Value)
 			}
 		case procedure.PostalCode:
@@ -86,20 +84,4 @@ func (c *Case) LogbookRow() view.SlipCase {
 		}
 	}
 	return row
-}
-
-// bindingDue returns the date by which the case counts as on time or late: the first due date that it missed, or else
-// its legal due date. Unlike [promisedDue], it ignores apologies.
-func (c *Case) bindingDue() time.Time {
-	var missed time.Time
-	timers := slices.Clone(c.File.Timers)
-	for i := range timers {
-		for _, miss := range c.File.MissedResultDues(&timers[i], c.History.Until) {
-			missed = calendar.Earliest(missed, miss.Due)
-		}
-		timers[i].Promised = time.Time{}
-	}
-
-	legal, _ := promisedDue(timers)
-	return cmp.Or(missed, legal)
 }

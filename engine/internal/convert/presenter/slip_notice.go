@@ -3,68 +3,31 @@ package presenter
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// issuesNotice reports whether entry e issues a general notice to the applicant, such as an invitation. A notice of
-// withdrawal does not count, because it has a printed form of its own.
-//
-// A transfer also has a notice. It is issued when the new case opens in the receiving district, so that a failed
-// transfer has none.
-func issuesNotice(e *journal.Entry) bool {
-	return e.OpensSuccessor() || (slices.Contains(e.Issued, procedure.Notice) && e.Outcome != procedure.Withdrawn)
-}
-
-// issuedNotices returns the general notices, such as invitations, that the given journal entries issued to the
-// applicant. If the office has withdrawn a result or a refusal, the notice that accompanied it is omitted.
-func (c *Case) issuedNotices(entries []journal.Entry) []Paper {
-	if c.File.Voided { // the applicant must not act on an invitation from a case that was entered by mistake
-		return nil
+// noticePaper describes a general notice, such as an invitation, for the applicant's list of papers.
+func (c *Case) noticePaper(slip history.Paper) Paper {
+	e := slip.Entry
+	// Put the dates in the title, so that an applicant who does not open the notice still learns when to come.
+	dates := mapSlice(c.fields(c.enteredDates(e)), func(date view.Value) string { return date.Title + ": " + date.Value })
+	return Paper{
+		Paper:      slip,
+		Title:      c.noticeTitle(e) + inParentheses(dates, "; "),
+		Reason:     c.noticeReason(e),
+		IsOutdated: c.History.HasMovedOn(e) && !c.hasUpcomingDate(e),
 	}
-
-	var notices []Paper
-	for i := range entries {
-		e := &entries[i]
-		isOfDecision := slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
-		isWithdrawn := isOfDecision && e.Seq < c.History.LastReissue()
-		if !issuesNotice(e) || isWithdrawn {
-			continue
-		}
-
-		// Put the dates in the title, so that an applicant who does not open the notice still learns when to come.
-		notice := Paper{Seq: e.Seq, At: e.At, Slip: view.SlipNotice, Title: c.noticeTitle(e), Reason: c.noticeReason(e)}
-		dates := mapSlice(c.fields(c.enteredDates(e)), func(date view.Value) string { return date.Title + ": " + date.Value })
-		if len(dates) > 0 {
-			notice.Title += " (" + strings.Join(dates, "; ") + ")"
-		}
-		notice.IsOutdated = c.hasMovedOn(e, entries[i+1:]) && !c.hasUpcomingDate(e)
-		notices = append(notices, notice)
-	}
-	return notices
-}
-
-// hasMovedOn reports whether the case has moved on since entry e, in which case a notice from that entry may be
-// outdated. A case moves on when it changes state, ends, or resumes after a suspension. later holds the journal entries
-// that follow e.
-func (c *Case) hasMovedOn(e *journal.Entry, later []journal.Entry) bool {
-	then := c.caseAfter(int(e.Seq - 1))
-	return slices.ContainsFunc(later, func(next journal.Entry) bool {
-		after := c.caseAfter(int(next.Seq - 1))
-		isResumed := then.Suspended() && !after.Suspended()
-		return after.State != then.State || after.Ended() || isResumed
-	})
 }
 
 // hasUpcomingDate reports whether the notice that entry e issued mentions a date or time that has not yet passed, as an
 // invitation does. Today's date has not passed.
-func (c *Case) hasUpcomingDate(e *journal.Entry) bool {
+func (c *Case) hasUpcomingDate(e *history.Entry) bool {
 	for _, text := range c.enteredDates(e) {
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && at.After(c.Now) {
 			return true
@@ -79,7 +42,7 @@ func (c *Case) hasUpcomingDate(e *journal.Entry) bool {
 // makeNotice fills in the printed form for a general notice, such as an invitation, that entry e issued to the
 // applicant. It sets the title, the reason and any dates that the officer entered. The form shows the result's due date
 // only if the entry extended that date.
-func (c *Case) makeNotice(slip *view.Slip, e *journal.Entry) {
+func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	slip.Title = c.noticeTitle(e)
 	slip.Values = c.fields(c.enteredDates(e))
 	slip.Reason = c.noticeReason(e)
@@ -92,7 +55,7 @@ func (c *Case) makeNotice(slip *view.Slip, e *journal.Entry) {
 	}
 }
 
-func (c *Case) noticeTitle(e *journal.Entry) string {
+func (c *Case) noticeTitle(e *history.Entry) string {
 	if e.OpensSuccessor() {
 		return c.tr("Notice: Application transferred to %s", c.Title())
 	}
@@ -101,41 +64,23 @@ func (c *Case) noticeTitle(e *journal.Entry) string {
 
 // enteredDates returns the date and time values that were entered with e, keyed by field name, with later corrections
 // applied. They are shown on the notice that e issued to the applicant, for example as the day of an appointment.
-func (c *Case) enteredDates(e *journal.Entry) map[string]string {
+func (c *Case) enteredDates(e *history.Entry) map[string]string {
 	if e.Opening != nil { // these values belong to the application, and not to the notice
 		return nil
 	}
 
 	dates := map[string]string{}
 	for _, fieldValue := range e.Data {
-		field := c.History.Entries[e.Seq-1].Machine.Field(fieldValue.Name)
+		field := e.Machine.Field(fieldValue.Name)
 		isDate := field != nil && (field.Type == procedure.Date || field.Type == procedure.Instant)
 		if !isDate {
 			continue
 		}
-		if text, isKnown := c.textOfFieldValue(c.asCorrected(fieldValue, e.Seq)); isKnown {
+		if text, isKnown := c.textOfFieldValue(c.History.AsCorrected(e, fieldValue.Name)); isKnown {
 			dates[fieldValue.Name] = text
 		}
 	}
 	return dates
-}
-
-// asCorrected returns a field value from an earlier journal entry, with any later corrections applied. The seq
-// parameter is that entry's sequence number.
-//
-// A later step may give the field a new value. Corrections after that step concern the new value, and so are ignored.
-func (c *Case) asCorrected(fieldValue journal.FieldValue, seq int64) *journal.FieldValue {
-	for _, later := range c.History.Entries[seq:] {
-		i := slices.IndexFunc(later.Data, func(other journal.FieldValue) bool { return other.Name == fieldValue.Name })
-		if i < 0 || later.Kind.IsAnnotation() { // a request for a correction only proposes its values
-			continue
-		}
-		if later.Kind != journal.Corrected {
-			break
-		}
-		fieldValue = later.Data[i]
-	}
-	return &fieldValue
 }
 
 // noticeReason returns the reason to print on the notice that entry e issued to the applicant. The officer's reason is
@@ -143,12 +88,10 @@ func (c *Case) asCorrected(fieldValue journal.FieldValue, seq int64) *journal.Fi
 //
 // Otherwise the result is "", because the reason is internal. The reason for a suspension, for example, may name a
 // third party.
-func (c *Case) noticeReason(e *journal.Entry) string {
-	at := int(e.Seq - 1)
-	after := c.caseAfter(at)
-
+func (c *Case) noticeReason(e *history.Entry) string {
+	after := c.History.CaseAfter(e.Seq)
 	closes := e.Outcome != "" && c.File.Parent.Case == ""
-	asks := MayNeedApplicant(after) && stateAsksApplicant(c.History.Entries[at].Machine, after.State)
+	asks := MayNeedApplicant(after) && stateAsksApplicant(e.Machine, after.State)
 	return textIf(closes || asks, c.reasonForApplicant(e))
 }
 

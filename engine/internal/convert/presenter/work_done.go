@@ -26,51 +26,14 @@ func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
 	return isOpenInPeriod || isInPeriod(c.CountsOn())
 }
 
-// Transition is one change of a case's state, for a report that counts how often cases take each path through a
-// procedure. From is "" for the opening of the case.
-type Transition struct {
-	From, To  string // state names
-	SendsBack bool   // the case was sent back for more work
-}
-
-// Transitions returns the case's changes of state in order, beginning with its opening. It omits transitions that stay
-// in the same state or were undone. If a migration to another procedure version renamed states, the new names are used
-// throughout. c.History must be set.
-func (c *Case) Transitions() []Transition {
-	h := c.History
-	var transitions []Transition
-	for i := range h.Entries {
-		entry := &h.Entries[i]
-		if migration := entry.Migration; migration != nil {
-			for j := range transitions {
-				transitions[j].From = migration.States.Rename(transitions[j].From)
-				transitions[j].To = migration.States.Rename(transitions[j].To)
-			}
-		}
-
-		stays := entry.To == "" || entry.To == entry.Before.State
-		if entry.Kind.ChangesState() && !stays {
-			transitions = append(transitions, Transition{
-				From: entry.Before.State, To: entry.To, SendsBack: isReturn(entry),
-			})
-		}
-	}
-	return transitions
-}
-
 // HasTransition reports whether any of a case's transitions matches the From, To and SentBack filters in query.Report.
 // An empty From or To matches every state. If SentBack is set, the transition must have sent the case back.
-func HasTransition(transitions []Transition, query *view.Query) bool {
-	return slices.ContainsFunc(transitions, func(transition Transition) bool {
+func HasTransition(transitions []history.Transition, query *view.Query) bool {
+	return slices.ContainsFunc(transitions, func(transition history.Transition) bool {
 		fromFits := query.Report.From == "" || query.Report.From == transition.From
 		toFits := query.Report.To == "" || query.Report.To == transition.To
 		return fromFits && toFits && (transition.SendsBack || !query.Report.SentBack)
 	})
-}
-
-// isReturn reports whether entry records a transition that sent the case back for more work.
-func isReturn(entry *history.Entry) bool {
-	return entry.Route.IsReturn()
 }
 
 // OfficerPart describes one officer's share of the work during a visit, which is one stay of a case in a state. Reports
@@ -119,7 +82,7 @@ func PartsOf(visit *attribution.StateVisit) []OfficerPart {
 		}
 		parts[i].At = calendar.Later(parts[i].At, end.At)
 		parts[i].HasFinished = true
-		parts[i].IsReturn = isReturn(end)
+		parts[i].IsReturn = end.Route.IsReturn()
 	}
 	return parts
 }

@@ -123,7 +123,6 @@ type pageCase struct {
 	id      uuid.UUID
 	row     *store.Row
 	file    *casefile.Case
-	entries []journal.Entry
 	history *history.History
 	err     error
 }
@@ -134,7 +133,7 @@ func (b *builder) fail(id uuid.UUID, err error) {
 	b.failed = append(b.failed, id)
 }
 
-// read decodes and replays a stored case's journal, and sets c.entries, c.file and c.history. The history includes any
+// read decodes and replays a stored case's journal, and sets c.file and c.history. The history includes any
 // timers that have fallen due since the last entry. It does not yet include related cases, such as children;
 // [builder.link] adds those.
 func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) error {
@@ -150,7 +149,6 @@ func (b *builder) read(ctx context.Context, c *pageCase, stored *store.Loaded) e
 		return cmp.Or(damage, err)
 	}
 
-	c.entries = entries
 	c.history = hist
 	c.file = hist.Case.Clone() // the stored state, before the due timers are fired below
 

@@ -17,7 +17,7 @@ func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Fin
 	if b.flag == nil || c.file.Ended() || awaitsTimers || !b.now.After(c.file.At) {
 		return nil
 	}
-	news, err := finding.NewSince(b.state, c.history, found, c.entries)
+	news, err := finding.NewSince(b.state, c.history, found, c.file.Seq)
 	if err != nil {
 		return err
 	}

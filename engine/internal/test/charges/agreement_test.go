@@ -147,7 +147,7 @@ func (w *walker) compareWhatIfDues() {
 	h := w.history()
 	ctx, call, err := apicall.Begin(w.t.Context(), apicall.Unwrap(w.engine.Operator()), apicall.Query)
 	w.must(err)
-	entries := must(call.Read.Case(ctx, record.CaseKey("ward", w.id))).Entries
+	entries := must(call.Node.Cases.ReadJournal(ctx, record.CaseKey("ward", w.id))).Entries
 	nothingUndone := decider.Assumptions{Without: []int64{0}}
 
 	for _, timer := range append([]sla.Timer{h.Case.StepTimer}, h.Case.Timers...) {

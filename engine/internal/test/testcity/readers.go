@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
@@ -98,9 +99,9 @@ func (r readers) compareReports() {
 // real lateness.
 func (r readers) compareWhatIf() {
 	h := r.History
-	entries := slices.Clone(r.Entries)
-	for _, entry := range h.Entries[len(entries):] { // these entries are due, but not written yet
-		entries = append(entries, *entry.Entry)
+	var entries []journal.Entry
+	for _, entry := range h.Entries {
+		entries = append(entries, *entry.Recorded)
 	}
 	runs, err := decider.WhatIf(decider.Assumptions{Without: []int64{0}}, r.ConfigLog, h.Case, entries, h.Until)
 	Must(r.t, err)

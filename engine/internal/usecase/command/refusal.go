@@ -136,8 +136,10 @@ func (x executor) withUnseen(ctx context.Context, sub *submission, lastSeen int6
 	if err != nil {
 		return refused // the entries are optional, so still report the refusal
 	}
-	for i := lastSeen; i < int64(len(current.Entries)); i++ {
-		refused.Detail.Since = append(refused.Detail.Since, current.Entry(&current.Entries[i]))
+	for _, e := range current.History.Written() {
+		if e.Seq > lastSeen {
+			refused.Detail.Since = append(refused.Detail.Since, current.Entry(e.Recorded))
+		}
 	}
 	return refused
 }

@@ -110,10 +110,11 @@ func (x executor) numberHolderIn(
 // The number must be normalised by [record.NormalResultNumber].
 func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 	year := h.Calendar.Local(now).Year()
-	givesNumber := func(e history.Entry) bool {
+	givesNumber := func(e *history.Entry) bool {
 		return resultNumberIn(e.Data) == number && h.Calendar.Local(e.At).Year() == year
 	}
-	return !h.Case.Voided && resultNumberIn(h.Case.Data) == number && slices.ContainsFunc(h.Entries, givesNumber)
+	isCurrent := !h.Case.Voided && resultNumberIn(h.Case.Data) == number
+	return isCurrent && slices.ContainsFunc(h.Giving(procedure.ResultNumber), givesNumber)
 }
 
 // resultNumberIn returns the reference number of a result, such as a permit number, from a list of field values. The

@@ -95,10 +95,10 @@ func (c reader) openNamedFile(
 // current documents.
 func (c reader) documentsOfEntry(described *presenter.Case, entry string) []journal.Document {
 	seq, _ := strconv.Atoi(entry) // invalid text fails the range check below
-	if seq < 1 || seq > len(described.Entries) || c.Who.IsOutsider() {
+	if seq < 1 || seq > len(described.History.Written()) || c.Who.IsOutsider() {
 		return nil
 	}
-	return described.Entries[seq-1].Documents
+	return described.History.Entries[seq-1].Recorded.Documents
 }
 
 // openDocumentFile opens one file from a set of documents. The fileRef parameter is a document's name with an optional

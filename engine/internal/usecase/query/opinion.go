@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
@@ -55,7 +56,7 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 		return "", i18n.Text{}, errmap.Wrap(err)
 	}
 
-	asking := askingEntry(journal.Entries, request.File)
+	asking := history.AskingEntry(journal.Entries, request.File)
 	switch {
 	case asking == nil: // the entry was lost in a database restore
 		return "", textQuestionLost, nil
@@ -74,32 +75,6 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 		return "", textQuestionErased, nil
 	}
 	return string(reason), i18n.Text{}, nil
-}
-
-// askingEntry returns the entry in which a parent case asked another office for its opinion, or nil if there is none.
-// It takes the parent's journal, and the child case (request) in which the office answers.
-//
-// The engine can redirect a request automatically, for example after a district declines it. askingEntry then returns
-// the entry of the original request, which holds the officer's question.
-func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry {
-	byName := map[string]*journal.Entry{}
-	for i := range entries {
-		entry := &entries[i]
-		isSentAgain := entry.Kind == journal.ChildEnded ||
-			(entry.Event == journal.EventRequestAsk && !entry.ByOfficer())
-
-		for _, made := range entry.ChildRequests {
-			if !isSentAgain || byName[made.Name] == nil {
-				byName[made.Name] = entry
-			}
-			// Compare the district too, because after a restore the same id may have been reused for a request to
-			// another district.
-			if made.ID == request.ID && made.District == request.District {
-				return byName[made.Name]
-			}
-		}
-	}
-	return nil
 }
 
 // putsQuestion reports whether a journal entry that requests another office's opinion includes a question to show to

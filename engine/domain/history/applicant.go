@@ -1,0 +1,83 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+)
+
+// This file has the facts that tell an applicant where their case stands, and what is asked of them.
+
+// IsTakenUp reports whether the office has started work on the case, so that it is no longer merely filed. That is so
+// once an officer or the office's program has acted on it, and in a case that was transferred from another district.
+func (h *History) IsTakenUp() bool {
+	return h.last(func(e *Entry) bool { return e.ByOfficer() || e.Actor == journal.Program || e.OpensSuccessor() }) != nil
+}
+
+// WaitBegan returns the sequence number of the entry with which the case began to wait for the applicant: the latest
+// request for documents, or else the transition into the current state. The result is 0 if the case is not waiting for
+// the applicant, or if the requested documents have arrived.
+func (h *History) WaitBegan() int64 {
+	if h.Case.Wait != procedure.WaitsForApplicant || h.Case.Supplied {
+		return 0
+	}
+	return h.last(func(e *Entry) bool { return e.AsksForDocuments() || e.Kind.ChangesState() }).Seq
+}
+
+// Request returns the entry that last asked the applicant for documents or sent them a notice. It returns nil if the
+// case has changed state since.
+func (h *History) Request() *Entry {
+	asks := func(e *Entry) bool { return e.AsksForDocuments() || e.Issues(procedure.Notice) }
+	if e := h.last(func(e *Entry) bool { return asks(e) || e.Kind.ChangesState() }); e != nil && asks(e) {
+		return e
+	}
+	return nil
+}
+
+// FirstRequest returns the sequence number of the first request for documents that the applicant has seen, even if it
+// was revoked afterwards. It returns 0 if there is none.
+func (h *History) FirstRequest() int64 {
+	return int64(slices.IndexFunc(h.Entries, func(e Entry) bool { return len(e.Lacks) > 0 || e.IsRevokedRequest }) + 1)
+}
+
+// RevokedRequests returns the times of the requests for documents that were taken back after the applicant saw them.
+func (h *History) RevokedRequests() (times []time.Time) {
+	for _, e := range h.Entries {
+		if e.IsRevokedRequest {
+			times = append(times, e.At)
+		}
+	}
+	return times
+}
+
+// Revocation returns the sequence number of the entry that took back the latest request for documents, or 0 if that
+// request stands or there is none.
+func (h *History) Revocation() int64 {
+	e := h.lastEntry(func(e *Entry) bool { return e.Recorded.RevokesRequest() || len(e.Lacks) > 0 })
+	if !e.Recorded.RevokesRequest() {
+		return 0
+	}
+	return e.Seq
+}
+
+// Apology returns the latest apology for a delay. It returns nil if there is none, or if the office has since withdrawn
+// its decision in order to issue a new one.
+func (h *History) Apology() *Entry {
+	return h.lastSinceReissue(func(e *Entry) bool { return e.Issues(procedure.Apology) })
+}
+
+// LastChange returns the latest entry that may have changed what the applicant sees or is asked to do, or else the
+// opening. It is used to detect that an applicant is acting on an outdated page. Internal entries, such as notes,
+// assignments and timer warnings, are skipped.
+func (h *History) LastChange() *journal.Entry {
+	return h.lastRecord(func(e *journal.Entry) bool {
+		switch e.Kind {
+		case journal.Opened, journal.Moved, journal.Stayed, journal.Supplied, journal.HandedBack,
+			journal.TakenBack, journal.Corrected, journal.Reopened, journal.Migrated:
+			return true
+		}
+		return false
+	})
+}

@@ -1,0 +1,163 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// This file decides which due dates the applicant has been given.
+
+// Receipt holds what a receipt says when it is printed now.
+type Receipt struct {
+	Received  time.Time
+	Due       casefile.ResultDue // as of the receipt's issue, with any corrections
+	Documents []string           // the names of the documents that had been submitted
+}
+
+// Receipts returns the entries that issued a receipt.
+func (h *History) Receipts() []*Entry {
+	return h.all(func(e *Entry) bool { return e.Issues(procedure.Receipt) })
+}
+
+// ReceiptOf returns the content of the receipt that e issued. A correction of a mistake changes that content. A later
+// event, such as an extension, does not.
+func (h *History) ReceiptOf(e *Entry) Receipt {
+	receipt := Receipt{Received: h.Case.CountsFrom(), Due: h.CaseAfter(e.Seq).Due()}
+	for _, correction := range h.CorrectionsOf(e) {
+		if correction.changesResultDue() {
+			receipt.Due = h.CaseAfter(correction.Seq).Due()
+		}
+	}
+	if h.isBackdated(e) {
+		receipt.Due.Told = cmp.Or(h.backdatedDue(e), receipt.Due.Told)
+	} else if e.Kind != journal.Opened { // it may be for another visit by the applicant, as with missing documents
+		receipt.Received = h.receivedAt(e)
+	}
+
+	// Skip annotations, such as an erasure or a request for a correction, which only mention documents.
+	for _, earlier := range h.all(func(other *Entry) bool { return other.Seq <= e.Seq && !other.Kind.IsAnnotation() }) {
+		for _, document := range earlier.Documents {
+			if !slices.Contains(receipt.Documents, document.Name) {
+				receipt.Documents = append(receipt.Documents, document.Name)
+			}
+		}
+	}
+	return receipt
+}
+
+// ReplacedDue returns the date on the applicant's latest receipt, if the applicant is now told another date. Otherwise
+// it returns zero. The applicant of a backdated case had left before it was entered, and so never saw the date that was
+// counted from the entry.
+func (h *History) ReplacedDue() (printed time.Time) {
+	for _, e := range h.Receipts() {
+		due := h.CaseAfter(e.Seq).Due().Told
+		if h.isBackdated(e) {
+			due = h.ReceiptOf(e).Due.Told
+		}
+		printed = cmp.Or(due, printed) // a receipt may be issued before any timer starts
+	}
+	if printed.Equal(h.Case.Due().Told) {
+		return time.Time{}
+	}
+	return printed
+}
+
+// BindingDue returns the date by which the case counts as on time or late: the first due date that it missed, or else
+// its legal due date.
+func (h *History) BindingDue() (missed time.Time) {
+	for i := range h.Case.Timers {
+		for _, miss := range h.Case.MissedResultDues(&h.Case.Timers[i], h.Until) {
+			missed = calendar.Earliest(missed, miss.Due)
+		}
+	}
+	return cmp.Or(missed, h.Case.Due().Legal)
+}
+
+// PromiseOf returns the date that an apology promised, with any corrections of that date.
+func (h *History) PromiseOf(apology *Entry) time.Time {
+	last := apology
+	for _, e := range h.all(func(e *Entry) bool { return e.Seq > apology.Seq && slices.ContainsFunc(e.TimerChanges, isPromise) }) {
+		if e.Kind != journal.Corrected { // another apology, which has its own slip
+			break
+		}
+		last = e
+	}
+	return h.CaseAfter(last.Seq).Due().Told
+}
+
+func isPromise(change sla.Change) bool { return change.Kind == sla.Promise }
+
+// CorrectionsOf returns the later entries that correct what a paper issued by e says. Besides corrected values, these
+// are a later time of receipt, a new time for documents that had arrived by e, and the migration that such a time needs.
+func (h *History) CorrectionsOf(e *Entry) []*Entry {
+	return h.all(func(later *Entry) bool {
+		switch {
+		case later.Seq <= e.Seq:
+			return false
+		case later.Kind == journal.ReceivedEarlier && later.Correction.Supply != 0:
+			return later.Correction.Supply <= e.Seq
+		}
+		return later.Kind == journal.Corrected || later.PostponesReceipt() || (later.Migration != nil && later.Migration.ForReceipt)
+	})
+}
+
+// changesResultDue reports whether e changes a timer in a way that can affect the date on a receipt. It ignores the
+// step's timer, which is internal, and a promised date, which is printed in its apology.
+func (e *Entry) changesResultDue() bool {
+	return slices.ContainsFunc(e.TimerChanges, func(c sla.Change) bool { return c.Timer != sla.StepTimer && !isPromise(c) })
+}
+
+// isBackdated reports whether receipt was issued at the opening or in the first step, and a timer counts from before
+// the opening. That happens when an application arrives before it is entered, and a head confirms the earlier time.
+func (h *History) isBackdated(receipt *Entry) bool {
+	c := h.Case
+	startsAtArrival := func(t sla.Timer) bool { return t.FirstStarted.Equal(c.Arrived) }
+	return receipt.Before.Visits <= 1 && c.Arrived.Before(c.Opened) && slices.ContainsFunc(c.Timers, startsAtArrival)
+}
+
+// backdatedDue returns the due date of a receipt for which isBackdated is true, counted from the application's arrival.
+// The result is zero if no timer gives a date.
+func (h *History) backdatedDue(receipt *Entry) (due time.Time) {
+	// An officer may also have corrected the length of the time limit. If so, use the date that the case had after the
+	// receipt, that correction and the backdating, whichever came last.
+	correctsLimit := func(e *Entry) bool { return e.Kind == journal.Corrected && e.changesResultDue() }
+	if h.last(correctsLimit) != nil {
+		last := h.last(func(e *Entry) bool {
+			return e.Seq == receipt.Seq || correctsLimit(e) || (e.Kind == journal.ReceivedEarlier && e.Correction.Supply == 0)
+		})
+		return h.CaseAfter(last.Seq).Due().Told
+	}
+
+	for _, timer := range h.Case.Timers {
+		if timer.FirstStarted.Equal(h.Case.Arrived) {
+			due = calendar.Later(due, timer.FirstDue)
+		}
+	}
+	return due
+}
+
+// receivedAt returns the time of receipt for a receipt that was issued after the opening. That is when the applicant
+// came, if an officer stated it, or else the entry's own time. A case's first receipt has two exceptions:
+//
+//   - A case that came by transfer shows its time of arrival, if a timer still counts from then.
+//   - A case that replaces a voided case shows when the voided case was received, unless an officer stated a time.
+func (h *History) receivedAt(receipt *Entry) time.Time {
+	came := cmp.Or(h.CorrectedSupply(receipt), receipt.StatedSupply())
+	if h.Receipts()[0].Seq < receipt.Seq {
+		return cmp.Or(came, receipt.At)
+	}
+
+	c := h.Case
+	countsFromArrival := func(t sla.Timer) bool { return t.Active && t.Started.Equal(c.Arrived) }
+	if c.CameByTransfer() && slices.ContainsFunc(h.CaseAfter(receipt.Seq).Timers, countsFromArrival) {
+		return c.Arrived
+	}
+	return cmp.Or(came, c.Predecessor.ReceivedAt, receipt.At)
+}

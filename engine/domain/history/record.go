@@ -1,0 +1,152 @@
+package history
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/sla"
+)
+
+// This file answers questions about the journal as it was written, in which an undone entry counts too. They arise when
+// an entry is displayed, or a due date is explained.
+
+// LastAction returns the latest entry that the engine did not make by itself, or else the opening.
+func (h *History) LastAction() *journal.Entry {
+	return h.lastRecord(func(e *journal.Entry) bool { return e.Actor != journal.Engine || e.Seq == 1 })
+}
+
+// LastErasure returns the latest entry that erased personal data, or nil.
+func (h *History) LastErasure() *journal.Entry {
+	return h.lastRecord(func(e *journal.Entry) bool { return e.Kind == journal.Erased })
+}
+
+// EntryThatBrought returns the first entry that lists this version of a document, or nil.
+func (h *History) EntryThatBrought(document journal.Document) *journal.Entry {
+	return h.firstRecord(func(e *journal.Entry) bool { return slices.Contains(e.Documents, document) })
+}
+
+// RenamingAfter returns the first migration after entry seq that renamed states, or nil. h may be nil.
+func (h *History) RenamingAfter(seq int64) *journal.Entry {
+	return h.firstRecord(func(e *journal.Entry) bool { return e.Seq > seq && e.Migration != nil && len(e.Migration.States) > 0 })
+}
+
+// StepStartBefore returns the last entry before seq that started the step's timer, or nil. h may be nil.
+func (h *History) StepStartBefore(seq int64) *journal.Entry {
+	return h.lastRecord(func(e *journal.Entry) bool { return e.Seq < seq && e.Starts(sla.StepTimer) })
+}
+
+// WasApplied reports whether answer records the answer of an office that did some of the case's steps, and a later
+// entry has made the transition that the office chose. Both have the same reason and documents. h may be nil.
+func (h *History) WasApplied(answer *journal.Entry) bool {
+	if !answer.Child.IsSteps {
+		return false
+	}
+	// Skip corrections: the office may correct its answer while a suspended case has yet to make the transition.
+	next := h.firstRecord(func(e *journal.Entry) bool {
+		return e.Seq > answer.Seq && e.Child.ID == answer.Child.ID && e.Kind != journal.Corrected
+	})
+	return next != nil && next.Kind == journal.Moved
+}
+
+// ValuesBefore returns the field values that the case had just before entry seq. h may be nil.
+func (h *History) ValuesBefore(seq int64) []journal.FieldValue {
+	var before casefile.Case
+	for _, e := range h.Written() {
+		// The values are only for display, so if the replay fails, use those found so far.
+		if e.Seq >= seq || casefile.Apply(&before, e.Recorded) != nil {
+			break
+		}
+	}
+	return before.Data
+}
+
+// CalendarOf returns the version of the calendar from which a timer's due date was calculated. For an active timer,
+// this is the case's current calendar. For a stopped timer, it is the calendar in use when the timer stopped, or when a
+// later correction last recalculated the due date.
+func (h *History) CalendarOf(t *sla.Timer) *calendar.Calendar {
+	if t.Active { // active timers are recomputed whenever the calendar is corrected
+		return h.ConfigLog.Calendar(h.Case.Calendar)
+	}
+
+	// Look for the latest change that stopped the timer or produced its present due date. A timer can run several
+	// times, so a correction may concern an earlier run instead. Migrations are ignored, because they keep the limit
+	// and due date of a stopped timer.
+	setsDue := func(change sla.Change) bool {
+		if change.Timer != t.Name {
+			return false
+		}
+		switch change.Kind {
+		case sla.Stop:
+			return true
+		// The time of receipt was corrected. For a restarted timer, this counts only if the due date moved.
+		case sla.Backdate:
+			isCounted := t.Run == 1 || !change.Due.Equal(change.OldDue)
+			return isCounted && change.Due.Equal(t.Due)
+		case sla.Recalculate:
+			return change.Run == t.Run && change.Due.Equal(t.Due)
+		}
+		return false
+	}
+
+	if e := h.lastRecord(func(e *journal.Entry) bool { return slices.ContainsFunc(e.TimerChanges, setsDue) }); e != nil {
+		return h.ConfigLog.Calendar(e.Calendar)
+	}
+	// No entry stopped the timer. For example, it may have been copied, already stopped, from a case that this case
+	// replaces. The case's current calendar is then the best guess.
+	return h.ConfigLog.Calendar(h.Case.Calendar)
+}
+
+// HasKeptDueAtReceipt reports whether a stopped timer kept its due date when the case's time of receipt was corrected.
+//
+// If days off have been added to the calendar since the timer stopped, recalculating can give a later date than t.Due.
+// The timer keeps t.Due anyway, because backdating a receipt never postpones a due date. The caller uses the result to
+// explain this mismatch.
+func (h *History) HasKeptDueAtReceipt(t *sla.Timer) bool {
+	keepsDue := func(change sla.Change) bool {
+		return change.Timer == t.Name && change.Kind == sla.Backdate && change.OldDue.Equal(t.Due)
+	}
+	hasSuchChange := func(e *journal.Entry) bool { return slices.ContainsFunc(e.TimerChanges, keepsDue) }
+	return !t.Active && h.lastRecord(hasSuchChange) != nil
+}
+
+// AskingEntry returns the entry in which a parent case asked another office for its opinion, or nil if there is none.
+// It takes the parent's journal, and the child case (request) in which the office answers.
+//
+// The engine can redirect a request automatically, for example after a district declines it. AskingEntry then returns
+// the entry of the original request, which holds the officer's question.
+func AskingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry {
+	byName := map[string]*journal.Entry{}
+	for i := range entries {
+		entry := &entries[i]
+		isSentAgain := entry.Kind == journal.ChildEnded ||
+			(entry.Event == journal.EventRequestAsk && !entry.ByOfficer())
+
+		for _, made := range entry.ChildRequests {
+			if !isSentAgain || byName[made.Name] == nil {
+				byName[made.Name] = entry
+			}
+			// Compare the district too, because after a restore the same id may have been reused for a request to
+			// another district.
+			if made.ID == request.ID && made.District == request.District {
+				return byName[made.Name]
+			}
+		}
+	}
+	return nil
+}
+
+// StatesEntered returns the states that the case with the given journal has ever entered. A migration may rename
+// states, so the names are those of the case's current version.
+func StatesEntered(entries []journal.Entry) (states []string) {
+	for i := range entries {
+		if migration := entries[i].Migration; migration != nil {
+			for j, name := range states {
+				states[j] = migration.States.Rename(name)
+			}
+		}
+		states = append(states, entries[i].To)
+	}
+	return states
+}
