@@ -12,25 +12,34 @@ package mail
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	netmail "net/mail"
 	"net/netip"
 	"net/url"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view/outbound"
 )
 
-// timeout is how long to wait for the SMTP server at each step of sending a message.
-const timeout = 15 * time.Second
+const (
+	// connectTimeout limits the wait for a network connection, and for the reply to QUIT.
+	connectTimeout = 15 * time.Second
+	// commandTimeout limits the wait for the server's greeting, and then for its replies up to the message's text.
+	commandTimeout = 5 * time.Minute
+	// finalReplyTimeout limits the wait for the reply to a complete message (RFC 5321, section 4.5.3.2.6). The server
+	// may already have accepted the message, so giving up earlier would send a second copy.
+	finalReplyTimeout = 10 * time.Minute
+)
 
 // Errors that [NewSender] returns for an invalid server URL or sender address. They do not include the invalid text,
 // because a server URL may contain a password.
@@ -45,6 +54,10 @@ type Sender struct {
 	host    string
 	options []mail.Option
 	from    netmail.Address
+	// dial opens a network connection, which is encrypted from the start if the scheme is smtps.
+	dial mail.DialContextFunc
+	// lastAccepted is the recipient of the latest message that the server accepted, as a string.
+	lastAccepted atomic.Value
 }
 
 // NewSender returns a Sender for the given SMTP server. It validates its arguments, but does not connect.
@@ -52,12 +65,13 @@ type Sender struct {
 // The server parameter is a URL such as "smtp://user:password@host:587". Its scheme selects the encryption and the
 // default port:
 //
-//   - smtp (port 587) requires STARTTLS, except for localhost, where the messages cross no network and are not
-//     encrypted.
+//   - smtp (port 587) requires STARTTLS. For localhost, where the messages cross no network, STARTTLS is used only if
+//     the server offers it, and any certificate is accepted.
 //   - smtps (port 465) uses TLS from the start.
 //   - smtp+plain (port 25) is not encrypted, so it allows a password only for localhost.
 //
-// With TLS, the server's certificate is verified.
+// Apart from that exception, the server's certificate is verified. The Sender logs in with PLAIN or LOGIN if the server
+// offers either, and otherwise with SCRAM, NTLM or CRAM-MD5.
 //
 // The from parameter is the sender's address, such as "Ward <motcua@ward.example>". If it has no display name, the
 // district's name is used. The address's domain is also sent in the SMTP greeting, because many servers reject a bare
@@ -82,7 +96,11 @@ func NewSender(server, from string) (*Sender, error) {
 		return nil, ErrFrom
 	}
 
-	sender := &Sender{host: u.Hostname(), from: *address}
+	dialer := &net.Dialer{Timeout: connectTimeout}
+	sender := &Sender{host: u.Hostname(), from: *address, dial: dialer.DialContext}
+	if u.Scheme == "smtps" {
+		sender.dial = (&tls.Dialer{NetDialer: dialer}).DialContext
+	}
 	sender.options = append(options, mail.WithHELO(sender.domain()))
 	return sender, nil
 }
@@ -102,31 +120,34 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 		return nil, ErrServer
 	}
 
-	// A connection carries one message, so it needs no RSET to prepare it for another.
-	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}
+	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(commandTimeout)}
 
 	ip, _ := netip.ParseAddr(server.Hostname()) // a host name gives the zero address, which is not loopback
 	isLocal := server.Hostname() == "localhost" || ip.IsLoopback()
 	exposesPassword := server.User != nil && !isLocal // if the connection is not encrypted
-	auth := mail.SMTPAuthAutoDiscover
 	switch {
 	case server.Scheme == "smtps":
 		options = append(options, mail.WithSSL())
 	case server.Scheme == "smtp" && !isLocal:
 		options = append(options, mail.WithTLSPolicy(mail.TLSMandatory))
-	case server.Scheme == "smtp", server.Scheme == "smtp+plain" && !exposesPassword:
-		// With the scheme smtp, only a server on this machine reaches this branch, so the messages cross no network.
-		// Select PLAIN authentication explicitly, because automatic discovery does not choose it on an unencrypted
-		// connection.
+	case server.Scheme == "smtp":
+		// A server on this machine may demand STARTTLS before a login, but its certificate rarely names localhost.
+		anyCertificate := &tls.Config{InsecureSkipVerify: true}
+		options = append(options, mail.WithTLSPolicy(mail.TLSOpportunistic), mail.WithTLSConfig(anyCertificate))
+	case server.Scheme == "smtp+plain" && !exposesPassword:
 		options = append(options, mail.WithTLSPolicy(mail.NoTLS))
-		auth = mail.SMTPAuthPlainNoEnc
 	default: // an unknown scheme, or a password that would go to another machine in the clear
 		return nil, ErrServer
 	}
 
 	if user := server.User; user != nil {
+		// Prefer PLAIN and LOGIN, because many servers advertise other mechanisms that their accounts cannot use.
+		auth := mail.WithOpportunisticSMTPAuth(mail.SMTPAuthPlain, mail.SMTPAuthLogin)
+		if isLocal {
+			auth = mail.WithOpportunisticSMTPAuth(mail.SMTPAuthPlainNoEnc, mail.SMTPAuthLoginNoEnc)
+		}
 		password, _ := user.Password()
-		options = append(options, mail.WithSMTPAuth(auth), mail.WithUsername(user.Username()), mail.WithPassword(password))
+		options = append(options, auth, mail.WithUsername(user.Username()), mail.WithPassword(password))
 	}
 	return options, nil
 }
@@ -139,7 +160,7 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 //
 //   - *errs.RejectedError: the recipient's address is invalid, or the server has permanently refused this message.
 //   - *errs.UnreachableError: the server cannot be used at present, for any message.
-//   - Any other error: the server has temporarily refused only this message, or the client's options are invalid.
+//   - Any other error: the server has refused only this message, and may accept it later.
 //
 // To protect personal data, errors omit the recipient's address, and quote only the status codes from the server's
 // reply to a message.
@@ -149,32 +170,94 @@ func (s *Sender) SendNotification(ctx context.Context, notification outbound.Not
 		return err
 	}
 
-	client, err := mail.NewClient(s.host, s.options...)
+	to := message.GetTo()[0].Address
+	err = s.transaction(ctx, func(conn *smtp.Client) error { return transmit(conn, to, message) })
+	if err == nil {
+		s.lastAccepted.Store(to)
+		return nil
+	}
+
+	if reply, ok := errors.AsType[*refusal](err); ok {
+		return reply.classify(func() bool { return s.acceptsOthers(ctx, to, reply) })
+	}
+	return &errs.UnreachableError{Err: fmt.Errorf("cannot use the SMTP server: %w", err)}
+}
+
+// transaction connects to the server, logs in and names the sender. It then returns the result of send, and closes the
+// connection. Cancelling ctx interrupts it at any point.
+func (s *Sender) transaction(ctx context.Context, send func(*smtp.Client) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	// SMTP commands take no context, so closing the connection is the way to interrupt them.
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		socket, err := s.dial(ctx, network, address)
+		if err == nil {
+			context.AfterFunc(ctx, func() { _ = socket.Close() })
+		}
+		return socket, err
+	}
+	client, err := mail.NewClient(s.host, append([]mail.Option{mail.WithDialContextFunc(dial)}, s.options...)...)
 	if err != nil {
 		return err
 	}
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
-		return &errs.UnreachableError{Err: fmt.Errorf("cannot use the SMTP server: %w", err)}
+		return err
 	}
-	defer conn.Close()
-
-	// Sending takes no context, so closing the connection is the way to interrupt it.
-	stop := context.AfterFunc(ctx, func() { _ = conn.Text.Close() })
-	defer stop()
-	err = client.SendWithSMTPClient(conn, message)
-	if message.IsDelivered() { // ignore err, because a retry would deliver the message twice
+	defer func() { // ignore errors, because the message's fate is already decided
+		_ = conn.UpdateDeadline(connectTimeout)
 		_ = conn.Quit()
-		return nil
+	}()
+
+	if err := conn.Mail(path(s.from.Address)); err != nil {
+		return asRefusal(stepSender, err, "")
+	}
+	return send(conn)
+}
+
+// transmit sends message to the address to, in a transaction that has named its sender.
+func transmit(conn *smtp.Client, to string, message *mail.Msg) error {
+	if err := conn.Rcpt(path(to)); err != nil {
+		return asRefusal(stepRecipient, err, to)
+	}
+	text, err := conn.Data()
+	if err != nil {
+		return asRefusal(stepData, err, to)
+	}
+	if _, err := message.WriteTo(text); err != nil {
+		return err
 	}
 
-	if failure, ok := errors.AsType[*mail.SendError](err); ok {
-		return classify(failure, notification.To.Email)
+	if err := conn.UpdateDeadline(finalReplyTimeout); err != nil {
+		return err
 	}
-	// The library reports its failures as a SendError, so this is a safeguard. err is left out, as it may name the
-	// recipient.
-	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
+	return asRefusal(stepEnd, text.Close(), to)
 }
+
+// acceptsOthers reports whether the server, which has given reply to the recipient refused, would accept mail for
+// somebody else. It asks about the sender's own address and the last one that worked, and sends no message. It uses a
+// new connection, because some servers hang up after a refusal.
+func (s *Sender) acceptsOthers(ctx context.Context, refused string, reply *refusal) (accepts bool) {
+	last, _ := s.lastAccepted.Load().(string)
+	others := []string{s.from.Address, last}
+	// The sender may have no mailbox, but every domain has a postmaster (RFC 5321, section 4.5.1). Ask about that
+	// address only after "no such mailbox", because even a blocked client is often allowed to write to it.
+	if aboutAddress.MatchString(reply.status) {
+		others = append(others, "postmaster@"+s.domain())
+	}
+
+	_ = s.transaction(ctx, func(conn *smtp.Client) error { // after any failure, accepts stays false
+		for _, other := range others {
+			accepts = accepts || (other != "" && other != refused && conn.Rcpt(path(other)) == nil)
+		}
+		return nil
+	})
+	return accepts
+}
+
+// path returns address in angle brackets, as SMTP commands need it.
+func path(address string) string { return (&netmail.Address{Address: address}).String() }
 
 // compose builds the plain-text e-mail for a notification. It returns an *errs.RejectedError if the recipient's address
 // is invalid.
@@ -201,72 +284,4 @@ func (s *Sender) compose(notification outbound.Notification) (*mail.Msg, error) 
 	message.SetGenHeader(mail.HeaderContentLang, string(notification.Language))
 	message.SetBodyString(mail.TypeTextPlain, notification.Text)
 	return message, nil
-}
-
-var (
-	// enhancedCode extracts an RFC 3463 status code, such as 5.1.1, from an SMTP reply. Some servers send these codes
-	// without advertising the extension.
-	enhancedCode = regexp.MustCompile(`\b[45]\d\d[ -]"?([45]\.\d{1,3}\.\d{1,3})\b`)
-	// aboutAddress matches the RFC 3463 codes for an address that is invalid or does not exist. aboutMailbox matches
-	// the codes for a mailbox that cannot accept the message, for example because it is full.
-	aboutAddress = regexp.MustCompile(`^.\.(1\.([1-46]|10)|2\.1)$`)
-	aboutMailbox = regexp.MustCompile(`^.\.2\.[023]$`)
-	// aboutClient matches words in an SMTP reply which suggest that the server refuses this client, whoever the
-	// recipient is. It is used for replies without an RFC 3463 code.
-	aboutClient = regexp.MustCompile(`(?i)\s(relay|auth|sender|helo|ehlo)`)
-)
-
-// classify converts a failed SMTP send into an error that tells the engine whether to retry:
-//
-//   - A failure that would affect any message gives an *errs.UnreachableError.
-//   - A permanent failure of only this message or its recipient gives an *errs.RejectedError.
-//   - A temporary failure of only this message or its recipient gives a plain error.
-//
-// A rejected recipient does not always mean a bad address. Many servers also reject the recipient when the sender is at
-// fault, for example for not authenticating. The details of the reply therefore decide.
-func classify(failure *mail.SendError, recipient string) error {
-	code := failure.ErrorCode()
-	answer := strings.ReplaceAll(failure.Error(), recipient, "") // the patterns must not match within the address
-	status := enhancedStatus(answer)
-
-	// Only the replies to RCPT TO and to the end of DATA are taken to concern this particular message.
-	var isAboutAddress, isAboutMessage bool
-	switch failure.Reason {
-	case mail.ErrSMTPRcptTo:
-		// Prefer a detailed status such as 5.1.1. Without one, use the three-digit code, unless the reply's text blames
-		// the sender. Always treat 450 as a busy mailbox, because at worst the message is retried later.
-		goesByCode := status == "" && !aboutClient.MatchString(answer)
-		isUnknownMailbox := goesByCode && slices.Contains([]int{501, 550, 551, 553}, code)
-		isFullMailbox := goesByCode && (code == 452 || code == 552)
-		isBusyMailbox := code == 450
-		isAboutAddress = aboutAddress.MatchString(status) || isUnknownMailbox
-		isAboutMessage = aboutMailbox.MatchString(status) || isBusyMailbox || isFullMailbox
-	case mail.ErrSMTPDataClose:
-		// A refusal of the content concerns only this message, unless the server is gone or congested. Status X.4.5
-		// means that the mail system is congested, or that the sender's quota is used up.
-		isServerGone := code == 0 || code == 421 // no reply, or the server is closing the connection
-		isCongested := strings.HasSuffix(status, ".4.5")
-		isAboutAddress = aboutAddress.MatchString(status) // a server may check the recipient only at this point
-		isAboutMessage = !isServerGone && !isCongested
-	}
-
-	codes := strings.TrimSpace(fmt.Sprint(code, " ", status))
-	err := fmt.Errorf("the SMTP server failed at %s, with the code %s", failure.Reason, codes)
-	switch {
-	case !isAboutAddress && !isAboutMessage:
-		return &errs.UnreachableError{Err: err}
-	case code >= 500: // permanent
-		return &errs.RejectedError{Err: err, IsAddress: isAboutAddress}
-	}
-	return err
-}
-
-// enhancedStatus returns the RFC 3463 status code in an SMTP server's reply, such as "5.1.1" in "550 5.1.1 User
-// unknown". It returns "" if the reply has no such code, or only the uninformative code X.0.0.
-func enhancedStatus(answer string) string {
-	match := enhancedCode.FindStringSubmatch(answer)
-	if match == nil || strings.HasSuffix(match[1], ".0.0") {
-		return ""
-	}
-	return match[1]
 }

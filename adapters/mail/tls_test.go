@@ -71,3 +71,30 @@ func TestNothingIsSentToRemoteServerWithoutTLS(t *testing.T) {
 		}
 	}
 }
+
+// The server can check this account's password only with PLAIN or LOGIN, unless it offers neither.
+func TestLoginPrefersPlainAndLogin(t *testing.T) {
+	config := certified(t, remote, true)
+	for offer, want := range map[string]string{
+		"CRAM-MD5 LOGIN PLAIN":     "PLAIN",
+		"GSSAPI NTLM LOGIN":        "LOGIN",
+		"SCRAM-SHA-256 PLAIN NTLM": "PLAIN",
+		"XOAUTH2 CRAM-MD5":         "CRAM-MD5",
+	} {
+		server := scriptedServer(t, config, func(line string) string {
+			switch {
+			case strings.HasPrefix(line, "EHLO"):
+				return "250-hello\r\n250 AUTH " + offer
+			case strings.HasPrefix(line, "AUTH "+want):
+				return "235 welcome"
+			case strings.HasPrefix(line, "AUTH"):
+				return "535 5.7.8 authentication failed"
+			}
+			return ""
+		})
+		sender := senderFor(t, "smtps://motcua:secret@"+strings.Replace(server, "127.0.0.1", remote, 1))
+		if got := outcome(t.Context(), sender, "lan@home.example"); got != "sent" {
+			t.Errorf("offered %s: %s, want a login with %s", offer, got, want)
+		}
+	}
+}

@@ -113,8 +113,8 @@ func (c *Config) reaches(to outbound.Recipient) bool {
 // Sender delivers notifications, for example to a mail server or an SMS gateway. It must be safe for concurrent use.
 // Packages adapters/mail and adapters/httppost each provide an implementation.
 type Sender interface {
-	// SendNotification makes one attempt to send a notification. The context is cancelled after the engine's
-	// HandlerTimeout. The error decides what happens next:
+	// SendNotification makes one attempt to send a notification. The context is cancelled after 20 minutes for
+	// Config.Mail, and after the engine's HandlerTimeout for Config.Gateway. The error decides what happens next:
 	//
 	//   - An *errs.UnreachableError pauses the sender for all recipients.
 	//   - An *errs.RejectedError means that the notification is not retried.

@@ -28,9 +28,17 @@ const handlerGrace = time.Second
 // calls runtime.Goexit, or keeps running for too long after its context is done. CallHandler then never returns, and
 // delivery.Abandon continues the deliveries on another goroutine.
 func (e *Engine) CallHandler(
-	outer context.Context, name string, delivery subscription.Delivery, handle func(context.Context) error,
+	ctx context.Context, name string, delivery subscription.Delivery, handle func(context.Context) error,
+) error {
+	return e.CallHandlerWithin(ctx, e.Config.HandlerTimeout, name, delivery, handle)
+}
+
+// CallHandlerWithin is like [Engine.CallHandler], but uses the given timeout.
+func (e *Engine) CallHandlerWithin(
+	outer context.Context, timeout time.Duration, name string, delivery subscription.Delivery,
+	handle func(context.Context) error,
 ) (err error) {
-	ctx, cancel := context.WithTimeout(outer, e.Config.HandlerTimeout)
+	ctx, cancel := context.WithTimeout(outer, timeout)
 	defer cancel()
 	start := time.Now()
 
@@ -46,7 +54,7 @@ func (e *Engine) CallHandler(
 
 	stopWatching := context.AfterFunc(ctx, func() {
 		// Cap the grace period at the timeout, so that a stuck handler is abandoned within twice the timeout.
-		grace := min(handlerGrace, e.Config.HandlerTimeout)
+		grace := min(handlerGrace, timeout)
 		time.AfterFunc(grace, func() {
 			abandon(fmt.Errorf("the handler did not return: %w", ctx.Err()))
 		})
