@@ -88,11 +88,13 @@ func loginIn(idToken *oidc.IDToken, claim string) (string, error) {
 	}
 
 	login, _ := claims[claim].(string)
-	isVerified, _ := claims["email_verified"].(bool)
+	if login == "" {
+		return "", fmt.Errorf("the ID token has no claim %s", claim)
+	}
+
 	// Reject an unverified email, because a user could have entered somebody else's address at the provider.
-	isUnverifiedEmail := claim == "email" && !isVerified
-	if login == "" || isUnverifiedEmail {
-		return "", fmt.Errorf("claim %s is missing", claim)
+	if isVerified, _ := claims["email_verified"].(bool); claim == "email" && !isVerified {
+		return "", errors.New("the provider has not verified the e-mail address: the claim email_verified is not true")
 	}
 	return login, nil
 }

@@ -196,7 +196,7 @@ func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, wh
 func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
 	dummy := a.cost // the usual hashing parameters, but no Key, so no password matches
 
-	who, err := a.findByLogin(ctx, in.District, in.Login, true)
+	who, err := a.findByLogin(ctx, in.District, in.Login, true, asTyped)
 	if errors.Is(err, errs.ErrUnauthenticated) { // the login is unknown or ambiguous
 		return view.Identity{}, dummy, nil
 	}

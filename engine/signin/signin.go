@@ -132,20 +132,33 @@ func errUnauthenticated() error {
 
 // FindByLogin returns the officer who has the given login. Use it for a user whom an external identity provider has
 // authenticated. If district is "", all districts are searched. It returns ErrUnauthenticated if no single officer
-// matches.
+// matches. An e-mail address matches in any letter case.
 //
 // An officer who has no login is matched by ID, but only if the ID is an e-mail address. A plain ID such as "alice" is
 // not matched, because the identity provider may have given that name to a stranger.
 func (a *Access) FindByLogin(ctx context.Context, district, login string) (view.Identity, error) {
-	return a.findByLogin(ctx, district, login, strings.Contains(login, "@"))
+	isAddress := strings.Contains(login, "@")
+	// Try the exact spelling first, because two officers may have addresses that differ only in case.
+	who, err := a.findByLogin(ctx, district, login, isAddress, asTyped)
+	if isAddress && errors.Is(err, errs.ErrUnauthenticated) {
+		return a.findByLogin(ctx, district, login, true, organisation.FoldLogin)
+	}
+	return who, err
 }
 
+// asTyped makes findByLogin compare logins exactly. Passwords need that, because guesses are limited for each spelling.
+func asTyped(login string) string { return login }
+
 // findByLogin returns the officer who has the given login. It searches one district, or all districts if district is
-// "". It returns ErrUnauthenticated unless exactly one officer matches.
+// "". It returns ErrUnauthenticated unless exactly one officer matches. Logins are compared in the form that fold
+// returns.
 //
 // An officer may have an ID but no login. If mayBeID is true and the search by login fails, findByLogin searches the
 // IDs of such officers instead.
-func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (view.Identity, error) {
+func (a *Access) findByLogin(
+	ctx context.Context, district, login string, mayBeID bool, fold func(string) string,
+) (view.Identity, error) {
+	login = fold(login)
 	districtsByLogin := []string{district}
 	districtsByID := []string{district}
 	if district == "" {
@@ -156,10 +169,10 @@ func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeI
 		}
 	}
 
-	hasLogin := func(_ string, person organisation.Person) bool { return login != "" && person.Login == login }
+	hasLogin := func(_ string, person organisation.Person) bool { return login != "" && fold(person.Login) == login }
 	who, err := a.findOfficer(ctx, districtsByLogin, hasLogin)
 	if mayBeID && errors.Is(err, errs.ErrUnauthenticated) {
-		hasOnlyID := func(id string, person organisation.Person) bool { return person.Login == "" && id == login }
+		hasOnlyID := func(id string, person organisation.Person) bool { return person.Login == "" && fold(id) == login }
 		return a.findOfficer(ctx, districtsByID, hasOnlyID)
 	}
 	return who, err

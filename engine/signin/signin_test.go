@@ -169,6 +169,35 @@ roles: {auditor: front}
 	}
 }
 
+func TestFindByLoginMatchesEmailAddressInAnyCase(t *testing.T) {
+	o := newOffice(t)
+	o.load(`language: 1
+district: shire
+calendar: england
+units:
+  front:
+    title: Front
+    officers:
+      ann@shire.example: auditor
+      kim: {login: kim@shire.example, roles: [auditor]}
+      bob: {login: Bob.Lee@Shire.example, roles: [auditor]}
+      cy: {login: cyril, roles: [auditor]}
+roles: {auditor: front}
+`)
+	for login, want := range map[string]string{
+		"Ann@SHIRE.example":      "ann@shire.example",
+		"Kim@Shire.example":      "kim",
+		"bob.lee@shire.example":  "bob",
+		"BOB.LEE@shire.example":  "bob",
+		"\u212aim@shire.example": "", // begins with the Kelvin sign
+		"Cyril":                  "", // is no address
+	} {
+		if who, err := o.FindByLogin(t.Context(), "", login); who.Officer != want || (err == nil) != (want != "") {
+			t.Errorf("%s is %q, %v; want %q", login, who.Officer, err, want)
+		}
+	}
+}
+
 // Bob has no login, so an empty login must not be taken for his.
 func TestFindByLoginWithinDistrictRejectsEmptyLoginAndIDOfOfficerWhoHasLogin(t *testing.T) {
 	o := newOffice(t)

@@ -70,7 +70,7 @@ type Metadata struct {
 	// Runs lists every procedure that the district has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`
 	// Logins holds two-byte hashes of the officers' logins, or nil if they are unknown; see [Metadata.SetLogins].
-	Logins []byte `json:"logins,omitempty"`
+	Logins []byte `json:"login_hashes,omitempty"`
 }
 
 // Run names a procedure that a district runs, or has run in the past.
@@ -246,10 +246,10 @@ func (m *Metadata) MayHaveLogin(login string, isID bool) bool {
 }
 
 // loginMark returns the two-byte hash that stands for an officer's login in [Metadata.Logins]. An officer without a
-// login signs in with their id; in that case, pass the id and set isID. The upper 15 bits come from the string's
-// CRC-32, and the lowest bit is isID.
+// login signs in with their id; in that case, pass the id and set isID. The upper 15 bits come from the CRC-32 of
+// [organisation.FoldLogin], and the lowest bit is isID.
 func loginMark(login string, isID bool) [2]byte {
-	sum := uint16(crc32.ChecksumIEEE([]byte(login))) &^ 1
+	sum := uint16(crc32.ChecksumIEEE([]byte(organisation.FoldLogin(login)))) &^ 1
 	if isID {
 		sum |= 1
 	}

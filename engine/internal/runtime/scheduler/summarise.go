@@ -37,6 +37,11 @@ func (s *Scheduler) summarise(ctx context.Context, worker *districtWorker, now t
 		return err
 	}
 
+	// After an upgrade, the district's stored metadata may be incomplete too.
+	if worker.knownHead().Renewed < summary.EditionUpTo(0) {
+		s.districts.SaveMetadata(ctx, state)
+	}
+
 	var caseErrs concurrent.Errors
 	if err := s.summariseNewEntries(ctx, worker, state, now, &caseErrs); err != nil {
 		return errors.Join(caseErrs.Join(), err)

@@ -144,12 +144,13 @@ func (o *organisations) loginsInUse(
 }
 
 // signOnLogin returns the name by which single sign-on finds an officer, or "" if there is none. That is the officer's
-// login or, failing that, an id that is an e-mail address. Other ids are not unique across districts.
+// login or, failing that, an id that is an e-mail address. Other ids are not unique across districts. The result is
+// folded with [organisation.FoldLogin].
 func signOnLogin(id string, person organisation.Person) string {
 	if person.Login == "" && strings.Contains(id, "@") {
-		return id
+		return organisation.FoldLogin(id)
 	}
-	return person.Login
+	return organisation.FoldLogin(person.Login)
 }
 
 // checkDistinctLogins returns ErrInvalid if two of the people, who are keyed by officer id, would sign in under the
@@ -158,13 +159,14 @@ func checkDistinctLogins(people map[string]organisation.Person) error {
 	owners := map[string]string{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		login := people[id].Login
-		if owner, isTaken := owners[login]; isTaken {
-			return errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", owner, id, login))
-		}
 		if other, isID := people[login]; isID && other.Login == "" { // the other officer signs in with their id
 			return errLoginTaken(i18n.T("the officer “%s” already uses the login “%s”", cmp.Or(other.Name, login), login))
 		}
 
+		login = signOnLogin(id, people[id])
+		if owner, isTaken := owners[login]; isTaken {
+			return errLoginTaken(i18n.T("“%s” and “%s” have the same login “%s”", owner, id, login))
+		}
 		if login != "" {
 			owners[login] = id
 		}

@@ -304,6 +304,7 @@ roles: {administrator: top, auditor: top}
 		}
 
 		wantRefused("as a login", ErrOf(loadAs(n.City, "ward", "gam", asLogin)))
+		wantRefused("in capitals", ErrOf(loadAs(n.City, "ward", "gam", Replaced(asLogin, lan, "Lan@Tinh.example"))))
 		wantRefused("as an id", ErrOf(loadAs(n.City, "ward", "gam", asID)))
 
 		// The id is harmless while its officer has a login.
