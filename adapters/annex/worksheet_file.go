@@ -26,8 +26,7 @@ func (w *Worksheet) File(name string, lang i18n.Lang) ([]byte, error) {
 	case ".xlsx":
 		return w.workbook(lang)
 	case ".csv":
-		// Add a byte order mark, because otherwise Excel does not recognise the text as UTF-8.
-		return append([]byte("\ufeff"), w.csv()...), nil
+		return append([]byte(render.ByteOrderMark), w.csv()...), nil
 	}
 	return nil, i18n.NewError("the name of the worksheet must end in .xlsx or .csv")
 }

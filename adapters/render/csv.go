@@ -7,6 +7,10 @@ import (
 	"strings"
 )
 
+// ByteOrderMark begins every CSV file that motcua exports. Without it, Excel does not recognise the text as UTF-8, and
+// garbles Vietnamese letters.
+const ByteOrderMark = "\ufeff"
+
 // CSV is a CSV writer whose output is safe to open in a spreadsheet program. It escapes any text that could be run as a
 // formula (CSV injection). Every CSV file that motcua exports is written with it.
 type CSV struct{ w *csv.Writer }

@@ -19,13 +19,16 @@ var reportColumns = []string{
 	"number", "answer", "as_of",
 }
 
-// ReportCSV writes a report as CSV, for other programs to read. The first column says which kind of record each row
+// ReportCSV writes a report as CSV, after a [ByteOrderMark]. The first column says which kind of record each row
 // holds. There is a row for each finding, for each value of a statistic, and for each case's time breakdown if the
 // query asked for breakdowns.
 //
 // The column headings are the same in every language. Times are in RFC 3339 format, and durations are seconds of
 // working time. ReportCSV fails only if writing to out fails.
 func ReportCSV(out io.Writer, r report.Report) error {
+	if _, err := io.WriteString(out, ByteOrderMark); err != nil {
+		return err
+	}
 	w := NewCSV(out)
 	_ = w.Write(reportColumns...) // Flush reports any write error at the end
 

@@ -64,7 +64,7 @@ func (t *CaseTable) AddRow(rule int, row CaseRow) error {
 // Write writes the table to w as CSV. Call it after the analysis has added all rows, and pass the result of that
 // analysis. If the result has no statistics about units, only the header is written.
 func (t *CaseTable) Write(w io.Writer, figures *Figures) error {
-	if _, err := io.WriteString(w, caseTableHeader); err != nil {
+	if _, err := io.WriteString(w, render.ByteOrderMark+caseTableHeader); err != nil {
 		return err
 	}
 	// There are no statistics about units if the log does not say which unit handled each event. The buffered rows are
