@@ -9,6 +9,7 @@
 #   ./test.sh province    a browser test from an empty folder to a rollout, with 130 wards instead of 5
 #   ./test.sh nodes       many nodes on one database, with an hour of injected faults instead of one round (MOTCUA_NODES_TIME); also checks that planted bugs are found
 #   ./test.sh scripts     every command-line test script on PostgreSQL too, instead of eight
+#   ./test.sh postgres    the store, upgrades and the commands on PostgreSQL 15 and 18, or on the versions that you name after it; needs micromamba
 #   ./test.sh citus       the Citus tests, on a coordinator and two workers; needs Citus installed, or a cluster in MOTCUA_TEST_CITUS_DSN
 #   ./test.sh failover    the commands of the province guide on five containers, with a failover, a switchover and a restore; needs root or sudo
 #   ./test.sh bucket      attachments in an S3 bucket, on SeaweedFS; needs weed on the PATH, or micromamba to install it
@@ -99,6 +100,22 @@ scripts() {
   install_postgres
   say "all scripts on PostgreSQL"
   MOTCUA_SCRIPTS=all run_tests -run ScriptsOnPostgres ./cmd/motcua
+}
+
+# postgres [VERSION...] tests the oldest and the newest supported version, also with an owner who is no superuser.
+postgres() {
+  local version versions=("$@")
+  [ $# != 0 ] || versions=(15 18)
+  install_postgres # for pgbouncer, and for the user postgres, as whom root starts the servers
+  for version in "${versions[@]}"; do
+    # Install outside .cache, which the user postgres may be unable to read.
+    micromamba create --quiet --yes --root-prefix "$cache/mamba" --prefix "$scratch/postgres-$version" --channel conda-forge "postgresql=$version" ||
+      untested "PostgreSQL $version: micromamba cannot install it"
+    export MOTCUA_TEST_POSTGRES_BIN=$scratch/postgres-$version/bin GOTESTSUM_FORMAT=pkgname
+    say "$("$MOTCUA_TEST_POSTGRES_BIN/postgres" --version)"
+    run_tests -p 1 ./adapters/postgres ./engine/internal/test/upgrade
+    run_tests -run 'Postgre|Privilege' ./cmd/motcua
+  done
 }
 
 citus() {

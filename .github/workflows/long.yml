@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        word: [sim, fuzz, crash, nodes, race, cities, checkpoints, scripts, province, bucket, otel, failover, citus, bench]
+        word: [sim, fuzz, crash, nodes, race, cities, checkpoints, scripts, postgres, province, bucket, otel, failover, citus, bench]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: 1.26.x
-      - if: matrix.word == 'bucket'
+      - if: matrix.word == 'bucket' || matrix.word == 'postgres'
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.word == 'failover'
         name: Install the keys that sign Debian's packages

@@ -5,10 +5,8 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 	"io"
 	"net"
-	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -17,8 +15,6 @@ import (
 	"time"
 
 	"github.com/lib/pq"
-
-	"github.com/motcua/motcua/engine/store"
 )
 
 // Timeouts for a database session. The server enforces lockTimeout and statementTimeout. They are shorter than the
@@ -84,16 +80,14 @@ func (c Config) connector(timeout time.Duration) (*connector, error) {
 func newConnector(rawURL string, timeout time.Duration, setup string) (*connector, error) {
 	dsn, err := completeURL(rawURL)
 	if err != nil {
-		return nil, err
+		return nil, &URLError{err}
 	}
 	hosts, err := splitHosts(dsn, timeout)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", store.ErrInvalid, err)
+		return nil, &URLError{err}
 	}
 	return &connector{hosts: hosts, primary: newPrimary(), setup: setup}, nil
 }
-
-var errNotPostgresURL = fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 
 // completeURL returns a postgres:// URL with the connection parameters that the store needs. It fails for any other
 // kind of URL.
@@ -102,12 +96,9 @@ var errNotPostgresURL = fmt.Errorf("%w: the database address must start with pos
 // otherwise to disable. If the URL lists several hosts, the default is to use a host that accepts writes.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
-	parsed, err := url.Parse(rawURL)
+	parsed, err := parseURL(rawURL)
 	if err != nil {
-		return "", errNotPostgresURL // hide err: it quotes the URL, which may contain a password
-	}
-	if parsed.Scheme != "postgres" && parsed.Scheme != "postgresql" {
-		return "", errNotPostgresURL
+		return "", err
 	}
 
 	params := parsed.Query()

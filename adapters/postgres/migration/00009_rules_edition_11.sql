@@ -5,7 +5,23 @@
 -- Later migrations need neither step; see functions.sql.
 
 -- +goose Up
--- The functions come first, because Citus refuses to change one after a statement that ran on several shards at once.
+-- From PostgreSQL 16, the creator of a role becomes a member who may grant the role, but may not switch to it. The first
+-- migration took that membership for enough.
+-- +goose StatementBegin
+do $$
+begin
+    if current_setting('server_version_num')::integer >= 160000 then
+        if not pg_has_role('motcua_app', 'set') then
+            grant motcua_app to current_user with set true;
+        end if;
+    end if;
+exception when unique_violation then
+    null; -- another database was faster
+end
+$$;
+-- +goose StatementEnd
+
+-- The functions come before the tables, because Citus refuses to change one after a statement that ran on several shards at once.
 -- +goose StatementBegin
 do $$
 declare

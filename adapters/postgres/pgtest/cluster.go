@@ -125,10 +125,14 @@ func newCluster(bin string, lines []string, program string, args ...string) (*Cl
 	return cluster, cluster.Start()
 }
 
-// findBinaries returns the directory that holds the PostgreSQL server programs. It prefers the newest version under
-// /usr/lib/postgresql, where Debian installs them, and otherwise looks for initdb on the PATH. It returns ErrMissing if
-// it finds neither.
+// findBinaries returns the directory that holds the PostgreSQL server programs. Unless [EnvBin] names one, it
+// prefers the newest version under /usr/lib/postgresql, where Debian installs them, and otherwise looks for initdb on
+// the PATH. It returns ErrMissing if it finds neither.
 func findBinaries() (string, error) {
+	if bin := os.Getenv(EnvBin); bin != "" {
+		return bin, nil
+	}
+
 	// Debian does not put the server's programs on the PATH.
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil {

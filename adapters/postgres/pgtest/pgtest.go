@@ -39,6 +39,10 @@ const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 // non-empty value allows it, and so does the build tag "full".
 const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
+// EnvBin is the name of the environment variable that chooses a version of PostgreSQL for the servers that tests start.
+// It holds the absolute path of the directory with that version's programs.
+const EnvBin = "MOTCUA_TEST_POSTGRES_BIN"
+
 // shared is the server that [Start] uses for all tests of the process.
 var shared struct {
 	once    sync.Once

@@ -199,6 +199,9 @@ func openError(db string, mode OpenMode, err error) error {
 	if edition, ok := errors.AsType[*store.EditionError](err); ok {
 		return incompatibleError(name, edition)
 	}
+	if invalid, ok := errors.AsType[*postgres.URLError](err); ok {
+		return BadInput("%q is not a valid URL: %v", name, i18n.ErrorText(invalid.Reason))
+	}
 
 	switch {
 	// Check this before ErrMissing, which it also matches. The advice differs, because motcua creates only the tables
@@ -216,8 +219,6 @@ func openError(db string, mode OpenMode, err error) error {
 		return BadInput("%q is an audit copy without personal values, and is read-only", name)
 	case errors.Is(err, store.ErrNotVirtual):
 		return BadInput("%q already contains data that was recorded with the real clock; a virtual clock needs a new database", name)
-	case errors.Is(err, store.ErrInvalid):
-		return BadInput("%q is not a valid URL; expected one like postgres://motcua@localhost/motcua", name)
 	case errors.Is(err, store.ErrNewer):
 		return BadInput("%q was written by a newer version of motcua; upgrade the program", name)
 	case errors.Is(err, store.ErrOlder):

@@ -25,6 +25,11 @@ func Redact(db string) string {
 		return "postgres://…" // the password cannot be located here either
 	}
 
+	// An unescaped "#", "/" or "?" in the password makes the rest of it look like another part of the URL.
+	if strings.Contains(db, "#") || strings.Contains(address.Path+address.RawQuery, "@") {
+		return "postgres://…"
+	}
+
 	query, err := url.ParseQuery(address.RawQuery)
 	if err != nil {
 		return "postgres://…" // the parameter that could not be parsed may be a password
