@@ -80,7 +80,8 @@ var operationDescriptions = map[string]string{
 	"webhook-list": "While a receiver is failing, the cases that have events for it are parked, and their events are retried until it recovers. " +
 		"If the receiver responds with 400, 409, 413 or 422, the event is rejected and is retried only on request. " +
 		"The exception is `district.epoch`, which cannot be rejected: the webhook is paused until the receiver accepts it.",
-	"webhook-change": "The webhook keeps its position, and undelivered events are posted at once. The caller becomes the webhook's author, which ends any suspension.",
+	"webhook-change": "The webhook keeps its position, and undelivered events are posted at once. The caller becomes the webhook's author, which ends any suspension. " +
+		"After a change of secret, posts are signed with the old secret too for 24 hours.",
 	"webhook-remove": "The response lists the remaining webhooks, and says how many undelivered events were discarded. To keep those events, change the webhook instead.",
 	"webhook-retry":  "Parked and rejected events are retried within about a second. The response lists the webhooks as they were before the retry.",
 

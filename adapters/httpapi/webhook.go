@@ -83,12 +83,15 @@ func describeWebhooks(api *huma.OpenAPI) {
 			Parameters: []*huma.Param{
 				header("webhook-id", "The id of the event, which is the same at every delivery"),
 				header("webhook-timestamp", "When the request was sent, in seconds since 1970"),
-				header("webhook-signature", "The signature of the request, according to Standard Webhooks"),
+				header("webhook-signature", "One signature for each secret in use, according to Standard Webhooks"),
 			},
 			RequestBody: &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{
 				"application/json": {Schema: api.Components.Schemas.Schema(body, true, "")},
 			}},
-			Responses: map[string]*huma.Response{"2XX": {Description: "The event is delivered"}},
+			Responses: map[string]*huma.Response{
+				"2XX": {Description: "The event is delivered"},
+				"410": {Description: "The webhook stops until an administrator retries or changes it"},
+			},
 		}}
 	}
 

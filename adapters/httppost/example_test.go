@@ -22,7 +22,7 @@ func Example() {
 
 	send := func(sender *httppost.Sender) error {
 		const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
-		return sender.Send(context.Background(), receiver.URL, secret, "message_1", []byte(`{"type":"ping"}`))
+		return sender.Send(context.Background(), receiver.URL, []string{secret}, "message_1", []byte(`{"type":"ping"}`))
 	}
 
 	// By default, no internal address is allowed.

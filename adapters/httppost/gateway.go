@@ -36,5 +36,5 @@ func (g *Gateway) SendNotification(ctx context.Context, n outbound.Notification)
 	if err != nil {
 		return err
 	}
-	return g.sender.Send(ctx, g.address, g.secret, n.ID, body)
+	return g.sender.Send(ctx, g.address, []string{g.secret}, n.ID, body)
 }

@@ -194,18 +194,18 @@ func (s *Sender) Check(address string) error {
 // Send makes one attempt to post a signed JSON body to a URL. It succeeds only if the receiver responds with a 2xx
 // status within 15 seconds. It does not follow redirects.
 //
-// The id parameter identifies the message. It must be the same in every attempt, and must not contain a dot. The secret
-// is "whsec_" followed by the signing key in base64.
+// The id parameter identifies the message. It must be the same in every attempt, and must not contain a dot. The post
+// has one signature for each of secrets. A secret is "whsec_" followed by the signing key in base64.
 //
 // The error tells the caller whether to retry:
 //
 //   - An *errs.RejectedError means that the receiver refused this message, with status 400, 409, 413 or 422.
 //   - An *errs.UnreachableError reports any other failure to post, with the receiver's Retry-After if there is one. It
-//     matches [ErrInternal] or [ErrPlain] if the destination is forbidden.
-//   - Any other error means that the secret or the URL is malformed, and nothing was sent.
+//     matches [ErrInternal] or [ErrPlain] if the destination is forbidden, and has IsGone set for status 410.
+//   - Any other error means that a secret or the URL is malformed, and nothing was sent.
 //
 // Errors never quote the response body, or the URL's path and query, which may be secret.
-func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
+func (s *Sender) Send(ctx context.Context, address string, secrets []string, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
@@ -217,13 +217,11 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 		return errAddress
 	}
 
-	key, err := parseSecret(secret)
-	if err != nil {
-		return err
-	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "motcua")
-	addSignature(req.Header, key, id, body)
+	if err := addSignatures(req.Header, secrets, id, body); err != nil {
+		return err
+	}
 
 	transport, err := s.transportFor(req)
 	if err != nil {
@@ -244,21 +242,30 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	return statusError(response)
 }
 
-// addSignature signs a message with key according to the Standard Webhooks specification. It sets the headers for the
-// message's ID, the current time and the HMAC-SHA256 signature.
-func addSignature(header http.Header, key []byte, id string, body []byte) {
+// addSignatures signs a message with each of secrets according to the Standard Webhooks specification. It sets the
+// headers for the message's ID, the current time and the HMAC-SHA256 signatures.
+func addSignatures(header http.Header, secrets []string, id string, body []byte) error {
 	now := strconv.FormatInt(time.Now().Unix(), 10)
-	mac := hmac.New(sha256.New, key)
-	fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
+	var signatures []string
+	for _, secret := range secrets {
+		key, err := parseSecret(secret)
+		if err != nil {
+			return err
+		}
+		mac := hmac.New(sha256.New, key)
+		fmt.Fprintf(mac, "%s.%s.%s", id, now, body)
+		signatures = append(signatures, "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
+	}
 
 	header.Set("Webhook-Id", id)
 	header.Set("Webhook-Timestamp", now)
-	header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
+	header.Set("Webhook-Signature", strings.Join(signatures, " "))
+	return nil
 }
 
 // statusError converts the status of a webhook receiver's response into an error, or nil for 2xx. A status that blames
 // the message itself gives a RejectedError, which is not retried automatically. Any other status gives an
-// UnreachableError, which is retried.
+// UnreachableError.
 func statusError(response *http.Response) error {
 	if response.StatusCode/100 == 2 {
 		return nil
@@ -269,7 +276,11 @@ func statusError(response *http.Response) error {
 	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
 		return &errs.RejectedError{Err: err}
 	}
-	return &errs.UnreachableError{Err: err, RetryAfter: retryAfter(response.Header.Get("Retry-After"))}
+	return &errs.UnreachableError{
+		Err:        err,
+		RetryAfter: retryAfter(response.Header.Get("Retry-After")),
+		IsGone:     response.StatusCode == http.StatusGone,
+	}
 }
 
 // retryAfter returns the delay that a Retry-After header asks for. The header may be a number of seconds or a date. The

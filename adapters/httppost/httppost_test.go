@@ -37,11 +37,31 @@ func TestStandardWebhooksLibraryAcceptsSignature(t *testing.T) {
 	}))
 	defer receiver.Close()
 	s, body := NewSender(loopback), []byte(`{"title": "Một cửa %s"}`)
-	if err := s.Send(t.Context(), receiver.URL, secret, "ward_1", body); err != nil {
+	if err := s.Send(t.Context(), receiver.URL, []string{secret}, "ward_1", body); err != nil {
 		t.Error(err)
 	}
-	if err := s.Send(t.Context(), receiver.URL, "whsec_AAAA", "ward_1", body); err == nil || err.Error() != "the receiver answered 401 Unauthorized" {
+	if err := s.Send(t.Context(), receiver.URL, []string{"whsec_AAAA"}, "ward_1", body); err == nil || err.Error() != "the receiver answered 401 Unauthorized" {
 		t.Errorf("with another secret: %v", err)
+	}
+}
+
+func TestReceiverWithEitherSecretAcceptsPostAndCanAnswerGone(t *testing.T) {
+	secrets := []string{"whsec_bmV3IHNlY3JldA==", secret}
+	for _, known := range secrets {
+		verifier, err := standardwebhooks.NewWebhook(known)
+		if err != nil {
+			t.Fatal(err)
+		}
+		receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if body, _ := io.ReadAll(r.Body); verifier.Verify(body, r.Header) == nil {
+				w.WriteHeader(http.StatusGone)
+			}
+		}))
+		err = NewSender(loopback).Send(t.Context(), receiver.URL, secrets, "ward_1", []byte("{}"))
+		if unreachable, ok := errors.AsType[*errs.UnreachableError](err); !ok || !unreachable.IsGone {
+			t.Errorf("a receiver with %s: %v, want IsGone, which it answers to a valid signature", known, err)
+		}
+		receiver.Close()
 	}
 }
 
@@ -69,7 +89,7 @@ func TestSenderRejectsPrivateAddressesOutsideAllowlistAndPlainHTTPToPublicOnes(t
 			t.Errorf("Check(%q) = %v, want %v", address, err, want)
 		}
 	}
-	if err := s.Send(t.Context(), "http://8.8.8.8/", secret, "1", nil); !errors.Is(err, ErrPlain) {
+	if err := s.Send(t.Context(), "http://8.8.8.8/", []string{secret}, "1", nil); !errors.Is(err, ErrPlain) {
 		t.Errorf("HTTP to a public address: %v", err)
 	}
 }
@@ -112,7 +132,7 @@ func TestDNSNamesAndRedirectsCannotReachPrivateAddresses(t *testing.T) {
 	address.Store([4]byte{127, 0, 0, 1})
 	resolveAllNames(t, func() [4]byte { return address.Load().([4]byte) })
 	named := strings.Replace(receiver.URL, "127.0.0.1", "hooks.example", 1)
-	send := func(s *Sender, to string) error { return s.Send(t.Context(), to, secret, "1", nil) }
+	send := func(s *Sender, to string) error { return s.Send(t.Context(), to, []string{secret}, "1", nil) }
 
 	if err := send(NewSender(nil), named); !errors.Is(err, ErrInternal) || calls.Load() != 0 {
 		t.Errorf("a name of this machine: %v", err)
@@ -142,7 +162,7 @@ func TestSendClassifiesStatusAsRejectedOrRetryable(t *testing.T) {
 	}))
 	defer receiver.Close()
 	send := func(query string) error {
-		return NewSender(loopback).Send(t.Context(), receiver.URL+"?status="+query, secret, "1", nil)
+		return NewSender(loopback).Send(t.Context(), receiver.URL+"?status="+query, []string{secret}, "1", nil)
 	}
 	if _, ok := errors.AsType[*errs.RejectedError](send("422")); !ok {
 		t.Error("422 is no rejection")
@@ -186,7 +206,7 @@ func TestSendThroughProxyRefusesHostThatResolvesToPrivateAddress(t *testing.T) {
 	s := NewSender(nil)
 	s.proxyFor = func(*http.Request) (*url.URL, error) { return url.Parse(proxy.URL) }
 	s.proxied.TLSClientConfig = receiver.Client().Transport.(*http.Transport).TLSClientConfig
-	send := func(to string) error { return s.Send(t.Context(), to, secret, "1", nil) }
+	send := func(to string) error { return s.Send(t.Context(), to, []string{secret}, "1", nil) }
 
 	if err := send("https://example.com/"); err != nil || tunnels.Load() != 1 {
 		t.Errorf("a public name: %v", err)

@@ -52,6 +52,8 @@ func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 
 	if hook.IsSuspended {
 		p.Line("%s", p.Tr("webhook %s is suspended, because the person who added or changed it is no longer an administrator; to resume it under your own name, change the webhook and create a new secret", hook.ID))
+	} else if hook.IsStopped {
+		p.Line("%s", p.Tr("webhook %s has stopped, because its receiver answered 410 Gone; its events are kept until you retry, change or remove the webhook", hook.ID))
 	} else if failure := hook.Failure; failure != nil {
 		p.Line("%s", p.Tr("webhook %s has been unable to deliver a case's events since %s; next attempt at %s; last error: %s",
 			hook.ID, view.FormatTime(failure.Since, hook.Zone), view.FormatTime(failure.NextTry, hook.Zone), failure.Error))

@@ -95,7 +95,7 @@ func webhookChangeCmd(app *app) *cobra.Command {
 		Use:   "change ID",
 		Short: app.Tr("Change a webhook's URL or secret without losing events"),
 		Long: app.Tr("Change a webhook's URL or secret. The webhook keeps its position in the district log, and " +
-			"undelivered events\nare posted at once. A new secret is printed only once.\n\nChanging a webhook, even " +
+			"undelivered events\nare posted at once. A new secret is printed only once. The old one also signs for 24 hours.\n\nChanging a webhook, even " +
 			"without flags, makes you its author and resumes the webhook if it was suspended."),
 		Example: "  motcua webhook change 0123456789ab --url https://new.portal.example/motcua\n  motcua webhook change 0123456789ab --new-secret",
 	}, func(ctx context.Context, s *session, id string) error {

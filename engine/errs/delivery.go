@@ -16,6 +16,9 @@ type UnreachableError struct {
 	Err error
 	// RetryAfter is the delay that the destination asked for, or 0. It can lengthen the pause, up to an hour.
 	RetryAfter time.Duration
+	// IsGone means that the receiver of a webhook wants no more events, as the HTTP status 410 says. The webhook then
+	// stops until an administrator retries or changes it. Other destinations are paused as usual.
+	IsGone bool
 }
 
 // Error returns the text of the cause.

@@ -30,15 +30,16 @@ type receiver struct {
 }
 
 type post struct {
-	url, secret string
-	Type        string
-	Data        view.Event
+	url     string
+	secrets []string
+	Type    string
+	Data    view.Event
 }
 
 func (*receiver) Check(string) error { return nil }
 
-func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) error {
-	p := post{url: url, secret: secret}
+func (r *receiver) Send(_ context.Context, url string, secrets []string, _ string, body []byte) error {
+	p := post{url: url, secrets: secrets}
 	err := json.Unmarshal(body, &p)
 	if r.attempts++; err == nil && r.answer != nil {
 		err = r.answer(p)
@@ -123,6 +124,65 @@ func TestDeliveryWaitsUntilRetryTimeGivenByReceiver(t *testing.T) {
 	}
 }
 
+func TestGoneStopsWebhookWithAlertUntilItIsRetriedOrChanged(t *testing.T) {
+	for name, resume := range map[string]func(webhook.Client, string) error{
+		"retry": func(hooks webhook.Client, id string) error { return hooks.Retry(t.Context(), id) },
+		"change": func(hooks webhook.Client, id string) error {
+			return ErrOf(hooks.Change(t.Context(), id, webhook.Change{URL: "https://new.example/"}))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := &receiver{answer: func(post) error { return &errs.UnreachableError{Err: errors.New("gone"), IsGone: true} }}
+			c := postingCity(t, VirtualCity(t).Store, r)
+			hook := addWebhook(c)
+			c.Open("")
+			if wait(c, time.Second); !listed(c).IsStopped || !isAlertDue(c, "delivery") {
+				t.Fatalf("the webhook is %+v, want it stopped with an alert at once", listed(c))
+			}
+
+			c = postingCity(t, c.Store, r) // another process knows that it has stopped
+			c.OpenNow()
+			if wait(c, 6*time.Hour); r.attempts != 1 || !isAlertDue(c, "delivery") {
+				t.Fatalf("%d attempts, want 1 and an alert", r.attempts)
+			}
+
+			r.answer = nil
+			Must(t, resume(webhook.For(c.Client), hook.ID))
+			wait(c, time.Second)
+			if r.take(t, "opened opened"); listed(c).IsStopped || isAlertDue(c, "delivery") {
+				t.Errorf("the webhook is %+v, want it running without an alert", listed(c))
+			}
+		})
+	}
+}
+
+func TestReplacedSecretSignsFor24Hours(t *testing.T) {
+	r := new(receiver)
+	c := postingCity(t, VirtualCity(t).Store, r)
+	first := addWebhook(c)
+	replace := func() string {
+		changed, err := webhook.For(c.Client).Change(t.Context(), first.ID, webhook.Change{NewSecret: true})
+		Must(t, err)
+		return changed.Secret
+	}
+	wantAfter := func(d time.Duration, want ...string) {
+		t.Helper()
+		wait(c, d)
+		c.OpenNow()
+		wait(c, time.Second)
+		if got := r.accepted[len(r.accepted)-1].secrets; !slices.Equal(got, want) {
+			t.Errorf("signed with %q, want %q", got, want)
+		}
+	}
+
+	second := replace()
+	wantAfter(23*time.Hour, second, first.Secret)
+	third := replace() // the receiver may still have only the first
+	wantAfter(59*time.Minute, third, first.Secret, second)
+	wantAfter(time.Minute, third, second)
+	wantAfter(23*time.Hour, third)
+}
+
 func TestOneEventThatBreaksAReceiverHoldsUpNoOther(t *testing.T) {
 	r := new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
@@ -172,7 +232,7 @@ func TestEditedWebhookKeepsPendingEventsAndRemovalReturnsNumberDropped(t *testin
 	Must(t, err)
 	r.answer = nil
 	wait(c, time.Second)
-	if p := r.take(t, "opened moved")[0]; p.url != "https://new.example/" || p.secret != changed.Secret || p.secret == hook.Secret {
+	if p := r.take(t, "opened moved")[0]; p.url != "https://new.example/" || p.secrets[0] != changed.Secret || changed.Secret == hook.Secret {
 		t.Errorf("posted %+v", p)
 	}
 

@@ -27,7 +27,8 @@
 // "district.epoch", whose data is a [view.NewEpoch], before any newer entry. The receiver cannot reject this post: the
 // webhook is paused until the post is accepted.
 //
-// The [Sender] signs each post with the webhook's secret.
+// The [Sender] signs each post with the webhook's secret. For 24 hours after a secret is replaced, it signs with the
+// old secret too.
 //
 // # When it is sent
 //
@@ -39,6 +40,9 @@
 // becomes a dead letter (is not retried automatically). [engine.Engine.On] describes these outcomes. Nothing is
 // discarded until the webhook is removed. [Client.List] shows the failures, and [Client.Retry] retries them
 // immediately.
+//
+// A webhook stops if its receiver answers 410 Gone, and administrators get an alert. Its events are kept until
+// [Client.Retry] or [Client.Change] resumes it.
 //
 // A webhook is suspended if the officer who last added or changed it has left, or is no longer an administrator. Its
 // events are kept, and are posted once an administrator takes the webhook over with [Client.Change].

@@ -19,7 +19,7 @@ type printer struct{}
 
 func (printer) Check(string) error { return nil }
 
-func (printer) Send(_ context.Context, url, _, _ string, body []byte) error {
+func (printer) Send(_ context.Context, url string, _ []string, _ string, body []byte) error {
 	var post struct {
 		Type      string
 		Timestamp time.Time

@@ -38,10 +38,10 @@ type Sender interface {
 	// Check returns an error if the Sender can tell, without connecting, that it would refuse to post to url.
 	// [Client.Add] and [Client.Change] call Check to validate a new URL.
 	Check(url string) error
-	// Send signs a JSON body with secret, and makes one attempt to post it to url. The id parameter identifies the
-	// event, and is the same in every attempt. The context is cancelled after the engine's HandlerTimeout.
+	// Send signs a JSON body with each of secrets, and makes one attempt to post it to url. The id parameter identifies
+	// the event, and is the same in every attempt. The context is cancelled after the engine's HandlerTimeout.
 	//
 	// An error has the same effect as an error from a handler; see [engine.Engine.On]. The error is stored, logged and
 	// shown to administrators.
-	Send(ctx context.Context, url, secret, id string, body []byte) error
+	Send(ctx context.Context, url string, secrets []string, id string, body []byte) error
 }

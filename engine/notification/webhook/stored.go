@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
@@ -13,7 +14,7 @@ import (
 const subscriptionPrefix = "webhook:"
 
 // storedWebhook is a webhook as stored in the table kv.Webhook. The fields district and id form the key, and the
-// exported fields form the JSON value. Only URL and Secret can change after the webhook is added.
+// exported fields form the JSON value. Only URL and the secrets can change after the webhook is added.
 type storedWebhook struct {
 	id, district string
 
@@ -24,6 +25,34 @@ type storedWebhook struct {
 	// when the webhook was added. A later merger does not extend the list, because the administrators of the other
 	// districts never chose this webhook.
 	Logs []string
+	// Replaced holds the secrets that Secret has replaced recently.
+	Replaced []replacedSecret `json:",omitempty"`
+}
+
+// secretOverlap is how long a replaced secret goes on signing posts, which gives the receiver time to switch.
+const secretOverlap = 24 * time.Hour
+
+type replacedSecret struct {
+	Secret string
+	Until  time.Time // when it stops signing
+}
+
+// replaceSecret gives the webhook a new secret, and forgets those whose overlap has ended.
+func (w *storedWebhook) replaceSecret(now time.Time) {
+	w.Replaced = slices.DeleteFunc(w.Replaced, func(old replacedSecret) bool { return !now.Before(old.Until) })
+	w.Replaced = append(w.Replaced, replacedSecret{w.Secret, now.Add(secretOverlap)})
+	w.Secret = newSecret()
+}
+
+// secrets returns the secrets that sign a post at the time now, beginning with the current one.
+func (w *storedWebhook) secrets(now time.Time) []string {
+	all := []string{w.Secret}
+	for _, old := range w.Replaced {
+		if now.Before(old.Until) {
+			all = append(all, old.Secret)
+		}
+	}
+	return all
 }
 
 // subscription returns the name of the subscription that delivers entries to the webhook.

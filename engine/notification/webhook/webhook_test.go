@@ -39,7 +39,7 @@ func (*postbox) Check(url string) error {
 	return nil
 }
 
-func (p *postbox) Send(ctx context.Context, _, _, id string, body []byte) error {
+func (p *postbox) Send(ctx context.Context, _ string, _ []string, id string, body []byte) error {
 	var m struct {
 		Type string
 		Data view.Event

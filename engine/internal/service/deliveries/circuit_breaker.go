@@ -38,7 +38,23 @@ type Pause struct {
 	Until time.Time
 	// Failures counts the consecutive failures. It is 0 if there is no pause.
 	Failures int
+	// IsStopped means that the pause lasts until [Service.Retry] ends it; see [ErrStopped].
+	IsStopped bool `json:",omitempty"`
 	subscription.Reason
+}
+
+// ErrStopped, as the cause of an *errs.UnreachableError, stops all deliveries to a destination until [Service.Retry] is
+// called. The messages are kept.
+var ErrStopped = i18n.NewError("the receiver answered 410 Gone, so nothing more is sent to it")
+
+// Stopped returns the set of the names of the destinations that were stopped by [ErrStopped].
+func (svc *Service) Stopped(ctx context.Context) (map[string]bool, error) {
+	pauses, err := kv.All[Pause](ctx, svc.districts.Store, kv.Pause, kv.WholeStore)
+	stopped := map[string]bool{}
+	for _, item := range pauses {
+		stopped[item.Name] = item.Value.IsStopped
+	}
+	return stopped, err
 }
 
 // IsCurrent reports whether a destination whose deliveries were paused should still be regarded as failing. It is true
@@ -83,6 +99,9 @@ func (svc *Service) Send(ctx context.Context, name string, send func() error) er
 			return err
 		}
 		pause = svc.pauseOf(ctx, name, dest) // the probe before this one may have extended or ended the pause
+		if pause.IsStopped {                 // no time ends the pause, so the message is merely postponed again then
+			pause.Until = now.Add(maxRetryAfter)
+		}
 		if pause.Until.After(now) {
 			return &subscription.PostponedError{Until: pause.Until, Reason: pause.Reason}
 		}
@@ -192,7 +211,10 @@ func (svc *Service) pause(
 	}
 	// The destination may ask for a longer pause. The limit keeps a wrong value from stopping deliveries for days.
 	pause.Until = calendar.Later(pause.Until, now.Add(min(retryAfter, maxRetryAfter)))
-	pause.Reason = subscription.ReasonOf(failure)
+	if !pause.IsStopped {
+		pause.Reason = subscription.ReasonOf(failure)
+		pause.IsStopped = errors.Is(failure, ErrStopped)
+	}
 
 	svc.setPause(ctx, name, dest, pause)
 	return &subscription.PostponedError{Until: pause.Until, Reason: pause.Reason, Err: failure}

@@ -150,7 +150,7 @@ const (
 )
 
 // Send records the posts to the ward's webhook, which must have its original address and secret.
-func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) error {
+func (r *receiver) Send(_ context.Context, url string, secrets []string, _ string, body []byte) error {
 	isTowns := url == rejectingURL || url == unreachableURL
 	switch {
 	case isTowns && r.refused == "":
@@ -160,7 +160,7 @@ func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) e
 	case url == unreachableURL:
 		return &errs.UnreachableError{Err: errors.New("connection refused")}
 	}
-	if url != webhookURL || fmt.Sprintf("%x", sha256.Sum256([]byte(secret))) != r.webhookSecret {
+	if url != webhookURL || fmt.Sprintf("%x", sha256.Sum256([]byte(secrets[0]))) != r.webhookSecret {
 		return errors.New("wrong address or secret")
 	}
 	var post struct{ Data view.Event }
