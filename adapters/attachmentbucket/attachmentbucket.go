@@ -26,6 +26,7 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -224,7 +225,7 @@ func (b *Bucket) Attach(ctx context.Context, name string) error {
 	return b.remove(ctx, b.markKey(name))
 }
 
-// Remove implements [store.Attachments]. It deletes the attachment permanently, including earlier versions in a
+// Remove implements [store.Attachments]. It deletes the attachment permanently, including all its versions in a
 // versioned bucket.
 func (b *Bucket) Remove(ctx context.Context, name string) error {
 	if err := store.CheckAttachmentName(name); err != nil {
@@ -236,26 +237,34 @@ func (b *Bucket) Remove(ctx context.Context, name string) error {
 	return b.remove(ctx, b.markKey(name))
 }
 
-// remove permanently deletes an object and its earlier versions. It deletes each version by ID, because a plain delete
-// in a versioned bucket would only hide the object. A missing object is not an error.
+// remove permanently deletes every version of an object, and its delete markers. A missing object is not an error.
+//
+// It lists the versions, because an object whose newest version is a delete marker appears not to exist. It deletes
+// each by ID, because a plain delete would only add such a marker. A bucket without versioning lists one version, with
+// the ID "null".
 func (b *Bucket) remove(ctx context.Context, key string) error {
-	for {
-		info, err := b.stat(ctx, key)
-		if errors.Is(err, store.ErrNotFound) {
-			return nil
+	// Finish the listing first, because each page continues from a version of the previous page.
+	var versions []string
+	options := minio.ListObjectsOptions{Prefix: key, Recursive: true, WithVersions: true}
+	for version := range b.client.ListObjectsIter(ctx, b.name, options) {
+		if version.Err != nil {
+			return unavailable(version.Err)
 		}
-		if err != nil {
-			return err
-		}
-
-		err = b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{VersionID: info.VersionID})
-		if err != nil {
-			return unavailable(err)
-		}
-		if info.VersionID == "" { // the bucket is not versioned
-			return nil
+		if version.Key == key {
+			versions = append(versions, version.VersionID)
 		}
 	}
+	if err := ctx.Err(); err != nil { // a cancelled listing ends early without an error
+		return unavailable(err)
+	}
+
+	// Delete the oldest first, so that an interruption does not uncover a version that a delete marker hid.
+	for _, id := range slices.Backward(versions) {
+		if err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{VersionID: id}); err != nil {
+			return unavailable(err)
+		}
+	}
+	return nil
 }
 
 // Unattached implements [store.Attachments]. It returns the names of the uploads that were stored before the given time
