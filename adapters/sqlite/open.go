@@ -105,6 +105,9 @@ func (s *Store) WasUpgraded() bool { return s.wasUpgraded }
 
 // open does the work of [Open], which wraps the error.
 func open(ctx context.Context, config Config) (*Store, error) {
+	named := config.Path
+	config.Path = RealPath(named)
+
 	if err := checkEditionUntouched(ctx, config); err != nil {
 		return nil, err
 	}
@@ -130,7 +133,11 @@ func open(ctx context.Context, config Config) (*Store, error) {
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
 
-	s := newStore(config.Path, config.Now)
+	// A writer watches the path as it was given, so that it also notices if a link is pointed at another file.
+	s := newStore(named, config.Now)
+	if config.Mode == ReadOnly {
+		s.path = config.Path
+	}
 	s.tempDir = tempDir
 	s.migrations = config.migrations
 	s.version = config.migrations.Count()
@@ -148,6 +155,15 @@ func open(ctx context.Context, config Config) (*Store, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// RealPath returns path with its symbolic links resolved. SQLite keeps a database's -wal and -shm files next to that
+// file, and not next to a link. If the file does not exist or cannot be reached, RealPath returns path unchanged.
+func RealPath(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	return path
 }
 
 // newStore returns a Store for the given path, without opening the file. The caller must set up the connections. The

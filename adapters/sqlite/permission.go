@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"sync"
 )
 
@@ -36,11 +35,8 @@ func createPrivate(path string) {
 
 // makePrivate restricts a database and its companion files to their owner, if all users currently have access to them.
 // A file that is shared only with a group is left alone: this package never sets such a mode, so somebody chose it.
+// path must be a [RealPath].
 func makePrivate(path string) {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
-	}
-
 	for _, suffix := range []string{"", "-wal", "-shm", "-journal"} {
 		info, err := os.Stat(path + suffix)
 		if err != nil {

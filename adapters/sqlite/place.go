@@ -24,6 +24,7 @@ var errOverwritten = fmt.Errorf("%w: it has been overwritten", ErrDisplaced)
 // deleted, moved or replaced. It is guarded by Store.writeLock.
 type place struct {
 	path      string      // the absolute path of the database
+	walPath   string      // the absolute path of its -wal
 	file, wal fs.FileInfo // wal is nil if the database has no -wal
 	err       error       // the ErrDisplaced with which all writes now fail, or nil
 	rescued   string      // the path of the copy that Rescue has saved, or ""
@@ -41,7 +42,8 @@ func (s *Store) recordPlace(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	s.place.wal, _ = os.Stat(s.place.path + "-wal") // the temporary database of WriteAtomically has no -wal
+	s.place.walPath = RealPath(s.place.path) + "-wal"
+	s.place.wal, _ = os.Stat(s.place.walPath) // the temporary database of WriteAtomically has no -wal
 	s.place.file, err = os.Stat(s.place.path)
 	return err
 }
@@ -58,7 +60,7 @@ func (p *place) check() error {
 
 	// A missing file has a nil FileInfo, which os.SameFile treats as a different file.
 	file, fileErr := os.Stat(p.path)
-	wal, walErr := os.Stat(p.path + "-wal")
+	wal, walErr := os.Stat(p.walPath)
 	// If Stat fails for another reason, the file may still be there. Fail this call, but do not remember the error.
 	for _, err := range []error{fileErr, walErr} {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -57,3 +57,43 @@ func TestWritesFailAfterDatabaseFileIsDeletedMovedReplacedOrTruncated(t *testing
 		})
 	}
 }
+
+// SQLite keeps the -wal next to the file itself, so the folder of a link says nothing about it.
+func TestDatabaseBehindSymbolicLinkIsReadWholeAndWatched(t *testing.T) {
+	folder := t.TempDir()
+	path, link := filepath.Join(t.TempDir(), "motcua.db"), filepath.Join(folder, "link.db")
+	if err := os.Symlink(path, link); err != nil {
+		t.Fatal(err)
+	}
+	s, err := Open(ctx, Config{Path: link, Mode: Create})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	enrol(t, s)
+	id := uuid.New()
+	win(t, s, change(id, 0, uuid.New()))
+
+	if err := os.Chmod(folder, 0o555); err != nil {
+		t.Fatal(err)
+	}
+	defer os.Chmod(folder, 0o755)
+	reading := Config{Path: link, Mode: ReadOnly}
+	reader, err := Open(ctx, reading)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if reader.path != RealPath(path) { // root can write to any folder, and would read the case even through the link
+		t.Errorf("the reader inspects %s, want %s", reader.path, path)
+	}
+	if err := errors.Join(reader.Close(), ask(link, id)); err != nil {
+		t.Errorf("reading a case that is only in the -wal: %v", err)
+	}
+
+	if err := os.Remove(path + "-wal"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Commit(ctx, []store.Change{change(id, 1, uuid.New())}); !errors.Is(err, ErrDisplaced) {
+		t.Errorf("a commit after the -wal was deleted returns %v", err)
+	}
+}
