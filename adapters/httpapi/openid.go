@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -20,7 +21,7 @@ import (
 )
 
 // OpenID configures sign-in through an OpenID Connect identity provider. The provider is responsible for any second
-// factor.
+// factor. It is asked to authenticate the user anew at every sign-in, because people share computers.
 //
 // Register a redirect URL on this server with the provider. Its path is /sign-in/openid/back for officers, and
 // /public/sign-in/back for applicants.
@@ -51,8 +52,6 @@ type openIDAudience struct {
 	// cookie holds the random values that are needed to verify the callback, and the page to show afterwards.
 	cookieSuffix string
 	scopes       []string
-	// options are extra parameters for the authorisation request.
-	options []oauth2.AuthCodeOption
 }
 
 // openIDClient signs users in through one OpenID Connect provider. Unless the endpoints are configured, it discovers
@@ -140,15 +139,15 @@ func (s *server) redirectToProvider(w http.ResponseWriter, r *http.Request, clie
 	}
 
 	state := rand.Text()
-	nonce := rand.Text()
+	began := strconv.FormatInt(time.Now().UnixMilli(), 10)
 	verifier := oauth2.GenerateVerifier()
 	next := url.QueryEscape(localURL(r.URL.Query().Get("next")))
-	flow := strings.Join([]string{state, nonce, verifier, next}, "/")
+	flow := strings.Join([]string{state, began, verifier, next}, "/")
 	cookie := web.NewCookie(r, web.CookieName(r, client.cookieSuffix), flow)
-	cookie.MaxAge = int((10 * time.Minute).Seconds())
+	cookie.MaxAge = int(flowLifetime.Seconds())
 	http.SetCookie(w, cookie)
 
-	options := append([]oauth2.AuthCodeOption{oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)}, client.options...)
+	options := append(askForCredentials(), oidc.Nonce(client.nonce(state, began)), oauth2.S256ChallengeOption(verifier))
 	http.Redirect(w, r, config.AuthCodeURL(state, options...), http.StatusSeeOther)
 	return nil
 }
@@ -188,12 +187,16 @@ func (s *server) verifyCallback(
 	if err != nil {
 		return flow.next, nil, notVerified(err)
 	}
+	if err := checkFresh(provider, idToken, flow.began); err != nil {
+		return flow.next, nil, notVerified(err)
+	}
 	return flow.next, idToken, nil
 }
 
 // openIDFlow holds the values of an OpenID Connect sign-in that is in progress. They are kept in a cookie until the
 // provider redirects the browser back.
 type openIDFlow struct {
+	began    time.Time
 	nonce    string // must match the nonce in the ID token
 	verifier string // the PKCE code verifier
 	next     string // the page to show afterwards, or ""
@@ -208,7 +211,7 @@ func (c *openIDClient) readFlow(r *http.Request) (openIDFlow, error) {
 		return openIDFlow{}, err
 	}
 
-	parts := strings.Split(cookie.Value, "/") // state, nonce, verifier, next
+	parts := strings.Split(cookie.Value, "/") // state, began, verifier, next
 	state := r.URL.Query().Get("state")
 	if len(parts) != 4 || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(state)) != 1 {
 		return openIDFlow{}, errors.New("the state does not match")
@@ -218,7 +221,16 @@ func (c *openIDClient) readFlow(r *http.Request) (openIDFlow, error) {
 	if err != nil {
 		return openIDFlow{}, err
 	}
-	return openIDFlow{nonce: parts[1], verifier: parts[2], next: localURL(next)}, nil
+	began, err := strconv.ParseInt(parts[1], 10, 64)
+	if err != nil {
+		return openIDFlow{}, err
+	}
+	return openIDFlow{
+		began:    time.UnixMilli(began),
+		nonce:    c.nonce(state, parts[1]),
+		verifier: parts[2],
+		next:     localURL(next),
+	}, nil
 }
 
 // signingAlgorithms lists the algorithms that are accepted for an ID token's signature. It includes all asymmetric

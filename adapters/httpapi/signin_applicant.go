@@ -11,7 +11,6 @@ import (
 	"path"
 
 	"github.com/coreos/go-oidc/v3/oidc"
-	"golang.org/x/oauth2"
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/errs"
@@ -24,14 +23,11 @@ const applicantCookie = "-applicant"
 // an identity provider, because those IDs are hexadecimal.
 const sampleCitizen = "sample-citizen"
 
-// applicantsAudience holds the OpenID Connect settings for applicants. Applicants often share computers, so
-// prompt=login makes the provider ask for credentials every time. Otherwise the provider's own session would sign the
-// next person in as the previous applicant.
+// applicantsAudience holds the OpenID Connect settings for applicants.
 var applicantsAudience = openIDAudience{
 	callbackPath: publicHome + "/sign-in/back",
 	cookieSuffix: applicantCookie + "-openid",
 	scopes:       []string{oidc.ScopeOpenID},
-	options:      []oauth2.AuthCodeOption{oauth2.SetAuthURLParam("prompt", "login")},
 }
 
 // Login returns the ID of the applicant who is signed in, and reports false if there is none. The handler in

@@ -27,6 +27,8 @@ type provider struct {
 	claims  map[string]any // signed in addition to the standard claims
 	hidden  bool           // it does not publish its endpoints
 	granted url.Values     // the parameters of the authorisation request
+
+	supported []string // the claims that it says it supports
 }
 
 func newProvider(t *testing.T) *provider {
@@ -43,7 +45,10 @@ func newProvider(t *testing.T) *provider {
 			http.NotFound(w, r)
 			return
 		}
-		reply(w, map[string]any{"issuer": p.URL, "authorization_endpoint": p.URL + "/auth", "token_endpoint": p.URL + "/token", "jwks_uri": p.URL + "/keys"})
+		reply(w, map[string]any{
+			"issuer": p.URL, "authorization_endpoint": p.URL + "/auth", "token_endpoint": p.URL + "/token", "jwks_uri": p.URL + "/keys",
+			"claims_supported": p.supported,
+		})
 	})
 	mux.HandleFunc("/keys", func(w http.ResponseWriter, _ *http.Request) {
 		point, err := key.PublicKey.Bytes()
@@ -169,5 +174,42 @@ func TestOfficerSignsInThroughOpenIDProviderWithDiscoveredOrConfiguredEndpoints(
 	fails("an officer's id is no login", 403, as("preferred_username", "binh"))
 	if a := server(byHand).send(t, "/sign-in/openid/back?code=once&state=", nil); a.Code != 401 {
 		t.Errorf("from nowhere: %d", a.Code)
+	}
+}
+
+// The provider's session outlives "Sign out". Bình signed in there five minutes ago, and has left the browser.
+func TestProvidersOwnSessionDoesNotSignTheNextPersonIn(t *testing.T) {
+	w := newFixture(t)
+	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh@xa-c.example,"))
+	people, err := signin.New(w.Engine, signin.Config{})
+	check(t, err)
+	p := newProvider(t)
+	p.supported = []string{"sub", "auth_time"}
+	h, err := httpapi.New(w.Engine, httpapi.Config{
+		Access:    people,
+		PublicURL: "https://motcua.example",
+		OpenID:    &httpapi.OpenID{Issuer: p.URL, ClientID: "motcua", ClientSecret: "s"},
+		Log:       slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
+	check(t, err)
+	b := newBrowser(h, "https://motcua.example")
+
+	slow := time.Now().Add(-time.Hour).Unix() // the time on the provider's clock
+	for _, tt := range []struct {
+		why      string
+		authTime any
+		want     int
+	}{
+		{"it reuses its session", slow - 300, http.StatusUnauthorized},
+		{"it does not say when it asked", nil, http.StatusUnauthorized},
+		{"it asks for credentials", slow, http.StatusSeeOther},
+	} {
+		p.claims = map[string]any{"preferred_username": "binh@xa-c.example", "iat": slow, "auth_time": tt.authTime}
+		if a := b.send(t, p.authorise(t, b), nil); a.Code != tt.want {
+			t.Errorf("%s: status %d, want %d", tt.why, a.Code, tt.want)
+		}
+		if p.granted.Get("prompt") != "login" || p.granted.Get("max_age") != "0" {
+			t.Errorf("the provider was asked for %v", p.granted)
+		}
 	}
 }
