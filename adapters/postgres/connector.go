@@ -92,8 +92,8 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 // completeURL returns a postgres:// URL with the connection parameters that the store needs. It fails for any other
 // kind of URL.
 //
-// The sslmode parameter defaults to verify-full if the URL has sslrootcert or any host may be another machine, and
-// otherwise to disable. If the URL lists several hosts, the default is to use a host that accepts writes.
+// [completeTLS] chooses the parameters of TLS. If the URL lists several hosts, the default is to use a host that
+// accepts writes.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
 	parsed, err := parseURL(rawURL)
@@ -118,13 +118,9 @@ func completeURL(rawURL string) (string, error) {
 	if len(hosts) > 1 { // a primary and its standbys; only the primary can serve the store
 		setDefault("target_session_attrs", "read-write")
 	}
-	// Require TLS across a network, but let a server on this machine work without a certificate. A local port may be a
-	// tunnel to another machine, so a URL that names a certificate always has it checked.
 	crossesNetwork := slices.ContainsFunc(hosts, isRemote) || slices.ContainsFunc(addresses, isRemote)
-	if crossesNetwork || params.Get("sslrootcert") != "" {
-		setDefault("sslmode", "verify-full")
-	} else {
-		setDefault("sslmode", "disable")
+	if err := completeTLS(params, crossesNetwork); err != nil {
+		return "", err
 	}
 	setDefault("connect_timeout", "5")
 	setDefault("application_name", "motcua")
@@ -275,6 +271,10 @@ func (d dialer) DialContext(ctx context.Context, network, address string) (net.C
 	}
 
 	if socket, ok := ctx.Value(socketKey{}).(*net.Conn); ok {
+		// With sslmode=prefer, the driver dials again if the server has no TLS, but leaves its first socket open.
+		if *socket != nil {
+			_ = (*socket).Close()
+		}
 		*socket = conn
 	}
 	return &deadlineConn{Conn: conn, timeout: d.timeout}, nil

@@ -356,10 +356,10 @@ func TestOpenWithVirtualClockRejectsExistingRealTimeDatabase(t *testing.T) {
 
 func TestCompleteURLAddsSafeConnectionDefaults(t *testing.T) {
 	for in, want := range map[string]string{
-		"postgres://u@127.0.0.1/d":                       "sslmode=disable",
-		"postgres://u@localhost/d":                       "sslmode=disable",
+		"postgres://u@127.0.0.1/d":                       "sslmode=prefer",
+		"postgres://u@localhost/d":                       "sslmode=prefer",
 		"postgres://u@localhost/d?sslrootcert=ca.crt":    "sslmode=verify-full",
-		"postgresql:///d?host=/run/postgresql":           "sslmode=disable",
+		"postgresql:///d?host=/run/postgresql":           "sslmode=prefer",
 		"postgres://u@db.example/d":                      "sslmode=verify-full",
 		"postgres://u@db.example/d?sslmode=require":      "sslmode=require",
 		"postgres://u@db.example/d?timezone=Asia/Saigon": "timezone=UTC",
@@ -377,8 +377,8 @@ func TestRemoteServerSetByHostaddrOrEnvironmentDefaultsToSSLModeVerifyFull(t *te
 		{url: "postgres:///d?hostaddr=10.0.0.5", want: "verify-full"},
 		{url: "postgres://localhost/d", hostaddr: "10.0.0.5", want: "verify-full"},
 		{url: "postgres:///d", host: "db.example", want: "verify-full"},
-		{url: "postgres:///d?hostaddr=127.0.0.1", want: "disable"},
-		{url: "postgres://localhost/d", host: "db.example", want: "disable"},
+		{url: "postgres:///d?hostaddr=127.0.0.1", want: "prefer"},
+		{url: "postgres://localhost/d", host: "db.example", want: "prefer"},
 	} {
 		t.Setenv("PGHOST", tt.host)
 		t.Setenv("PGHOSTADDR", tt.hostaddr)
@@ -430,9 +430,9 @@ func TestReadingServerSettingsReturnsErrorIfConnectionIsLost(t *testing.T) {
 func TestCompleteURLParsesMultipleHostsAndPorts(t *testing.T) {
 	for in, want := range map[string]string{
 		"postgres://u:a,b@h1:5433,h2/db":                                "u a,b h1,h2 5433,5432 /db verify-full read-write",
-		"postgres://u@[::1]:1,[::1],localhost?target_session_attrs=any": "u  ::1,::1,localhost 1,5432,5432 / disable any",
+		"postgres://u@[::1]:1,[::1],localhost?target_session_attrs=any": "u  ::1,::1,localhost 1,5432,5432 / prefer any",
 		"postgres://u@/db?host=127.0.0.1,h2&port=1,2":                   "u  127.0.0.1,h2 1,2 /db verify-full read-write",
-		"postgres://u:a,b@localhost/db":                                 "u a,b   /db disable ",
+		"postgres://u:a,b@localhost/db":                                 "u a,b   /db prefer ",
 	} {
 		complete, err := completeURL(in)
 		u, _ := url.Parse(complete)

@@ -75,7 +75,7 @@ var sqliteModes = map[OpenMode]sqlite.Mode{
 func HasForeignWAL(db string) bool {
 	// This check is only a precaution, so return false if a file cannot be read. Opening the database will report any
 	// real problem.
-	wal, err := os.Stat(db + "-wal")
+	wal, err := os.Stat(sqlite.RealPath(db) + "-wal")
 	if err != nil {
 		return false // usually there is no -wal
 	}
@@ -200,7 +200,7 @@ func openError(db string, mode OpenMode, err error) error {
 		return incompatibleError(name, edition)
 	}
 	if invalid, ok := errors.AsType[*postgres.URLError](err); ok {
-		return BadInput("%q is not a valid URL: %v", name, i18n.ErrorText(invalid.Reason))
+		return BadInput("cannot use the URL %q: %v", name, i18n.ErrorText(invalid.Reason))
 	}
 
 	switch {

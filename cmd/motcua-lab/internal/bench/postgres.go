@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -61,8 +62,8 @@ func (p *postgresDB) start(ctx context.Context) (err error) {
 }
 
 // connect returns a plain connection pool for the database, which bypasses the store. Each of the parameters is
-// appended to the URL, and must have the form "&name=value". Unless the URL sets sslmode, TLS is used if the server
-// offers it.
+// appended to the URL, and must have the form "&name=value". Unless the URL or PGSSLMODE sets sslmode, TLS is used if
+// the server offers it.
 func (p *postgresDB) connect(parameters ...string) (*sql.DB, error) {
 	address := p.url + "?binary_parameters=yes"
 	if strings.Contains(p.url, "?") {
@@ -70,7 +71,7 @@ func (p *postgresDB) connect(parameters ...string) (*sql.DB, error) {
 	}
 	// There is no need to insist on TLS here. The store has already connected to the same URL, and it would have
 	// rejected a remote server without TLS.
-	if !strings.Contains(address, "sslmode=") {
+	if !strings.Contains(address, "sslmode=") && os.Getenv("PGSSLMODE") == "" {
 		address += "&sslmode=prefer"
 	}
 	return sql.Open("postgres", address+strings.Join(parameters, ""))
