@@ -70,11 +70,12 @@ func (c *call) approve(
 	in *struct {
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
 		Body     struct {
-			Base string `json:"base" minLength:"1" maxLength:"64" doc:"The value of base in the response of GET /approval"`
+			Base      string   `json:"base" minLength:"1" maxLength:"64" doc:"The value of base in the response of GET /approval"`
+			Reinstate []string `json:"reinstate,omitempty" maxItems:"10000" doc:"The ids of the tokens and webhooks in that response that are to work again; the other tokens are revoked, and the other webhooks suspended"`
 		}
 	},
 ) (admin.Approval, error) {
-	return admin.For(c.client.InDistrict(in.District)).Approve(c.ctx(), in.Body.Base)
+	return admin.For(c.client.InDistrict(in.District)).Approve(c.ctx(), in.Body.Base, in.Body.Reinstate...)
 }
 
 func (c *call) updatePassword(

@@ -208,7 +208,12 @@ func TestEventFeedAfterRestoreResumesOnlyFromPositionThatStillExists(t *testing.
 	var approval admin.Approval
 	administrator := w.sessionHeader(t, "xa-a", "chi")
 	w.send(t, "", http.MethodGet, "/api/v1/approval", "", administrator).expect(http.StatusOK, &approval)
-	w.send(t, "", http.MethodPost, "/api/v1/approval", `{"base": "`+approval.Base+`"}`, administrator).expect(http.StatusOK)
+	var ids []string
+	for _, token := range approval.Tokens {
+		ids = append(ids, token.ID)
+	}
+	body := `{"base": "` + approval.Base + `", "reinstate": ["` + strings.Join(ids, `", "`) + `"]}`
+	w.send(t, "", http.MethodPost, "/api/v1/approval", body, administrator).expect(http.StatusOK)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated)
 
 	var gone wire.Problem

@@ -41,5 +41,36 @@ func approvalText(v admin.Approval, lang i18n.Lang) string {
 		p.Line("%s", i18n.Join(v.Precautions(), " ").In(lang))
 		p.Line("%s", v.Effects().In(lang))
 	}
+	restoredAccessText(p, v)
 	return epochsText(backup.Epochs{Epochs: v.Epochs}, lang) + p.String()
+}
+
+// restoredAccessText lists the tokens and webhooks that a restore has brought back, and what the approval does to each.
+func restoredAccessText(p *Printer, v admin.Approval) {
+	outcome := func(isReinstated bool, otherwise string) string {
+		if isReinstated {
+			return p.Tr("reinstated")
+		}
+		return textIf(v.IsDone, otherwise)
+	}
+
+	var rows Table
+	for _, token := range v.Tokens {
+		holder := p.Tr("token of %s, issued %s", token.Name, view.FormatTime(token.Made, token.Zone))
+		rows.Row(token.ID, token.District, holder, outcome(token.IsReinstated, p.Tr("token::revoked")))
+	}
+	for _, hook := range v.Webhooks {
+		address := p.Tr("webhook to %s", hook.URL)
+		rows.Row(hook.ID, hook.District, address, outcome(hook.IsReinstated, p.Tr("webhook::suspended")))
+	}
+	if len(rows) == 0 {
+		return
+	}
+
+	if v.IsDone {
+		p.Line("%s", p.Tr("Tokens and webhooks from before the restore:"))
+	} else {
+		p.Line("%s", p.Tr("The approval revokes these tokens and suspends these webhooks, except those that you reinstate:"))
+	}
+	p.Table("  ", len(rows[0]), rows...)
 }

@@ -51,7 +51,7 @@ func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	}
 
 	if hook.IsSuspended {
-		p.Line("%s", p.Tr("webhook %s is suspended, because the person who added or changed it is no longer an administrator; to resume it under your own name, change the webhook and create a new secret", hook.ID))
+		p.Line("%s", p.Tr("webhook %s is suspended, because it was not reinstated after a restore, or the person who added or changed it is no longer an administrator; to resume it under your own name, change the webhook and create a new secret", hook.ID))
 	} else if hook.IsStopped {
 		p.Line("%s", p.Tr("webhook %s has stopped, because its receiver answered 410 Gone; its events are kept until you retry, change or remove the webhook", hook.ID))
 	} else if failure := hook.Failure; failure != nil {

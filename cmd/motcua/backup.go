@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 func backupCmd(app *app) *cobra.Command {
@@ -27,7 +28,8 @@ func backupCmd(app *app) *cobra.Command {
 			"is\nverified before it is renamed to FILE, so FILE is never incomplete. It replaces an earlier backup " +
 			"of\nthe same name, except that an audit copy never replaces a full backup.\n\nAttachments are copied to " +
 			"the folder motcua-attachments next to FILE. Backups in the same place share\nthe folder, so each " +
-			"attachment is copied once.\n\nRestore a backup with motcua restore FILE. You can also query it " +
+			"attachment is copied once. If an attachment is damaged or missing, the command saves\nthe rest, names " +
+			"the file, and exits with status 1.\n\nRestore a backup with motcua restore FILE. You can also query it " +
 			"directly, for example with\nmotcua case list --db FILE. It shows the data as it was when the backup " +
 			"was made.\n\nTo relocate a district to another database, back it up with --district and --leave, then " +
 			"run\nmotcua restore FILE --district DISTRICT on the new database. --leave makes the district " +
@@ -69,10 +71,9 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 		fmt.Fprintln(s.app.Err, s.app.Tr("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
 	}
 
-	// Missing counts the attachments that cases refer to, but whose files were not found. The advice is deferred, so
-	// that it follows the printed result.
-	if doc.Missing > 0 {
-		defer s.advise("If the attachments are in another folder, name it with --attachments.")
+	// The advice is deferred, so that it follows the printed result.
+	if len(doc.BadFiles) > 0 {
+		defer s.advise("If the attachments are in another folder, name it with --attachments. Otherwise copy these files back from a backup.")
 	}
 	switch {
 	case options.Leave:
@@ -80,5 +81,13 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 	case options.District != "" && !doc.ForAudit:
 		defer s.advise("The district is still active in this database. To relocate it, add --leave.")
 	}
-	return s.app.Print(doc)
+	if err := s.app.Print(doc); err != nil {
+		return err
+	}
+
+	if len(doc.BadFiles) > 0 {
+		message := i18n.T("the journals are backed up, but attachments are damaged or missing")
+		return &cli.ExitError{Status: cli.StatusRejected, Message: message}
+	}
+	return nil
 }

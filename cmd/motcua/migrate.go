@@ -2,12 +2,15 @@ package main
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/store"
 )
 
 func migrateCmd(app *app) *cobra.Command {
@@ -53,6 +56,9 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if upgradable, ok := st.(interface{ WasUpgraded() bool }); ok {
 		doc.Upgraded = upgradable.WasUpgraded()
 	}
+	if doc.Upgraded && !cli.IsPostgres(a.DB) { // on PostgreSQL, the servers of earlier releases have done this
+		a.markUpgradedAttachments(ctx, st)
+	}
 	// Show the time of a virtual clock, because it stands still until it is advanced.
 	if isVirtual {
 		doc.Now = &now
@@ -79,4 +85,27 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		}
 	}
 	return a.Print(doc)
+}
+
+// markUpgradedAttachments ties a database that was just upgraded to its folder or bucket, if that holds the database's
+// attachments. Otherwise it prints a warning. It marks nothing for a database without attachments, because the server
+// may be given another --attachments than this command.
+func (a *app) markUpgradedAttachments(ctx context.Context, st store.Store) {
+	mark := func() error {
+		attachments, err := a.Attachments(a.DB)
+		if err != nil {
+			return err
+		}
+		eng, err := a.newEngine(ctx, st, attachments, a.Lang)
+		if err != nil {
+			return err
+		}
+		if has, err := admin.HasAttachments(ctx, eng); !has {
+			return err
+		}
+		return admin.MarkAttachments(ctx, eng, false)
+	}
+	if err := mark(); err != nil {
+		fmt.Fprintln(a.Err, a.Tr("Warning: the database's attachments were not found. Files cannot be uploaded or erased until you name their folder or bucket with --attachments."))
+	}
 }

@@ -20,17 +20,18 @@ func recoverCmd(app *app) *cobra.Command {
 
 func recoverApproveCmd(app *app) *cobra.Command {
 	var district string
+	var reinstate []string
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "approve",
 		Short: app.Tr("Approve a restored database, so that it sends messages and accepts tokens"),
 		Long: app.Tr("Approve a database that was restored, relocated or rolled back. Until then, it sends no messages, " +
 			"deletes no\nbackups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve " +
-			"a test copy.\n\nFirst repeat the changes that were lost. Revoke tokens again (token list, token " +
-			"revoke), because the\napproval would make them valid. Also repeat webhook add, webhook change and " +
-			"webhook remove, and the\nlost transitions and reopenings of cases.\n\nAfter the approval, each " +
-			"applicant with an open case gets one message with its status, and the waiting\nnotifications are " +
-			"sent."),
+			"a test copy.\n\nThe database may have lost the revocation of a token, or the removal of a webhook. The " +
+			"approval therefore\nrevokes all earlier tokens and suspends all earlier webhooks, except those that " +
+			"--reinstate names.\n--dry-run lists them.\n\nFirst repeat the lost transitions and reopenings of cases. " +
+			"After the approval, each applicant with an\nopen case gets one message with its status, and the waiting " +
+			"notifications are sent."),
 		Example: "  motcua recover approve --dry-run\n  motcua recover approve",
 		Args:    cobra.NoArgs,
 		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
@@ -38,16 +39,19 @@ func recoverApproveCmd(app *app) *cobra.Command {
 				return err
 			}
 			if dryRun {
-				return app.PrintResult(admin.For(s.Client).Approval(ctx))
+				doc, err := admin.For(s.Client).Approval(ctx)
+				defer s.adviseOfReinstating(doc)
+				return app.PrintResult(doc, err)
 			}
 			// Approve can tie the approval to the result of an earlier dry run. This command has no flag for that, so
 			// pass "" to approve whatever is waiting now.
-			return app.PrintResult(admin.For(s.Client).Approve(ctx, ""))
+			return app.PrintResult(admin.For(s.Client).Approve(ctx, "", reinstate...))
 		}),
 	}
 
 	flags := app.Flags(cmd)
 	flags.Add(&district, "--district DISTRICT", "Approve only this district")
+	flags.Add(&reinstate, "--reinstate ID,...", "Let these tokens and webhooks from before the restore work again")
 	flags.Add(&dryRun, "--dry-run", "Show what may have been lost and how many messages would be sent, without approving")
 	return cmd
 }
@@ -92,7 +96,7 @@ func recoverSnapshotCmd(app *app) *cobra.Command {
 // adviseOfReopening prints the steps that remain after the user has cancelled a district's relocation to another
 // database.
 func (s *session) adviseOfReopening() {
-	s.advise("If the district has been active in another database, close the district there with motcua backup FILE --district DISTRICT --leave. The cases and case numbers issued in the other database are missing from this one. If any tokens were revoked in the other database, revoke them here too before you approve this database.")
+	s.advise("If the district has been active in another database, close the district there with motcua backup FILE --district DISTRICT --leave. The cases and case numbers issued in the other database are missing from this one.")
 }
 
 // adviseOfApproval tells the user if the database is waiting for an administrator's approval. A database needs approval
@@ -110,4 +114,12 @@ func (s *session) adviseOfApproval(ctx context.Context) {
 	precautions := i18n.Join(doc.Precautions(), " ")
 	text := i18n.T("The database awaits approval with motcua recover approve, or on the Administration page.\n%v\n%v", precautions, doc.Effects())
 	s.advise("%s", text)
+	s.adviseOfReinstating(doc)
+}
+
+// adviseOfReinstating tells the user how to keep the tokens and webhooks that the approval would otherwise end.
+func (s *session) adviseOfReinstating(doc admin.Approval) {
+	if len(doc.Tokens)+len(doc.Webhooks) > 0 {
+		s.advise("To keep an earlier token or webhook, add --reinstate with its id when you approve. For the ids, run motcua recover approve --dry-run.")
+	}
 }

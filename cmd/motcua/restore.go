@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -67,28 +68,41 @@ func checkBackupFile(file string) error {
 	return nil
 }
 
-// mayShareAttachments reports whether another database may be using the same attachments folder as --db, so that a
-// restore can warn about it. It looks for either of two signs:
-//
-//   - The folder already has files.
-//   - The folder is in its default location, and another .db file beside it would use the same default. The backup that
-//     is being restored does not count.
-//
-// It returns false if attachments are stored in a bucket.
-func (a *app) mayShareAttachments(backup string) bool {
-	place := a.AttachmentPlace(a.DB)
-	if attachments, _ := os.ReadDir(place); len(attachments) > 0 {
-		return true
+// checkNotBesideOriginal returns an error if a restore of the whole backup would give --db the attachments folder of
+// the database that was backed up. It looks for that original among the .db files next to the folder. A file that
+// cannot be opened is ignored, because it may be the damaged database that the restore replaces.
+func (a *app) checkNotBesideOriginal(ctx context.Context, from store.Store) error {
+	if cli.IsPostgres(a.DB) {
+		return nil
 	}
-	if a.AttachmentsAt != "" {
+	parent := filepath.Dir(a.AttachmentPlace(a.DB))
+	own, _ := os.Stat(a.DB)
+
+	neighbours, _ := fs.Glob(os.DirFS(parent), "*.db") // the pattern is valid
+	for _, name := range neighbours {
+		other := filepath.Join(parent, name)
+		info, _ := os.Stat(other)
+		if !os.SameFile(own, info) && a.SharesAttachments(other) && a.isOriginal(ctx, other, from) {
+			return cli.BadInput("nothing was restored, because the copy would share its attachments with %q. Restore a test copy into another folder. If the restore replaces that database, first move it to another folder, with its -wal and -shm files", other)
+		}
+	}
+	return nil
+}
+
+// isOriginal reports whether db is a database in use of which from is a backup. It returns false after any error.
+func (a *app) isOriginal(ctx context.Context, db string, from store.Store) bool {
+	s, err := a.tryOpen(ctx, db, cli.ReadOnly)
+	if err != nil {
 		return false
 	}
+	defer s.close()
 
-	neighbours, _ := os.ReadDir(filepath.Dir(place))
-	return slices.ContainsFunc(neighbours, func(neighbour fs.DirEntry) bool {
-		name := neighbour.Name()
-		return filepath.Ext(name) == ".db" && name != filepath.Base(a.DB) && name != filepath.Base(backup)
-	})
+	health, err := s.engine.Health(ctx)
+	if err != nil || !health.Backup.At.IsZero() {
+		return false
+	}
+	isOwn, _ := backup.IsOwn(ctx, s.engine, from)
+	return isOwn
 }
 
 // restore implements `motcua restore`. It copies the backup in file into the --db database, prints the result, and
@@ -121,7 +135,12 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if options.Attachments, err = a.Attachments(file); err != nil {
 		return err
 	}
-	mayShare := a.mayShareAttachments(file) // check now, because the restore fills the folder
+	// A single district may be restored into a database that is in use, and that keeps its folder.
+	if district == "" {
+		if err := a.checkNotBesideOriginal(ctx, from.store); err != nil {
+			return err
+		}
+	}
 
 	to, err := a.openForRestore(ctx, cli.KeepsVirtualClock(health))
 	if err != nil {
@@ -148,16 +167,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
-	// Give these two warnings only for a full restore. A single district may be restored into a database that is in
-	// use, whose attachments folder is expected to have files.
-	//
-	// Also skip the folder warning if the user has run this restore before (len(epochs) == 0), because the earlier run
-	// may have filled the folder.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
-		if mayShare && len(epochs) > 0 {
-			to.advise("Warning: another database may use the same folder of attachments. If so, an erased attachment disappears from both. A test copy needs its own folder (--attachments).")
-		}
 	}
 	to.adviseOfApproval(ctx)
 	if err != nil {

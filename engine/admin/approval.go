@@ -28,6 +28,12 @@ type Approval struct {
 	// Messages is the number of messages that applicants get after the approval. It includes status updates for open
 	// cases, and notifications that were waiting.
 	Messages int `json:"messages"`
+	// Tokens lists the API tokens from before the epochs. The approval reinstates those that it names, and revokes the
+	// others.
+	Tokens []RestoredToken `json:"tokens"`
+	// Webhooks lists the webhooks from before the epochs. The approval reinstates those that it names, and suspends the
+	// others.
+	Webhooks []RestoredWebhook `json:"webhooks"`
 	// Base is a fingerprint of the listed epochs. Send it back when approving, so that a later epoch is not approved by
 	// accident.
 	Base   string `json:"base"`
@@ -36,7 +42,7 @@ type Approval struct {
 
 // Effects returns a text for display that explains what will happen once the restored database is approved.
 func (a Approval) Effects() i18n.Text {
-	return i18n.T("After the approval, API tokens work again, and notifications and webhook events are sent. The server resumes deleting its own nightly backups except the newest 14; it deletes no other backup. Number of messages that will tell applicants the status of their case: %d.", a.Messages)
+	return i18n.T("After the approval, notifications are sent, and the files that were erased meanwhile are deleted. The server resumes deleting its own nightly backups except the newest 14; it deletes no other backup. Number of messages that will tell applicants the status of their case: %d.", a.Messages)
 }
 
 // Precautions returns a checklist for display, which tells an administrator what to do before approving a restored
@@ -44,9 +50,9 @@ func (a Approval) Effects() i18n.Text {
 func (Approval) Precautions() []i18n.Text {
 	return []i18n.Text{
 		i18n.T("Approve only the one database that is in use, never a copy for testing."),
-		i18n.T("Before you approve, repeat any security changes that the database has lost: revoke tokens, reset passwords and remove officers from their posts again."),
+		i18n.T("Before you approve, repeat any security changes that the database has lost: reset passwords, repeat erasures and remove officers from their posts again."),
 		i18n.T("If officers were excluded from confidential cases and that change was lost, exclude them again at once, because they can now read those cases."),
-		i18n.T("Repeat any lost changes to webhooks, because the restore brought back their old addresses and secrets. If you add a webhook again, the program that receives its events must fetch the cases again."),
+		i18n.T("Reinstate only the tokens and webhooks that were still in use, and have not been changed since the backup. If you add a lost webhook again, the program that receives its events must fetch the cases again."),
 		i18n.T("Repeat the lost actions on cases, including reopenings. Otherwise an applicant may be notified again of a result that was withdrawn."),
 		i18n.T("Stop the payment program from making refunds until the cashier has re-entered the payments that the restore lost. Until then, motcua may refuse a valid payment, which must not be refunded."),
 		i18n.T("After the approval, enter the lost applications again with their original time of receipt. A head must also excuse the resulting delay in each case; otherwise the delay is charged to the officers."),
@@ -76,9 +82,12 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 // relocated, or has lost work. Until then its districts send nothing, call no handler or worker, and accept no token;
 // see package backup.
 //
-// Redo any lost work before approving, because approval notifies applicants of the status of their cases. It also
-// reactivates the tokens and webhooks that were restored; see [Approval.Precautions]. Each district's configuration log
-// records who approved.
+// Redo any lost work before approving, because approval notifies applicants of the status of their cases; see
+// [Approval.Precautions]. Each district's configuration log records who approved.
+//
+// The database may have lost the revocation of a token, or the removal of a webhook. So reinstate lists the IDs of the
+// tokens and webhooks that are to work again. Approve revokes the other tokens in Approval.Tokens, and suspends the
+// other webhooks in Approval.Webhooks. It returns [errs.ErrNotFound] for an unknown ID, and changes nothing.
 //
 // First call [Client.Approval] to list the pending approvals, and pass the Base field of its result to Approve. If that
 // list has changed between the two calls, Approve returns [errs.ErrConflict]. Pass "" to skip this check. Approve does
@@ -86,7 +95,7 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 //
 // After an error, some districts may already be approved; call Approve again for the rest. If the error only reports
 // unreachable districts, the result describes the other districts.
-func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
+func (c Client) Approve(ctx context.Context, base string, reinstate ...string) (Approval, error) {
 	// Use checkCtx only for reading. It caches configuration logs, so it could miss a record that another engine has
 	// just written.
 	checkCtx, call, err := c.begin(ctx, apicall.Change)
@@ -100,6 +109,14 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	// Accept a stale base if nothing awaits approval, so that a repeated call succeeds.
 	if len(waiting) > 0 && base != "" && base != doc.Base {
 		return Approval{}, errApprovalIsStale()
+	}
+
+	if err := call.chooseReinstated(checkCtx, &doc, reinstate); err != nil {
+		return Approval{}, err
+	}
+	// Do this first, so that they do not work even for a moment.
+	if err := call.dropUnnamed(ctx, &doc); err != nil {
+		return Approval{}, err
 	}
 
 	// Stop after the first batch that has a failure. The districts approved so far stay approved, and the next call
@@ -121,6 +138,8 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 			return Approval{}, err
 		}
 	}
+
+	call.Node.Cases.RemoveHeldFiles(ctx)
 
 	// The response was built before the approval, so update it.
 	for i := range doc.Epochs {
@@ -153,7 +172,7 @@ const approvalsAtOnce = 8
 // [Client.Approval], and the configuration of each waiting district. After an error, doc still lists what was found so
 // far, which is enough to show that approval is needed.
 func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog.State, err error) {
-	doc.Epochs = []view.Epoch{}
+	doc = Approval{Epochs: []view.Epoch{}, Tokens: []RestoredToken{}, Webhooks: []RestoredWebhook{}}
 	districts, err := c.Rights.DistrictsFor(ctx, auth.OpEpochApprove)
 	if err != nil {
 		return doc, nil, err
@@ -189,6 +208,9 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 		unapproved := slices.DeleteFunc(presenter.Epochs(state), func(e view.Epoch) bool { return !e.AwaitsApproval })
 		doc.Epochs = append(doc.Epochs, unapproved...)
 		doc.Messages += messages
+		if err := c.addRestored(ctx, &doc, state); err != nil {
+			return doc, nil, err
+		}
 		waiting = append(waiting, state)
 		// Hash the ID of the district's latest restore, relocation or loss of work, so that Approve can detect a newer
 		// one.

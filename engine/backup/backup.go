@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/runtime/catalogue"
-	"github.com/motcua/motcua/engine/internal/service/attachment"
 	"github.com/motcua/motcua/engine/internal/service/storecopy"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -19,6 +18,9 @@ import (
 
 // Options selects what [Write] and [Restore] copy. The zero value copies the whole store, without attachments.
 type Options = store.BackupOptions
+
+// BadFile describes an attachment that is damaged or missing, and so could not be copied.
+type BadFile = store.BadFile
 
 // Result describes a finished backup or restore.
 type Result struct {
@@ -46,6 +48,9 @@ type Result struct {
 // [errs.ErrCorrupt]. The engine also shows the operator an alert named "damage". It does not do so if only personal
 // data was lost, because officers can still work on such a case.
 //
+// An attachment that is missing or does not match its digest is not copied, and is listed in Result.BadFiles. If the
+// attachment storage does not belong to this database, that applies to all attachments; see admin.MarkAttachments.
+//
 // # Relocating a district
 //
 // Set opts.Leave to move a district to another database. The district becomes read-only in the engine's store before
@@ -64,8 +69,8 @@ type Result struct {
 //   - [errs.ErrInvalid] for an audit copy if the destination is not a [store.CopyMarker];
 //   - [errs.ErrConflict] if a leaving district has unfinished work with a district that stays, such as an open request
 //     or an undelivered answer;
-//   - [errs.ErrUnavailable], before anything is copied, if the attachment storage does not belong to this database; see
-//     admin.MarkAttachments.
+//   - [errs.ErrUnavailable], before anything is copied, if opts.Leave is set and the attachment storage does not belong
+//     to this database.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := apicall.Unwrap(e)
 	source, err := storecopy.CopyInfo(ctx, host.Store)
@@ -95,15 +100,6 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 
 	if err := checkDestinationClock(ctx, host, source, to); err != nil {
 		return Result{}, err
-	}
-
-	// The attachment folder may have marker files that tie it to this database. Check them, so that a wrong folder does
-	// not silently give a backup without attachments.
-	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
-	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && copiesAttachments {
-		if err := marked.CheckForCopy(ctx); err != nil {
-			return Result{}, err
-		}
 	}
 
 	copied, damaged, err := storecopy.Backup(ctx, host.Node, to, logs, opts)

@@ -30,6 +30,10 @@
 // [engine.Engine.Work], and accepts no API tokens. A backup that is opened for a test therefore contacts nobody.
 // Commands and timers work as usual, and their entries are delivered after the approval.
 //
+// Nor does a quarantined district delete a file that the original database or a backup may need. An erasure makes such
+// a file unreachable, and the approval deletes it. The approval revokes the old tokens and suspends the old webhooks,
+// except those that it names.
+//
 // The engine begins an epoch by itself
 //
 //   - before it first writes to a backup or to a copy of a PostgreSQL database;

@@ -44,9 +44,6 @@ func (a *Access) Operator(lang i18n.Lang) *Client {
 // MaxTokenLifetime is the longest lifetime that an API token can be given.
 const MaxTokenLifetime = 366 * 24 * time.Hour
 
-// idLength is the length of a token's ID, which consists of the first hex digits of the hash of the token's secret.
-const idLength = 12
-
 // NewToken creates an API token with which a program can act as an officer. If the officer parameter is "", the token
 // is for the caller. The result contains the token's secret, which cannot be retrieved later. The lifetime must be
 // positive and at most [MaxTokenLifetime].

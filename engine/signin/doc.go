@@ -29,7 +29,8 @@
 //   - A session that was started with only a password is rejected while its officer has a post that requires a second
 //     factor. So is a token that was created in such a session.
 //   - Restoring a backup revives no session or invitation. It does revive the passwords and posts that the backup
-//     contains. The backup's tokens work again only once the restored database is approved; see package backup.
+//     contains. A token of the backup works again only if the approval of the restored database names it; see package
+//     backup.
 //   - A token cannot be used to create another token or an invitation, so access ends when the token does. A webhook
 //     outlives the token that added it, but stops when its author is no longer an administrator.
 //   - A page that is left open does not keep a session alive.

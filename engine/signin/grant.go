@@ -50,7 +50,7 @@ type grant struct {
 
 // id returns the short public ID that identifies the token or invitation in lists and in the configuration log. The ID
 // is a prefix of the secret's hash.
-func (g *grant) id() string { return g.name[:idLength] }
+func (g *grant) id() string { return g.name[:apicall.CredentialIDLength] }
 
 // identity returns the officer or the service that the credential authenticates.
 func (g *grant) identity() view.Identity {
@@ -301,8 +301,8 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 	}
 
 	// A restore may bring back credentials that had been revoked. So each restore starts a new epoch of the database,
-	// and sessions and invitations from other epochs are invalid. Tokens are exempt, so that programs work again once
-	// the restore is approved; checkToken checks their epoch.
+	// and sessions and invitations from other epochs are invalid. Tokens are exempt, because the approval of the restore
+	// revokes those that it does not name; checkToken checks their epoch.
 	isEndedByEpoch := g.Epoch != roster.Epoch && table != kv.Token
 	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()

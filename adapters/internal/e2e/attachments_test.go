@@ -25,8 +25,8 @@ func TestServersShareAttachmentsThroughBucket(t *testing.T) {
 	}
 	bucket := server.NewBucket(t)
 	serversShareAttachments(t, "s3://"+bucket+"/province")
-	if keys := server.Keys(t, bucket); len(keys) != 4 {
-		t.Errorf("want the mark, the paper that was not erased and two restored ones, got %v", keys)
+	if keys := server.Keys(t, bucket); len(keys) != 5 {
+		t.Errorf("want two marks, the paper that was not erased and two restored ones, got %v", keys)
 	}
 }
 
@@ -76,7 +76,7 @@ func serversShareAttachments(t *testing.T, place string) {
 	const elsewhere = "of this database are not in"
 	wantOutput(t, statusBadInput, elsewhere, "serve", "--listen", "127.0.0.1:0", "--attachments", "own")
 	wantOutput(t, statusFailed, elsewhere, "case", "open", "certified-copy", "--as", "diep", "--attachments", "own", "--doc", "copy=safe/today.db")
-	wantOutput(t, statusFailed, elsewhere, "backup", "safe/ward.db", "--attachments", "own")
+	wantOutput(t, 1, "attachments are damaged or missing", "backup", "safe/journals.db", "--attachments", "own")
 	wantOutput(t, statusFailed, elsewhere, "backup", "safe/ward.db", "--attachments", "own", "--district", "phuong-hoan-kiem", "--leave")
 	if left, _ := filepath.Glob("safe/*ward.db*"); len(left) > 0 {
 		t.Errorf("a refused backup wrote %v", left)

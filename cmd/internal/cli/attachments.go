@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/attachmentbucket"
 	"github.com/motcua/motcua/adapters/folder"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -36,11 +37,23 @@ func (a *App) AttachmentPlace(db string) string {
 		return a.AttachmentsAt
 	}
 
-	parent := filepath.Dir(db)
 	if IsPostgres(db) {
-		parent = "."
+		return attachmentsFolder
 	}
-	return filepath.Join(parent, "motcua-attachments")
+
+	// Follow a symbolic link, so that every path to the database leads to the same attachments. But keep using a folder
+	// that is next to the link.
+	beside := attachmentsBeside(db)
+	if _, err := os.Lstat(beside); err == nil {
+		return beside
+	}
+	return attachmentsBeside(sqlite.RealPath(db))
+}
+
+const attachmentsFolder = "motcua-attachments"
+
+func attachmentsBeside(file string) string {
+	return filepath.Join(filepath.Dir(file), attachmentsFolder)
 }
 
 // IsBucket reports whether a location for attachments is meant as the URL of an S3 bucket rather than a folder. It also
@@ -50,7 +63,6 @@ func IsBucket(place string) bool {
 }
 
 // SharesAttachments reports whether the other database keeps its attachments in the same folder as the --db database.
-// The backup command uses it to warn that a backup has no separate copy of the attachments.
 func (a *App) SharesAttachments(other string) bool {
 	ours, _ := os.Stat(a.AttachmentPlace(a.DB))
 	theirs, _ := os.Stat(a.AttachmentPlace(other))

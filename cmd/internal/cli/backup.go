@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
@@ -41,6 +42,7 @@ func DescribeBackup(ctx context.Context, eng *engine.Engine, destination string,
 		Cases:     result.Cases,
 		Entries:   result.Entries,
 		Missing:   result.Missing,
+		BadFiles:  result.BadFiles,
 		Documents: result.Attachments,
 		IsRepeat:  result.IsRepeat,
 		Damaged:   result.Damaged,
@@ -77,9 +79,7 @@ func (a *App) backup(
 		return backup.Result{}, err
 	}
 	// If attachments are copied, they go to a folder next to the backup.
-	if options.Attachments, err = a.Attachments(to); err != nil {
-		return backup.Result{}, err
-	}
+	options.Attachments = folder.NewAttachments(attachmentsBeside(to))
 
 	bar := a.Progress(-1, a.Tr("Backing up"))
 	defer bar.Done()

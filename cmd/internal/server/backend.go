@@ -10,12 +10,12 @@ import (
 	"path/filepath"
 
 	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/eventlog"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Backend is what a [Server] serves: an engine, together with the operations that need direct access to the engine's
@@ -24,9 +24,9 @@ type Backend struct {
 	Engine *engine.Engine
 	// Database is the value of the --db flag, for use in messages.
 	Database string
-	// Backup writes a copy of the database to a file atomically, and verifies the copy. Cases that were already corrupt
-	// in the database are corrupt in the copy too, and Backup returns a list of them.
-	Backup func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error)
+	// Backup writes a copy of the database to a file atomically, and verifies the copy. The result lists the cases
+	// and the attachments that are damaged in the database.
+	Backup func(ctx context.Context, file string, options backup.Options) (render.Backup, error)
 	// NewExport returns an Export that writes a district's journals as an event log.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
 	// Docs holds the documentation that the web UI shows, or is nil.

@@ -15,13 +15,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/adminview"
 )
 
@@ -35,8 +35,8 @@ type Backups struct {
 	Folder string
 	// Engine is the engine whose database is backed up.
 	Engine *engine.Engine
-	// Write writes a backup to file atomically, and verifies it. It returns the cases that are damaged in the backup.
-	Write func(ctx context.Context, file string) ([]view.DamagedCase, error)
+	// Write writes a backup to file atomically, and verifies it. The result lists what is damaged or missing.
+	Write func(ctx context.Context, file string) (render.Backup, error)
 	// Log, if set, receives warnings about backups with damaged cases, and about files that may belong to another
 	// database.
 	Log *slog.Logger
@@ -45,6 +45,8 @@ type Backups struct {
 	// the path of this database's newest backup; nil until Ensure has found or made one
 	newest atomic.Pointer[string]
 	others atomic.Pointer[[]string] // the backups of other databases that Ensure has found in Folder
+	// the number of attachments that the last backup of this server found damaged or missing
+	badFiles atomic.Int64
 }
 
 // Each day's backup is due from backupHour, local time. A machine that is switched off at night makes the backup when
@@ -283,8 +285,9 @@ func (b *Backups) run(ctx context.Context) {
 // is empty. For backups, a new day starts at 02:00.
 //
 // After making a backup, Ensure deletes all but the 14 newest backups of this database. It deletes nothing if the new
-// backup has a damaged case, because an older backup is needed for the repair. It also deletes nothing while the
-// database may be a test copy that shares the folder with its original; see [cli.AwaitsApproval].
+// backup has a damaged case, because an older backup is needed for the repair, or if the attachment storage is missing
+// or foreign. It also deletes nothing while the database may be a test copy that shares the folder with its original;
+// see [cli.AwaitsApproval].
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
 	// Check that the file still exists, because a backup that somebody has deleted must be made again.
@@ -324,24 +327,41 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return err
 	}
 	file := unusedBackupName(stem, mayBeCopy)
-	damaged, err := b.Write(ctx, file)
+	written, err := b.Write(ctx, file)
 	if err != nil {
 		return err
 	}
 	b.newest.Store(&file)
-	if len(damaged) > 0 && b.Log != nil {
-		b.Log.WarnContext(ctx, "the backup has damaged cases, so earlier backups are kept; run motcua audit replay",
-			"file", file, "cases", len(damaged))
-	}
+	b.badFiles.Store(int64(len(written.BadFiles)))
+	b.logDamage(ctx, file, &written)
 
 	if mayBeCopy { // own may include the original's backups, which a test copy must not delete
 		return nil
 	}
-	if len(damaged) > 0 { // only an earlier backup can repair the damage
+	if len(written.Damaged) > 0 { // only an earlier backup can repair the damage
+		return nil
+	}
+	if admin.CheckAttachments(ctx, b.Engine) != nil { // the earlier backups may be the last complete ones
 		return nil
 	}
 	surplus := max(0, len(own)+1-backupsKept) // add 1 for the new backup, which is not in own
 	return removeBackups(own[:surplus])
+}
+
+// logDamage logs the damaged cases and the bad attachments of the backup that was written to file.
+func (b *Backups) logDamage(ctx context.Context, file string, written *render.Backup) {
+	if b.Log == nil {
+		return
+	}
+	if len(written.Damaged) > 0 {
+		b.Log.WarnContext(ctx, "the backup has damaged cases, so earlier backups are kept; run motcua audit replay",
+			"file", file, "cases", len(written.Damaged))
+	}
+	// Omit the case's number, because the case may be confidential.
+	for _, bad := range written.BadFiles[:min(len(written.BadFiles), maxLoggedAlerts)] {
+		b.Log.WarnContext(ctx, "the backup found an attachment damaged or missing",
+			"district", bad.District, "attachment", bad.Name, "damaged", bad.IsDamaged, "in_backup", bad.IsInCopy)
+	}
 }
 
 // unusedBackupName returns a file name for a new backup: the first of stem.db, stem.2.db, stem.3.db and so on that does
@@ -437,13 +457,22 @@ const (
 // alert, even when all is well. That alert needs no action until its Left field runs down to zero, which happens when
 // the newest backup is too old.
 //
-// There is a second alert if the folder holds backups of another database.
+// There are further alerts if the folder holds backups of another database, and if the last backup found bad
+// attachments.
 func (b *Backups) alerts(now time.Time) (all []adminview.Alert) {
 	if others := b.others.Load(); others != nil && slices.ContainsFunc(*others, exists) {
 		all = append(all, adminview.Alert{
 			What: "backup_foreign", Left: adminview.AtOnce,
 			Cause:  i18n.T("The backup folder has backups of another database."),
 			Remedy: i18n.T("If cases are missing, ask the server's operator to restore from those backups; the server log names the files. If no case is missing, move the files out of the backup folder."),
+		})
+	}
+
+	if count := b.badFiles.Load(); count > 0 {
+		all = append(all, adminview.Alert{
+			What: "backup_files", Left: adminview.AtOnce,
+			Cause:  i18n.T("Attachments that the last nightly backup found damaged or missing: %d.", count),
+			Remedy: i18n.T("Ask the server's operator to copy them back from a backup; the server log names the files. The next nightly backup checks them again."),
 		})
 	}
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
@@ -43,9 +44,8 @@ func newNightly(t *testing.T, folder string, s store.Store) nightly {
 		Language: "vi",
 	})
 	must(t, err)
-	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) ([]view.DamagedCase, error) {
-		doc, err := (&cli.App{Out: io.Discard, Err: io.Discard}).Backup(ctx, eng, file, backup.Options{})
-		return doc.Damaged, err
+	return nightly{t: t, Backups: &server.Backups{Folder: folder, Engine: eng, Write: func(ctx context.Context, file string) (render.Backup, error) {
+		return (&cli.App{Out: io.Discard, Err: io.Discard}).Backup(ctx, eng, file, backup.Options{})
 	}}}
 }
 
@@ -76,9 +76,9 @@ func TestBackupWithDamagedCaseDeletesNoOlderBackup(t *testing.T) {
 	}
 
 	write := b.Write
-	b.Write = func(ctx context.Context, file string) ([]view.DamagedCase, error) {
+	b.Write = func(ctx context.Context, file string) (render.Backup, error) {
 		_, err := write(ctx, file)
-		return []view.DamagedCase{{District: "ward"}}, err
+		return render.Backup{Damaged: []view.DamagedCase{{District: "ward"}}}, err
 	}
 	var log strings.Builder
 	b.Log = slog.New(slog.NewTextHandler(&log, nil))
@@ -95,13 +95,37 @@ func TestBackupWithDamagedCaseDeletesNoOlderBackup(t *testing.T) {
 	}
 }
 
+func TestBackupWithoutTheAttachmentsFolderDeletesNoOlderBackup(t *testing.T) {
+	st, folder := memory.New(memory.Config{}), t.TempDir()
+	b := newNightly(t, folder, st).setUp()
+	for day := 1; day <= 14; day++ {
+		b.ensure(day)
+	}
+	withStorage := func(files store.Attachments) *engine.Engine {
+		eng, err := engine.Open(t.Context(), engine.Config{Store: st, Attachments: files, Builtins: engine.AllBuiltins()})
+		must(t, err)
+		return eng
+	}
+	own := withStorage(new(memory.Attachments))
+	must(t, admin.MarkAttachments(t.Context(), own, false))
+
+	b.Engine = withStorage(new(memory.Attachments))
+	if kept := b.ensure(15); len(kept) != 15 {
+		t.Errorf("with foreign storage, the folder has %q", kept)
+	}
+	b.Engine = own
+	if kept := b.ensure(16); len(kept) != 14 {
+		t.Errorf("with its own storage, the folder has %q", kept)
+	}
+}
+
 // A backup is made once a night, or later if the machine was off. A failed one is retried.
 func TestBackupRunsNightlyAndRetriesAfterFailure(t *testing.T) {
 	b := newNightly(t, t.TempDir(), nil).setUp()
 	made, broken, write := 0, false, b.Write
-	b.Write = func(ctx context.Context, file string) ([]view.DamagedCase, error) {
+	b.Write = func(ctx context.Context, file string) (render.Backup, error) {
 		if broken {
-			return nil, errors.New("the disk is full")
+			return render.Backup{}, errors.New("the disk is full")
 		}
 		made++
 		return write(ctx, file)

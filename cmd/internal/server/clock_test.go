@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -21,7 +22,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -47,8 +47,8 @@ func TestClockJumpIsReportedUntilAdministratorConfirmsClock(t *testing.T) {
 	check(err)
 	folder := t.TempDir()
 	s, err := server.New(t.Context(), server.Settings{Backups: folder}, server.Backend{
-		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) ([]view.DamagedCase, error) {
-			return nil, os.WriteFile(file, nil, 0o600)
+		Engine: eng, Backup: func(_ context.Context, file string, _ backup.Options) (render.Backup, error) {
+			return render.Backup{}, os.WriteFile(file, nil, 0o600)
 		},
 	}, slog.New(slog.DiscardHandler))
 	check(err)

@@ -9,13 +9,13 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/signin"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -41,11 +41,11 @@ func TestAuditorCanDownloadDatabaseCopyWithoutPersonalDataOnlyForOwnDistrict(t *
 		_, err := admin.For(eng.Operator()).LoadDistricts(ctx, files, admin.LoadOptions{})
 		check(err)
 	}
-	backUp := func(_ context.Context, file string, o backup.Options) ([]view.DamagedCase, error) {
+	backUp := func(_ context.Context, file string, o backup.Options) (render.Backup, error) {
 		if !o.ForAudit {
 			t.Error("the copy has personal values")
 		}
-		return nil, os.WriteFile(file, []byte(o.District), 0o600)
+		return render.Backup{}, os.WriteFile(file, []byte(o.District), 0o600)
 	}
 	backend := server.Backend{Engine: eng, Backup: backUp}
 	s, err := server.New(ctx, server.Settings{}, backend, slog.New(slog.DiscardHandler))

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -32,8 +33,8 @@ import (
 // monitored runs a server with a listener for management, and returns the URLs of both listeners.
 func monitored(t *testing.T, b server.Backend) (public, manage string) {
 	b.Version, b.Folders = "v1.2.3", map[string]string{"attachments": filepath.Join(t.TempDir(), "not", "yet")}
-	b.Backup = func(_ context.Context, file string, _ backup.Options) ([]view.DamagedCase, error) {
-		return nil, os.WriteFile(file, nil, 0o600)
+	b.Backup = func(_ context.Context, file string, _ backup.Options) (render.Backup, error) {
+		return render.Backup{}, os.WriteFile(file, nil, 0o600)
 	}
 	s, err := server.New(t.Context(), server.Settings{Backups: t.TempDir()}, b, slog.New(slog.DiscardHandler))
 	must(t, err)

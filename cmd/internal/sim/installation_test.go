@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"path/filepath"
 
+	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
@@ -20,7 +21,6 @@ import (
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/signin"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/adminview"
 	"github.com/motcua/motcua/procedures"
 )
@@ -82,16 +82,15 @@ func (w *world) install(database string) (*installation, error) {
 		w.fail("the settings are wrong: %v", faults)
 	}
 	eng, st := w.openEngine(database, cli.Create, audit.New(), notification.New(notifications), webhook.New(webhook.Config{Sender: settings.WebhookSender()}))
-	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error) {
-		doc, err := newApp(database).Backup(ctx, eng, file, options)
-		return doc.Damaged, err
+	backend := server.Backend{Engine: eng, Backup: func(ctx context.Context, file string, options backup.Options) (render.Backup, error) {
+		return newApp(database).Backup(ctx, eng, file, options)
 	}}
 	s, err := server.New(w.ctx, settings, backend, w.logger())
 	if err != nil {
 		return nil, errors.Join(err, st.Close())
 	}
 	in := &installation{store: st, engine: eng, handler: s.Handler, alerts: s.Alerts}
-	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) ([]view.DamagedCase, error) {
+	in.nightly = &server.Backups{Folder: settings.Backups, Engine: eng, Write: func(ctx context.Context, file string) (render.Backup, error) {
 		return backend.Backup(ctx, file, backup.Options{})
 	}}
 	in.access, err = signin.New(eng, signin.Config{})

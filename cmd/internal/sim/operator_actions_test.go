@@ -199,7 +199,15 @@ func (w *world) approve(s step) {
 		return
 	}
 	preview := decode[admin.Approval](w, w.call(cityAdministrator, http.MethodGet, "/approval", nil))
-	if w.isUnapproved = false; !w.change(s, http.MethodPost, "/approval", map[string]string{"base": preview.Base}).isAccepted {
+	reinstate := []string{}
+	for _, token := range preview.Tokens {
+		reinstate = append(reinstate, token.ID)
+	}
+	for _, hook := range preview.Webhooks {
+		reinstate = append(reinstate, hook.ID)
+	}
+	body := map[string]any{"base": preview.Base, "reinstate": reinstate}
+	if w.isUnapproved = false; !w.change(s, http.MethodPost, "/approval", body).isAccepted {
 		w.fail("the restored database cannot be approved")
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+// CredentialIDLength is the length of a credential's ID, which consists of the first hex digits of its secret's hash.
+const CredentialIDLength = 12
+
 // Credential describes an API token, or an invitation, for [Engine.RecordCredential]. It does not contain the secret.
 type Credential struct {
 	IsInvitation bool

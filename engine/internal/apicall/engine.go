@@ -44,7 +44,7 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	}
 	// Attachments are optional. Do not wrap a nil value, because the engine would then assume that it can store files.
 	if config.Attachments != nil {
-		config.Attachments = &attachment.Marked{Attachments: config.Attachments, Items: config.Store}
+		config.Attachments = &attachment.Marked{Attachments: config.Attachments, Store: config.Store}
 	}
 
 	n := node.New(node.Config{

@@ -302,7 +302,7 @@ func TestAfterBackupRestoreReceiverGetsNewEpochPostBeforeAnyCasePost(t *testing.
 	c.Act(id, "withdraw", "an")
 	wait(c, time.Minute)
 	r.take(t, "")
-	c.Approve()
+	c.Approve(listed(c).ID)
 	failure := errors.New("a bug of the receiver")
 	r.answer = func(p post) error {
 		if p.Type == "district.epoch" {
@@ -338,9 +338,30 @@ func TestAfterBackupRestoreReceiverGetsNewEpochPostBeforeAnyCasePost(t *testing.
 	wait(c, time.Minute)
 	r.take(t, "")
 	c = postingCity(t, c.MustBackUp(backup.Options{}).Store, r)
-	c.Approve()
+	hooks, err := webhook.For(c.Client).List(t.Context())
+	Must(t, err)
+	c.Approve(hooks.Webhooks[0].ID, hooks.Webhooks[1].ID)
 	wait(c, time.Second)
 	r.take(t, "district.epoch district.epoch")
+}
+
+// The webhook was removed after the backup. Its events are kept, in case an administrator does want it.
+func TestRestoredWebhookIsSuspendedUnlessTheApprovalNamesIt(t *testing.T) {
+	r := new(receiver)
+	c := postingCity(t, VirtualCity(t).Store, r)
+	addWebhook(c)
+	wait(c, time.Second)
+	c = postingCity(t, c.MustBackUp(backup.Options{}).Store, r)
+	c.Approve()
+	c.Open("")
+	wait(c, time.Hour)
+	if r.take(t, ""); !listed(c).IsSuspended {
+		t.Errorf("the webhook is %+v, want it suspended", listed(c))
+	}
+
+	Must(t, ErrOf(webhook.For(c.Client).Change(t.Context(), listed(c).ID, webhook.Change{})))
+	wait(c, time.Hour)
+	r.take(t, "district.epoch opened")
 }
 
 // webhookKeeper is a store in which no webhook can be changed or deleted.

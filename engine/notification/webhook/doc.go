@@ -44,8 +44,9 @@
 // A webhook stops if its receiver answers 410 Gone, and administrators get an alert. Its events are kept until
 // [Client.Retry] or [Client.Change] resumes it.
 //
-// A webhook is suspended if the officer who last added or changed it has left, or is no longer an administrator. Its
-// events are kept, and are posted once an administrator takes the webhook over with [Client.Change].
+// A webhook is suspended if the officer who last added or changed it has left, or is no longer an administrator. It is
+// also suspended if the approval of a restored database does not reinstate it. Its events are kept, and are posted once
+// an administrator takes the webhook over with [Client.Change].
 //
 // # Errors
 //

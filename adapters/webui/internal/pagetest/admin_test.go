@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
@@ -15,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/source"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/signin"
 )
 
 // newAdministered returns a fixture with two administrators (Khoa and Lan), an auditor and a second ward. It also
@@ -71,6 +74,27 @@ func (act *fixture) expectFile(words ...string) {
 		if file := act.districtFile(); strings.Contains(file, word) == isUnwanted {
 			act.t.Errorf("%q is wanted: %v\n%s", word, !isUnwanted, file)
 		}
+	}
+}
+
+func TestApprovalFormReinstatesOnlyTheTickedTokens(t *testing.T) {
+	act, _ := newAdministered(t)
+	access, err := signin.New(act.Engine, signin.Config{})
+	act.check(err)
+	operator := access.Operator(i18n.EN)
+	ticked, err := operator.NewToken(t.Context(), "xa-a", "khoa", time.Hour)
+	act.check(err)
+	_, err = operator.NewToken(t.Context(), "xa-a", "lan", time.Hour)
+	act.check(err)
+	_, err = backup.BeginEpoch(t.Context(), act.Engine, "")
+	act.check(err)
+
+	page := act.get("khoa", "/admin")
+	act.expect(page, http.StatusOK, `name="reinstate" value="`+ticked.ID+`">`, "Khóa truy cập của Mai Văn Khoa")
+	act.post("khoa", "/admin/approval", again(url.Values{"reinstate": {ticked.ID}}, page))
+	left, err := operator.Tokens(t.Context(), "xa-a")
+	if act.check(err); len(left.Tokens) != 1 || left.Tokens[0].ID != ticked.ID || left.Tokens[0].IsSuspended {
+		t.Errorf("the tokens are %+v, want only the ticked one", left.Tokens)
 	}
 }
 

@@ -44,7 +44,8 @@ motcua backup --help >/dev/null
 mkdir copy
 motcua backup copy/copy.db
 motcua case list --db copy/copy.db
-motcua restore copy/copy.db --db restored.db
+mkdir restored
+motcua restore copy/copy.db --db restored/motcua.db
 mkdir checkpoints
 motcua audit witness --checkpoints checkpoints --once
 motcua audit replay --checkpoints checkpoints

@@ -45,7 +45,8 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
 // RemoveAttachments deletes uploaded files when personal data is erased from a case. The given entry records the
 // erasure, and lists the files. A file is kept if another case still uses it; see [Cases.ErasedFiles].
 //
-// If the given file storage is nil, RemoveAttachments does nothing.
+// If the given file storage is nil, RemoveAttachments does nothing. For the database's own storage, use
+// [Cases.ReleaseAttachments] instead.
 func (cs *Cases) RemoveAttachments(
 	ctx context.Context, from store.Attachments, key store.Key, e *journal.Entry,
 ) error {
@@ -142,7 +143,7 @@ func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, 
 }
 
 // RemoveUnusedUploads is a background job that deletes uploaded files that have expired without being submitted to a
-// case. It does the work at most once per uploadCleanupInterval.
+// case, and retries [Cases.RemoveHeldFiles]. It does the work at most once per uploadCleanupInterval.
 //
 // Its results are those that the scheduler expects of a job, but they are always false and nil. Failures go to the
 // health monitor instead. No case depends on the cleanup, so unreachable file storage must not make the engine's
@@ -164,6 +165,7 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 	failure := cs.removeUnattached(ctx, now)
 	cs.health.ReportFailure(ctx, new(health.FailureLog), "", failure,
 		"cannot delete attachments that were never submitted")
+	cs.RemoveHeldFiles(ctx)
 	return false, nil
 }
 
@@ -171,6 +173,11 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 // never marked as in use, removeUnattached marks it instead of deleting it.
 func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 	expired, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLifetime-uploadCleanupInterval))
+	if err != nil || len(expired) == 0 {
+		return err
+	}
+	// The original of a restored database may have submitted such an upload, in a case that the copy lacks.
+	isCopy, err := cs.awaitsApproval(ctx)
 	if err != nil {
 		return err
 	}
@@ -189,7 +196,7 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 
 		if isHandedIn { // KeepAttachments failed or was interrupted
 			err = cs.attachments.Attach(ctx, name)
-		} else {
+		} else if !isCopy {
 			err = cs.attachments.Remove(ctx, name)
 		}
 		if err != nil {

@@ -109,7 +109,7 @@ func (cs *Cases) HasLostReasons(ctx context.Context, c *casefile.Case) (bool, er
 // and attachments that the given entry lists. It also deletes the drafts that officers have saved for the case, unless
 // the entry is the engine's.
 func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.Entry) error {
-	if err := cs.RemoveAttachments(ctx, cs.attachments, key, entry); err != nil {
+	if err := cs.ReleaseAttachments(ctx, cs.attachments, key, entry); err != nil {
 		return err
 	}
 

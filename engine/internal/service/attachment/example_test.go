@@ -2,7 +2,6 @@ package attachment_test
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"log"
@@ -17,13 +16,13 @@ func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})
 	shared := new(memory.Attachments)
-	first := &attachment.Marked{Attachments: shared, Items: db}
-	second := &attachment.Marked{Attachments: shared, Items: db}
-	third := &attachment.Marked{Attachments: new(memory.Attachments), Items: db}
+	first := &attachment.Marked{Attachments: shared, Store: db}
+	second := &attachment.Marked{Attachments: shared, Store: db}
+	third := &attachment.Marked{Attachments: new(memory.Attachments), Store: db}
 
 	// The first engine writes a mark, which is a small file, to its attachment storage, and records the mark's name in
 	// the store.
-	if err := first.Mark(ctx, rand.Reader, false); err != nil {
+	if err := first.Mark(ctx, false); err != nil {
 		log.Fatal(err)
 	}
 

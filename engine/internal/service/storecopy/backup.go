@@ -28,6 +28,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/runtime/logtree"
 	"github.com/motcua/motcua/engine/internal/runtime/node"
 	"github.com/motcua/motcua/engine/internal/runtime/subscription"
+	"github.com/motcua/motcua/engine/internal/service/attachment"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
@@ -45,6 +46,9 @@ const copyPage = 512
 // With opts.ForAudit, the copy is for an auditor, and gets no personal values, attachments or secrets. With opts.Leave,
 // the districts are moving to another database, so Backup first closes them to further work in the source. They stay
 // closed if the copy then fails.
+//
+// If the source's attachment storage is missing or foreign, the journals are still copied, and all files count as
+// missing. Districts cannot move without their files, however, so with opts.Leave that is an error.
 func Backup(
 	ctx context.Context, from *node.Node, to store.Store, districts []string, opts store.BackupOptions,
 ) (result store.BackupResult, damaged []store.Key, err error) {
@@ -56,6 +60,16 @@ func Backup(
 		return result, nil, &OccupiedError{District: existing[0].Name}
 	}
 
+	c := newCopier(from, to, districts, opts)
+	if marked, ok := from.Attachments.(*attachment.Marked); ok && c.copiesFiles() {
+		if err := marked.CheckForCopy(ctx); err != nil {
+			if opts.Leave {
+				return result, nil, err
+			}
+			c.files.source = nil
+		}
+	}
+
 	// Close districts that are being relocated first, so that nothing is written to them after they have been copied.
 	cause := configlog.Restored
 	if opts.Leave {
@@ -65,7 +79,6 @@ func Backup(
 		}
 	}
 
-	c := newCopier(from, to, districts, opts)
 	if err := c.run(ctx); err != nil {
 		return c.result, nil, err
 	}
@@ -101,7 +114,7 @@ func newCopier(from *node.Node, to store.Store, districts []string, opts store.B
 		districts: districts,
 		options:   opts,
 		logs:      map[string]*copiedLog{},
-		missing:   map[journal.Commitment]bool{},
+		files:     newCopiedFiles(from.Attachments),
 	}
 }
 
@@ -151,8 +164,8 @@ type copier struct {
 	// items holds the source's key-value items. A background job writes items and then records its progress in a
 	// cursor. The cursors must therefore be read first, or the copy could lack the items of work that is marked as
 	// done.
-	items   kv.Snapshot
-	missing map[journal.Commitment]bool // uploaded files that neither the source nor the destination has
+	items kv.Snapshot
+	files copiedFiles
 	// isCalledOff is true if the restore cancels a relocation: a district returns in the state in which it left,
 	// without any work that was done in the other database.
 	isCalledOff bool
@@ -362,12 +375,14 @@ func (c *copier) finish(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := c.finishFiles(ctx); err != nil {
+		return err
+	}
 	if err := c.items.CopyTo(ctx, c.to.Store); err != nil {
 		return err
 	}
 
 	c.result.ForAudit = c.options.ForAudit
-	c.result.Missing = int64(len(c.missing))
 	for _, name := range c.names() {
 		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}
@@ -427,16 +442,8 @@ func (c *copier) repeatErasures(ctx context.Context) error {
 		if err := c.to.Cases.EraseOwn(ctx, erased.key, &erased.entry); err != nil {
 			return err
 		}
-		// A file is removed only if no other case uses it. If a damaged case makes that impossible to tell, keep the
-		// files. A backup that is made after the repair removes them.
-		err := c.live.Cases.RemoveAttachments(ctx, c.options.Attachments, erased.key, &erased.entry)
-		if ignoreDamage(err) != nil {
+		if err := c.eraseFiles(ctx, &erased); err != nil {
 			return err
-		}
-
-		// An erased file does not count as missing.
-		for _, file := range record.FilesOf(erased.entry.Documents) {
-			delete(c.missing, file)
 		}
 	}
 	return nil

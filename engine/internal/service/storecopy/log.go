@@ -3,7 +3,6 @@ package storecopy
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"time"
 
@@ -60,93 +59,6 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 		batch = append(batch, change)
 	}
 	return c.commit(ctx, log, batch, total)
-}
-
-// copyAttachments copies the uploaded files that were submitted with one journal entry. It takes the entry in both
-// stored and decoded form. The decoded form is nil if the entry is damaged; all the case's files are then copied, to be
-// safe.
-//
-// A file that the source lacks is not an error, because it may have been erased or be stored elsewhere. A copy for
-// auditors gets no files.
-func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.Record, entry *journal.Entry) error {
-	if c.from.Attachments == nil || c.options.Attachments == nil || c.options.ForAudit {
-		return nil
-	}
-
-	var files []journal.Commitment
-	switch {
-	case entry == nil: // the case's personal values also list its files
-		private, err := store.PrivateOf(ctx, c.from.Store, log.Name, rec.Case)
-		if err != nil {
-			return err
-		}
-		files = record.FilesIn(private)
-	case entry.Kind != journal.Erased: // in an erasure, Documents lists the files that were erased
-		files = record.FilesOf(entry.Documents)
-	}
-
-	for _, file := range files {
-		if err := c.copyAttachment(ctx, file); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// copyAttachment copies one uploaded file, which is identified by its commitment. It does nothing if the destination
-// already has the whole file, for example from an earlier backup. If neither side has the file, it adds the file to
-// c.missing.
-func (c *copier) copyAttachment(ctx context.Context, commitment journal.Commitment) error {
-	name := txn.AttachmentName(commitment)
-	copiedSize, err := c.copiedSize(ctx, name)
-	if err != nil {
-		return err
-	}
-
-	original, err := c.from.Attachments.Open(ctx, name)
-	if errors.Is(err, store.ErrNotFound) {
-		if copiedSize < 0 {
-			c.missing[commitment] = true
-		}
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	defer original.Close()
-
-	// Replace a shorter copy, which is incomplete. Keep a longer copy, because then the original has been truncated.
-	if copiedSize >= original.Size {
-		return nil
-	}
-
-	err = c.options.Attachments.Put(ctx, func(w io.Writer) (string, error) {
-		_, err := io.Copy(w, original)
-		return name, err
-	})
-	if err != nil {
-		return err
-	}
-	c.result.Attachments++
-	// Mark the file as attached to a case, because otherwise an engine would remove it as unused.
-	return c.options.Attachments.Attach(ctx, name)
-}
-
-// copiedSize returns the size in bytes of the named uploaded file in the destination, or -1 if the file is not there.
-func (c *copier) copiedSize(ctx context.Context, name string) (int64, error) {
-	existing, err := c.options.Attachments.Open(ctx, name)
-	if errors.Is(err, store.ErrNotFound) {
-		return -1, nil
-	}
-	if err != nil {
-		return -1, err
-	}
-
-	size := existing.Size
-	if err := existing.Close(); err != nil && !errors.Is(err, store.ErrNotFound) {
-		return size, err
-	}
-	return size, nil
 }
 
 // copiedChange collects journal entries that are written to the destination as one [store.Change]. The entries belong

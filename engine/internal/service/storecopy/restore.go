@@ -12,6 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/runtime/clock"
 	"github.com/motcua/motcua/engine/internal/runtime/epoch"
 	"github.com/motcua/motcua/engine/internal/runtime/node"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
+	"github.com/motcua/motcua/engine/internal/service/attachment"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
@@ -42,6 +44,8 @@ type Restored struct {
 	store.BackupResult
 	// Damaged lists the cases that were found to be damaged while they were copied.
 	Damaged []store.Key
+
+	files int // the number of uploaded files that the restored cases refer to
 }
 
 // Restore copies districts from a backup into a database, in one transaction, and verifies the copy. The first node is
@@ -56,6 +60,30 @@ type Restored struct {
 func Restore(
 	ctx context.Context, owner, from *node.Node, districts []string, opts store.BackupOptions,
 ) (result Restored, begun []*configlog.State, err error) {
+	marked, hasStorage := owner.Attachments.(*attachment.Marked)
+	if !hasStorage {
+		opts.Attachments = nil
+		return restoreInto(ctx, owner, from, districts, opts)
+	}
+
+	// Check the storage once, and then bypass its checks, which cannot write a marker during the transaction.
+	if err := marked.CheckForCopy(ctx); err != nil {
+		return result, nil, err
+	}
+	opts.Attachments = marked.Attachments
+	result, begun, err = restoreInto(ctx, owner, from, districts, opts)
+	result.BadFiles = slices.DeleteFunc(result.BadFiles, func(bad store.BadFile) bool { return bad.IsInCopy })
+	if err != nil || result.files == 0 {
+		return result, begun, err
+	}
+	return result, begun, marked.MarkRestored(ctx)
+}
+
+// restoreInto does the work of [Restore]. opts.Attachments is the destination for uploaded files.
+func restoreInto(
+	ctx context.Context, owner, from *node.Node, districts []string, opts store.BackupOptions,
+) (result Restored, begun []*configlog.State, err error) {
+	opts = store.BackupOptions{Attachments: opts.Attachments, Progress: opts.Progress}
 	atomic, ok := owner.Store.(store.Atomic)
 	if !ok {
 		return result, nil, fmt.Errorf("%w: this kind of store cannot restore in one transaction", store.ErrInvalid)
@@ -66,10 +94,10 @@ func Restore(
 	}
 
 	err = atomic.Atomically(ctx, func(to store.Store) (err error) {
-		c := newCopier(from, to, districts, store.BackupOptions{Attachments: owner.Attachments, Progress: opts.Progress})
+		c := newCopier(from, to, districts, opts)
 		c.live = c.to
 		begun, err = c.restore(ctx, owner, now)
-		result = Restored{BackupResult: c.result, Damaged: c.damagedCases()}
+		result = Restored{BackupResult: c.result, Damaged: c.damagedCases(), files: len(c.files.done)}
 		return err
 	})
 	if err != nil {
@@ -80,10 +108,12 @@ func Restore(
 	}
 
 	// The data has already been restored, but the earlier restore may have lacked some attachments.
-	c := newCopier(from, owner.Store, districts, store.BackupOptions{Attachments: owner.Attachments})
+	c := newCopier(from, owner.Store, districts, opts)
 	err = c.copyMissingAttachments(ctx)
 	result.Attachments = c.result.Attachments
-	result.Missing = int64(len(c.missing))
+	result.Missing = c.result.Missing
+	result.BadFiles = c.result.BadFiles
+	result.files = len(c.files.done)
 	result.IsRepeat = c.result.Attachments == 0 // do not report a repeat if attachments were added
 	return result, nil, err
 }
@@ -170,8 +200,16 @@ func (c *copier) beginEpochs(ctx context.Context, owner *node.Node) (begun []*co
 		if err != nil {
 			return nil, err
 		}
-		if !state.HasLeft() {
-			begun = append(begun, state)
+		if state.HasLeft() {
+			continue
+		}
+		begun = append(begun, state)
+
+		// A file that the backup lacks may yet turn up in storage that another database uses.
+		if c.copiesFiles() && !c.files.wasThere && c.result.Missing == 0 {
+			if err := txn.NoteOwnAttachments(ctx, c.to.Store, state); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return begun, nil
@@ -315,8 +353,7 @@ func (c *copier) describeRepeat(ctx context.Context, districts []store.District)
 // can thus supply the files later, by running the restore again. Files that have since been erased in the destination
 // are not copied.
 func (c *copier) copyMissingAttachments(ctx context.Context) error {
-	// Either node may have no storage for attachments.
-	if c.from.Attachments == nil || c.options.Attachments == nil {
+	if !c.copiesFiles() {
 		return nil
 	}
 
@@ -330,14 +367,17 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 	}
 
 	var failure error
-	for file, isKept := range attachments {
-		if !isKept {
+	for _, file := range attachments {
+		if file == nil {
 			continue
 		}
-		failure = c.copyAttachment(ctx, file)
+		failure = c.copyAttachment(ctx, *file)
 		if failure != nil {
 			break
 		}
+	}
+	if failure == nil {
+		failure = c.finishFiles(ctx)
 	}
 
 	// The destination may be in use, so a file may have been erased just before it was copied. Repeat the erasures,
@@ -347,7 +387,7 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 		if entry.Kind != journal.Erased {
 			return nil
 		}
-		return ignoreDamage(c.to.Cases.RemoveAttachments(ctx, c.options.Attachments, key, entry))
+		return ignoreDamage(c.to.Cases.ReleaseAttachments(ctx, c.options.Attachments, key, entry))
 	}
 	for _, district := range districts {
 		failure = errors.Join(failure, eachEntry(ctx, c.to.Store, district.Name, district.Log, removeIfErased))
@@ -356,14 +396,14 @@ func (c *copier) copyMissingAttachments(ctx context.Context) error {
 }
 
 // restoredAttachments lists the uploaded files of a backup that has already been restored, so that missing files can be
-// copied. A file maps to true if the destination should have it, and to false if it has been erased.
+// copied. A file maps to nil if it has been erased.
 //
 // The districts argument says where each log ends in the backup. The entries are read from the destination, so that
 // erasures made after the restore are seen too.
 func (c *copier) restoredAttachments(
 	ctx context.Context, districts []store.District,
-) (map[journal.Commitment]bool, error) {
-	isKept := map[journal.Commitment]bool{}
+) (map[journal.Commitment]*caseFile, error) {
+	kept := map[journal.Commitment]*caseFile{}
 	for _, district := range districts {
 		err := eachEntry(ctx, c.to.Store, district.Name, 0, func(
 			key store.Key, position int64, entry *journal.Entry,
@@ -371,16 +411,16 @@ func (c *copier) restoredAttachments(
 			if entry.Kind == journal.Erased { // an erasure counts even if it is past the end of the backup
 				erased, err := c.to.Cases.ErasedFiles(ctx, key, entry)
 				for _, file := range erased {
-					isKept[file] = false
+					kept[file] = nil
 				}
 				return ignoreDamage(err)
 			}
 
 			// Skip files that were submitted after the end of the backup, which cannot supply them. Also skip files
 			// that were seen before, so that a later mention does not undo an erasure.
-			for _, file := range record.FilesOf(entry.Documents) {
-				if _, isSeen := isKept[file]; !isSeen && position <= district.Log {
-					isKept[file] = true
+			for _, file := range filesOf(key, entry.Documents) {
+				if _, isSeen := kept[file.commitment]; !isSeen && position <= district.Log {
+					kept[file.commitment] = &file
 				}
 			}
 			return nil
@@ -389,7 +429,7 @@ func (c *copier) restoredAttachments(
 			return nil, err
 		}
 	}
-	return isKept, nil
+	return kept, nil
 }
 
 // eachEntry calls visit for each journal entry in a district's log after the given position. It skips damaged entries,

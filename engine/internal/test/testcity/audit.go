@@ -42,10 +42,10 @@ func (c *City) CheckAuditWith(config replay.Config) {
 }
 
 // Approve confirms, as the operator, that this database is the one in use. After a restore, districts send no messages
-// until they get this approval.
-func (c *City) Approve() {
+// until they get this approval. Only the tokens and webhooks whose IDs are in reinstate work again.
+func (c *City) Approve(reinstate ...string) {
 	c.T.Helper()
-	Must(c.T, ErrOf(admin.For(c.Engine.Operator()).Approve(c.T.Context(), "")))
+	Must(c.T, ErrOf(admin.For(c.Engine.Operator()).Approve(c.T.Context(), "", reinstate...)))
 }
 
 // MustBackUp backs up the city's store, and returns a new City that runs on the copy. The test fails if the copy has a

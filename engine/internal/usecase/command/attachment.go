@@ -72,6 +72,16 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, file record.File) (i1
 	}
 }
 
+// checkFilesErasable returns ErrUnavailable if sub erases files, and the storage that holds them is not there. The
+// journal would otherwise record an erasure that has not happened.
+func (x executor) checkFilesErasable(ctx context.Context, sub *submission) error {
+	marked, ok := x.Node.Attachments.(*attachment.Marked)
+	if !ok || len(record.FilesOf(sub.erase)) == 0 {
+		return nil
+	}
+	return marked.CheckForChange(ctx)
+}
+
 // checkFileLimits checks the files that an applicant submits. It adds a field error to sub for each document with a
 // file that is too large, or of a type that the procedure does not accept. Journals record neither size nor type, so
 // the decider and audits cannot make this check.

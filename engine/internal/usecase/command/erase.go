@@ -43,6 +43,10 @@ func (x executor) erase(ctx context.Context, sub *submission) (Result, error) {
 		return Result{}, err
 	}
 
+	if err := x.checkFilesErasable(ctx, sub); err != nil {
+		return Result{}, err
+	}
+
 	result, err := x.execute(ctx, sub)
 	if err != nil {
 		if refused, isRefusal := errors.AsType[*errs.RefusedError](err); isRefusal && len(sub.erase) == 0 {

@@ -2,6 +2,8 @@ package query
 
 import (
 	"context"
+	"errors"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,6 +140,10 @@ func (c reader) openDocumentFile(ctx context.Context, set documentSet, fileRef s
 			"district", set.owner.District, "case", set.owner.ID, "document", name)
 		return nil, errs.New(errs.ErrNotFound, "the file of the document “%s” is not stored here", name)
 	}
+	if err := c.verifyFile(ctx, set.owner, name, file, wanted.Digest); err != nil {
+		_ = file.Close() // report the earlier error instead
+		return nil, err
+	}
 
 	// Name the download after the case, because the original file name is personal data.
 	file.SaveAs = set.owner.Number + "-" + name
@@ -146,6 +152,25 @@ func (c reader) openDocumentFile(ctx context.Context, set documentSet, fileRef s
 	}
 	file.SaveAs += upload.DownloadExtension(file.Attachment)
 	return file, nil
+}
+
+// verifyFile returns ErrCorrupt if a file of the named document does not match digest. Otherwise it rewinds the file.
+// It reads the whole file before the download begins, because bytes that were sent cannot be taken back.
+func (c reader) verifyFile(
+	ctx context.Context, owner txn.StoredCase, name string, file io.ReadSeeker, digest []byte,
+) error {
+	err := attachment.Verify(file, digest)
+	if errors.Is(err, attachment.ErrDamaged) {
+		c.Config.Log.ErrorContext(ctx, "the file of a document is damaged; a backup names all such files",
+			"district", owner.District, "case", owner.ID, "document", name)
+		return errs.New(errs.ErrCorrupt, "the file of the document “%s” is damaged: it is not the one that was submitted", name).
+			WithHint("ask the operator to copy the file back from a backup")
+	}
+	if err != nil {
+		return attachment.Wrap(err)
+	}
+	_, err = file.Seek(0, io.SeekStart)
+	return attachment.Wrap(err)
 }
 
 // documents lists a case's documents and their files for a response. File names and types are personal data, so they
