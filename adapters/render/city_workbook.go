@@ -50,8 +50,11 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 		{p.Tr("Step late"), sum.StepLate},
 		{p.Tr("In a loop"), sum.Looping},
 		{p.Tr("As of ") + view.FormatTime(city.Until, city.Zone)},
-		nil,
 	}
+	if city.Behind > 0 {
+		totals.rows = append(totals.rows, []any{p.Tr("These figures do not yet include %d recent journal {entry|entries}", city.Behind)})
+	}
+	totals.rows = append(totals.rows, nil)
 
 	if tasks := sum.Tasks.Sentence(); !tasks.IsZero() {
 		totals.rows = append(totals.rows, []any{tasks.In(p.Lang)}, nil)

@@ -105,7 +105,7 @@ type loop struct {
 // since the last full round. Otherwise a district whose work keeps failing would be retried without a pause.
 func (l *loop) round(ctx context.Context, isFollowUp bool) time.Time {
 	// Continue after an error, because todo still lists any districts that could be read.
-	todo, nextTimer, err := l.plan(ctx, summaryPause)
+	todo, nextTimer, err := l.plan(ctx, l.summaryPause())
 	if !clock.IsUntrusted(err) { // the clock itself logs that it is untrusted
 		l.health.ReportFailure(ctx, &l.failures, "", err, "cannot read the pending background work")
 	}
@@ -322,7 +322,7 @@ func (s *Scheduler) leaseAndWork(ctx context.Context, w *districtWorker) (again 
 	if err := s.lease(ctx, w); err != nil {
 		return false, err
 	}
-	return s.work(ctx, w, summaryPause)
+	return s.work(ctx, w, s.summaryPause())
 }
 
 // work does one pass of a district's pending background work. A step that fails does not stop the others. The steps

@@ -21,9 +21,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// summaryPause is how long the background loop lets new entries accumulate before it updates a district's case
-// summaries. Several changes to one case then need only one update.
-const summaryPause = 20 * time.Second
+// summaryPause returns how long the background loop lets new entries accumulate before it updates a district's case
+// summaries. Several changes to one case then need only one update. A virtual clock gets no pause, because it may stand
+// still, as in a paused demo.
+func (s *Scheduler) summaryPause() time.Duration {
+	if s.clock.IsVirtual() {
+		return 0
+	}
+	return 20 * time.Second
+}
 
 // summarise updates a district's case summaries, the stored rows that lists and reports read instead of journals. It
 // first rebuilds the summaries of cases with new entries, and then the summaries that are outdated for other reasons. A
