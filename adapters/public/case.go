@@ -139,7 +139,7 @@ func (req *request) showCase(own *ownCase) error {
 		Asks:            req.asks(&own.Case, now),
 		Papers:          req.papers(&own.Case),
 		Actions:         actionLinks(&own.Case, own.Actions),
-		Hours:           req.deskHours(own.Calendar, now),
+		Hours:           req.deskHours(own.Desk.Calendar, now),
 		Dial:            dial(own.Desk.Phone),
 		WithdrawsAtDesk: own.isByReceipt && isUnderWay,
 	}

@@ -74,7 +74,7 @@ func TestCasePageShowsDelayApologyWithNewPromisedDate(t *testing.T) {
 	f.transition(receipt.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-26"})
 	shown = minh.scan(receipt).expect(http.StatusOK, "26/11").expectNone("27/11")
 	minh.click(shown, "Phiếu xin lỗi").expect(http.StatusOK, "26/11/2026").expectNone("27/11")
-	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026").expectNone("26/11")
+	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026", "được thay bằng", "26/11/2026").expectNone("27/11")
 }
 
 func TestCasePageShowsFeeAmountAndPaymentDeadlineButOffersNoOnlineAction(t *testing.T) {

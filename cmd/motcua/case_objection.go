@@ -59,12 +59,9 @@ func (s *session) printObjections(ctx context.Context, ref string) error {
 	}
 
 	out := render.NewPrinter(s.app.Lang)
-	for i := range doc.Children {
-		switch child := &doc.Children[i]; {
-		case child.ObjectionReason != "":
-			out.Line("%s: “%s”", child.Objection, strings.Join(strings.Fields(child.ObjectionReason), " "))
-		case child.ObjectionStands:
-			out.Line("%s", child.Objection)
+	for _, child := range slices.Concat(doc.EarlierObjections, doc.Children) {
+		if child.ObjectionStands {
+			out.Line("%s", render.Objection(&child))
 		}
 	}
 	_, err = fmt.Fprint(s.app.Out, out.String())

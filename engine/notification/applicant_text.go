@@ -69,7 +69,7 @@ About your case %s (%s):
 func (a *applicant) summary(p *i18n.Printer) string {
 	topic := a.owed.topic
 	switch {
-	case a.progress.IsVoided: // whatever the topic, a voided case has no date or result to report
+	case a.File.Voided: // whatever the topic, a voided case has no date or result to report
 		return p.Tr("was entered in error, and is cancelled")
 	case a.owed.revokes:
 		return p.Tr("needs no more documents")
@@ -93,6 +93,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	// The only remaining topic is TopicResult: the case has ended, or its result is ready for collection.
 	case a.File.Ended():
 		return p.Tr("is closed: ") + a.Summary().StateTitle
+	case a.IsRefused():
+		return p.Tr("has been refused")
 	default:
 		return p.Tr("has a result for you")
 	}
@@ -141,7 +143,10 @@ func (a *applicant) writeContact(body *i18n.Printer, site string) {
 	}
 
 	desk := a.progress.Desk
-	body.Line("\n%s, %s", desk.Title, a.Summary().DistrictTitle)
+	if !desk.IsElsewhere {
+		desk.Title += ", " + a.Title()
+	}
+	body.Line("\n%s", desk.Title)
 	if desk.Address != "" {
 		body.Line("%s", desk.Address)
 	}

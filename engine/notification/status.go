@@ -50,7 +50,7 @@ const (
 //   - The case is in progress.
 func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	switch {
-	case progress.IsVoided: // checked before Ended, because a voided case has no result
+	case d.File.Voided: // checked before Ended, because a voided case has no result
 		return status{Topic: view.TopicStatus, Ending: voided}
 	case d.File.IsTransferred():
 		return status{Topic: view.TopicStatus, Ending: transferred}

@@ -56,11 +56,8 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	// A timer can stop while the applicant supplies what is missing. Its date then no longer binds the office.
 	result := summary.Result
 	isRetracted := own.IsPending() && !result.Running && !result.Missed
-	switch {
-	case result.Missed && own.Breakdown().IsLate():
-		row.Due = cal.DueDate(own.Breakdown().Missed[0].Due)
-	case result.Due != nil && !isRetracted:
-		row.Due = cal.DueDate(*result.Due)
+	if due := own.History.BindingDue(); !due.IsZero() && !isRetracted {
+		row.Due = cal.DueDate(due)
 	}
 
 	// Replace the status while a decision awaits collection, because the step's title would suggest that the case is

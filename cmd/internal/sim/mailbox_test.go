@@ -55,7 +55,8 @@ func hasResult(c *view.CaseDetail) bool {
 
 // claimsResult reports whether a message says that a case has a result or has ended.
 func claimsResult(msg message) bool {
-	return strings.Contains(msg.subject, "đã có kết quả") || strings.Contains(msg.subject, "đã kết thúc")
+	says := func(words string) bool { return strings.Contains(msg.subject, words) }
+	return says("đã có kết quả") || says("đã bị từ chối") || says("đã kết thúc")
 }
 
 // checkLastMessage checks that the applicant of a case has not been left with a false message, or without the result.

@@ -1,14 +1,18 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
-// This file has the facts that tell an applicant where their case stands, and what is asked of them.
+// This file has the facts that tell an applicant where their case stands, what is asked of them, and where to go.
 
 // IsTakenUp reports whether the office has started work on the case, so that it is no longer merely filed. That is so
 // once an officer or the office's program has acted on it, and in a case that was transferred from another district.
@@ -80,4 +84,68 @@ func (h *History) LastChange() *journal.Entry {
 		}
 		return false
 	})
+}
+
+// Desk identifies where the applicant asks about a case, and collects its result.
+type Desk struct {
+	Unit string
+	// IsElsewhere is true if Unit belongs to another district, which took in the application for this one.
+	IsElsewhere bool
+	// Officer is whom to ask for in a confidential case, because their colleagues may be unable to see it.
+	Officer string
+}
+
+// Desk returns the front desk that received the application. receiver is the organisation of the district that took it
+// in. Pass nil if that is the case's own district, or if it cannot be read.
+func (h *History) Desk(receiver *organisation.View) Desk {
+	if unit := h.unitOfReceiver(receiver); unit != "" {
+		return Desk{Unit: unit, IsElsewhere: true}
+	}
+
+	unit := h.ReceivingUnit()
+	readers := decider.Readers(h.Machine, h.ConfigLog.Organisation(), h.Case, h.Until)
+	if len(readers) == 0 {
+		return Desk{Unit: unit}
+	}
+	// Prefer the officer who received the case, and then a colleague.
+	reader := h.Entries[0].Actor
+	if !slices.Contains(readers, reader) {
+		isAtDesk := func(officer string) bool { return h.UnitOfOfficer(officer, h.Until, unit) == unit }
+		reader = readers[max(0, slices.IndexFunc(readers, isAtDesk))]
+	}
+	return Desk{Unit: cmp.Or(h.UnitOfOfficer(reader, h.Until, unit), unit), Officer: reader}
+}
+
+// ReceivingUnit returns the ID of the unit of the case's own district that received the application. If no desk did, as
+// for an online application, it returns the first unit that the case was assigned to.
+func (h *History) ReceivingUnit() string {
+	return cmp.Or(casefile.ReceivingUnit(h.Machine, h.ConfigLog.Organisation(), h.Case), h.Entries[0].Assignee.Unit)
+}
+
+// unitOfReceiver returns the unit of receiver that took in the application, preferring the receiving officer's unit. It
+// returns "" if no unit there may open such a case. It also does so unless both districts are still in one province,
+// because only then do they accept applications for each other.
+func (h *History) unitOfReceiver(receiver *organisation.View) (first string) {
+	if receiver == nil || receiver.Province() == "" || receiver.Province() != h.ConfigLog.Organisation().Latest().Province() {
+		return ""
+	}
+
+	// The officer may since have left or changed posts. The applicant still needs a desk, so fall back on the first
+	// unit.
+	_, officer := h.Case.TakenInBy()
+	for _, role := range h.Machine.Open.By {
+		for _, unit := range receiver.BoundUnits(h.Machine.Name, role) {
+			if receiver.HasRole(officer, unit, role) {
+				return unit
+			}
+			first = cmp.Or(first, unit)
+		}
+	}
+	return first
+}
+
+// DecidingDistrict returns the ID of the district that decides or has decided the application, as far as this case
+// knows. That need not be the district whose desk received it.
+func (h *History) DecidingDistrict() string {
+	return cmp.Or(h.Case.TransferredTo.District, h.DistrictAt(cmp.Or(h.Resolved, h.Until)))
 }

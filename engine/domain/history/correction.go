@@ -25,11 +25,7 @@ func IsBacklogReceipt(e *journal.Entry) bool {
 //
 // Corrections to the arrival time of additional documents are not included.
 func (h *History) StatedReceipts() (stated []*Entry) {
-	for i := range h.Entries {
-		e := &h.Entries[i]
-		if e.Kind != journal.ReceivedEarlier || e.Correction.Supply != 0 {
-			continue
-		}
+	for _, e := range h.all(func(e *Entry) bool { return e.Kind == journal.ReceivedEarlier && e.Correction.Supply == 0 }) {
 		if e.PostponesReceipt() {
 			stated = nil
 		}

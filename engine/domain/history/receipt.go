@@ -92,6 +92,20 @@ func (h *History) PromiseOf(apology *Entry) time.Time {
 	return h.CaseAfter(last.Seq).Due().Told
 }
 
+// PromiseField returns the date field in which the latest apology gave its new date, and the date that the applicant was
+// told. field is "" if there is no such field, or if h is nil.
+func (h *History) PromiseField() (field string, promised time.Time) {
+	if h == nil {
+		return "", time.Time{}
+	}
+	if apology := h.Apology(); apology != nil && slices.ContainsFunc(apology.TimerChanges, isPromise) {
+		if i := slices.IndexFunc(apology.Data, func(d journal.FieldValue) bool { return d.Value.Type == procedure.Date }); i >= 0 {
+			return apology.Data[i].Name, h.PromiseOf(apology)
+		}
+	}
+	return "", time.Time{}
+}
+
 func isPromise(change sla.Change) bool { return change.Kind == sla.Promise }
 
 // CorrectionsOf returns the later entries that correct what a paper issued by e says. Besides corrected values, these

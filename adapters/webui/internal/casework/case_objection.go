@@ -1,6 +1,9 @@
 package casework
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -13,10 +16,10 @@ type objectionNote struct {
 }
 
 func objectionNotes(req *ui.Request, c *view.CaseDetail) (notes []objectionNote) {
-	for i := range c.Children {
-		if child := &c.Children[i]; child.ObjectionStands {
+	for _, child := range slices.Concat(c.EarlierObjections, c.Children) {
+		if child.ObjectionStands {
 			notes = append(notes, objectionNote{
-				Title: ui.Sentence(child.Objection),
+				Title: ui.Sentence(strings.TrimSuffix(child.Objection, ".")),
 				Words: child.ObjectionReason,
 				Files: fileLinks(req, c, child.AnswerFiles),
 			})

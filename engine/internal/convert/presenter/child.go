@@ -53,18 +53,19 @@ func (c *Case) Child(i int) view.Child {
 // AddObjection adds to doc, the description of child, who objected and when. It also adds the office's reason, if that
 // was copied to c and is in c.Private. doc.DistrictTitle must be set.
 func (c *Case) AddObjection(doc *view.Child, child *casefile.Child) {
-	var office string
+	doc.Objection = c.tr("%s objected on %s, and the objection stands", c.objector(child, doc.DistrictTitle), c.dayOf(child.EndedAt))
+	doc.ObjectionReason = c.reasons()[child.EndedSeq]
+}
+
+// objector returns the title of the office that answered in child. district is the title of child's district.
+func (c *Case) objector(child *casefile.Child, district string) string {
 	switch {
 	case child.AtDesk != "": // child.Unit has only recorded the other office's answer
-		office = c.Machine.RequestTitle(child.Name).In(c.Lang)
+		return c.Machine.RequestTitle(child.Name).In(c.Lang)
 	case child.Unit != "" && child.District == c.File.District:
-		office = c.UnitTitleAt(child.Unit, child.EndedAt)
-	default:
-		office = cmp.Or(doc.DistrictTitle, child.District)
+		return c.UnitTitleAt(child.Unit, child.EndedAt)
 	}
-
-	doc.Objection = c.tr("%s objected on %s, and the objection stands", office, c.dayOf(child.EndedAt))
-	doc.ObjectionReason = c.reasons()[child.EndedSeq]
+	return cmp.Or(district, child.District)
 }
 
 // RefusalReason returns the reason for which the case was refused, or "" if c.Private holds none.
@@ -146,26 +147,22 @@ func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 	}
 }
 
-// objectionsToPredecessor lists the objections that other offices made to an earlier case and never withdrew. The
-// earlier case is the one that c continues, as when an applicant applies again. The result is nil once c is decided or
-// has ended.
-func (c *Case) objectionsToPredecessor() []view.Child {
-	if c.File.Ended() || !c.History.Decided().IsZero() {
-		return nil
+// InheritedObjection describes an objection to an earlier case that c continues, as after a transfer. district is the
+// title of the objecting office's district. earlier is that case, with its personal values if the reader may see the
+// office's reason, or nil if it cannot be read.
+func (c *Case) InheritedObjection(objection journal.Objection, district string, earlier *Case) view.Child {
+	doc := view.Child{ID: objection.ID, Name: objection.Name, District: objection.District, DistrictTitle: district, ObjectionStands: true}
+	doc.Title = c.Machine.RequestTitle(objection.Name).In(c.Lang)
+	if earlier != nil {
+		child := earlier.File.Child(objection.ID)
+		doc.Title = earlier.objector(child, district)
+		doc.ObjectionReason = earlier.reasons()[child.EndedSeq]
 	}
-
-	return mapSlice(c.File.Predecessor.Objections, func(objection journal.Objection) view.Child {
-		office := c.Machine.RequestTitle(objection.Name).In(c.Lang)
-		day := c.dayOf(objection.At)
-		return view.Child{
-			ID:              objection.ID,
-			Name:            objection.Name,
-			Title:           office,
-			District:        objection.District,
-			ObjectionStands: true,
-			Objection:       c.tr("%s objected to the earlier case on %s, and did not withdraw the objection.", office, day),
-		}
-	})
+	if objection.District != c.File.District && doc.Title != district {
+		doc.Title += " (" + district + ")"
+	}
+	doc.Objection = c.tr("%s objected to the earlier case on %s, and did not withdraw the objection.", doc.Title, c.dayOf(objection.At))
+	return doc
 }
 
 // dayOf formats the date of the given time in the district's time zone.

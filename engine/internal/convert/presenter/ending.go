@@ -57,6 +57,9 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 		doc.ResultBy = "desk"
 	}
 
+	if desk := c.desk(); desk.IsElsewhere && !doc.IsOnline && doc.ResultBy != procedure.ResultByPost {
+		doc.OtherDesk = desk.Title
+	}
 	if !doc.IsRefusal {
 		doc.Fee = c.Fee()
 	}

@@ -33,9 +33,9 @@ func (c *Case) Message() string {
 func (c *Case) statusMessage() string {
 	progress := c.Progress()
 	switch {
-	case progress.IsVoided && c.File.IsDuplicate(): // do not name the other case, because it may be another person's
+	case c.File.Voided && c.File.IsDuplicate(): // do not name the other case, because it may be another person's
 		return c.tr("This case was entered twice, and is cancelled. That is not a refusal: the same application is recorded under another receipt. Please ask the desk about it.")
-	case progress.IsVoided:
+	case c.File.Voided:
 		return c.tr("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
 	case c.File.IsTransferred():
 		return c.tr("Your application has been transferred to another office. You can still follow it with your receipt.")
@@ -105,7 +105,7 @@ func (c *Case) endingMessage() string {
 	endsWithResult := ending != nil && slices.Contains(ending.Issued, procedure.Result)
 
 	switch {
-	case c.isDeliveredOnline() && c.isRefused():
+	case c.isDeliveredOnline() && c.IsRefused():
 		return message + " " + c.tr("You can download the written refusal.")
 	case c.isDeliveredOnline():
 		return message + " " + c.tr("You can download the result.")
@@ -119,9 +119,9 @@ func (c *Case) endingMessage() string {
 	}
 }
 
-// isRefused reports whether the application is currently refused. It returns false if the entry that issued the refusal
+// IsRefused reports whether the application is currently refused. It returns false if the entry that issued the refusal
 // also issued a result, as when an application is granted in part.
-func (c *Case) isRefused() bool {
+func (c *Case) IsRefused() bool {
 	refusal := c.History.RefusalInForce()
 	return refusal != nil && !slices.Contains(refusal.Issued, procedure.Result)
 }
@@ -156,7 +156,7 @@ func (c *Case) readyMessage() string {
 	come = c.withDeadline(come, c)
 
 	switch {
-	case c.isRefused():
+	case c.IsRefused():
 		return c.refusalMessage()
 	case c.isDeliveredOnline() && c.mayIssueMoreFiles(): // a file is available, but the desk may still add others
 		return c.tr("You can download what has been issued so far.") + " " +
@@ -195,7 +195,7 @@ func (c *Case) addressMessage() string {
 	switch {
 	case !c.LacksPostalAddress():
 		return ""
-	case c.isRefused():
+	case c.IsRefused():
 		return c.tr("To get the written refusal by post, please give the desk your address.")
 	default:
 		return c.tr("To get the result by post, please give the desk your address.")
@@ -218,7 +218,7 @@ func (c *Case) revocationMessage() string {
 // remedyMessage returns a sentence that tells a refused applicant that they can apply again or complain. It returns ""
 // if the application was not refused, or if the office is still working on the case.
 func (c *Case) remedyMessage() string {
-	isRefusedNow := c.isRefused() && !c.History.Resolved.IsZero()
+	isRefusedNow := c.IsRefused() && !c.History.Resolved.IsZero()
 	return textIf(isRefusedNow, c.tr("You may apply again, or complain about the refusal; the desk will tell you how."))
 }
 

@@ -81,7 +81,7 @@ func (c *Case) paperTitle(document history.Paper, later []history.Paper) string 
 	title := c.DocumentTitle(document.Document.Name)
 
 	switch {
-	case document.Document.Name == procedure.Signed && c.isRefused(): // results and refusals use the same document name
+	case document.Document.Name == procedure.Signed && c.IsRefused(): // results and refusals use the same document name
 		return c.tr("Signed refusal")
 	// Only a draft is replaced; other documents may add to earlier ones.
 	case isDraft(document) && slices.ContainsFunc(later, isDraft):

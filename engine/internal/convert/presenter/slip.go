@@ -36,6 +36,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	after := hist.CaseAfter(entry.Seq)
 	due, received := after.Due(), c.firstReceived()
 	slip = c.newSlip(form, entry.At)
+	slip.Limit = c.limitOf(due)
 	c.addIssuer(&slip, entry)
 	// A reprinted slip shows the current values, so mark it with the date of the last correction since it was issued.
 	if corrections := hist.CorrectionsOf(entry); len(corrections) > 0 {
@@ -46,6 +47,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	case view.SlipReceipt:
 		receipt := hist.ReceiptOf(entry)
 		due, received = receipt.Due, receipt.Received
+		slip.Limit = c.limitOf(due)
 		slip.Documents = mapSlice(receipt.Documents, c.DocumentTitle)
 		slip.Fee = cmp.Or(c.Root, c).Fee()
 	case view.SlipSupplement:
@@ -61,7 +63,6 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		due.Told = hist.PromiseOf(entry)
 	}
 
-	slip.Limit = c.limitOf(due)
 	slip.Received = c.slipTime(hist.Calendar, received)
 	slip.Due = c.slipDue(hist.Calendar, due.Told)
 	slip.Applicant = c.Applicant()
@@ -69,14 +70,30 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	slip.Address, slip.Phone, slip.ResultBy = c.contact()
 	slip.Values = c.entered()
 	slip.Desk = c.desk()
-	// Root is set only for a child case or a deeper descendant. The applicant knows only the root case's number.
-	if c.Root != nil {
+	if c.Root != nil { // the applicant knows only the root case's number
 		c.addressToRoot(&slip, entry.At)
 	}
 	if kind == view.SlipNotice {
 		c.makeNotice(&slip, entry)
 	}
+	if now := c.dueNow(kind, entry); slip.Due != "" && now != slip.Due {
+		slip.NewDue = now
+	}
 	return slip, true
+}
+
+// dueNow returns the date that now holds in place of the due date on a slip that e issued, or "" if there is none.
+func (c *Case) dueNow(kind view.SlipKind, e *history.Entry) string {
+	current := cmp.Or(c.Successor, cmp.Or(c.Root, c).File)
+	switch {
+	case kind == view.SlipSupplement && c.History.WaitBegan() == e.Seq:
+		return c.slipDue(c.History.Calendar, c.AwaitedBy())
+	case kind == view.SlipSupplement, kind == view.SlipRefusal, kind == view.SlipStop:
+		return ""
+	case current.Due().Told.IsZero() && current.ResultTimer() != nil && current.ResultTimer().Paused():
+		return c.tr("not set yet, because the time limit is paused")
+	}
+	return c.slipDue(c.History.Calendar, current.Due().Told)
 }
 
 // newSlip returns a slip with the heading that all slips of a case share. issued gives its date.
@@ -99,7 +116,7 @@ func (c *Case) firstReceived() time.Time {
 // case at the time. The signer is that unit's head if slip.HeadSigns is set, and otherwise the officer who made the
 // entry.
 func (c *Case) addIssuer(slip *view.Slip, e *history.Entry) {
-	unitID := cmp.Or(e.Before.Assignee.Unit, c.receivingUnit())
+	unitID := cmp.Or(e.Before.Assignee.Unit, c.History.ReceivingUnit())
 	slip.Office = c.UnitTitleAt(unitID, e.At)
 
 	unit := c.ConfigLog.Timeline.At(e.At).Unit(unitID)

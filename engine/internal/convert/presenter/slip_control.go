@@ -17,7 +17,7 @@ func (c *Case) controlSheet(form view.SlipForm) view.Slip {
 	slip.Limit = c.limitOf(c.File.Due())
 	slip.Received = c.slipTime(hist.Calendar, c.File.CountsFrom())
 	slip.Due = c.slipDue(hist.Calendar, c.File.Due().Told)
-	slip.Office = c.UnitTitleAt(c.receivingUnit(), c.File.Opened)
+	slip.Office = c.UnitTitleAt(c.History.ReceivingUnit(), c.File.Opened)
 	slip.Handovers = c.handovers()
 	return slip
 }

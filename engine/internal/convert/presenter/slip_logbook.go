@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -67,6 +68,13 @@ func (c *Case) LogbookRow() view.SlipCase {
 		row.Notes = []string{c.tr("Refused")}
 	}
 
+	if stated := c.History.StatedReceipts(); len(stated) > 0 {
+		row.Notes = append(row.Notes, c.tr("Date of receipt: %s", c.whoStated(stated[len(stated)-1].Entry)))
+	}
+	if stated := c.History.ReadyEarlier; stated != nil {
+		row.Notes = append(row.Notes, c.tr("Date of the result: %s", c.whoStated(stated)))
+	}
+
 	// Of the remaining values, the logbook records only the result's number, and how it was handed over and paid for.
 	for _, field := range c.fields(c.Values()) {
 		switch field.Name {
@@ -84,4 +92,13 @@ func (c *Case) LogbookRow() view.SlipCase {
 		}
 	}
 	return row
+}
+
+// whoStated says when and on whose word a past time was entered. e is the correction that applied that time.
+func (c *Case) whoStated(e *journal.Entry) string {
+	officer := c.signerAt(e.Actor, e.At)
+	if request := e.Correction.Request; request > 0 {
+		return c.tr("entered on %s, confirmed by %s", c.dayOf(c.History.Entries[request-1].At), officer)
+	}
+	return c.tr("entered on %s by %s", c.dayOf(e.At), officer)
 }

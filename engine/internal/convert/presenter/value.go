@@ -85,12 +85,17 @@ func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
 // values parameter maps field names to text, as [Case.Values] does. The fields of the application form come first, in
 // the form's order.
 func (c *Case) fields(values map[string]string) []view.Value {
+	promiseField, promised := c.History.PromiseField()
 	var list []view.Value
 	for i := range c.File.Data {
 		fieldValue := &c.File.Data[i]
 		value, ok := values[fieldValue.Name]
 		if !ok { // not requested, or a personal value that was erased or not loaded
 			continue
+		}
+
+		if fieldValue.Name == promiseField { // a day off that was typed has become the next working day
+			value = c.Calendar().DueDate(promised).String()
 		}
 
 		list = append(list, view.Value{

@@ -242,7 +242,7 @@ func TestTransferredCaseShowsObjectionRaisedInSendingDistrict(t *testing.T) {
 
 		doc, err := k.AsOfficer("west", "mai").Case(t.Context(), k.transfer("east", first, "west"))
 		Must(t, err)
-		const want = "Board objected to the earlier case"
+		const want = "Board (east) objected to the earlier case"
 		if text := render.Text(doc, i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("the successor does not say %q:\n%s", want, text)
 		}

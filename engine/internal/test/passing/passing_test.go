@@ -155,8 +155,8 @@ func TestBuckPassingMessageListsEachHandoverAndItsRecipient(t *testing.T) {
 		lang        i18n.Lang
 		story, want string
 	}{
-		{i18n.EN, "30 lea forward unit=roads reason", "lea (Land) passed the case to Roads, after holding it for 30 h in all"},
-		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads, sau khi giữ hồ sơ tổng cộng 30 giờ"},
+		{i18n.EN, "30 lea forward unit=roads reason", "lea (Land) passed the case to Roads, after holding it for 30 h in that turn"},
+		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads, sau khi giữ hồ sơ 30 giờ ở lượt đó"},
 		{i18n.EN, "30 lea ask roads; 30 lea ask county:police", "lea (Land) referred the case to Roads, Constables (County) for advice"},
 		{
 			i18n.EN, "30 lea ask county:survey; 30 lea ask county:police",
@@ -180,7 +180,7 @@ func TestBuckPassingFindingSumsHoldingTimeOfAllListedHandovers(t *testing.T) {
 	found := playMatter(t, "3 lea submit draft=2; 4 sam back reason; "+
 		"5 lea submit draft=3; 7 sam back reason; 9 lea submit; 13 sam back reason").passing(i18n.EN)
 
-	const want = "sam (Board) returned the case to Land 3 times, after holding it for 7 h in all as its assignee " +
+	const want = "sam (Board) returned the case to Land 3 times, after holding it for 7 h in those turns as its assignee " +
 		"(the step allows 8 h), with nothing new recorded for 1 of those handovers"
 	if len(found) != 1 || found[0].Message != want || found[0].WorkingSeconds != 7*3600 {
 		t.Errorf("found %+v, want %q", found, want)

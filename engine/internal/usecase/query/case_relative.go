@@ -100,6 +100,7 @@ func (c reader) addParentAndChildren(ctx context.Context, doc *view.CaseDetail, 
 	doc.Question = question
 	doc.QuestionNote = whyNot.In(described.Lang)
 
+	c.addInheritedObjections(ctx, doc, described)
 	objection, err := c.objectionOfEarlierRound(ctx, described)
 	if err != nil {
 		return err

@@ -22,7 +22,8 @@ import (
 
 // An opinion is a child case that asks another office to agree or object. The officers of the opinion may have no
 // access to the parent case, and vice versa. This file lets each side read one thing from the other: the parent's
-// question, and the files of the answer. Neither is copied, so erasing the original removes it for both sides.
+// question, and the files of the answer. It also lets a later case of the application read the reason for an objection.
+// Nothing is copied, so erasing the original removes it for all readers.
 //
 // These reads are exceptions to law 5 (see package engine), and are allowed only for display. Stored statistics must
 // not depend on the question or the files.
@@ -237,4 +238,38 @@ func isTransitionInput(m *procedure.Machine, document string) bool {
 		}
 	}
 	return false
+}
+
+// addInheritedObjections adds to doc the objections that have followed an undecided case here from its earlier cases.
+func (c reader) addInheritedObjections(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) {
+	for _, objection := range described.File.Objections() {
+		if doc.Ended == nil && doc.Decided == nil && described.File.Child(objection.ID) == nil {
+			district := c.TitleOf(ctx, objection.District).In(c.Lang)
+			earlier := c.caseObjectedTo(ctx, described, objection)
+			doc.EarlierObjections = append(doc.EarlierObjections, described.InheritedObjection(objection, district, earlier))
+		}
+	}
+}
+
+// caseObjectedTo reads the earlier case to which an office objected. Whoever decides the application must know the
+// office's reason, so it is loaded for the staff who may read the later case, unless that is confidential. The result
+// is nil if the earlier case cannot be read, because an outage must not make the later case unreadable.
+func (c reader) caseObjectedTo(ctx context.Context, later *presenter.Case, objection journal.Objection) *presenter.Case {
+	if !c.Answers(ctx, objection.District) {
+		return nil
+	}
+	answer, err := c.LoadCase(ctx, record.CaseKey(objection.District, objection.ID))
+	if err != nil || !c.Answers(ctx, answer.Parent.District) {
+		return nil
+	}
+	key := record.CaseKey(answer.Parent.District, answer.Parent.Case)
+	earlier, err := c.Read.Case(ctx, key)
+	if err != nil || earlier.File.Child(objection.ID) == nil {
+		return nil
+	}
+
+	if later.IsReadable && !earlier.Machine.Confidential && !c.Who.IsOutsider() && !c.Applicant.IsSet() {
+		earlier.Private, _ = store.PrivateOf(ctx, c.Store, key.District, key.Case) // without it, only the reason is missing
+	}
+	return earlier
 }

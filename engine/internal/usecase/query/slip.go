@@ -97,6 +97,16 @@ func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (
 		}
 	}
 
+	if subject.File.IsTransferred() {
+		application, err := c.ApplicationAt(ctx, key)
+		if err != nil {
+			return slip, false, err
+		}
+		if current := application.Current(); !current.IsTransferred() {
+			subject.Successor = current.Case
+		}
+	}
+
 	if query.Kind == view.SlipTransfer && subject.File.IsTransferred() {
 		slip = subject.TransferSlip(c.linkToSuccessor(ctx, subject.File))
 		ok = true
@@ -209,7 +219,9 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		if err := call.Read.AddJournal(ctx, item.Case); err != nil {
 			return slip, err
 		}
-		slip.Cases = append(slip.Cases, item.Case.LogbookRow())
+		row := item.Case.LogbookRow()
+		row.Agency = call.TitleOf(ctx, item.Case.History.DecidingDistrict()).In(call.Lang)
+		slip.Cases = append(slip.Cases, row)
 	}
 
 	// Count each fee on the day when it was paid, so that the total matches the cash taken. A row shows the fee of
