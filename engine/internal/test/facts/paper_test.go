@@ -1,0 +1,108 @@
+package facts
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+)
+
+const replacedBy = "Ngày hẹn trên đã được thay bằng "
+
+func (p *province) paper(number, kind string) string {
+	p.t.Helper()
+	return p.page(hoanKiem, "gam", "/cases/"+number+"/"+kind)
+}
+
+// Both procedures allow 3 working days, so the first receipt says Thursday 5 March.
+func TestReprintedReceiptKeepsItsDateAndAddsTheDateThatReplacedIt(t *testing.T) {
+	p := newProvince(t, nil)
+	plain, sorry, longer := p.accepted("household-business"), p.accepted("household-business"), p.accepted("civil-status-correction")
+	p.at("03/03 09:00")
+	p.do(sorry, "ron", "apologise", input{"promised": "2026-03-11", "reason": "The tax office is slow"})
+	p.do(longer, "nga", "verify", input{"reason": "The old register must be found"}) // 3 more working days
+
+	const first = "Hẹn trả kết quả 17 giờ 00, thứ năm ngày 05/03/2026"
+	says(t, p.paper(plain, "receipt"), first, "!"+replacedBy)
+	says(t, p.paper(sorry, "receipt"), first, replacedBy+"17 giờ 00, thứ tư ngày 11/03/2026")
+	says(t, p.paper(sorry, "apology"), "11/03/2026", "!"+replacedBy)
+	says(t, p.paper(longer, "receipt"), first, replacedBy+"17 giờ 00, thứ ba ngày 10/03/2026")
+
+	p.do(longer, "nga", "apologise", input{"promised": "2026-03-12", "reason": "It is still missing"})
+	says(t, p.paper(longer, "notice"), "10/03/2026", replacedBy+"17 giờ 00, thứ năm ngày 12/03/2026")
+}
+
+// The 30 days from 2 March would end on 1 April. The suspension adds 12 days.
+func TestReprintedReceiptFollowsASuspension(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.open("first-complaint")
+	p.do(number, "hoa", "propose", nil)
+	p.do(number, "anh", "accept", input{"acceptance_notice": engine.OnPaper})
+	receipt := func() string { return p.page(hoanKiem, "hoa", "/cases/"+number+"/receipt") }
+
+	p.at("04/03 09:00")
+	p.do(number, "anh", "suspend", input{"reason": "The complainant is in hospital"})
+	says(t, receipt(), replacedBy+"ngày sẽ báo sau")
+	p.at("16/03 09:00")
+	p.do(number, "anh", engine.Resume, nil)
+	says(t, receipt(), replacedBy+"thứ hai ngày 13/04/2026")
+}
+
+// The 3 working days start again with the transfer on Tuesday.
+func TestPapersOfATransferredCaseGiveTheDateOfTheReceivingWard(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.at("03/03 15:00")
+	p.transfer(number)
+
+	const friday = "17 giờ 00, thứ sáu ngày 06/03/2026"
+	says(t, p.paper(number, "transfer_notice"), "Xuân Hương", "05/03/2026", "Hẹn trả kết quả "+friday)
+	says(t, p.paper(number, "receipt"), "05/03/2026", replacedBy+friday)
+}
+
+func TestLogbookNamesTheWardThatDecides(t *testing.T) {
+	p := newProvince(t, nil)
+	given := maps.Clone(applications["household-business"].input)
+	for owner, ward := range map[string]string{"Own": hoanKiem, "Moved": hoanKiem, "Other": xuanHuong} {
+		given["owner_name"] = owner
+		officer := "gam"
+		if ward != hoanKiem {
+			officer = hoanKiem + ":gam"
+		}
+		if number := p.openIn(ward, "household-business", officer, given); owner == "Moved" {
+			p.do(number, "gam", "accept", nil)
+			p.transfer(number)
+		}
+	}
+
+	const contact = " mot@home.example "
+	says(t, p.page(hoanKiem, "gam", "/register?on=2026-03-02"),
+		"Own"+contact+"Phường Hoàn Kiếm", "Other"+contact+"Phường Xuân Hương", "Moved"+contact+"Phường Xuân Hương")
+}
+
+func TestLogbookMarksDatesThatWereEnteredAfterwards(t *testing.T) {
+	p := newProvince(t, nil)
+	p.at("04/03 08:05")
+	number := p.open("certified-copy")
+	p.do(number, "em", engine.ReceivedEarlier, input{engine.KeyStated: moment("03/03 09:00"), "reason": "Power cut"})
+	p.do(number, "diep", engine.Confirm, nil)
+	p.do(number, "em", "signed_on_paper", input{"signed_by": "Trần Xuân Bách"})
+	p.do(number, "em", engine.ReadyEarlier, input{engine.KeyStated: moment("03/03 09:40"), "reason": "Power cut"})
+	p.do(number, "diep", engine.Confirm, nil)
+
+	const entered = "nhập ngày 04/03/2026, Trần Thị Diệp xác nhận"
+	says(t, p.page(hoanKiem, "gam", "/register?on=2026-03-03"), "Ngày tiếp nhận: "+entered, "Ngày có kết quả: "+entered)
+}
+
+// The application came on Monday, so its 3 working days end on Thursday 5 March, and not on the 9th.
+func TestMessageAboutABackdatedCaseGivesOnlyTheTrueDate(t *testing.T) {
+	p := newProvince(t, nil)
+	p.at("04/03 09:00")
+	number := p.accepted("household-business")
+	p.do(number, "gam", engine.ReceivedEarlier, input{engine.KeyStated: moment("02/03 09:00"), "reason": "Power cut"})
+	p.do(number, "phong", engine.Confirm, nil)
+	p.at("04/03 09:30")
+
+	message := p.lastMessage()
+	says(t, message.Subject+message.Text, "05/03", "!09/03", "!thay")
+}
