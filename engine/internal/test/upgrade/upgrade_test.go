@@ -16,10 +16,12 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/domain/configlog"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/report"
@@ -61,6 +63,7 @@ func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 		t.Run("reason for advice", in.checkReasonForAdvice)
 
 		t.Run("moves", in.moveOpenCases)
+		t.Run("login hashes", in.checkLoginHashes)
 		t.Run("digests", in.checkDigests)
 		t.Run("scheduled file", in.checkScheduledFile)
 		t.Run("refiling", in.checkRefiling)
@@ -292,6 +295,16 @@ func (in *installation) moveOpenCases(t *testing.T) {
 		delete(unmoved, m.Case)
 	}
 	equal(t, "the open cases that were not moved", unmoved, map[string]bool{})
+}
+
+// checkLoginHashes checks that the background work has stored the hashes of the ward's logins in today's form. Without
+// them, every sign-in in the store reads the ward's staff.
+func (in *installation) checkLoginHashes(t *testing.T) {
+	meta, _, err := kv.Get[configlog.Metadata](t.Context(), in.store, kv.Metadata, "ward", "")
+	must(t, err)
+	if len(meta.Logins) == 0 {
+		t.Errorf("the ward's metadata has no logins: %+v", meta)
+	}
 }
 
 // checkDigests checks that the morning digest, which the release had sent, is not sent again until the next day.
