@@ -12,7 +12,7 @@ do $$
 begin
     if current_setting('server_version_num')::integer >= 160000 then
         if not pg_has_role('motcua_app', 'set') then
-            grant motcua_app to current_user with set true;
+            execute 'grant motcua_app to current_user with set true'; -- a string, because 15 cannot parse it
         end if;
     end if;
 exception when unique_violation then
