@@ -149,7 +149,7 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 // builtInKeys are the keys of a command's input that are the same in every procedure.
 var builtInKeys = []string{
 	engine.KeyReason, engine.KeyLacks, engine.KeyItems, engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer,
-	engine.KeyField, engine.KeyStated, engine.KeyDuplicateOf,
+	engine.KeyField, engine.KeyStated, engine.KeyDuplicateOf, engine.KeyNotPaid,
 }
 
 // safePlace makes the location of an error, such as "query.limit", safe to include in a response. It cuts the location

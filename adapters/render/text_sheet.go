@@ -5,14 +5,18 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // TextSheet is an Excel worksheet that a person can edit in a spreadsheet program. Every cell is formatted as text,
 // even in rows that the person adds. This keeps "01" or "0,5" from becoming a number, and "=1" from becoming a formula.
+// The only exceptions are the cells in [TextRow.Values].
 type TextSheet struct {
 	// Name is shown on the tab of the sheet. Excel allows 31 characters.
 	Name string
@@ -46,6 +50,9 @@ type TextColumn struct {
 type TextRow struct {
 	// Cells holds the row's texts, in column order.
 	Cells []string
+	// Values holds, in column order, what is written in place of a text: an int64, a float64, a calendar.Date or a local
+	// time.Time. A nil or missing element leaves the text.
+	Values []any
 	// IsBold sets the row in bold type.
 	IsBold bool
 	// Tint is the row's background colour.
@@ -56,6 +63,12 @@ type TextRow struct {
 	// column could make the row taller than the screen. SpansFrom is the index of the first column whose text may be
 	// merged. The value 0 turns merging off.
 	SpansFrom int
+}
+
+// Add appends a cell to r. value is nil if the cell is text; see [TextRow.Values].
+func (r *TextRow) Add(text string, value any) {
+	r.Cells = append(r.Cells, text)
+	r.Values = append(r.Values, value)
 }
 
 // Tint is the background colour of a [TextRow].
@@ -194,7 +207,35 @@ func (s *TextSheet) writeRow(book *excelize.File, stream *excelize.StreamWriter,
 		}
 		return excelize.Cell{StyleID: style, Value: text}
 	})
+	for j, value := range row.Values {
+		if value == nil {
+			continue
+		}
+		if cells[j], err = row.typedCell(book, value); err != nil {
+			return err
+		}
+	}
 	return stream.SetRow(cellAddress(0, index), cells, options)
+}
+
+// typedCell returns the cell for an element of r.Values, in the row's style.
+func (r TextRow) typedCell(book *excelize.File, value any) (cell excelize.Cell, err error) {
+	style := r.style()
+	style.NumFmt = 0
+	cell.Value = value
+	switch value := value.(type) {
+	case int64:
+		style.CustomNumFmt = new("#,##0")
+	case calendar.Date:
+		year, month, day := value.Civil()
+		cell.Value = time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
+		style.CustomNumFmt = new("dd/mm/yyyy")
+	case time.Time:
+		style.CustomNumFmt = new("dd/mm/yyyy hh:mm")
+	}
+
+	cell.StyleID, err = book.NewStyle(style)
+	return cell, err
 }
 
 // span decides how far a long text in a spreadsheet row extends into the empty cells to its right. The text is

@@ -19,6 +19,7 @@ func caseReopenCmd(app *app) *cobra.Command {
 	})
 	flags.addValues(app, cmd)
 	app.Flags(cmd).Add(flags.setter(engine.KeyStated), "--supplied TIME", "Record when the applicant supplied the documents, if the case lapsed by mistake")
+	flags.addNotPaid(app, cmd)
 	return cmd
 }
 

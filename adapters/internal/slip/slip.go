@@ -22,7 +22,7 @@ import (
 //go:embed slip.css
 var Style string
 
-//go:embed slip.html
+//go:embed slip.html fees.html
 var templateFiles embed.FS
 
 var templates = web.NewTemplates(templateFiles, template.FuncMap{"head": head})
@@ -33,6 +33,8 @@ type Sheet struct {
 	Site   string        // URL of the site where applicants can look up their case, or ""
 	QRCode template.HTML // links to the case on Site; "" if there is no Site or no look-up code
 	First  int           // the number at which row numbering starts, if the form is a table of cases
+	// OnlyFees leaves out the logbook, and shows only its book of fees.
+	OnlyFees bool
 }
 
 // New prepares a slip for rendering. site is the server's public URL. If site and the slip's look-up code are both set,
@@ -63,7 +65,12 @@ func (s Sheet) Row(i int) int { return s.First + i }
 // Draw renders the slip as an HTML fragment, for embedding in a web page. lang is the language of that page.
 func (s Sheet) Draw(lang i18n.Lang) (template.HTML, error) {
 	var article strings.Builder
-	if err := templates.Execute(&article, "slip", lang, s); err != nil {
+	if !s.OnlyFees {
+		if err := templates.Execute(&article, "slip", lang, s); err != nil {
+			return "", err
+		}
+	}
+	if err := templates.Execute(&article, "feeBook", s.Slip.Language, s.Slip); err != nil {
 		return "", err
 	}
 	return template.HTML(article.String()), nil

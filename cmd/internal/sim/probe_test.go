@@ -55,6 +55,7 @@ var probeQueries = map[string][]string{
 	"/api/v1/cases":              {"", "any_overdue=true", "procedure=complaint", "sample=2&seed=a"},
 	"/api/v1/reports/{district}": {"", "procedure=complaint"},
 	"/api/v1/work-log":           {"", "as=hoa", "as=binh"},
+	"/fees.xlsx":                 {"on=2026-11"},
 	"/register":                  {"on=2026-11"},
 }
 

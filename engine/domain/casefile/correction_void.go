@@ -2,12 +2,10 @@ package casefile
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
-	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -54,40 +52,6 @@ func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
 
 // VoidedAt returns when the void of the case took effect, or zero if the case is not voided.
 func (c *Case) VoidedAt() time.Time { return c.Fold.voidedAt }
-
-// AmountPaid returns the payment that is recorded in the case, formatted for a district in zone. The result is zero if
-// nothing was paid.
-//
-// If a reopening has left the case without a payment, AmountPaid returns the one that was undone. Most fees are
-// recorded at the hand-over, which must be undone before the case can be voided.
-func (c *Case) AmountPaid(zone calendar.Zone) i18n.Text {
-	if paid := c.lastPayment(); paid > 0 {
-		return MoneyText(strconv.FormatInt(paid, 10), zone)
-	}
-	return i18n.Text{}
-}
-
-// IsPaymentUndone reports whether a reopening has undone the payment that [Case.AmountPaid] returns. The record then
-// cannot tell whether the money was really received.
-func (c *Case) IsPaymentUndone() bool {
-	return c.Fold.undonePayment > 0 && c.Value(procedure.FeePaid).Type != procedure.Money
-}
-
-func (c *Case) lastPayment() int64 {
-	if paid := c.Value(procedure.FeePaid); paid.Type == procedure.Money {
-		return paid.Int
-	}
-	return c.Fold.undonePayment
-}
-
-// MoneyText formats an amount of money, given in decimal digits. Amounts are stored without a currency, so MoneyText
-// adds "VND" if zone is that of Viet Nam, and otherwise shows only the number.
-func MoneyText(digits string, zone calendar.Zone) i18n.Text {
-	if zone.IsVietnam() {
-		return i18n.T("%s VND", i18n.Number(digits))
-	}
-	return i18n.Number(digits)
-}
 
 // ExpiredAwaitingVoid reports whether a voided case missed its due date only while the void was waiting for a head's
 // confirmation. Such a case does not count as late.

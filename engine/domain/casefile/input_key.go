@@ -27,6 +27,9 @@ const (
 	DuplicateOfName = procedure.DuplicateOfKey
 )
 
+// NotPaidName is the field name of [journal.Correction.NotPaid]. Its hyphen keeps it apart from a procedure's own names.
+const NotPaidName = "not-paid"
+
 // Field names for command inputs that the engine defines itself, and that no procedure declares.
 const (
 	ItemsName   = procedure.ItemsKey   // free-text descriptions of documents to request

@@ -107,6 +107,8 @@ type Command struct {
 	Stated time.Time
 	// DuplicateOf is the number of the original case if this case is voided as a duplicate, or "".
 	DuplicateOf string
+	// NotPaid says, in a request to reopen or void the case, that its fee was recorded by mistake.
+	NotPaid bool
 	// NumberTakenBy is set if the command numbers a result document, such as a permit, and another case already uses
 	// that document number. It holds the other case's number. The journal does not record it, so a replay does not
 	// repeat that check.
@@ -117,6 +119,9 @@ type Command struct {
 	// IsAfterOriginal reports that the case in DuplicateOf already had its result when this case was opened. It is set
 	// only for the request, and a replay does not repeat that check.
 	IsAfterOriginal bool
+	// HasPaidMore reports that this case records more money than the case in DuplicateOf. A replay does not repeat that
+	// check.
+	HasPaidMore bool
 	// Similar holds the ids of the cases that resemble a case being opened. It is only recorded, in
 	// [journal.Opening.Similar].
 	Similar []string

@@ -83,12 +83,17 @@ func reopenNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	return needs
 }
 
-// reopenFields returns the extra form field for reopening a case that ended while waiting for the applicant. In that
+// reopenFields returns the extra form fields of a request to reopen the case.
+func (d *env) reopenFields(now time.Time) []Field {
+	return append(d.cameAtFields(now), d.notPaidFields(d.c.HasPaymentInEnding())...)
+}
+
+// cameAtFields returns the extra form field for reopening a case that ended while waiting for the applicant. In that
 // field, the officer states when the applicant brought the requested documents. The result is nil for any other case.
 //
 // The field is required if the engine ended the case because the wait ran out. The stated time ends the wait, which
 // would otherwise run out again at once.
-func (d *env) reopenFields(now time.Time) []Field {
+func (d *env) cameAtFields(now time.Time) []Field {
 	before := d.c.BeforeEnding()
 	if before == nil || !awaitsApplicant(d.m, before) {
 		return nil

@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -47,9 +48,9 @@ func (d *env) checkTakeBack(now time.Time) error {
 		return err
 	}
 	if d.revokesRequest(now) {
-		return d.checkRequestIsNeedless()
+		return cmp.Or(d.checkRequestIsNeedless(), d.checkPaymentOfToday(now))
 	}
-	return d.checkUndo(now)
+	return cmp.Or(d.checkUndo(now), d.checkPaymentOfToday(now))
 }
 
 // hasRevocableRequest reports whether the last transition is a request for documents that can be revoked.

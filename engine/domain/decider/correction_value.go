@@ -101,6 +101,7 @@ func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 //
 //   - the extension of a deadline;
 //   - a field that a guard or time limit reads;
+//   - the fee that was paid, or its time;
 //   - one of the office's own documents (see isProtected);
 //   - a document that was sent to another office, once that office has answered.
 func (d *env) isMinorCorrection(e *journal.Entry) bool {
@@ -108,6 +109,10 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 		return false
 	}
 	if d.rules().ConfirmsCorrectionsOnceSigned() && d.c.IsSigned(d.m) {
+		return false
+	}
+
+	if (e.RecordsFee() || !e.Correction.Stated.IsZero()) && d.rules().KeepsPayments() {
 		return false
 	}
 
@@ -172,8 +177,11 @@ func (d *env) isProtected(name string, asked *journal.Correction) bool {
 // The given journal entry already holds the new input. The function adds any resulting changes, such as new time
 // limits, and emits the entry or returns a refusal.
 func (d *decider) correct(draft *journal.Entry) error {
-	if len(draft.Data)+len(draft.Documents)+len(draft.Correction.Extensions) == 0 {
+	if len(draft.Data)+len(draft.Documents)+len(draft.Correction.Extensions) == 0 && draft.Correction.Stated.IsZero() {
 		return withProblem(d.refuse(casefile.CodeNeeds, textNameWhat), casefile.Missing)
+	}
+	if err := d.checkPaymentTime(draft); err != nil {
+		return err
 	}
 	// Refuse a value that is unchanged. The case has only salted hashes of personal values and documents, so a personal
 	// value is compared by its hash, and documents are not compared.

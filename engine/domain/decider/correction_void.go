@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,19 +14,17 @@ import (
 
 // checkVoid returns why c cannot be voided, or the zero Text if it can.
 //
-// A case that has ended can be voided as a duplicate, which saves reopening it first. The shortcut must give no new
-// power, so it needs an ending that a person made and a reopening could undo, and no result from before that ending.
+// A case that has ended can be voided as a duplicate, which saves reopening it first. The shortcut needs an ending that
+// a person made and a reopening could undo. A case that has issued its result can be voided as a duplicate too, but
+// not if it is late, because the void would take that delay out of the figures.
 func checkVoid(c *casefile.Case) i18n.Text {
-	open := c
-	if c.Ended() {
-		open = c.BeforeEnding()
-	}
-
 	switch {
 	case c.Voided:
 		return textVoided
-	case open == nil, open.Fold.HasResult, c.IsTransferred():
+	case c.Ended() && c.BeforeEnding() == nil, c.IsTransferred():
 		return textVoidTooLate
+	case hasLastingResult(c) && c.HasMissedLimit():
+		return textVoidLateResult
 	case c.Ended() && !journal.IsPerson(c.Fold.Ending.Actor):
 		return textVoidTooLate
 	case c.Parent.Case != "":
@@ -34,8 +33,14 @@ func checkVoid(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
+// hasLastingResult reports whether c has issued a result that no reopening would cancel.
+func hasLastingResult(c *casefile.Case) bool { return cmp.Or(c.BeforeEnding(), c).Fold.HasResult }
+
 // checkVoidAfterEnding returns a refusal if the case has ended, and could not be reopened at now.
 func (d *env) checkVoidAfterEnding(now time.Time) error {
+	if hasLastingResult(d.c) && !d.rules().VoidsAfterResult() {
+		return d.refuse(casefile.CodeFinal, textVoidTooLate)
+	}
 	if !d.c.Ended() {
 		return nil
 	}
@@ -48,21 +53,22 @@ func (d *env) checkVoidAfterEnding(now time.Time) error {
 	return nil
 }
 
-// voidFields returns the extra field of the form that voids a case entered by mistake. If the case is a duplicate, the
-// officer can use this field to give the number of the original case. The field is required once the case has ended.
+// voidFields returns the extra fields of the form that voids a case entered by mistake. If the case is a duplicate,
+// the officer gives the number of the original case. That is required once the case has a result or has ended.
 func (d *env) voidFields(time.Time) []Field {
 	need := Optional
-	if d.c.Ended() {
+	if d.c.Ended() || d.c.Fold.HasResult {
 		need = Required
 	}
-	return []Field{{
+	original := Field{
 		Name:   casefile.DuplicateOfName,
 		Title:  labelDuplicateOf,
 		kind:   valueField,
 		Type:   procedure.String,
 		Need:   need,
 		Filled: d.cmd.DuplicateOf != "",
-	}}
+	}
+	return append([]Field{original}, d.notPaidFields(d.c.HasOwnPayment())...)
 }
 
 // void cancels a case that was entered by mistake, for example as a duplicate of another case (the original). It
@@ -72,9 +78,18 @@ func (d *decider) void(e *journal.Entry) error {
 	if d.cmd.IsOriginalVoided { // voiding both cases would leave the applicant with none
 		return d.refuse(casefile.CodeFinal, textOriginalVoided)
 	}
-	// Duplicates are left out of all statistics, and so are their fees. To stop an office from hiding a late or a
-	// finished case that way, the original must have the same applicant.
-	if d.cmd.HasOtherApplicant && (d.c.Ended() || d.cmd.IsAfterOriginal) {
+	// A request that was made before the result names no original.
+	if d.c.Fold.HasResult && e.Correction.DuplicateOf == "" {
+		return d.refuse(casefile.CodeFinal, textVoidTooLate)
+	}
+	// If the money was taken once, the original must record it. Otherwise it would be in neither case.
+	if e.Correction.NotPaid && d.cmd.HasPaidMore {
+		reason := i18n.T("this case records more money than the other, so its payment is no repetition and must stay in the books; if an amount is wrong, correct it first")
+		return d.refuse(casefile.CodeFinal, reason)
+	}
+	// Duplicates are left out of all statistics. To stop an office from hiding a late or a finished case that way, the
+	// original must have the same applicant.
+	if d.cmd.HasOtherApplicant && (d.c.Ended() || d.c.Fold.HasResult || d.cmd.IsAfterOriginal) {
 		reason := i18n.T("the two cases were opened for different applicants, and one of them is finished, so they cannot be duplicates; check the number of the other case, or void this one without naming another, after reopening it if it has ended")
 		return d.refuse(casefile.CodeFinal, reason)
 	}

@@ -59,6 +59,7 @@ var (
 	textPromiseOver    = i18n.T("the new date promised in the apology to the applicant has passed or no longer applies, so it cannot be corrected; add a note instead")
 	textPromiseEarly   = i18n.T("the new date promised in the apology to the applicant cannot be earlier than the case's due date")
 	textVoidTooLate    = i18n.T("the case has a result or has ended, so it cannot be voided")
+	textVoidLateResult = i18n.T("the case has a result and is late, so it cannot be voided, even as a duplicate")
 	textVoidChild      = i18n.T("a child case cannot be voided by itself; void its parent if needed")
 )
 

@@ -99,6 +99,7 @@ func (h *History) takeBack(entry *journal.Entry) error {
 		return err
 	}
 	h.ledger.Step(h.Case, entry)
+	h.notePayments(entry)
 	h.Entries = append(h.Entries, Entry{
 		Entry:       entry,
 		Recorded:    entry,

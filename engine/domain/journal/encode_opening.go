@@ -96,6 +96,7 @@ func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 		c.originalDue(&pred.OriginalDues[i])
 		c.end()
 	}
+	num(c, 31, &pred.Paid)
 	c.endOptional()
 }
 

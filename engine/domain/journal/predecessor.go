@@ -73,6 +73,9 @@ type Predecessor struct {
 	Visits []sla.StateVisit
 	// District is the district of the voided case. It is set whenever ReceivedAt is set.
 	District string
+	// Paid is the fee that was paid in the voided case and stays in the books there. The new case does not take that
+	// amount again.
+	Paid int64
 }
 
 // InheritedTimer returns the inherited timer with the given name, or nil if there is none. A new case inherits timers

@@ -96,10 +96,11 @@ func WriteCells(text []byte, values map[string]string) []byte {
 	notes := commentsOf(root, r.lines)
 	before := notes.file(root)
 
-	for _, key := range []string{"version", "fee"} {
-		if value, ok := values[key]; ok {
-			putAmount(root, key, value)
-		}
+	if version, ok := values["version"]; ok {
+		putAmount(root, "version", version)
+	}
+	if fee, ok := values["fee"]; ok {
+		putFee(root, fee)
 	}
 
 	legal := cmp.Or(root.get("legal"), &node{kind: mapNode})

@@ -45,7 +45,7 @@ func (d *Details) Apply(published []byte, version int) Amendment {
 		putText(file, "sector", d.Sector)
 	}
 	if d.Fee != "" {
-		putAmount(file, "fee", d.Fee)
+		putFee(file, d.Fee)
 	}
 	var lost []i18n.Text
 	if len(d.Documents) > 0 {

@@ -26,11 +26,18 @@ func Procedure(
 // Lint is like [Procedure], but adds warnings for the author of a short-form file. It warns if a case is opened without
 // asking for the applicant's name (C74), and if one person could both examine and decide a case (C75). Both may be
 // deliberate, so [Procedure] does not repeat these warnings on every load. They are not added if the file has errors.
+//
+// Lint also refuses a negative fee (C78). [Procedure] accepts one, because earlier releases have published such files.
 func Lint(
 	file string, b []byte, lookup func(name string) ([]byte, error),
 ) (*procedure.Machine, *procedure.Definition, Diagnostics) {
 	parsed := Read(b)
 	machine, def, diags := parsed.Compile(file, parsing(lookup))
+	if negativeAmount.MatchString(def.Fee.EN) {
+		pos := parsed.reader.positions.At("fee")
+		negative := procedure.Diagnostic{Code: "C78", Path: "fee"}
+		return nil, def, append(diags, Diagnostic{File: file, Line: pos.Line, Col: pos.Col, Diagnostic: negative}).sorted()
+	}
 	if machine == nil || parsed.short == nil {
 		return machine, def, diags
 	}
@@ -41,6 +48,9 @@ func Lint(
 	}
 	return machine, def, diags.sorted()
 }
+
+// negativeAmount matches a fee such as "-5" or "-5.000 đồng". A dash with a space after it begins a list instead.
+var negativeAmount = regexp.MustCompile(`^[-−]\d`)
 
 // parsing wraps lookup, which returns a procedure's YAML file, in a function that returns the parsed file. That
 // function returns nil if lookup is nil or fails.

@@ -3,6 +3,7 @@ package source
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -38,7 +39,7 @@ func (t *Table) File(classify func(who string) (role string)) []byte {
 	putAmount(root, "version", t.Version)
 	putText(root, "title", t.Title)
 	putAmount(root, "within", t.Total)
-	putAmount(root, "fee", t.Fee)
+	putFee(root, t.Fee)
 	root.putFlag("online", t.Online)
 	putLines(root, "code", t.Codes, true)
 
@@ -96,6 +97,18 @@ func putAmount(n *node, key, cell string) {
 	if changed && isDecimal(tidy(cell)) {
 		n.get(key).kind = intNode
 	}
+}
+
+// groupedAmount matches a whole number with thousands separators, in the notation of either language.
+var groupedAmount = regexp.MustCompile(`^[1-9]\d{0,2}(?:(?:\.\d{3})+|(?:,\d{3})+|(?: \d{3})+)$`)
+
+// putFee sets the fee in root, the top of a procedure file. It stores "50.000" as the number 50000, because only a number
+// is printed with its currency.
+func putFee(root *node, cell string) {
+	if groupedAmount.MatchString(tidy(cell)) && !cellShows(cell, bothLanguages(root.get("fee"))) {
+		cell = strings.NewReplacer(".", "", ",", "", " ", "").Replace(tidy(cell))
+	}
+	putAmount(root, "fee", cell)
 }
 
 // putLines sets key in the YAML map n to a list of the non-empty cells. It changes nothing if the current list differs

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // This file lets one form both open and end a case whose result was signed on paper while the applicant waited, such as
@@ -70,9 +71,32 @@ func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Fiel
 			field.Input = "number"
 		}
 		field.Given = req.R.PostForm[field.Name]
+		if problem := signatureProblem(declared, req.R.PostForm.Get(field.Name), req.Lang); !problem.IsZero() {
+			field.Problem = ui.Sentence(problem.In(req.Lang))
+		}
 		fields = append(fields, field)
 	}
 	return fields
+}
+
+// signatureProblem returns why the engine would refuse typed as the value of declared, or the zero Text. The engine
+// itself can check the value only once the case is open.
+func signatureProblem(declared *procedure.Field, typed string, lang i18n.Lang) i18n.Text {
+	value := strings.TrimSpace(typed)
+	if value == "" {
+		return i18n.Text{}
+	}
+	if declared.Type == procedure.Money {
+		amount, isAmount := i18n.ParseAmount(value, lang)
+		if _, isValid := declared.Parse(amount); !isAmount || !isValid {
+			return i18n.T("“%s” must be %s", declared.Title, declared.Type.TypedText())
+		}
+		value = amount
+	}
+	if problem := declared.CheckLimits(value); !problem.IsZero() {
+		return i18n.T("“%s” %s", declared.Title, problem)
+	}
+	return i18n.Text{}
 }
 
 // signatureOf returns the inputs of [signatureFields] that were filled in, named as in the transition's own form.
@@ -90,8 +114,10 @@ func signatureOf(posted url.Values) url.Values {
 // errSignature means that an application form cannot end its case as the clerk asked; see checkSignature.
 var errSignature = errors.New("the signature cannot be recorded")
 
-// checkSignature returns an error if opening the case would lose what the clerk entered about its signature.
-func checkSignature(signature, form url.Values) error {
+// checkSignature returns an error if opening the case would lose what the clerk entered about its signature, or
+// would leave the case open because a value is invalid. name is the case's procedure.
+func checkSignature(req *ui.Request, name string, signature url.Values) error {
+	form := req.R.PostForm
 	isReadyAtReceipt := form.Has(readyAtReceiptBox)
 	switch {
 	case isReadyAtReceipt && (form.Get("received") == "" || len(signature) == 0):
@@ -102,6 +128,16 @@ func checkSignature(signature, form url.Values) error {
 		return ui.BadRequest(errSignature, "a case that lacks documents cannot be ended; empty the part about the signature")
 	case !signature.Has(forms.ValuePrefix + procedure.SignedBy):
 		return ui.BadRequest(errSignature, "enter who signed the paper, or empty the part about the signature")
+	}
+
+	doc, err := req.Client.Procedure(req.Ctx(), name, 0)
+	if err != nil {
+		return err
+	}
+	for _, field := range signatureFields(req, doc.Machine) {
+		if field.Problem != "" {
+			return ui.BadRequest(errSignature, "no case was opened: %s", strings.TrimSuffix(field.Problem, "."))
+		}
 	}
 	return nil
 }

@@ -1,16 +1,13 @@
 package casework
 
 import (
-	"cmp"
 	"net/http"
-	"net/url"
 	"strconv"
 
 	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,7 +17,7 @@ import (
 type slipPage struct {
 	ui.Layout
 	slip.Sheet
-	CaseURL string // "" for the logbook
+	CaseURL string
 	// IsAtCounter reports that the applicant is waiting for the slip. The page then opens the print dialogue at once,
 	// and has a link for serving the next person.
 	IsAtCounter bool
@@ -30,10 +27,6 @@ type slipPage struct {
 	// CorrectURL links to the form for correcting the case, if the user may do so. It is set only on a receipt, where
 	// mistakes are often noticed first.
 	CorrectURL string
-
-	// These fields are for the logbook. On is the day or month to show, such as "2026-10-05", and Month is its month,
-	// such as "2026-10".
-	On, Month, NextURL string
 }
 
 // slipTitles gives the page title for each kind of slip.
@@ -109,59 +102,4 @@ func addReceiptActions(req *ui.Request, page *slipPage, ref string) error {
 		page.Next.From = "/reception"
 	}
 	return nil
-}
-
-// logbookPageSize is the number of cases on a page of the logbook.
-const logbookPageSize = 200
-
-// ShowLogbook serves one page of the printable logbook of the district's cases. The URL parameter "on" selects a day,
-// or a month such as "2026-10". The default is today.
-func ShowLogbook(req *ui.Request) error {
-	query := req.R.URL.Query()
-	on := cmp.Or(query.Get("on"), req.Cal.DateOf(req.Now).String())
-	from, until, err := parseDayOrMonth(req, on)
-	if err != nil {
-		return err
-	}
-
-	first, _ := strconv.Atoi(query.Get("first")) // the number of the first row; defaults to 1
-	page := slipPage{
-		Layout: req.NewLayout(slipTitles[view.SlipLogbook].In(req.Lang), ""),
-		On:     on,
-		Month:  from.String()[:len("2006-01")],
-		Sheet:  slip.Sheet{First: max(first, 1)},
-	}
-	page.Slip, err = req.Client.Slip(req.Ctx(), engine.SlipQuery{
-		Kind:  view.SlipLogbook,
-		From:  from,
-		Until: until,
-		After: query.Get("after"),
-		Limit: logbookPageSize,
-	})
-	if err != nil {
-		return err
-	}
-	req.NoteDamaged(page.Slip.Damaged)
-
-	// Pass the next row number in the link, so that the numbering continues on the next page.
-	if cursor := page.Slip.Next; cursor != "" {
-		nextFirst := strconv.Itoa(page.First + len(page.Slip.Cases))
-		page.NextURL = ui.BuildURL("/register", url.Values{"on": {on}, "after": {cursor}, "first": {nextFirst}})
-	}
-	return req.Render(http.StatusOK, "casework/slip.html", page)
-}
-
-// parseDayOrMonth parses a date or a month, and returns it as the half-open range of days [from, until). For example,
-// "2026-10" gives 1 October and 1 November 2026.
-func parseDayOrMonth(req *ui.Request, text string) (from, until calendar.Date, err error) {
-	if day, isDay := req.Cal.Zone().ParseDate(text); isDay {
-		return day, day + 1, nil
-	}
-
-	from, isMonth := calendar.ParseDate(text + "-01")
-	if !isMonth {
-		return 0, 0, ui.BadDate(text)
-	}
-	year, month, _ := from.Civil()
-	return from, calendar.DateOf(year, month+1, 1), nil
 }

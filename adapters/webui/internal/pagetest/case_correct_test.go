@@ -236,19 +236,23 @@ func TestClerkVoidsDoubledCopyWithoutLookingUpItsOriginal(t *testing.T) {
 	b.Open(site + "/cases/" + double)
 	b.Submit("Sửa sai sót")
 	b.Click("Hồ sơ bị nhập hai lần")
-	b.Expect("Hủy vì trùng với hồ sơ "+original, "10.000 đồng ở hồ sơ "+double)
+	b.Expect("Hủy vì trùng với hồ sơ "+original, "Đã thu 10.000 đồng ngày 03/12/2026")
+	b.Click("Ghi nhầm hoặc ghi hai lần")
 	b.Type("Lý do", "Bấm hai lần")
 	b.Inspect("double-request")
+	b.Submit("Gửi để xác nhận")
+	b.Expect("10.000 đồng không còn tính vào tổng thu")
 	b.Submit("Gửi để xác nhận")
 
 	act.expect(act.get("em", "/register"), http.StatusOK, "20.000 đồng")
 
 	user = "diep"
 	b.Open(site + "/cases/" + double)
-	b.Expect("10.000 đồng ở hồ sơ " + double)
+	b.Expect("Hồ sơ được giữ lại", original, "tiền không bị thu hai lần")
+	b.Inspect("double-confirm")
 	b.Submit("Xác nhận")
 	page := act.get("em", "/cases/"+double)
-	act.expect(page, http.StatusOK, "đã thu 10.000 đồng")
+	act.expect(page, http.StatusOK, "khoản 10.000 đồng không bị thu hai lần")
 	act.expectNone(page, "khi chưa có kết quả")
 	act.expect(act.get("em", "/register"), http.StatusOK, "10.000 đồng (không tính vào tổng)")
 	act.expectNone(page, "Sửa sai sót", "follows=")           // a duplicate needs no replacement

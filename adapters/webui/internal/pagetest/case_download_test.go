@@ -81,7 +81,7 @@ func TestBusinessRegistrationCasesCanBeExportedToExcelAndFoundByBusinessName(t *
 		t.Fatalf("the rows are %q, want the headings and one case", rows)
 	}
 	// Three working days from Monday 16 November end on Thursday.
-	for _, part := range []string{business + "|16/11/2026|19/11/2026|", "|Mai Hoa|Mai Hoa|Hộ kinh doanh Sao Khuê|5.000.000"} {
+	for _, part := range []string{business + "|16/11/2026|19/11/2026|", "|Mai Hoa|Mai Hoa|Hộ kinh doanh Sao Khuê|5,000,000"} {
 		if !strings.Contains(rows[1], part) {
 			t.Errorf("the row %q lacks %q", rows[1], part)
 		}

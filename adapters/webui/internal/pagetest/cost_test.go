@@ -58,6 +58,7 @@ var costQueries = map[string][]string{
 	"/cases.xlsx":                {"procedure=permit&received_in=2026-11"},
 	"/city":                      {"", "message", "period=2026-11"},
 	"/city/excel":                {"", "period=2026-11"},
+	"/fees.xlsx":                 {"on=2026-11"},
 	"/procedures/{name}":         {"", "period=2026-11"},
 	"/procedures/{name}/migrate": {"from=1&to=2"},
 	"/reassign":                  {"from=an&to=binh"},

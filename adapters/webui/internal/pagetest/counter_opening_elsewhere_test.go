@@ -29,7 +29,7 @@ var (
 		"/", "/setup", "GET /guide", "GET /trust", "GET /trust/motcua.crt", "GET /docs", "GET /docs/{name...}",
 		"GET /reassign", "POST /reassign", "GET /officers/{officer}", "GET /resume/{token}",
 		"GET /notifications", "POST /notifications",
-		"GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/sample", "GET /audit/export/{as}",
+		"GET /fees.xlsx", "GET /city", "GET /city/excel", "GET /audit", "POST /audit", "GET /audit/sample", "GET /audit/export/{as}",
 		"GET /clock", "POST /clock", "GET /procedures", "GET /coverage", "GET /procedures/{name}",
 		"/procedures/{name}/adopt", "/decision", "/procedures/{name}/migrate",
 		"/editor", "POST /editor/check", "POST /editor/publish", "POST /editor/file", "/editor/annex", "/editor/walk",

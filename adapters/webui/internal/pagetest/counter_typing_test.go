@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 )
@@ -78,24 +77,6 @@ func TestCounterAndListShowExactNameFirst(t *testing.T) {
 			t.Errorf("%s does not list Lê Thị Hà before Lê Thị Hải", path)
 		}
 	}
-}
-
-// Both fees are paid on 2 December. The copy that was received on the 1st has a row in the month's logbook, but not in
-// that of the 2nd, which therefore lists its payment apart.
-func TestLogbookListsOnlyThePaymentsThatNoRowShows(t *testing.T) {
-	act := newEmptyWard(t)
-	earlier := act.fileCopy("desk", "")
-	act.check(act.Advance(t.Context(), time.Date(2026, 12, 2, 1, 0, 0, 0, time.UTC)))
-	today := act.fileCopy("desk", "")
-	act.mustDo(earlier, "em", "signed_on_paper", map[string]any{"signed_by": "Anh", "fee_paid": 2000})
-	act.mustDo(today, "em", "signed_on_paper", map[string]any{"signed_by": "Anh", "fee_paid": 4000})
-
-	day := act.get("em", "/register?on=2026-12-02")
-	act.expect(day, http.StatusOK, "<b>6.000 đồng</b>", earlier+": 2.000 đồng")
-	act.expectNone(day, today+":")
-	month := act.get("em", "/register?on=2026-12")
-	act.expect(month, http.StatusOK, "<b>6.000 đồng</b>")
-	act.expectNone(month, earlier+":", today+":")
 }
 
 func TestTaskIsAssignedAndShownWithoutTheWordsOfTheCounter(t *testing.T) {

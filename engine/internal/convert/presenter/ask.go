@@ -79,7 +79,7 @@ func (c *Case) Revocation() int64 {
 	return c.History.Revocation()
 }
 
-// FeeToPay returns the fee that the applicant must pay now, both as a number and formatted for display. It returns nil
+// FeeToPay returns what the applicant still has to pay, both as a number and formatted for display. It returns nil
 // and "" if the case is not waiting for a payment, or if the amount is not set.
 func (c *Case) FeeToPay() (amount *int64, text string) {
 	state := c.Machine.State(c.File.State)
@@ -88,13 +88,12 @@ func (c *Case) FeeToPay() (amount *int64, text string) {
 	if !isPayment || field == nil || field.Type != procedure.Money {
 		return nil, ""
 	}
-
-	written := c.Values()[procedure.FeeDue]
-	fee, err := strconv.ParseInt(written, 10, 64)
-	if err != nil { // the field has no value
+	if c.File.Value(procedure.FeeDue).Type != procedure.Money {
 		return nil, ""
 	}
-	return &fee, c.written(procedure.FeeDue, written)
+
+	owed := c.File.Owed()
+	return &owed, c.written(procedure.FeeDue, strconv.FormatInt(owed, 10))
 }
 
 // IsAnswer reports whether a transition could be the applicant's reply to what a state asks of them, such as supplying

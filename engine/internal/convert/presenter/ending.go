@@ -61,11 +61,9 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 		doc.OtherDesk = desk.Title
 	}
 	if !doc.IsRefusal {
-		doc.Fee = c.Fee()
+		doc.Fee = c.unpaidFee()
 	}
-	if paid := values[procedure.FeePaid]; paid != "" {
-		doc.FeePaid = c.written(procedure.FeePaid, paid)
-	}
+	doc.FeePaid = c.paidText()
 }
 
 // signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee. Nghị

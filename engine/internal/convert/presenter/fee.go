@@ -1,11 +1,12 @@
 package presenter
 
 import (
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
-	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Fee returns the case's fee as text for display. That is the amount that the office has set for this case or, if no
@@ -17,41 +18,95 @@ func (c *Case) Fee() string {
 	return procedure.ShownFee(c.Machine, c.Definition).In(c.Lang)
 }
 
-// OutstandingFee returns [Case.Fee] if the applicant may still have to pay. It returns "" once the fee is paid in full,
-// the application is refused, or the case has ended.
-func (c *Case) OutstandingFee() string {
-	paid := c.File.Value(procedure.FeePaid)
-	isPaid := paid.Type == procedure.Money && paid.Int >= c.File.Value(procedure.FeeDue).Int
-	if isPaid || c.File.Ended() || c.History.RefusalInForce() != nil {
-		return ""
+// unpaidFee returns [Case.Fee] if nothing has been paid, and otherwise the rest of the amount that the office has set.
+// It returns "" if nothing is known to be owed.
+func (c *Case) unpaidFee() string {
+	if c.File.TotalPaid() == 0 {
+		return c.Fee()
 	}
-	return c.Fee()
+	owed := c.File.Owed()
+	return textIf(owed > 0, c.amount(owed).Text)
 }
 
-// Payment returns the fee that was paid in this case, including any corrections, and the time at which the payment was
-// recorded. The printed logbook uses it to total the fees collected. Both results are zero if no payment was recorded
-// or the case was voided. c.History must be loaded.
-func (c *Case) Payment() (amount int64, at time.Time) {
-	for _, e := range c.History.Entries {
-		// Ignore an amount that was copied from a related case, because it was paid there. A correction sets the time
-		// only if it is the first record of the payment.
-		isInherited := e.Actor == journal.Parent || e.Child.ID != "" || e.OpensSuccessor()
-		isRecord := !e.Kind.IsCorrection() || (e.Kind == journal.Corrected && at.IsZero())
-		for _, fieldValue := range e.Data {
-			if fieldValue.Name == procedure.FeePaid && isRecord && !isInherited {
-				at = e.At
-			}
+// OutstandingFee returns the fee that the applicant may still have to pay. It returns "" once the fee is paid in full,
+// the application is refused, or the case has ended.
+func (c *Case) OutstandingFee() string {
+	isWaived := c.File.Value(procedure.FeePaid).Type == procedure.Money && c.File.Owed() == 0
+	if isWaived || c.File.Ended() || c.History.RefusalInForce() != nil {
+		return ""
+	}
+	return c.unpaidFee()
+}
+
+// paidText says what the applicant has paid and when, as in "100,000 VND paid on 06/10/2026". It returns "" if nothing
+// has been paid. c.History must be loaded.
+func (c *Case) paidText() string {
+	var parts []string
+	copied := c.File.TotalPaid()
+	for _, payment := range c.History.Payments() {
+		if payment.Amount > 0 {
+			parts = append(parts, c.tr("%s paid on %s", c.amount(payment.Amount).Text, c.dayOf(payment.At)))
 		}
 	}
-
-	paid := c.File.Value(procedure.FeePaid)
-	if at.IsZero() || c.File.Voided || paid.Type != procedure.Money {
-		return 0, time.Time{}
+	own, _ := c.History.Paid()
+	if copied -= own; copied > 0 && !c.File.Voided {
+		parts = append(parts, c.tr("%s paid in another case", c.amount(copied).Text))
 	}
-	return paid.Int, at
+	return strings.Join(parts, "; ")
+}
+
+// feeHelp returns the help text of the form field that records a payment. c.History must be loaded.
+func (c *Case) feeHelp() string {
+	if c.File.TotalPaid() > 0 {
+		if owed := c.File.Owed(); owed > 0 {
+			return c.tr("%s. Take the %s that is still owed, and enter the total, %s.",
+				c.paidText(), c.amount(owed).Text, c.Fee())
+		}
+		return c.tr("%s. Do not take it again. If more is paid, enter the new total.", c.paidText())
+	}
+
+	if fee, written := c.FeeToPay(); fee != nil {
+		return c.tr("The fee due is %s.", written)
+	}
+	stated := c.Fee()
+	return textIf(stated != "", c.tr("Fee:")+" "+stated+".")
+}
+
+// feeNotes returns what the case's row in the logbook says about its fee. c.History must be loaded.
+func (c *Case) feeNotes() (notes []string) {
+	if paid := c.paidText(); paid != "" {
+		notes = append(notes, c.tr("Fee:")+" "+paid)
+	}
+	for _, payment := range c.History.Payments() {
+		if payment.Amount == 0 {
+			notes = append(notes, c.tr("Fee:")+" "+c.amount(payment.Recorded).Text+" ("+c.tr("not in the total")+")")
+		}
+	}
+	return notes
+}
+
+// PaymentWarning returns what the replacement of this voided case must be told about its payments, or "" if there were
+// none. c.History must be loaded.
+func (c *Case) PaymentWarning() string {
+	if paid, at := c.History.Paid(); paid > 0 {
+		return c.tr("%s was paid on %s in the voided case %s, and stays in the books there. Do not take it again",
+			c.amount(paid).Text, c.dayOf(at), c.Number)
+	}
+	payments := c.History.Payments()
+	if len(payments) == 0 {
+		return ""
+	}
+	return c.tr("A payment of %s was recorded in the voided case %s, and then undone. Check whether the applicant has paid before you collect it",
+		c.amount(payments[len(payments)-1].Recorded).Text, c.Number)
 }
 
 // Money formats an amount of money, given in decimal digits, for display; see [casefile.MoneyText].
 func (d *District) Money(digits string) string {
 	return casefile.MoneyText(digits, d.Calendar().Zone()).In(d.Lang)
 }
+
+func (d *District) amount(value int64) view.Amount {
+	return view.Amount{Value: value, Text: casefile.AmountText(value, d.Calendar().Zone()).In(d.Lang)}
+}
+
+func (d *District) dayOf(t time.Time) string { return d.Calendar().Zone().Format(t, "{date}") }

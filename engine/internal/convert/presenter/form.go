@@ -167,11 +167,7 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 	// If the field records a payment, show the fee in its help text. A case that is not yet opened has no state, and so
 	// no fee to pay.
 	if field.Name == procedure.FeePaid && c.File.Started() {
-		if fee, written := c.FeeToPay(); fee != nil {
-			field.Help = strings.TrimSpace(c.tr("The fee due is %s.", written) + " " + field.Help)
-		} else if stated := c.Fee(); stated != "" {
-			field.Help = strings.TrimSpace(c.tr("Fee:") + " " + stated + ". " + field.Help)
-		}
+		field.Help = strings.TrimSpace(c.feeHelp() + " " + field.Help)
 	}
 
 	// The engine treats an empty text as missing, so make validators reject it too. A list of choices already excludes
@@ -222,7 +218,9 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 		field.Type = view.TypeNumber
 	case procedure.Boolean:
 		field.Type = view.TypeBoolean
-		field.Choices = []view.Choice{{Value: "true", Title: c.tr("Yes")}, {Value: "false", Title: c.tr("No")}}
+		if len(field.Choices) == 0 {
+			field.Choices = []view.Choice{{Value: "true", Title: c.tr("Yes")}, {Value: "false", Title: c.tr("No")}}
+		}
 	case procedure.Date:
 		field.Format = view.DateFormat
 	case procedure.Instant:

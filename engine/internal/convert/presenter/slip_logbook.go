@@ -81,16 +81,14 @@ func (c *Case) LogbookRow() view.SlipCase {
 		case procedure.CollectedBy:
 			row.Recipient = field.Value
 		case procedure.ResultNumber:
-			if !c.File.IsWithdrawn(c.Machine, procedure.ResultNumber) {
+			if !c.File.IsWithdrawn(c.Machine, procedure.ResultNumber) || c.File.Voided { // a void must leave no gap in the numbers
 				row.Notes = append(row.Notes, field.Title+": "+field.Value)
 			}
 		case procedure.PostalCode:
 			row.Notes = append(row.Notes, field.Title+": "+field.Value)
-		case procedure.FeePaid:
-			uncounted := textIf(c.File.Voided, " ("+c.tr("not in the total")+")")
-			row.Notes = append(row.Notes, field.Title+": "+field.Value+uncounted)
 		}
 	}
+	row.Notes = append(row.Notes, c.feeNotes()...)
 	return row
 }
 

@@ -127,15 +127,20 @@ func (c *Case) ListedValues() []view.ListedValue {
 			Name:        fieldValue.Name,
 			Title:       c.title(c.Labels.Data, fieldValue.Name),
 			IsApplicant: fieldValue.Name == applicantField,
+			IsVoidedFee: c.File.Voided && (fieldValue.Name == procedure.FeePaid || fieldValue.Name == procedure.FeeDue),
 			IsHidden:    !isKnown && !c.IsReadable,
 			IsErased:    !isKnown && c.IsReadable,
 		}
 		if isKnown {
 			list[i].Text = c.written(fieldValue.Name, text)
+			list[i].Type, list[i].Value = c.typeOfValue(fieldValue.Name), text
 		}
 	}
 	return list
 }
+
+// typeOfValue returns the type of the named value, or "" if the case's procedure does not declare it.
+func (c *Case) typeOfValue(name string) procedure.Type { return deref(c.Machine.Field(name)).Type }
 
 // ApplicantField returns the name of the field that holds the applicant's name, or "" if there is no such field. By
 // convention, this is the first personal text field on the procedure's application form.

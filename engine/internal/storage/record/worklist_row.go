@@ -35,6 +35,10 @@ type WorklistRow struct {
 	IsLate    bool      `json:"late,omitzero"`  // an office has missed the due date of the step or of a timer
 	IsOverdue bool      `json:"overdue,omitzero"`
 	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
+
+	// Paid lists every time that a payment of the case has or once had, so that the book of fees need not load other
+	// cases. It is the only field that an ended case keeps.
+	Paid []time.Time `json:"paid,omitempty"`
 }
 
 // WorklistRowOf decodes the [WorklistRow] in a case's summary. The row is used to count and sort pending cases without

@@ -81,6 +81,17 @@ func (d copyDesk) wantAudited(id, want string) {
 	}
 }
 
+func (d copyDesk) wantOnTimeInMarch(want int) {
+	d.T.Helper()
+	Must(d.T, d.RunOnce(d.T.Context()))
+	overview, err := report.For(d.InDistrict("ward")).Overview(d.T.Context(), report.OverviewQuery{Period: "2026-03"})
+	Must(d.T, err)
+	due := d.WardReport(report.ReportQuery{From: "2026-03-01", To: "2026-03-31"}).Cases.Due
+	if sum := overview.Total(); sum.OnTime != want || sum.Missed != 0 || due.Early+due.InTime != want || due.Late != 0 {
+		d.T.Errorf("March has %+v in the overview and %+v in the report, want %d on time", sum.Counts, due, want)
+	}
+}
+
 func TestDoubledCopyIsVoidedWithOneRequestAndOneConfirmation(t *testing.T) {
 	d := newCopyDesk(t)
 	first := d.certify("Âu Văn Hai", march(31, 9))
@@ -90,23 +101,13 @@ func TestDoubledCopyIsVoidedWithOneRequestAndOneConfirmation(t *testing.T) {
 		t.Errorf("the similar cases are %+v, want the copy of this morning", similar)
 	}
 	double := d.certify("Âu Văn Hai", march(31, 10))
-	wantOnTime := func(want int) {
-		t.Helper()
-		Must(t, d.RunOnce(t.Context()))
-		overview, err := report.For(d.InDistrict("ward")).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
-		Must(t, err)
-		due := d.WardReport(report.ReportQuery{From: "2026-03-01", To: "2026-03-31"}).Cases.Due
-		if sum := overview.Total(); sum.OnTime != want || sum.Missed != 0 || due.Early+due.InTime != want || due.Late != 0 {
-			t.Errorf("March has %+v in the overview and %+v in the report, want %d on time", sum.Counts, due, want)
-		}
-	}
 
 	// The slip is noticed in April, after the due date.
 	expect(d.City, "needs", double, because(engine.Void, "oanh", march(32, 9)))
 	expect(d.City, "", double, voidAsDuplicate(first, march(32, 9)))
-	wantOnTime(2)
+	d.wantOnTimeInMarch(2)
 	d.MustDo(double, engine.Confirm, "nam", march(33, 9))
-	wantOnTime(1)
+	d.wantOnTimeInMarch(1)
 
 	got := d.CaseOf("ward", double)
 	d.CheckBreakdown(&got)
@@ -117,7 +118,7 @@ func TestDoubledCopyIsVoidedWithOneRequestAndOneConfirmation(t *testing.T) {
 		t.Errorf("the double was voided at %v, want the time of the confirmation", got.Ended)
 	}
 	expect(d.City, "final", double, because(engine.Reopen, "oanh", march(33, 10)))
-	d.wantAudited(double, "Voided as a duplicate of "+number+"; 10,000 VND was recorded as paid")
+	d.wantAudited(double, "Voided as a duplicate of "+number+"; 10,000 VND was paid, and stays in the books")
 }
 
 func TestAuditListsFeeOfDoubledCopyThatWasReopenedBeforeItsVoid(t *testing.T) {
@@ -127,7 +128,7 @@ func TestAuditListsFeeOfDoubledCopyThatWasReopenedBeforeItsVoid(t *testing.T) {
 		expect(d.City, "", double, cmd)
 		d.MustDo(double, engine.Confirm, "nam", cmd.At)
 	}
-	d.wantAudited(double, "Voided as a duplicate of "+d.CaseOf("ward", first).Number+"; 10,000 VND was recorded as paid")
+	d.wantAudited(double, "Voided as a duplicate of "+d.CaseOf("ward", first).Number+"; 10,000 VND was paid, and stays in the books")
 }
 
 func TestVoidingAsDuplicateOfFinishedCaseHidesNoDelayAndPocketsNoFee(t *testing.T) {
@@ -143,8 +144,11 @@ func TestVoidingAsDuplicateOfFinishedCaseHidesNoDelayAndPocketsNoFee(t *testing.
 		"the open case of another applicant": {
 			func(d copyDesk) string { return d.receive("Lê Thị Ba", march(2, 10)) }, march(2, 11), "final",
 		},
-		"a copy of the next day": {
-			func(d copyDesk) string { return d.certify(name, march(3, 9)) }, march(3, 10), "needs",
+		"a copy of two days later": {
+			func(d copyDesk) string { return d.certify(name, march(4, 9)) }, march(4, 10), "needs",
+		},
+		"a late copy of the next day": {
+			func(d copyDesk) string { return d.receive(name, march(3, 9)) }, march(4, 10), "final",
 		},
 		"a second copy that is overdue": {
 			func(d copyDesk) string { return d.receive(name, march(2, 10)) }, march(3, 9), "final",
@@ -154,15 +158,6 @@ func TestVoidingAsDuplicateOfFinishedCaseHidesNoDelayAndPocketsNoFee(t *testing.
 		},
 		"a copy that can no longer be reopened": {
 			func(d copyDesk) string { return d.certify(name, march(2, 10)) }, march(17, 8), "final",
-		},
-		"a copy that had its result before it ended": {
-			func(d copyDesk) string {
-				id := d.receive(name, march(2, 10))
-				for _, step := range [][2]string{{"submit", "oanh"}, {"sign", "hai"}, {"stamped", "oanh"}, {"give_result", "oanh"}} {
-					d.MustDo(id, step[0], step[1], march(2, 10))
-				}
-				return id
-			}, march(2, 11), "final",
 		},
 	} {
 		t.Run(story, func(t *testing.T) {
@@ -199,28 +194,12 @@ func TestLinkToVoidedDuplicateDoesNotHideRefilingFromAudit(t *testing.T) {
 	d.wantAudited(d.handOver(mustOpen(d.City, again), march(3, 10)), "voided")
 }
 
-func TestReopeningWarnsThatItUndoesPayment(t *testing.T) {
-	d := newCopyDesk(t)
-	id := d.certify("Âu Văn Hai", march(2, 9))
-	want := "Amount paid: 10,000 VND in case " + d.CaseOf("ward", id).Number
-	for _, cmd := range []engine.Command{because(engine.Reopen, "oanh", time.Time{}), {Event: engine.Confirm, Actor: "nam"}} {
-		options, err := d.InLanguage("en").Options(t.Context(), id, cmd)
-		Must(t, err)
-		if got := options.Options[0].Preview.String(); !strings.Contains(got, want) || !strings.Contains(got, "record it again") {
-			t.Errorf("the preview of %s is %q, want %q and the advice to record it again", cmd.Event, got, want)
-		}
-		expect(d.City, "", id, cmd)
-	}
-}
-
 // A copy is paid for at the hand-over, so a copy under the wrong procedure must be reopened before it can be voided.
 func TestVoidSaysWhatWasPaidBeforeTheHandOverWasUndone(t *testing.T) {
 	d := newCopyDesk(t)
 	id := d.certify("Âu Văn Hai", march(2, 9))
-	for _, event := range []string{engine.Reopen, engine.Void} {
-		expect(d.City, "", id, because(event, "oanh", time.Time{}))
-		expect(d.City, "", id, engine.Command{Event: engine.Confirm, Actor: "nam"})
-	}
+	d.confirmed(id, notPaid(because(engine.Reopen, "oanh", march(2, 9))))
+	d.confirmed(id, because(engine.Void, "oanh", march(2, 9)))
 
 	replacement := copyOpening("Âu Văn Hai", march(2, 10))
 	replacement.Follows = id
@@ -251,7 +230,7 @@ func TestVoidAndReplacementSayHowMuchWasPaid(t *testing.T) {
 		return says
 	}
 	for _, says := range void(a.search) {
-		if !strings.Contains(says, "Amount paid: 15 in case "+paidIn) || !strings.Contains(says, "(15 was recorded as paid)") {
+		if !strings.Contains(says, "Book of fees: 15 paid on ") || !strings.Contains(says, "(15 was paid, and stays in the books)") {
 			t.Errorf("the payment is missing from %q", says)
 		}
 	}
@@ -260,7 +239,7 @@ func TestVoidAndReplacementSayHowMuchWasPaid(t *testing.T) {
 	for range 2 {
 		filing := engine.Command{Actor: "ada", Input: map[string]any{"subject": "The mill"}}
 		a.search = mustOpen(a.City, engine.Opening{Procedure: "archive-search", Follows: a.search, Command: filing})
-		if got := a.CaseOf("ward", a.search).Caveat; !strings.HasPrefix(got, "15 was paid in the voided case "+paidIn) {
+		if got := a.CaseOf("ward", a.search).Caveat; !strings.HasPrefix(got, "15 was paid on ") || !strings.Contains(got, paidIn) {
 			t.Errorf("the replacement warns %q, want it to name the payment", got)
 		}
 		void(a.search)

@@ -191,7 +191,9 @@ func (p *province) read(cases []string) statements {
 		"decided": dayOf(c.Decided), "handed over": dayOf(c.HandedOver), "fee": c.Values.Text(procedure.FeePaid),
 	})
 	if row.ResultSummary.FeePaid != "" {
-		all["list"]["fee"] = digits(row.ResultSummary.FeePaid)
+		amount, _, _ := strings.Cut(row.ResultSummary.FeePaid, "paid")
+		amount, _, _ = strings.Cut(amount, "ngày")
+		all["list"]["fee"] = digits(amount)
 	}
 	all["look-up"] = map[string]string{
 		"told": dayOrNone(testcity.Deref(lookUp.LastDay)), "outcome": string(lookUp.Outcome), "office": lookUp.District,

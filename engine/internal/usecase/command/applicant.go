@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -133,20 +134,38 @@ func isAnonymous(file *casefile.Case) bool {
 // hasOtherApplicant reports whether two cases have different applicants. It is called when an officer asks to void one
 // case as a duplicate of the other, and again when a unit head answers that request. If neither case names an
 // applicant, the result is false.
-func (m applicantMatcher) hasOtherApplicant(ctx context.Context, duplicate, original txn.StoredCase) (bool, error) {
-	// Use the duplicate's applicant as recorded in its first entry, so that nobody can turn a case into a duplicate by
-	// correcting its data.
-	later, err := m.applicantOf(ctx, duplicate, 1)
+//
+// A correction counts only if it took effect before the duplicate was late, so that nobody can hide a late case by
+// giving it another case's applicant, or the other way round.
+func (m applicantMatcher) hasOtherApplicant(ctx context.Context, duplicate, original *presenter.Case) (bool, error) {
+	late := duplicate.History.FirstMissedDue()
+	later, err := m.applicantUntil(ctx, duplicate, late)
 	if err != nil {
 		return false, err
 	}
-	earlier, err := m.applicantOf(ctx, original, original.Seq)
+	earlier, err := m.applicantUntil(ctx, original, late)
 	if err != nil {
 		return false, err
 	}
 
 	areBothUnknown := later.isUnknown() && earlier.isUnknown()
 	return !areBothUnknown && later.compare(earlier) == different, nil
+}
+
+// applicantUntil loads the values that identified the applicant of c at its opening, and those that took effect by
+// until. A zero until means the present.
+func (m applicantMatcher) applicantUntil(ctx context.Context, c *presenter.Case, until time.Time) (applicant, error) {
+	key := record.CaseKey(c.File.District, c.File.ID)
+	private, err := store.PrivateOf(ctx, m.Store, key.District, key.Case)
+	if err != nil {
+		return applicant{}, errmap.Wrap(err)
+	}
+
+	private = slices.DeleteFunc(private, func(value store.PrivateValue) bool {
+		applied := c.History.ValuesApplied(value.Seq)
+		return value.Seq > 1 && (applied.IsZero() || (!until.IsZero() && applied.After(until)))
+	})
+	return m.applicantIn(ctx, txn.StoredCase{Case: c.File, Machine: c.Machine}, private)
 }
 
 // applicantOf loads the values that identify a case's applicant. It ignores values that were recorded after the journal

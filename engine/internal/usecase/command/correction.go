@@ -2,13 +2,16 @@ package command
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 )
 
 // findOriginal handles a command that voids a case as a duplicate of another case, the original. It looks up the
@@ -45,12 +48,7 @@ func (x executor) findOriginal(ctx context.Context, sub *submission) error {
 	}
 	resolved := described.History.Resolved
 	sub.isAfterOriginal = !resolved.IsZero() && resolved.Before(duplicate.Opened)
-
-	// A case that is received after the original was resolved is a new application. The exception is a result that was
-	// given on the same day, because a copy that is certified at once is finished before it can be entered again.
-	cal := described.Calendar()
-	hasResultOfSameDay := described.HasResult() && cal.DateOf(resolved) >= cal.DateOf(duplicate.Arrived)
-	isNewApplication := sub.isAfterOriginal && !hasResultOfSameDay
+	isNewApplication := !described.History.AdmitsDuplicate(duplicate.Arrived)
 
 	// Compare confidentiality too, since it can differ between versions of a procedure. The duplicate's journal will
 	// name the original, and an ordinary case must not reveal a confidential one.
@@ -63,11 +61,10 @@ func (x executor) findOriginal(ctx context.Context, sub *submission) error {
 	case originalKey == sub.key, original.Opened.After(duplicate.Opened):
 		why = i18n.T("case %s was not opened before this one; of two duplicate cases, void the one that was opened later", number)
 	case !isSameProcedure || original.Voided || isNewApplication:
-		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was resolved before this one was opened", number)
+		why = i18n.T("case %s is not a duplicate: it has another procedure, was voided, or was resolved more than one working day before this one was received", number)
 	default:
 		sub.duplicateOf = number
-		sub.hasOtherApplicant, err = x.applicants().hasOtherApplicant(ctx, duplicate, original)
-		return err
+		return x.compareWithOriginal(ctx, sub, described)
 	}
 	return x.refusalError(ctx, sub, duplicate.Machine, &casefile.Refusal{
 		Code:   casefile.CodeNeeds,
@@ -121,20 +118,48 @@ func (x executor) recheckOriginal(ctx context.Context, sub *submission, current 
 	if err != nil {
 		return err
 	}
-	original, err := x.LoadCase(ctx, originalKey)
+	original, err := x.Read.Case(ctx, originalKey)
 	if err != nil {
 		return err
 	}
 
-	sub.isOriginalVoided = original.Voided
+	// Compare the cases again, because a due date may have passed, or a fee have been paid, since the request.
+	sub.isOriginalVoided = original.File.Voided
+	return x.compareWithOriginal(ctx, sub, original)
+}
 
-	// A case that has missed a due date can be voided as a duplicate only if both cases have the same applicant.
-	// Otherwise an office could hide any late case. Compare the applicants again, because a due date may have passed
-	// since the request.
-	duplicate, err := x.LoadCase(ctx, sub.key)
+// compareWithOriginal records in sub how the case that is to be voided differs from original in applicant and fee.
+func (x executor) compareWithOriginal(ctx context.Context, sub *submission, original *presenter.Case) error {
+	duplicate, err := x.Read.Case(ctx, sub.key)
 	if err != nil {
 		return err
 	}
+
+	paid, _ := duplicate.History.Paid()
+	sub.original = original
+	sub.hasPaidMore = paid > original.File.TotalPaid()
 	sub.hasOtherApplicant, err = x.applicants().hasOtherApplicant(ctx, duplicate, original)
 	return err
+}
+
+// addOriginal sets subject.Original to the case that sub has compared subject with, if the caller may see that case.
+// It loads the personal values of both, so that a preview can show the names.
+func (x executor) addOriginal(ctx context.Context, sub *submission, subject *presenter.Case) error {
+	if sub.original == nil {
+		return nil
+	}
+	inDistrict := x.With(x.ConfinedTo(sub.key.District))
+	_, err := inDistrict.Find.Case(ctx, sub.original.File.ID, auth.OpCaseShow)
+	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, errs.ErrDenied) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	subject.Original = sub.original
+	if err := x.Read.AddPrivate(ctx, subject.Original); err != nil {
+		return err
+	}
+	return x.Read.AddPrivate(ctx, subject)
 }

@@ -80,7 +80,7 @@ func (c *inputConverter) addFieldErrorOf(key string, fieldErr i18n.Text) {
 
 // isBuiltinKey reports whether an input key is reserved by the engine, and so means the same in every procedure.
 func isBuiltinKey(key string) bool {
-	return procedure.IsReservedKey(key) ||
+	return procedure.IsReservedKey(key) || key == casefile.NotPaidName ||
 		strings.HasPrefix(key, casefile.ExtendPrefix) || strings.HasPrefix(key, casefile.UnitPrefix)
 }
 
@@ -106,6 +106,8 @@ func (c *inputConverter) takes(key string) bool {
 		return isAnyOf(journal.EventAcceptAnswer, journal.EventReturnAnswer)
 	case key == casefile.DuplicateOfName:
 		return isAnyOf(journal.EventVoid)
+	case key == casefile.NotPaidName:
+		return isAnyOf(journal.EventVoid, journal.EventReopen)
 	case key == casefile.OfficerName:
 		return isTransition || isAnyOf(journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude)
 	case key == casefile.UnitName:
@@ -152,6 +154,12 @@ func (c *inputConverter) addBuiltin(key string, value input.Value) {
 		c.out.Answer = answer
 	case key == casefile.StatedName:
 		c.addFieldErrorOf(key, c.addStated(text))
+	case key == casefile.NotPaidName:
+		answer := value.TextAs(procedure.Boolean)
+		c.out.NotPaid = answer == "true"
+		if !c.out.NotPaid && answer != "false" {
+			c.addFieldErrorOf(key, i18n.T("enter true or false"))
+		}
 	case key == casefile.RequestName:
 		c.out.Request.Name = strings.TrimSpace(text)
 	case key == casefile.RequestDue:

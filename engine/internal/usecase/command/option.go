@@ -322,6 +322,10 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 		return nil, err
 	}
 
+	if err := x.addOriginal(ctx, sub, subject); err != nil {
+		return nil, err
+	}
+
 	if err := x.findNumberHolder(ctx, sub, subject.Machine, subject.File); err != nil {
 		return nil, err
 	}

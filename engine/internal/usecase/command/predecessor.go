@@ -127,6 +127,10 @@ func (x executor) replace(ctx context.Context, sub *submission, earlier txn.Stor
 		return x.unlessRetry(ctx, sub, refusal) // the first attempt may have been accepted before the case was voided
 	}
 
+	if err := x.checkFeeIsUnclaimed(ctx, sub, earlier); err != nil {
+		return err
+	}
+
 	// The old printed receipt will give access to the new case, so require that the applicant's details are unchanged.
 	// Anonymous applicants are exempt, because the receipt is their only way to find the case.
 	staysAnonymous := ours.isUnknown() && isAnonymous(earlier.Case)
@@ -142,6 +146,22 @@ func (x executor) replace(ctx context.Context, sub *submission, earlier txn.Stor
 		return nil
 	}
 	return x.continueApplication(ctx, sub, earlier)
+}
+
+// checkFeeIsUnclaimed refuses a second replacement of a voided case that was paid for. Both would count as paid, and a
+// clerk could keep the fee of one of them.
+func (x executor) checkFeeIsUnclaimed(ctx context.Context, sub *submission, voided txn.StoredCase) error {
+	if sub.newCase.Predecessor.Paid == 0 {
+		return nil
+	}
+	isReplaced, err := x.IsFollowed(ctx, record.CaseKey(voided.District, voided.ID))
+	if err != nil || !isReplaced {
+		return err
+	}
+
+	refusal := errs.New(errs.ErrInvalid, "the voided case %s already has a replacement, to which its fee has gone", voided.Number).
+		WithHint("continue in that replacement, or open a new case that is not linked to the voided one")
+	return x.unlessRetry(ctx, sub, refusal)
 }
 
 // continueApplication makes the new case in sub part of the same application as a voided case. The applicant's old

@@ -21,6 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/convert/input"
+	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/record"
@@ -90,6 +91,9 @@ type submission struct {
 	hasOtherApplicant bool
 	// isAfterOriginal is true if such a case was opened after its original was resolved.
 	isAfterOriginal bool
+	// hasPaidMore is true if such a case records more money than original, the case that it duplicates.
+	hasPaidMore bool
+	original    *presenter.Case
 	// inheritedApplicant is the applicant's ID from the voided case that the new case replaces, or "".
 	inheritedApplicant string
 	// isInTransit is true if the case was transferred but has not arrived yet, so that nothing may be erased.
@@ -337,6 +341,7 @@ func (s *submission) prepare(
 		NumberTakenBy:     s.numberTakenBy,
 		HasOtherApplicant: s.hasOtherApplicant,
 		IsAfterOriginal:   s.isAfterOriginal,
+		HasPaidMore:       s.hasPaidMore,
 		Recipient:         s.recipient,
 		IsInTransit:       s.isInTransit,
 		IsFollowed:        s.isFollowed,

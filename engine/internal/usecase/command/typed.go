@@ -1,7 +1,6 @@
 package command
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -11,11 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 )
-
-// currency matches the name or symbol of the Vietnamese đồng at the end of an amount of money.
-//
-//i18n:keep vocabulary
-var currency = regexp.MustCompile(`(?i) ?(đồng|dong|vn[dđ]|đ|₫)$`)
 
 // shortYearReach is the maximum distance, in years, between the current year and a year typed with two digits. Beyond
 // that the century is uncertain: somebody born on 5/3/45 was not born in 2045.
@@ -36,16 +30,10 @@ func (s *submission) readTyped(fieldType procedure.Type, typed string, local cal
 	}
 
 	switch fieldType {
-	case procedure.Money: // without its currency, an amount is an ordinary integer
-		plain = currency.ReplaceAllString(plain, "")
-		fallthrough
+	case procedure.Money:
+		return i18n.ParseAmount(plain, s.lang)
 	case procedure.Integer:
-		// Accept "5.0" and "5.00", which spreadsheets produce. Reject "5.000" in English, because it is more likely the
-		// Vietnamese notation for five thousand, and likewise "5,000" in Vietnamese.
-		number, ok := i18n.ParseNumber(plain, s.lang)
-		whole, fraction, _ := strings.Cut(number, ".")
-		isWhole := fraction == "" || fraction == "0" || fraction == "00"
-		return whole, ok && isWhole
+		return i18n.ParseInteger(plain, s.lang)
 	case procedure.Decimal:
 		return i18n.ParseNumber(plain, s.lang)
 	case procedure.PersonalNumber: // people group the digits in various ways

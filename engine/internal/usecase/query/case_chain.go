@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
@@ -41,10 +40,8 @@ func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefi
 // one, so that the applicant is not asked to pay twice. It looks through any replacements that were voided in between.
 // The result is "" otherwise, and also if the voided case is hidden from the caller or cannot be read.
 func (c reader) earlierPayment(ctx context.Context, described *presenter.Case) string {
-	zone := described.Calendar().Zone()
 	file := described.File
-	hasOwnPayment := !file.AmountPaid(zone).IsZero() && !file.IsPaymentUndone()
-	if file.Voided || hasOwnPayment {
+	if file.Ended() || file.HasOwnPayment() {
 		return ""
 	}
 
@@ -53,23 +50,19 @@ func (c reader) earlierPayment(ctx context.Context, described *presenter.Case) s
 		if !c.Answers(ctx, key.District) {
 			return ""
 		}
-		earlier, err := c.LoadCase(ctx, key)
-		if err != nil || !earlier.Voided || earlier.IsDuplicate() {
+		earlier, err := c.Read.Case(ctx, key)
+		if err != nil || !earlier.File.Voided || earlier.File.IsDuplicate() {
 			return ""
 		}
-		isHidden, err := c.Rights.IsHidden(ctx, earlier.Machine, earlier.Case)
+		isHidden, err := c.Rights.IsHidden(ctx, earlier.Machine, earlier.File)
 		if err != nil || isHidden {
 			return ""
 		}
 
-		if paid := earlier.AmountPaid(zone); !paid.IsZero() {
-			warning := i18n.T("%s was paid in the voided case %s. Unless it was refunded, include it in the payment that you record in this case, and do not collect it again", paid, earlier.Number)
-			if earlier.IsPaymentUndone() {
-				warning = i18n.T("A payment of %s was recorded in the voided case %s, and then undone. Check whether the applicant has paid before you collect it", paid, earlier.Number)
-			}
-			return warning.In(c.Lang)
+		if warning := earlier.PaymentWarning(); warning != "" {
+			return warning
 		}
-		file = earlier.Case
+		file = earlier.File
 	}
 	return ""
 }

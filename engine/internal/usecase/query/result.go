@@ -43,7 +43,7 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 	_ = call.Read.AddLooping(ctx, described) // nor because the journal cannot be read again
 
 	doc := view.CommandResult{Case: described.Summary(), Command: result.Command, Replayed: result.Replayed}
-	doc.Entry = described.Entry(&result.RawEntry)
+	doc.Entry = call.withPayments(ctx, described, &result.RawEntry).Entry(&result.RawEntry)
 	if !result.Replayed { // omit on a retry, because the effects may have changed since
 		doc.Effects = call.rulingEffects(ctx, described, &result.RawEntry)
 	}
@@ -59,6 +59,21 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 	call.addChangesSince(ctx, described, &doc)
 	doc.Caveat = call.withEarlierPayment(ctx, doc.Caveat, described)
 	return doc, nil
+}
+
+// withPayments returns the case from which to describe entry. If entry is a correction that may affect a payment, that
+// is a copy of after with its history, so that the response names the amount.
+func (c reader) withPayments(ctx context.Context, after *presenter.Case, entry *journal.Entry) *presenter.Case {
+	correction := entry.Correction
+	if correction == nil || len(entry.Data) > 0 || (!correction.NotPaid && !after.File.HasOwnPayment()) {
+		return after
+	}
+
+	current := *after
+	if err := c.Read.AddHistory(ctx, &current); err != nil { // the command must not appear to have failed
+		return after
+	}
+	return &current
 }
 
 // addChangesSince adds up-to-date warnings to the response for a retried command. It does nothing if the command is not

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -23,7 +22,7 @@ import (
 // Entry is the journal entry that issued the form, or 0 for the latest.
 //
 // The other fields apply only to the logbook, which lists the cases received in a period. From is the period's first
-// day, and Until is the day after its last. After and Limit select a page.
+// day, and Until is the day after its last. After and Limit select a page. OnlyFees omits the cases.
 //
 // The fields must match those of engine.SlipQuery, which is converted to this type.
 type SlipQuery struct {
@@ -33,6 +32,7 @@ type SlipQuery struct {
 	From, Until calendar.Date
 	After       string
 	Limit       int
+	OnlyFees    bool
 }
 
 // Slip fills in a printed form, such as the applicant's receipt for a case, or a page of the district's register of
@@ -161,7 +161,7 @@ func (c reader) useLanguageOfForms(ctx context.Context, district string) error {
 }
 
 // logbookSlip fills in one page of a district's printed register of applications. The register lists the cases that
-// were received on or after query.From and before query.Until. It also totals the fees that were paid in that period.
+// were received on or after query.From and before query.Until. The first page also has that period's book of fees.
 func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (slip view.Slip, err error) {
 	// WithDesks lets the page include cases that this district received on behalf of other districts.
 	ctx, call, err := begin(ctx, scope.WithDesks(), apicall.Query)
@@ -179,6 +179,19 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 	district, err := call.District(ctx, name)
 	if err != nil {
 		return slip, err
+	}
+
+	slip = district.LogbookSlip(query.From, query.Until-1)
+	if query.After == "" {
+		book := district.FeeBook(query.From, query.Until-1)
+		if err := call.List.EachPaid(ctx, name, store.TimeRange(book.Days), book.Add); err != nil {
+			return slip, err
+		}
+		slip.Fees = book.View()
+	}
+	if query.OnlyFees {
+		slip.Damaged, _ = call.DamagedCases() // see below
+		return slip, nil
 	}
 
 	cal := district.Calendar()
@@ -211,7 +224,6 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		byReceipt := a.Case.File.CountsFrom().Compare(b.Case.File.CountsFrom())
 		return cmp.Or(byReceipt, cmp.Compare(a.Case.Number, b.Case.Number))
 	})
-	slip = district.LogbookSlip(query.From, query.Until-1)
 	for _, item := range page {
 		if !hasRow(item.Case) {
 			continue
@@ -223,27 +235,6 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 		row.Agency = call.TitleOf(ctx, item.Case.History.DecidingDistrict()).In(call.Lang)
 		slip.Cases = append(slip.Cases, row)
 	}
-
-	// Count each fee on the day when it was paid, so that the total matches the cash taken. A row shows the fee of
-	// its own case, so list only the payments of cases without a row, such as those that were received earlier.
-	var total int64
-	period := listing.Activity{First: query.From, Last: query.Until - 1}
-	err = call.List.EachActive(ctx, name, period, func(c *presenter.Case) {
-		amount, at := c.Payment()
-		if amount == 0 || !days.Contains(at) {
-			return
-		}
-		total += amount
-		if !hasRow(c) {
-			paid := district.Money(strconv.FormatInt(amount, 10))
-			slip.Values = append(slip.Values, view.Value{Title: c.Number, Value: paid})
-		}
-	})
-	if err != nil {
-		return slip, err
-	}
-	slip.Fee = district.Money(strconv.FormatInt(total, 10))
-	slices.SortFunc(slip.Values, func(a, b view.Value) int { return cmp.Compare(a.Title, b.Title) })
 
 	slip.Next = next
 	slip.Damaged, _ = call.DamagedCases() // the error only gives the causes of the damage, which an audit reports

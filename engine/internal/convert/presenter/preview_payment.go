@@ -1,0 +1,125 @@
+package presenter
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// previewPayment adds to the preview of a correction what becomes of the case's payments. Whoever confirms the
+// correction must see each amount that it takes out of a day's total, even when confirming many corrections at once.
+func (c *Case) previewPayment(doc *view.Preview, preview *decider.Preview) {
+	correction := preview.Correction
+	if correction == nil || c.History == nil { // a request would be declined, or the case is yet to be opened
+		return
+	}
+	title := c.tr("Book of fees")
+	own, at := c.History.Paid()
+	change := preview.After.TotalPaid() - c.File.TotalPaid()
+
+	switch moves := c.paymentMoves(correction); {
+	case moves != "":
+		addEffect(doc, title, moves, c.tr("it stays on the day of its entry if the person who took it confirms"))
+		doc.Warnings = append(doc.Warnings, title+": "+moves+".")
+	case correction.Event == journal.EventCorrect && change > 0 && own == 0:
+		addEffect(doc, title, c.tr("%s is added on the day of this request", c.amount(change).Text), "")
+	case own == 0:
+	case correction.Event == journal.EventCorrect && change != 0:
+		doc.Effects = append(doc.Effects, newReplacement(title, c.paidText(), c.amount(max(own+change, 0)).Text))
+	case correction.NotPaid && correction.Event == journal.EventReopen:
+		outcome := c.tr("%s leaves the total of %s", c.amount(-change).Text, c.dayOf(at))
+		addEffect(doc, title, outcome, c.tr("confirming says that this money was never taken"))
+	case correction.NotPaid:
+		aside := c.tr("confirming says that this money was never taken")
+		if correction.DuplicateOf != "" {
+			aside = c.tr("confirming says that the money was not taken twice")
+		}
+		addEffect(doc, title, c.tr("%s leaves the total of %s", c.amount(own).Text, c.dayOf(at)), aside)
+	case correction.Event == journal.EventVoid, correction.Event == journal.EventReopen:
+		mayUndo := correction.Event == journal.EventVoid || c.File.HasPaymentInEnding()
+		aside := textIf(mayUndo, c.tr("if no money was taken in this case, the request must say so"))
+		addEffect(doc, title, c.tr("%s stays in the total", c.paidText()), aside)
+	}
+}
+
+// paymentMoves says which amounts correction would move to another day, or returns "" if there are none.
+func (c *Case) paymentMoves(correction *journal.Correction) string {
+	var moves []string
+	for _, payment := range c.History.Payments() {
+		if to := c.History.StatedTime(&payment, correction); !to.IsZero() && c.dayOf(to) != c.dayOf(payment.At) {
+			amount := c.amount(payment.Amount).Text
+			moves = append(moves, c.tr("%s moves from %s to %s", amount, c.dayOf(payment.At), c.dayOf(to)))
+		}
+	}
+	return strings.Join(moves, "; ")
+}
+
+// paymentDetail returns what the history's line for entry, a correction, says about the case's payments, or "".
+func (c *Case) paymentDetail(entry *journal.Entry) string {
+	correction := entry.Correction
+	isPending := deref(c.File.Pending).Request == entry.Seq
+	if c.History == nil || (!isPending && !correction.NotPaid && entry.Kind != journal.Voided) {
+		return ""
+	}
+	if correction.Event != journal.EventReceivedEarlier || correction.Stated.Before(c.File.Arrived) {
+		if moves := c.paymentMoves(correction); moves != "" {
+			return moves
+		}
+	}
+
+	// Only the entry itself, and a request that is still pending, have a known amount.
+	amount, isCancelled := c.History.PaymentsUndoneBy(entry.Seq), true
+	switch own, _ := c.History.Paid(); {
+	case amount > 0:
+	case isPending && correction.NotPaid && correction.Event == journal.EventReopen:
+		amount = c.File.TotalPaid() - cmp.Or(c.File.BeforeEnding(), c.File).TotalPaid()
+	case correction.Event == journal.EventVoid && (isPending || entry.Kind == journal.Voided):
+		amount, isCancelled = own, correction.NotPaid
+	}
+
+	switch {
+	case amount == 0:
+		return textIf(correction.NotPaid, c.tr("the fee was recorded by mistake"))
+	case !isCancelled:
+		return c.tr("%s was paid, and stays in the books", c.amount(amount).Text)
+	case !correction.NotPaid: // a void under an earlier edition of the rules
+		return c.tr("%s was recorded as paid", c.amount(amount).Text)
+	case correction.DuplicateOf != "":
+		return c.tr("the %s was not taken twice, and leaves the books", c.amount(amount).Text)
+	}
+	return c.tr("the %s was recorded by mistake, and leaves the books", c.amount(amount).Text)
+}
+
+// previewDuplicates adds a line for the case and a line for its original to the preview of a void, so that the head can
+// compare them.
+func (c *Case) previewDuplicates(doc *view.Preview) {
+	if c.Original == nil {
+		return
+	}
+	addEffect(doc, c.tr("This case"), c.inComparison(), "")
+	addEffect(doc, c.tr("The case that is kept"), c.Original.inComparison(), "")
+}
+
+// inComparison describes the case by its number, applicant, time of receipt, outcome and fee.
+func (c *Case) inComparison() string {
+	applicant := c.Applicant()
+	isName := func(value store.PrivateValue) bool { return value.Name == c.ApplicantField() && value.Seq == 1 }
+	if i := slices.IndexFunc(c.Private, isName); i >= 0 && string(c.Private[i].Value) != applicant {
+		applicant = c.tr("%s (first entered as %s)", applicant, string(c.Private[i].Value))
+	}
+
+	parts := []string{
+		c.Number,
+		applicant,
+		c.tr("received at %s", view.FormatTime(c.File.CountsFrom(), c.Calendar().Zone())),
+		casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang) + textIf(c.File.HasMissedLimit(), c.tr(", and is late")),
+		cmp.Or(c.paidText(), c.tr("no fee recorded")),
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+}

@@ -1,0 +1,110 @@
+package replay
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/auditview"
+)
+
+// paymentActs returns the actions that took an amount out of a day's total of fees, other than voids. A case has one
+// act for each kind of action and author, whose row lists every such change.
+func (ca *caseAudit) paymentActs() (acts []act) {
+	for _, payment := range ca.history.Payments() {
+		for _, change := range payment.Changes {
+			changed, ok := ca.paymentAct(&payment, &change)
+			if !ok {
+				continue
+			}
+
+			i := slices.IndexFunc(acts, func(earlier act) bool { return earlier.actKey == changed.actKey })
+			if i < 0 {
+				acts = append(acts, changed)
+				continue
+			}
+			acts[i].amount += changed.amount
+			acts[i].row.What = i18n.Join([]i18n.Text{acts[i].row.What, changed.row.What}, "; ")
+		}
+	}
+	return acts
+}
+
+// paymentAct describes one change to payment. It returns false for a void, and for a move within a day.
+func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.PaymentChange) (act, bool) {
+	cal := ca.history.Calendar
+	zone := cal.Zone()
+	day := zone.Format(payment.At, "{date}")
+	amount := change.Less
+
+	var action i18n.Text
+	what := i18n.T("%s left the total of %s", casefile.AmountText(amount, zone), day)
+	switch kind := change.Entry.Kind; {
+	case kind == journal.Voided, change.IsMove() && cal.DateOf(change.From) == cal.DateOf(change.To):
+		return act{}, false
+	case change.IsMove():
+		amount = payment.Recorded
+		action = i18n.T("entered a payment that counts on another day")
+		what = i18n.T("%s moves from %s to %s",
+			casefile.AmountText(amount, zone), zone.Format(change.From, "{date}"), zone.Format(change.To, "{date}"))
+	case kind == journal.Reopened:
+		action = i18n.T("reopened a case, and undid its payment")
+	case kind == journal.TakenBack:
+		action = i18n.T("took back an action that had recorded a payment")
+	default:
+		action = i18n.T("lowered the amount of a payment")
+	}
+	if change.ConfirmedBy != "" && change.ConfirmedBy != change.By {
+		what = i18n.T("%v, confirmed by %v", what, author(change.ConfirmedBy))
+	}
+
+	changed := evidenceAct(auditview.CheckCorrection, change.Entry, change.By, action)
+	changed.amount = amount
+	changed.row = ca.rowOfEntry(change.Entry, what)
+	return changed, true
+}
+
+// voidingActs returns the void in entry if the case had ended, or has a result or a payment. An ending or a payment that
+// a reopening has undone counts too.
+func (ca *caseAudit) voidingActs(entry *journal.Entry) []act {
+	var recorded int64
+	if payments := ca.history.Payments(); len(payments) > 0 {
+		recorded = payments[len(payments)-1].Recorded
+	}
+	if !ca.history.WasFinishedBeforeVoid() && recorded == 0 {
+		return nil
+	}
+
+	what := []i18n.Text{i18n.T("Voided")}
+	if original := entry.Correction.DuplicateOf; original != "" {
+		what[0] = i18n.T("Voided as a duplicate of %s", original)
+	}
+	zone := ca.history.Calendar.Zone()
+	undone := ca.history.PaymentsUndoneBy(entry.Seq)
+	switch kept, _ := ca.history.Paid(); {
+	case kept > 0:
+		what = append(what, i18n.T("%s was paid, and stays in the books", casefile.AmountText(kept, zone)))
+	case entry.Correction.NotPaid:
+		left := i18n.T("the %s was recorded by mistake, and leaves the books", casefile.AmountText(undone, zone))
+		what = append(what, i18n.T("%v, confirmed by %v", left, author(entry.Actor)))
+	case recorded > 0:
+		what = append(what, i18n.T("%s was recorded as paid", casefile.AmountText(cmp.Or(undone, recorded), zone)))
+	}
+
+	voiding := ca.correctionAct(entry, i18n.T("voided a case that had a result, had ended or had been paid for"), nil)
+	voiding.isEvidence = true
+	voiding.row = ca.rowOfEntry(entry, i18n.Join(what, "; "))
+	return []act{voiding}
+}
+
+// rowOfEntry returns the case's row for an action that entry records, and that what describes.
+func (ca *caseAudit) rowOfEntry(entry *journal.Entry, what i18n.Text) auditview.AuditRow {
+	row := ca.plainRow()
+	row.What = what
+	row.On = ca.history.Calendar.DateOf(entry.At)
+	row.Entry = entry.Seq
+	return row
+}
