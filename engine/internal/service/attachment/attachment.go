@@ -274,9 +274,7 @@ func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 		return false, Wrap(err)
 	}
 
-	if err := attachment.Close(); err != nil {
-		return false, Wrap(err)
-	}
+	_ = attachment.Close() // nothing was read, so a failure to close does not matter
 	return true, nil
 }
 
