@@ -11,7 +11,8 @@ import (
 func TestFeeThatIsTypedInTheEditorIsAnAmountUnlessItIsNegative(t *testing.T) {
 	for typed, want := range map[string]string{
 		"50000": "50.000 đồng", "50.000": "50.000 đồng", "1,250,000": "1.250.000 đồng", "50 000": "50.000 đồng",
-		"2.000 đồng/trang": "2.000 đồng/trang", "-5": "", "-5.000 đồng": "",
+		"2.000 đồng/trang": "2.000 đồng/trang", "-2.000 đồng mỗi trang": "-2.000 đồng mỗi trang",
+		"-5": "", "-5.000 đồng": "",
 	} {
 		text := source.WriteCells(loadShipped(t, "certified-copy"), map[string]string{"fee": typed})
 		machine, _, diags := source.Lint("copy.yaml", text, procedures.Load)

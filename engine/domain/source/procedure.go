@@ -49,8 +49,9 @@ func Lint(
 	return machine, def, diags.sorted()
 }
 
-// negativeAmount matches a fee such as "-5" or "-5.000 đồng". A dash with a space after it begins a list instead.
-var negativeAmount = regexp.MustCompile(`^[-−]\d`)
+// negativeAmount matches a fee such as "-5" or "-5.000 đồng". It does not match a longer text, in which the dash
+// may begin a list.
+var negativeAmount = regexp.MustCompile(`^[-−]\d[\d.,]* ?\pL*$`)
 
 // parsing wraps lookup, which returns a procedure's YAML file, in a function that returns the parsed file. That
 // function returns nil if lookup is nil or fails.
