@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/history"
@@ -62,7 +63,11 @@ func (ca *caseAudit) paymentAct(payment *history.Payment, change *history.Paymen
 	}
 
 	changed := evidenceAct(auditview.CheckCorrection, change.Entry, change.By, action)
-	changed.amount = amount
+	first, last, hasPeriod := ca.verdict.Period.Dates()
+	isInPeriod := func(at time.Time) bool { return first <= cal.DateOf(at) && cal.DateOf(at) <= last }
+	if !hasPeriod || slices.ContainsFunc(append(payment.Times(), change.Entry.At), isInPeriod) {
+		changed.amount = amount
+	}
 	changed.row = ca.rowOfEntry(change.Entry, what)
 	return changed, true
 }

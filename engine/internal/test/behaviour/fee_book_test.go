@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	. "github.com/motcua/motcua/engine/internal/test/testcity"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/view/auditview"
 )
 
 // feeBook returns the ward's book of fees for the days from first to last. The book of a Vietnamese ward is in Vietnamese.
@@ -153,10 +154,13 @@ func TestFeesFromPowerCutCountOnTheirConfirmedDays(t *testing.T) {
 	}
 
 	d.wantAudited(first, "10,000 VND moves from 01/04/2026 to 30/03/2026, confirmed by “nam”")
-	verdict, err := audit.Replay(t.Context(), d.Store, audit.Options{})
+	verdict, err := audit.Replay(t.Context(), d.Store, audit.Options{Period: "2026-04"})
 	Must(t, err)
-	if got := fmt.Sprint(verdict.Findings); !strings.Contains(got, "16.000 đồng") && !strings.Contains(got, "16,000 VND") {
-		t.Errorf("the audit finds %s, want the subtotal of 16,000", got)
+	listsBoth := func(found auditview.AuditFinding) bool {
+		return len(found.Rows) == 2 && strings.HasSuffix(found.Message.EN, "in all: 16,000 VND")
+	}
+	if !slices.ContainsFunc(verdict.Findings, listsBoth) {
+		t.Errorf("the audit of April finds %+v, want both payments and their subtotal", verdict.Findings)
 	}
 }
 
@@ -320,6 +324,9 @@ func TestStampedDoubleIsVoidedAndKeepsItsNumberInTheLogbook(t *testing.T) {
 
 			got := d.CaseOf("ward", double)
 			d.CheckBreakdown(&got)
+			if got.Decided != nil || got.HandedOver != nil {
+				t.Errorf("the double was decided at %v and handed over at %v, want neither", got.Decided, got.HandedOver)
+			}
 			logbook, err := d.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipLogbook, From: dayOfMarch(2), Until: dayOfMarch(3)})
 			Must(t, err)
 			hasNumber := func(note string) bool { return strings.HasSuffix(note, double[24:]) }
