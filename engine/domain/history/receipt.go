@@ -92,18 +92,19 @@ func (h *History) PromiseOf(apology *Entry) time.Time {
 	return h.CaseAfter(last.Seq).Due().Told
 }
 
-// PromiseField returns the date field in which the latest apology gave its new date, and the date that the applicant was
-// told. field is "" if there is no such field, or if h is nil.
-func (h *History) PromiseField() (field string, promised time.Time) {
-	if h == nil {
-		return "", time.Time{}
+// TypedPromise returns the date that an officer typed in the latest apology, with any correction, and the date that the
+// applicant was told. They differ if a day off was typed. typed is nil if there is no such date, or if h is nil.
+func (h *History) TypedPromise() (typed *journal.FieldValue, told time.Time) {
+	if h == nil || h.Apology() == nil {
+		return nil, time.Time{}
 	}
-	if apology := h.Apology(); apology != nil && slices.ContainsFunc(apology.TimerChanges, isPromise) {
-		if i := slices.IndexFunc(apology.Data, func(d journal.FieldValue) bool { return d.Value.Type == procedure.Date }); i >= 0 {
-			return apology.Data[i].Name, h.PromiseOf(apology)
-		}
+
+	apology := h.Apology()
+	i := slices.IndexFunc(apology.Data, func(d journal.FieldValue) bool { return d.Value.Type == procedure.Date })
+	if i < 0 || !slices.ContainsFunc(apology.TimerChanges, isPromise) {
+		return nil, time.Time{}
 	}
-	return "", time.Time{}
+	return h.AsCorrected(apology, apology.Data[i].Name), h.PromiseOf(apology)
 }
 
 func isPromise(change sla.Change) bool { return change.Kind == sla.Promise }

@@ -85,12 +85,16 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 // dueNow returns the date that now holds in place of the due date on a slip that e issued, or "" if there is none.
 func (c *Case) dueNow(kind view.SlipKind, e *history.Entry) string {
 	current := cmp.Or(c.Successor, cmp.Or(c.Root, c).File)
+	timer := current.ResultTimer()
+	isPaused := timer != nil && timer.Paused() && current.Due().Told.IsZero()
+	isStoppedForDocuments := timer == nil && !current.Ended() && len(current.Lacks) > 0
+
 	switch {
 	case kind == view.SlipSupplement && c.History.WaitBegan() == e.Seq:
 		return c.slipDue(c.History.Calendar, c.AwaitedBy())
 	case kind == view.SlipSupplement, kind == view.SlipRefusal, kind == view.SlipStop:
 		return ""
-	case current.Due().Told.IsZero() && current.ResultTimer() != nil && current.ResultTimer().Paused():
+	case isPaused, isStoppedForDocuments:
 		return c.tr("not set yet, because the time limit is paused")
 	}
 	return c.slipDue(c.History.Calendar, current.Due().Told)

@@ -85,7 +85,7 @@ func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
 // values parameter maps field names to text, as [Case.Values] does. The fields of the application form come first, in
 // the form's order.
 func (c *Case) fields(values map[string]string) []view.Value {
-	promiseField, promised := c.History.PromiseField()
+	typed, told := c.History.TypedPromise()
 	var list []view.Value
 	for i := range c.File.Data {
 		fieldValue := &c.File.Data[i]
@@ -94,8 +94,8 @@ func (c *Case) fields(values map[string]string) []view.Value {
 			continue
 		}
 
-		if fieldValue.Name == promiseField { // a day off that was typed has become the next working day
-			value = c.Calendar().DueDate(promised).String()
+		if typed != nil && typed.Name == fieldValue.Name && typed.Value.Text == value {
+			value = c.Calendar().DueDate(told).String()
 		}
 
 		list = append(list, view.Value{

@@ -28,6 +28,9 @@ func TestReprintedReceiptKeepsItsDateAndAddsTheDateThatReplacedIt(t *testing.T) 
 	says(t, p.paper(sorry, "apology"), "11/03/2026", "!"+replacedBy)
 	says(t, p.paper(longer, "receipt"), first, replacedBy+"17 giờ 00, thứ ba ngày 10/03/2026")
 
+	p.do(plain, "ron", "request_supplement", input{"lacks": []string{"application"}, "reason": "Not signed"})
+	says(t, p.paper(plain, "receipt"), first, replacedBy+"ngày sẽ báo sau")
+
 	p.do(longer, "nga", "apologise", input{"promised": "2026-03-12", "reason": "It is still missing"})
 	says(t, p.paper(longer, "notice"), "10/03/2026", replacedBy+"17 giờ 00, thứ năm ngày 12/03/2026")
 }
