@@ -180,10 +180,7 @@ func TestImportReadsSameProcedureFromEveryFileFormat(t *testing.T) {
 		"decomposed":        norm.NFD.String(plain),
 		"tracked changes":   wordFile(t, wordTitle+"<w:tbl>"+wordRows(head+one)+deleted+wordRows(two+total)+"</w:tbl>"),
 		"a table in a cell": wordFile(t, "<w:tbl><w:tr><w:tc>"+wordTitle+"<w:tbl>"+wordRows(head+one+two+total)+"</w:tbl><w:p/></w:tc></w:tr></w:tbl>"),
-		"a workbook": zipOf(t, "book.xml",
-			"book.xml", `<sheet name="A" r:id="s"/>`,
-			"_rels/book.xml.rels", `<Relationship Id="s" Type="x/worksheet" Target="s.xml"/>`,
-			"s.xml", markUp(plain, "<row>%s</row>", `<c t="inlineStr"><t>%s</t></c>`)),
+		"a workbook":        xlsxOf(t, once(markUp(plain, "<row>%s</row>", `<c t="inlineStr"><is><t>%s</t></is></c>`))),
 	} {
 		t.Run(name, func(t *testing.T) { check(t, imported(t, content), plainly) })
 	}
@@ -268,8 +265,8 @@ func TestImportRejectsHostileFilesWithReadableError(t *testing.T) {
 		"a cut archive":         {word[:len(word)/2], "damaged"},
 		"a table without end":   {wordFile(t, "<w:tbl>"+wordRows(plain)), "damaged"},
 		"a bomb of cells":       {wordFile(t, "<w:tbl><w:tr>"+strings.Repeat("</w:tc>", 600_000)), "too large"},
-		"another archive":       {zipOf(t, "a"), "not a spreadsheet"},
-		"an old Word file":      {"\xD0\xCF\x11\xE0" + strings.Repeat("\x00", 600), "save it as .docx"},
+		"another archive":       {zipOf(t, "a"), "save it as .docx"},
+		"a cut Office 97 file":  {"\xD0\xCF\x11\xE0" + strings.Repeat("\x00", 600), "damaged"},
 		"a PDF":                 {"%PDF-1.7\n", "save it as .docx"},
 		"a line without end":    {strings.Repeat(",", 2<<20), "too large"},
 		"lines without end":     {strings.Repeat(",\n", 1<<20), "too large"},

@@ -2,9 +2,8 @@ package annex
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -14,13 +13,11 @@ import (
 
 // Limits on the size of an imported file. They allow an annex that contains all 2,000 procedures of a province.
 const (
-	maxRows       = 50_000
-	maxTables     = 5000
-	maxColumns    = 32       // further columns are ignored
-	maxCell       = 4000     // characters; longer cells are truncated
-	maxText       = 16 << 20 // bytes in all cells together
-	maxLine       = 1 << 20  // bytes in one line of a text file
-	maxSeparators = 1 << 20  // occurrences of each cell separator in a text file
+	maxRows    = 50_000
+	maxTables  = 5000
+	maxColumns = 32       // further columns are ignored
+	maxCell    = 4000     // characters; longer cells are truncated
+	maxText    = 16 << 20 // bytes in all cells together
 )
 
 // Limits on the table of one procedure.
@@ -49,27 +46,6 @@ func (t *table) isTooLong() bool { return len(t.rows) > maxTableRows }
 // can follow the last table of an annex, and would otherwise make that table too long to import.
 func (t *table) dropDistantNotes() {
 	t.rows = t.rows[:min(len(t.rows), t.ownEnd()+maxClosingNotes)]
-}
-
-// checkTextSize returns an error if text, the content of a CSV or similar file, would take too much memory to split
-// into cells.
-func checkTextSize(text string) error {
-	if strings.Count(text, "\n") > maxRows {
-		return officefile.ErrLarge
-	}
-	for line := range strings.Lines(text) {
-		if len(line) > maxLine {
-			return officefile.ErrLarge
-		}
-	}
-
-	// Limit the separators too. A quoted cell can contain newlines, so one row can span any number of short lines.
-	for _, separator := range separators {
-		if strings.Count(text, string(separator)) > maxSeparators {
-			return officefile.ErrLarge
-		}
-	}
-	return nil
 }
 
 // textBudget counts the bytes of text that an import has processed, to enforce maxText. Limiting the file size is not

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
 )

@@ -58,15 +58,38 @@ func docxOf(t testing.TB, body ...repeated) string {
 	return packed(t, parts, "word/document.xml", append(body, once("</w:body>")))
 }
 
-// xlsxOf returns a workbook whose only sheet consists of the pieces.
+// xlsxOf returns a workbook whose only sheet consists of the pieces. Merged ranges must come last. A plain <row> gets
+// the next number.
 func xlsxOf(t testing.TB, sheet ...repeated) string {
 	t.Helper()
-	parts := map[string]string{
-		"_rels/.rels":                `<Relationship Id="a" Type="x/officeDocument" Target="xl/workbook.xml"/>`,
-		"xl/workbook.xml":            `<sheet name="A" r:id="b"/>`,
-		"xl/_rels/workbook.xml.rels": `<Relationship Id="b" Type="x/worksheet" Target="sheet.xml"/>`,
+	const office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+	relationship := func(kind, target string) string {
+		return `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">` +
+			`<Relationship Id="a" Type="` + office + "/" + kind + `" Target="` + target + `"/></Relationships>`
 	}
-	return packed(t, parts, "xl/sheet.xml", sheet)
+	const main = ` xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main" xmlns:r="` + office + `">`
+	parts := map[string]string{
+		"_rels/.rels":                relationship("officeDocument", "xl/workbook.xml"),
+		"xl/workbook.xml":            "<workbook" + main + `<sheets><sheet name="A" sheetId="1" r:id="a"/></sheets></workbook>`,
+		"xl/_rels/workbook.xml.rels": relationship("worksheet", "sheet.xml"),
+	}
+
+	var content strings.Builder
+	for _, piece := range sheet {
+		content.WriteString(strings.Repeat(piece.xml, piece.times))
+	}
+	rows, merged, hasMerged := strings.Cut(content.String(), "<mergeCell ")
+	if hasMerged {
+		merged = "<mergeCells><mergeCell " + merged + "</mergeCells>"
+	}
+	pieces := []repeated{once("<worksheet" + main + "<sheetData>")}
+	for i, row := range strings.Split(rows, "<row>") {
+		if i > 0 {
+			row = `<row r="` + strconv.Itoa(i) + `">` + row
+		}
+		pieces = append(pieces, once(row))
+	}
+	return packed(t, parts, "xl/sheet.xml", append(pieces, once("</sheetData>"+merged+"</worksheet>")))
 }
 
 // xlsxRow returns a row of a sheet with the cells of a line of CSV, which has no quotes.
@@ -125,11 +148,11 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 		"a merged cell far to the right": {xlsxOf(t,
 			once(`<row><c r="IV1"><v>1</v></c></row>`), repeated{xlsxRow("1"), 200_000}, once(`<mergeCell ref="IV1:IV1048576"/>`)), large},
 		"all merged over all": {xlsxOf(t,
-			repeated{xlsxRow("1"), 1000}, repeated{`<mergeCell ref="A1:XFD1048576"/>`, 10_000}), large},
+			repeated{xlsxRow("1"), 1000}, repeated{`<mergeCell ref="A1:XFD1048576"/>`, 10_000}), damaged},
 		"a row far below":             {xlsxOf(t, heading, once(`<row r="9000000000000"><c><v>1</v></c></row>`)), large},
 		"rows out of order":           {xlsxOf(t, heading, once(`<row r="-1"><c><v>1</v></c></row>`)), damaged},
 		"too many rows":               {xlsxOf(t, repeated{xlsxRow("1"), maxRows + 1}), large},
-		"a wide row of a workbook":    {xlsxOf(t, heading, once(xlsxRow(",,note,,,,,,"+strings.Repeat(",a", 20_000)))), ""},
+		"a wide row of a workbook":    {xlsxOf(t, heading, once(xlsxRow(",,note,,,,,,"+strings.Repeat(",a", 16_000)))), ""},
 		"a wide row of text":          {sheetHeading + ",,note,,,,,," + strings.Repeat(",a", 100_000), ""},
 		"a row over many lines":       {sheetHeading + strings.Repeat(strings.Repeat(",", 1<<19)+"\"\n\"", 20), large},
 		"too many tables":             {markedHeading + strings.Repeat(smallTable, maxTables+1), "more than 5000 tables"},
@@ -137,8 +160,8 @@ func TestHostileFileTakesBoundedMemory(t *testing.T) {
 		"a long actor of many tables": {markedHeading + marked(KindActor, "Ai,"+long) + strings.Repeat(smallTable, 3000), large},
 		"a line without end":          {strings.Repeat("a", 2<<20), large},
 		"lines without end":           {sheetHeading + strings.Repeat("1\n", 1<<20), large},
-		"another archive":             {packed(t, nil, "a", nil), "not a spreadsheet"},
-		"an old Word file":            {string(compoundMark) + strings.Repeat("\x00", 600), "save it as .docx"},
+		"another archive":             {packed(t, nil, "a", nil), "save it as .docx"},
+		"a cut Office 97 file":        {"\xD0\xCF\x11\xE0" + strings.Repeat("\x00", 600), "damaged"},
 		"a PDF":                       {"%PDF-1.7\n", "save it as .docx"},
 	} {
 		size, err := allocated(c.content)
@@ -226,7 +249,7 @@ func TestDeeplyNestedTitlesGiveTableAtMostSevenParentTitles(t *testing.T) {
 	for depth := range 100 {
 		text += marked(KindTitle, "Bước 1"+strings.Repeat(".1", depth)+" Cấp phép")
 	}
-	sheet, _, err := readWorksheet([]byte(text + marked(KindStep, "1,Ký,Chủ tịch,1 ngày")))
+	sheet, _, err := readWorksheet(bookOf(t, []byte(text+marked(KindStep, "1,Ký,Chủ tịch,1 ngày"))))
 	must(t, err)
 	if parents := len(sheet.structure("").tables[0].parents); parents != 7 {
 		t.Errorf("the case has %d parents", parents)

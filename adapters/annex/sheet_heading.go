@@ -3,8 +3,9 @@ package annex
 import (
 	"cmp"
 	"slices"
+	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -160,6 +161,8 @@ func joinHeadings(upper, lower []string) (headings []string) {
 		switch {
 		case below == "":
 			headings = append(headings, above)
+		case below != above && columnOf(below) == feeColumn: // keep the unit and the channel of the heading above
+			headings = append(headings, strings.TrimSpace(below+" "+partOf(group).channel+" "+feeUnit().FindString(words(group))))
 		case below == above || columnOf(below) >= 0:
 			headings = append(headings, below)
 		default:
@@ -174,9 +177,11 @@ func joinHeadings(upper, lower []string) (headings []string) {
 type listTable struct {
 	line       int // the line of the headings
 	headings   []string
-	columns    []int // the index in headings for each kind of column, such as feeColumn, or -1
-	repealLine int   // the line of the headings if they mark the procedures as repealed, or 0
-	diagnostic error // why none of the table's rows can be imported, or nil
+	columns    []int   // the index in headings for each kind of column, such as feeColumn, or -1
+	positions  [][]int // for each kind, the indexes of all columns that are read; only fees and limits can have several
+	feeUnit    string  // the caption that states the unit of the fees, or ""
+	repealLine int     // the line of the headings if they mark the procedures as repealed, or 0
+	diagnostic error   // why none of the table's rows can be imported, or nil
 }
 
 // newListTable parses the heading row of a table in a list of procedures. If required columns are missing or
@@ -195,7 +200,7 @@ func newListTable(r officefile.Row) *listTable {
 	isOfRepeal := func(heading string) bool {
 		return repealWords().MatchString(heading) && !has(words(heading), "sua doi")
 	}
-	table.diagnostic = table.checkDistinctColumns()
+	table.diagnostic = table.findPositions()
 	if table.diagnostic == nil && slices.ContainsFunc(table.headings, isOfRepeal) {
 		table.repealLine = r.Line
 	}
@@ -209,16 +214,25 @@ func newListTable(r officefile.Row) *listTable {
 // heading returns the heading of a kind of column, such as feeColumn, or "" if the table has no such column.
 func (t *listTable) heading(column int) string { return row{cells: t.headings}.cell(t.columns[column]) }
 
-// checkDistinctColumns returns an error if the table has two columns of codes, titles, time limits or fees. Such a
-// table often shows old and new values side by side, so using the first column could import an obsolete value.
-func (t *listTable) checkDistinctColumns() error {
+// findPositions fills in t.positions. It returns an error if the table has two columns of codes, titles, time limits or
+// fees, unless they complement each other. Such a table often shows old and new values side by side, so using the first
+// column could import an obsolete value.
+func (t *listTable) findPositions() error {
+	t.positions = make([][]int, len(headingStarts))
 	for position, heading := range t.headings {
 		column := columnOf(heading)
 		isEssential := slices.Contains([]int{codeColumn, titleColumn, limitColumn, feeColumn}, column)
-		if isEssential && t.columns[column] != position {
-			return i18n.NewError("the columns “%s” and “%s” are of the same kind; merge them, or delete the one that does not apply",
-				t.headings[t.columns[column]], heading)
+		if column < 0 || (!isEssential && len(t.positions[column]) > 0) {
+			continue
 		}
+
+		for _, other := range t.positions[column] {
+			if column == codeColumn || column == titleColumn || !partOf(heading).complements(partOf(t.headings[other])) {
+				return i18n.NewError("the columns “%s” and “%s” are of the same kind; merge them, or delete the one that does not apply",
+					t.headings[other], heading)
+			}
+		}
+		t.positions[column] = append(t.positions[column], position)
 	}
 	return nil
 }
@@ -230,9 +244,10 @@ func (s *catalogueSheet) ignoredColumns(lang i18n.Lang) (names []string) {
 		if r.table.diagnostic != nil {
 			continue
 		}
+		read := slices.Concat(r.table.positions...)
 		for position, heading := range r.table.headings {
 			isEmpty := row{cells: r.Cells}.cell(position) == ""
-			if isEmpty || slices.Contains(r.table.columns, position) || begins(words(heading), numberHeadings...) {
+			if isEmpty || slices.Contains(read, position) || begins(words(heading), numberHeadings...) {
 				continue
 			}
 			if heading == "" {

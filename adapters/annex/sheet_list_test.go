@@ -329,7 +329,7 @@ func TestAnnexWithHeadingsOfListIsNotList(t *testing.T) {
 		headings + first + "1;Đào giếng (1.900004);Ký duyệt;Chủ tịch;2 ngày\n",
 		"Tên thủ tục: Đào giếng;thời hạn giải quyết: 5 ngày\n",
 	} {
-		if isList(looseRows(annex, ';')) {
+		if isList(joinHeadingRows(bookOf(t, []byte(annex)).Sheets[0].Rows)) {
 			t.Errorf("this is taken for a list:\n%s", annex)
 		}
 	}

@@ -1,11 +1,10 @@
 package annex
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -13,12 +12,12 @@ import (
 // eligible for import. It keeps only the columns that are read, in the order of their kinds, and always has those up to
 // answerColumn. So codeColumn and answerColumn are also indexes into Row.Cells.
 
-// addedHeadings holds the headings of the columns that a worksheet has even if its list does not. They must match
-// headingStarts.
+// addedHeadings holds the headings of the columns that a worksheet names itself. They must match headingStarts.
 //
 //i18n:keep stored
 var addedHeadings = map[int]i18n.Text{
 	codeColumn:   {VI: "Mã TTHC", EN: "Code"},
+	feeColumn:    {VI: "Phí, lệ phí", EN: "Fee"},
 	answerColumn: {VI: "Đề xuất thời hạn", EN: "Proposed limit"},
 }
 
@@ -28,7 +27,11 @@ func (b *sheetBuilder) addToWorksheet(r *listedRow) int {
 	var headings, cells []string
 	for column, position := range r.table.columns {
 		if position >= 0 || column <= answerColumn {
-			headings = append(headings, cmp.Or(r.table.heading(column), addedHeadings[column].In(b.opts.Lang)))
+			heading := r.table.heading(column)
+			if heading == "" || column == feeColumn { // the fees are converted, so their heading must not state a unit
+				heading = addedHeadings[column].In(b.opts.Lang)
+			}
+			headings = append(headings, heading)
 			cells = append(cells, roundStored(strings.Join(r.lines(column), "\n")))
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 )

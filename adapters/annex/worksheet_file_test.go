@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -39,10 +40,17 @@ func fileOf(t testing.TB, w *Worksheet, name string, lang i18n.Lang) []byte {
 	return content
 }
 
+func bookOf(t testing.TB, content []byte) *officefile.Book {
+	t.Helper()
+	book, err := readBook(content)
+	must(t, err)
+	return book
+}
+
 // checkReadsAs fails the test unless content is a worksheet with the rows of want. Questions are not compared.
 func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
 	t.Helper()
-	got, isWorksheet, err := readWorksheet(content)
+	got, isWorksheet, err := readWorksheet(bookOf(t, content))
 	must(t, err)
 	if !isWorksheet {
 		t.Fatal("the file is not recognised")
@@ -234,10 +242,11 @@ func TestCorruptWorksheetIsRefused(t *testing.T) {
 		},
 		"an open quote after empty lines": {
 			sheetHeading + "\n1,,note,,,,,,,\"a\n\nb\"\r\n\r\n2,,note,,,,,,,\"a\n",
-			"row 5 of the worksheet has a quotation mark",
+			"row 5 has a quotation mark",
 		},
-		"an open quote": {sheetHeading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 of the worksheet has a quotation mark"},
-		"a code page":   {sheetHeading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "lost Vietnamese letters"},
+		"an open quote": {sheetHeading + "1,,note\n2,,note,,,,,,,\"a\n3,,note\n", "row 3 has a quotation mark"},
+		"a code page":   {sheetHeading + "1,,note,,,,,,,Ti?p nh?n c\xf4ng v?n\n", "line 2 is not UTF-8 text"},
+		"lost letters":  {sheetHeading + "1,,note,,,,,,,Ti?p nh?n công v?n\n", "row 2 lost Vietnamese letters"},
 	} {
 		_, err := Read(t.Context(), []byte(c.content), Options{Lang: i18n.EN})
 		if err == nil || !strings.Contains(i18n.ErrorText(err).EN, c.want) {

@@ -1,13 +1,13 @@
 package memberimport
 
 import (
-	"archive/zip"
 	"fmt"
-	"io"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/xuri/excelize/v2"
 
 	"github.com/motcua/motcua/engine/domain/source"
 )
@@ -23,36 +23,30 @@ func numbered(format string, times int) string {
 	return text.String()
 }
 
-// paddedWorkbook returns a workbook of a few kB. Each sheet has 256 headings, and rows of one cell.
+// paddedWorkbook returns a small workbook. Each sheet has 256 headings, and rows of one cell.
 func (f *fixture) paddedWorkbook(sheets, rows int) string {
-	headings := "<row><c><v>Code</v></c><c><v>Title</v></c>" + numbered("<c><v>r%d</v></c>", 254) + "</row>"
-	var out strings.Builder
-	archive := zip.NewWriter(&out)
-	for name, text := range map[string]string{
-		"_rels/.rels":     `<Relationship Type="x/officeDocument" Target="book"/>`,
-		"_rels/book.rels": `<Relationship Id="a" Target="sheet"/>`,
-		"book":            numbered(`<sheet id="a" name="S%d"/>`, sheets),
-		"sheet":           headings + strings.Repeat("<row><c><v>1</v></c></row>", rows),
-	} {
-		part, err := archive.Create(name)
+	headings := strings.Fields("Code Title" + numbered(" r%d", 254))
+	book := excelize.NewFile()
+	for i := range sheets {
+		name := fmt.Sprint("Sheet", i+1)
+		_, err := book.NewSheet(name)
 		f.must(err)
-		_, err = io.WriteString(part, text)
-		f.must(err)
+		f.must(book.SetSheetRow(name, "A1", &headings))
+		f.must(book.SetSheetCol(name, "A2", new(slices.Repeat([]int{1}, rows))))
 	}
-	f.must(archive.Close())
+	out, err := book.WriteToBuffer()
+	f.must(err)
 	return out.String()
 }
 
 func TestUploadIsRefusedAsTooLargeWhenItsFilesAndSheetsTogetherExceedSizeLimit(t *testing.T) {
 	f := newFixture(t)
-	mergedText := "<table><tr><td>Code<td>Login<tr><td rowspan=9999>" + strings.Repeat("a", maxCellBytes) +
-		strings.Repeat("<tr>", 5000) + "</table>"
 
 	for name, files := range map[string][]string{
-		"padded rows":    {f.paddedWorkbook(2, 49_000)},
-		"many sheets":    {f.paddedWorkbook(100, 100)},
+		"padded rows":    {f.paddedWorkbook(2, 5000)},
+		"many sheets":    {f.paddedWorkbook(20, 100)},
 		"two files":      slices.Repeat([]string{f.paddedWorkbook(1, 1000)}, 2),
-		"merged text":    {mergedText},
+		"long text":      {"Code,Login\n" + strings.Repeat(strings.Repeat("a", maxCellBytes)+"\n", 5000)},
 		"many districts": {"Code,Title\n" + strings.Repeat("1,A\n", 6000)},
 	} {
 		lastFile := string(rune('a' + len(files) - 1))
@@ -96,4 +90,12 @@ func TestAtMost100DiagnosticsAreReported(t *testing.T) {
 func TestDiagnosticQuotesOnlyStartOfLongCell(t *testing.T) {
 	sheet := "Code,Title\n9,A" + strings.Repeat(","+strings.Repeat("ễ", 600), 200) + "\n"
 	newFixture(t).expectRefusal([]string{sheet}, "a, row 2: “"+strings.Repeat("ễ", 200)+"…” is in a column without a heading")
+}
+
+func TestSheetThatLostVietnameseLettersIsRefused(t *testing.T) {
+	f := newFixture(t)
+	f.expectRefusal([]string{"Code,Title\r\n00025,Ph??ng H\xf2a L?c\r\n"}, "a: line 2 is not UTF-8 text")
+	f.expectRefusal([]string{"Code,Title\r\n00025,Ph??ng Hòa L?c\r\n"}, "a: row 2 lost Vietnamese letters")
+	f.expectRefusal([]string{"Code,Title\r\n00025,Xã M? An\r\n"}, "a, row 2: “Xã M? An” lost Vietnamese letters")
+	f.expectDistricts("tinh")
 }

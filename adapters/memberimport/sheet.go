@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/adapters/internal/officefile"
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/domain/source"
@@ -113,17 +113,20 @@ func readBook(files []source.File) *book {
 // readFile parses one uploaded workbook or CSV file, and adds the rows of all its sheets to b. It returns an error if
 // the file is unreadable or too large. Problems with headings or rows are recorded in b.diagnostics instead.
 func (b *book) readFile(name string, text []byte) error {
-	content, err := officefile.List{HasHeadings: hasHeadings}.Read(text)
+	content, err := officefile.Read(text, officefile.Layout{IsHeading: isHeading})
 	if err != nil {
 		return err
 	}
-	if !hasHeadings(content) {
+	hasHeadings := func(sheet officefile.Sheet) bool {
+		return slices.ContainsFunc(sheet.Rows, func(line officefile.Row) bool { return isHeading(line.Cells) })
+	}
+	if !slices.ContainsFunc(content.Sheets, hasHeadings) {
 		b.reject(place{sheet: name}, "no headings were found; a sheet of districts needs “%v”, and a sheet of staff needs “%v”",
 			i18n.Join(districtColumns, ", "), i18n.Join(staffColumns, ", "))
 	}
 
 	for _, sheet := range content.Sheets {
-		fullName := strings.TrimSuffix(name+", "+shorten(clean(sheet.Name), maxQuoted), ", ")
+		fullName := strings.TrimSuffix(name+", "+shorten(officefile.Clean(sheet.Name), maxQuoted), ", ")
 		if err := b.readSheet(fullName, sheet); err != nil {
 			return err
 		}
@@ -154,13 +157,7 @@ func (b *book) reject(at place, msg i18n.Msg, args ...any) {
 	b.isIncomplete = true
 }
 
-// hasHeadings reports whether any sheet in content has a row of column headings that the import recognises.
-func hasHeadings(content *officefile.Book) bool {
-	isHeading := func(line officefile.Row) bool { return headingsOf(line.Cells) != nil }
-	return slices.ContainsFunc(content.Sheets, func(s officefile.Sheet) bool {
-		return slices.ContainsFunc(s.Rows, isHeading)
-	})
-}
+func isHeading(cells []string) bool { return headingsOf(cells) != nil }
 
 // columnsByHeading maps each accepted spelling of a heading to its column. A heading may be in Vietnamese, in English,
 // or in both languages. The keys are normalised with i18n.Fold.
@@ -188,7 +185,7 @@ func headingsOf(cells []string) (headings []i18n.Text) {
 			known++
 			headings = append(headings, column)
 		} else {
-			headings = append(headings, i18n.Verbatim(clean(cell)))
+			headings = append(headings, i18n.Verbatim(officefile.Clean(cell)))
 		}
 	}
 	if known < 2 {
@@ -198,8 +195,6 @@ func headingsOf(cells []string) (headings []i18n.Text) {
 }
 
 func isTooLong(cell string) bool { return len(cell) > maxCellBytes }
-
-func clean(cell string) string { return officefile.Clean(strings.ToValidUTF8(cell, "")) }
 
 // readSheet adds the data rows of one uploaded sheet to b, and records invalid rows in b.diagnostics. It skips
 // everything above the row of column headings, such as a title or instructions. The name parameter identifies the sheet
@@ -264,7 +259,7 @@ var columnNumbers = regexp.MustCompile(`^\(?1\)? \(?2\)?( \(?\d+\)?)*$`)
 func (b *book) addRow(r row, isHidden bool) {
 	cells := make([]string, max(len(r.cells), len(r.headings)))
 	for i, cell := range r.cells {
-		cells[i] = clean(cell)
+		cells[i] = officefile.Clean(cell)
 	}
 	r.cells = cells
 
@@ -276,8 +271,11 @@ func (b *book) addRow(r row, isHidden bool) {
 	if isHidden { // loading it could grant access unnoticed, and skipping it could lose a district
 		b.diagnostics.add(r.place, "the row is hidden or filtered out; unhide it, or delete it")
 	}
-	if extra := clean(strings.Join(cells[len(r.headings):], " ")); extra != "" {
+	if extra := officefile.Clean(strings.Join(cells[len(r.headings):], " ")); extra != "" {
 		b.diagnostics.add(r.place, "“%s” is in a column without a heading; move it to the right column, or delete it", extra)
+	}
+	if name := r.cell(titleColumn) + r.cell(nameColumn); strings.Contains(name, "?") {
+		b.diagnostics.add(r.place, "“%s” lost Vietnamese letters when it was saved; save the original as .xlsx or “CSV UTF-8”", name)
 	}
 	for _, column := range requiredColumns(r.headings) {
 		if slices.Contains(r.headings, column) && r.cell(column) == "" {

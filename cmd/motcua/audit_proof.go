@@ -92,7 +92,7 @@ func (a *app) verifyProof(file, checkpointFolder string) error {
 	if err != nil {
 		return err
 	}
-	proof, err := a.readAtMost(file, maxProof)
+	proof, err := a.ReadInput(file, maxProof, cli.ReadText)
 	if err != nil {
 		return err
 	}

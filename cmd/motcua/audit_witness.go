@@ -239,7 +239,7 @@ const maxCheckpointText = 8 << 20
 func (w *witness) saveFromFiles(files []string) error {
 	var checkpoints []checkpoint.Signed
 	for _, name := range files {
-		text, err := w.readAtMost(name, maxCheckpointText)
+		text, err := w.ReadInput(name, maxCheckpointText, cli.ReadText)
 		if err != nil {
 			return err
 		}
@@ -261,22 +261,6 @@ func (w *witness) saveFromFiles(files []string) error {
 	}
 
 	return w.report(all)
-}
-
-// readAtMost reads the named file, or standard input if name is "-". It stops after limit bytes, without reporting an
-// error.
-func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
-	in, _, err := a.OpenInput(name)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-
-	text, err := io.ReadAll(io.LimitReader(in, limit))
-	if err != nil {
-		return nil, cli.ReadError(name, err)
-	}
-	return text, nil
 }
 
 // report prints the results of one round of collecting checkpoints. With --json, the whole round is printed on one

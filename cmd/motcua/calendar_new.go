@@ -62,9 +62,10 @@ func (c *calendarNew) skeleton(name string) (text []byte, next string, err error
 	return text, showYear(c.firstYear), nil
 }
 
-// importHolidays is the [skeletonFunc] for --holidays. It warns of each event in the file at path that it leaves out.
+// importHolidays is the [skeletonFunc] for --holidays. It lists the events in the file at path that it takes, and
+// warns of those that it leaves out.
 func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next string, err error) {
-	published, err := cli.ReadFile(path)
+	published, err := cli.ReadBinary(path)
 	if err != nil {
 		return nil, "", err
 	}
@@ -77,6 +78,9 @@ func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next
 		return nil, "", cli.BadInput("cannot import the holidays of %q: %s", path, i18n.ErrorText(err))
 	}
 
+	for _, taken := range file.Taken {
+		fmt.Fprintln(c.Err, taken.In(c.Lang))
+	}
 	for _, event := range file.LeftOut {
 		c.warn(i18n.T("left out “%s” on %s: %s", event.Title, event.Date, event.Reason))
 	}
@@ -90,7 +94,7 @@ func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next
 		case slices.Contains(file.Partial(), year):
 			c.warn(i18n.T("the file seems to have only some of the holidays of %d, so that year is provisional; add the others under closures, and then remove the year from provisional", year))
 		case file.LeavesOut(year):
-			c.warn(i18n.T("an event of %d was left out, so that year is provisional; add the event under closures if the office closes, and then remove the year from provisional", year))
+			c.warn(i18n.T("an event of %d was left out, so that year is provisional; enter the event if it changes the working days, and then remove the year from provisional", year))
 		default:
 			known = append(known, year)
 		}

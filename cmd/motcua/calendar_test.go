@@ -166,7 +166,6 @@ func TestCalendarDueCommandPrintsDueDateOrErrorForEachJSONInputLine(t *testing.T
 		{`{"rule":"working_days","n":2,` + start + `} {}`, "error"},
 		{`{"rule":"working_days","n":2,` + start + `,}`, "error"},
 		{strings.Repeat("[", 20_000), "error"},
-		{`{"rule":"working_days","n":2,"start":"2026-03-02T09:00` + "\xff" + `"}`, "error"},
 		{`{"rule":"working_days","n":1,` + start + `}`, "2026-03-03T10:00:00Z"},
 	} {
 		// Each line alone and twice, with and without a final newline.
@@ -374,5 +373,17 @@ func TestCalendarShowCommandPrintsWorkingDaysAndHolidaysOfYear(t *testing.T) {
 		if status, out, errs := calendarRun("", append([]string{"show"}, strings.Fields(args)...)...); status != 2 || out != "" || errs == "" {
 			t.Errorf("%q: exit %d %q %q", args, status, out, errs)
 		}
+	}
+}
+
+func TestDueDateQuestionsMayBeUTF16ButNotInCodePage(t *testing.T) {
+	const question = `{"rule":"working_days","n":1,"start":"2026-03-02T09:00:00Z"}` + "\n"
+	utf16 := "\xff\xfe" + strings.Join(strings.Split(question, ""), "\x00") + "\x00"
+	if status, out, _ := calendarRun(utf16, "due", "--calendar", "weekdays", "--file", "-"); status != 0 || !strings.Contains(out, "2026-03-03") {
+		t.Errorf("UTF-16: exit %d, %q", status, out)
+	}
+	status, out, errs := calendarRun(question+"\xe9\n", "due", "--calendar", "weekdays", "--file", "-")
+	if status != 2 || !strings.Contains(out, "2026-03-03") || !strings.Contains(errs, "UTF-8") {
+		t.Errorf("Latin-1 in the second line: exit %d, %q %q", status, out, errs)
 	}
 }

@@ -30,7 +30,7 @@ func logAnalyseCmd(app *app) *cobra.Command {
 		Use:   "analyse FILE",
 		Short: app.Tr("Measure loops and waiting times in an event log"),
 		Long: app.Tr("Measure how the cases in another system's event log move between units, and how long they wait. FILE " +
-			"is\nXES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.\n\nEvents are " +
+			"is\nXES, CSV, .xlsx or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.\n\nEvents are " +
 			"sorted by time. Ties keep their order in the file, or are reversed if the file lists the newest\n" +
 			"event first. Consecutive events of one unit form a visit. A handover is a change of unit, a return\n" +
 			"is a visit to a unit that held the case before, and ping-pong is the pattern A-B-A. These patterns " +
@@ -139,6 +139,11 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 	// Times that cannot be parsed do not stop the analysis. Warn about the first of them.
 	if unreadable := page.Times.First; unreadable != nil {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
+	}
+	for _, units := range page.Units {
+		if units.Alike[0] != "" {
+			fmt.Fprintln(l.Err, l.Tr("Warning: “%s” and “%s” are counted as two units. If they are one, correct the log, or join them under values in a mapping file.", units.Alike[0], units.Alike[1]))
+		}
 	}
 	for _, column := range page.UnusedTimes {
 		fmt.Fprintln(l.Err, l.Tr("Warning: the column %q contains timestamps but was not used. If each row has a start time and an end time, name their columns with --start-column and --time-column.", column))

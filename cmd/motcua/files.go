@@ -68,9 +68,9 @@ func yamlFiles(folder string) (files []string) {
 //
 // Given NAME, the function returns the file NAME.yaml if it exists. Given NAME@VERSION, or if there is no such file, it
 // searches the folder's YAML files for one that declares the procedure.
-func lookupInFolder(folder string) source.Lookup { return lookupInFolderWith(os.ReadFile, folder) }
+func lookupInFolder(folder string) source.Lookup { return lookupInFolderWith(cli.ReadFile, folder) }
 
-// A readFunc returns the contents of a file, as [os.ReadFile] does.
+// A readFunc returns the text in a file, as [cli.ReadFile] does.
 type readFunc func(path string) ([]byte, error)
 
 // lookupInFolderWith is like lookupInFolder, but reads the files with read.
@@ -78,7 +78,7 @@ func lookupInFolderWith(read readFunc, folder string) source.Lookup {
 	others := lookupInFiles(read, yamlFiles(folder)...)
 	return func(name string) ([]byte, error) {
 		if !strings.Contains(name, "@") {
-			if b, err := read(filepath.Join(folder, name+".yaml")); err == nil {
+			if b, _ := read(filepath.Join(folder, name+".yaml")); b != nil { // the parser reports a wrong encoding
 				return b, nil
 			}
 		}
@@ -146,7 +146,7 @@ func readWithin(folder string) readFunc {
 			return nil, cli.ReadError(path, err)
 		}
 		defer file.Close()
-		return cli.ReadAll(path, file)
+		return cli.ReadText(path, file, cli.MaxFile)
 	}
 }
 
@@ -172,7 +172,7 @@ type parsedProcedure struct {
 // and finally among the built-in procedures.
 func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, error) {
 	text, err := cli.ReadFile(file)
-	if err != nil {
+	if text == nil { // a wrong encoding becomes a diagnostic, like any other fault of the content
 		return parsedProcedure{}, err
 	}
 

@@ -122,7 +122,7 @@ func districtNewCmd(app *app) *cobra.Command {
 // proceduresInFolder returns the procedures in the current folder that parse without errors.
 func proceduresInFolder() (found []*procedure.Definition) {
 	for _, file := range yamlFiles(".") {
-		text, _ := os.ReadFile(file) // an unreadable file is skipped below
+		text, _ := cli.ReadFile(file) // an unreadable file is skipped below
 		definition, _, diags := source.Parse(file, text)
 		if diags.Err() == nil && definition.Name != "" {
 			found = append(found, definition)
@@ -151,7 +151,7 @@ func (a *app) addStarterCalendarFlag(cmd *cobra.Command, chosen *string) {
 // NAME counts only if its file is NAME.yaml, because that is where a district's configuration looks for it.
 func calendarInFolder(folder string) (found string) {
 	for _, file := range yamlFiles(folder) {
-		text, _ := os.ReadFile(file) // an unreadable file is skipped below
+		text, _ := cli.ReadFile(file) // an unreadable file is skipped below
 		cal, err := source.Calendar(file, text)
 		if err != nil {
 			continue

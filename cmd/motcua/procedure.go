@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -195,7 +194,7 @@ func (a *app) lintProcedures(args []string, strict bool) error {
 	}
 
 	lint := admin.Lint{}
-	others := lookupInFiles(os.ReadFile, files...) // the files may refer to each other
+	others := lookupInFiles(cli.ReadFile, files...) // the files may refer to each other
 	for _, file := range files {
 		parsed, err := readProcedureFile(file, others)
 		// An error means that the file could not be read. Problems in its content are in parsed.diagnostics.

@@ -10,9 +10,6 @@ import (
 	"time"
 	"unicode"
 
-	encoding "golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -62,10 +59,9 @@ func (l *line) indent() string {
 var leadingTime = regexp.MustCompile(`^(\d+[-/.]\d+[-/.]\d+)(?:T|\s*)(\S*)`)
 
 func parseScript(file string, text []byte) (*script, error) {
-	// Windows tools write a byte order mark, and some write UTF-16.
-	text, _, err := transform.Bytes(encoding.BOMOverride(transform.Nop), text)
+	text, err := i18n.Decode(text)
 	if err != nil {
-		return nil, i18n.NewError("cannot read file %q", file)
+		return nil, i18n.NewError("%s: %s", file, i18n.ErrorText(err))
 	}
 	s := &script{file: file, newline: "\n"}
 	if bytes.Contains(text, []byte("\r\n")) {

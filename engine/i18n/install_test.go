@@ -163,7 +163,6 @@ var brokenFiles = []struct{ po, want string }{
 	{vietnameseHeader + "msgid \"no “%s”\"\nmsgstr \"“ kein “%s”\"", "line 3: the translation"},
 	{vietnameseHeader + "msgid \"no “%s”\"\nmsgstr \"kein “%-20s”\"", "line 3: the translation"},
 	{vietnameseHeader + "msgid \"no %q\"\nmsgstr \"kein %#q\"", "line 3: the translation"},
-	{"\xff\xfem\x00s\x00g\x00", "line 1: the file is in UTF-16"},
 	{polishHeader(polishRule) + "msgid \"a\"\nmsgid_plural \"b\"\nmsgstr[0] \"c\"", "line 3: the number of plural forms is 1 here, but 3"},
 	{polishHeader("nplurals=INTEGER; plural=EXPRESSION;"), "line 1: the header has an invalid Plural-Forms"},
 	{polishHeader("nplurals=2;"), "line 1: the header has an invalid Plural-Forms"},

@@ -166,10 +166,6 @@ func (r *poReader) expected() string {
 // readString unquotes a string from a PO file, and appends it to the value of the current keyword, such as msgid or
 // msgstr.
 func (r *poReader) readString(quoted string) error {
-	if !utf8.ValidString(quoted) {
-		return errorAt(r.line, "the text is not in UTF-8; save the file in that encoding")
-	}
-
 	s, ok := unquotePO(quoted)
 	if !ok {
 		return errorAt(r.line, `expected a text in double quotes; inside it, write \" for a quote and \\ for a backslash`)

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 
+	"golang.org/x/text/encoding"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
@@ -46,30 +48,61 @@ func OpenFile(file string) (io.ReadCloser, int64, error) {
 	}
 }
 
-// maxFile is the limit for ReadFile, in bytes. It is far above the size of any definition or settings file.
-const maxFile = 16 << 20
+// MaxFile is the size limit of an input file, in bytes, unless its reader has a limit of its own.
+const MaxFile = 32 << 20
 
-// ReadFile returns the contents of a file, or an error if the file is larger than 16 MB. The errors are ready to show
-// to the user.
-func ReadFile(file string) ([]byte, error) {
+// ReadFile returns the text in a file, as [ReadText] does.
+func ReadFile(file string) ([]byte, error) { return readFile(file, ReadText) }
+
+// ReadBinary returns the content of a file that need not be text, as [ReadBytes] does.
+func ReadBinary(file string) ([]byte, error) { return readFile(file, ReadBytes) }
+
+type readFunc = func(file string, in io.Reader, limit int64) ([]byte, error)
+
+func readFile(file string, read readFunc) ([]byte, error) {
 	in, _, err := OpenFile(file)
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	return ReadAll(file, in)
+	return read(file, in, MaxFile)
 }
 
-// ReadAll is like [ReadFile], for a file that is already open as in.
-func ReadAll(file string, in io.Reader) ([]byte, error) {
-	content, err := io.ReadAll(io.LimitReader(in, maxFile+1))
+// ReadText is like [ReadBytes], but decodes the content with [i18n.Decode]. If that fails, it returns the raw content
+// with the error, so that a search through a folder can tell such a file from a missing one.
+func ReadText(file string, in io.Reader, limit int64) ([]byte, error) {
+	content, err := ReadBytes(file, in, limit)
+	if err != nil {
+		return nil, err
+	}
+	text, err := i18n.Decode(content)
+	if err != nil {
+		return content, BadInput("%s: %s", file, i18n.ErrorText(err))
+	}
+	return text, nil
+}
+
+// ReadBytes returns the content of a file that is open as in, or an error if it has more than limit bytes. The errors
+// are ready to show to the user.
+func ReadBytes(file string, in io.Reader, limit int64) ([]byte, error) {
+	content, err := io.ReadAll(io.LimitReader(in, limit+1))
 	if err != nil {
 		return nil, ReadError(file, err)
 	}
-	if len(content) > maxFile {
-		return nil, BadInput("file %q is larger than %d MB", file, maxFile>>20)
+	if int64(len(content)) > limit {
+		return nil, BadInput("file %q is larger than %d MB", file, limit>>20)
 	}
 	return content, nil
+}
+
+// ReadInput opens a file with [App.OpenInput], and reads it with read, which is [ReadText] or [ReadBytes].
+func (a *App) ReadInput(file string, limit int64, read readFunc) ([]byte, error) {
+	in, _, err := a.OpenInput(file)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	return read(file, in, limit)
 }
 
 // maxLine is the longest input line that [App.AnswerLines] accepts, in bytes.
@@ -85,7 +118,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 	}
 	defer in.Close()
 
-	reader := bufio.NewReaderSize(in, 1<<16)
+	reader := bufio.NewReaderSize(i18n.NewReader(in), 1<<16)
 	writer := bufio.NewWriterSize(a.Out, 1<<16)
 	encoder := NewJSONEncoder(writer)
 
@@ -93,6 +126,9 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 	for {
 		line, err = readLine(reader, line[:0])
 		isLast := err == io.EOF //nolint:errorlint // a wrapped EOF is a read that failed, not the end
+		if errors.Is(err, encoding.ErrInvalidUTF8) {
+			err = i18n.NewError("the text is not in UTF-8; save the file in that encoding")
+		}
 		if err != nil && !isLast {
 			return errors.Join(writer.Flush(), ReadError(file, err)) // the answers so far are still delivered
 		}

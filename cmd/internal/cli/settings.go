@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -127,14 +128,20 @@ func readSettings(file string) (map[string]string, error) {
 	}
 
 	// The parser's own message is dropped, because it quotes the file, which may hold passwords.
-	if err := yaml.Unmarshal(text, &settings); err != nil {
-		line := ""
-		if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {
-			line = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
-		}
-		return nil, BadInput("file %s%s is not a list of settings; expected lines like listen: 127.0.0.1:8080", file, line)
+	parsed, err := source.ParseYAML(file, text)
+	if err == nil && len(parsed.Docs) > 0 && parsed.Docs[0].Body != nil {
+		err = yaml.NodeToValue(parsed.Docs[0].Body, &settings)
 	}
-	return settings, nil
+	if err == nil {
+		return settings, nil
+	}
+
+	if invalid, ok := errors.AsType[*source.Error](err); ok {
+		file += fmt.Sprintf(":%d", invalid.Diagnostics[0].Line)
+	} else if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {
+		file += fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
+	}
+	return nil, BadInput("file %s is not a list of settings; expected lines like listen: 127.0.0.1:8080, without nesting and up to 256 KB in all", file)
 }
 
 func printableValue(f *pflag.Flag) string {

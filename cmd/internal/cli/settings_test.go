@@ -78,9 +78,12 @@ func TestSettingsReportAllErrorsAtOnce(t *testing.T) {
 		!strings.Contains(err.Error(), "invalid value for demo") {
 		t.Errorf("got %v", err)
 	}
-	for _, file := range []string{"- listen\n", "listen: [a]\n"} {
+	for _, file := range []string{
+		"- listen\n", "listen: [a]\n", "listen: a\nlisten: b\n",
+		"a: " + strings.Repeat("[", 100_000) + strings.Repeat("]", 100_000), "a: " + strings.Repeat("b", 300<<10),
+	} {
 		if _, err := configured(t, file, nil); err == nil || !strings.Contains(err.Error(), "not a list of settings") {
-			t.Errorf("%q: got %v", file, err)
+			t.Errorf("%.40q: got %v", file, err)
 		}
 	}
 }

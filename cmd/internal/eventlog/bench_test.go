@@ -17,7 +17,7 @@ func BenchmarkRead(b *testing.B) {
 	b.ReportAllocs()
 	events := 0
 	for b.Loop() {
-		for trace, err := range newXESReader(bytes.NewReader(file.Bytes()), Options{}).Traces() {
+		for trace, err := range openXES(bytes.NewReader(file.Bytes()), Options{}) {
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -2,35 +2,31 @@ package eventlog
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"io"
 	"iter"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/adapters/officefile"
 )
 
-// csvReader is the [Log] for a CSV file (RFC 4180, also with other separators), which has a header and then one event
-// per line. The events of a case may be scattered through the file, so csvReader buffers the wanted columns of the
+// csvReader is the [Log] for a table in a CSV file or an .xlsx workbook, which has a header and then one event
+// per row. The events of a case may be scattered through the file, so csvReader buffers the wanted columns of the
 // whole file before it yields the first case.
 type csvReader struct {
-	in         io.Reader
+	in         *bufio.Reader
 	o          Options
-	limiter    *recordLimiter
-	csv        *csv.Reader
-	line       int // the line on which the latest record began
-	skipped    int // the number of lines before the header
+	line       int   // the line on which the latest record began
+	buffered   int64 // the estimated size of table, in bytes
 	order      DateOrder
 	table      table
 	names      interner
 	columns    []string // all column names, from the header
 	keys       []string // the names of the columns that are kept, in file order
 	keyColumns []int    // the column index of each element of keys
+	caseKey    string   // the name of the column that holds the case ID
 	timeKey    string   // the name of the column that holds each event's time
 	caseColumn int      // the index of the column that holds the case ID
 	unused     []unusedColumn
@@ -45,12 +41,13 @@ const (
 	csvInstant = "time:timestamp"
 )
 
-func newCSV(in io.Reader, opts Options) *csvReader {
+func newCSV(in *bufio.Reader, opts Options) *csvReader {
 	return &csvReader{
 		in:      in,
 		o:       opts,
 		names:   interner{},
 		table:   table{byID: map[string]int32{}},
+		caseKey: cmp.Or(opts.Case, csvCase),
 		timeKey: cmp.Or(opts.Instant, csvInstant),
 	}
 }
@@ -87,135 +84,114 @@ func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 // read reads the whole file and stores the wanted columns in s.table, with their times converted to the standard form.
 // It fails if the table would need more memory than Limits.Buffered.
 func (s *csvReader) read() error {
-	if err := s.start(); err != nil {
-		return err
-	}
-	if err := s.readHeader(); err != nil {
-		return err
-	}
-
-	// The estimated memory that a cell and a row need in addition to their text, in bytes.
-	const cellOverhead, rowOverhead = 16, 8
-	var buffered int64
-	for {
-		record, err := s.readRecord()
-		if isEndOfRecords(err) {
-			s.normaliseDates() // done last, because detecting the order of day and month needs the whole column
-			return nil
+	var widest []string // of the rows above the header, such as a title
+	for record, err := range s.rows {
+		switch {
+		case err != nil:
+			return logError(err)
+		case !slices.ContainsFunc(record, isFilled):
+		case s.columns != nil:
+			err = s.addRecord(record)
+		case s.isHeader(record):
+			err = s.readHeader(record)
+		case s.line > maxTitleLines && widest != nil:
+			return s.readHeader(widest) // reports the missing column
+		case len(record) > len(widest):
+			widest = slices.Clone(record)
 		}
 		if err != nil {
 			return err
 		}
-		s.inspectUnused(record)
-
-		caseID := record[s.caseColumn]
-		row := s.table.add(s.names.intern(caseID), s.line)
-		for i, column := range s.keyColumns {
-			row[i] = s.names.intern(record[column])
-			buffered += int64(len(row[i]) + cellOverhead)
-		}
-
-		buffered += int64(len(caseID) + rowOverhead)
-		if buffered > s.o.Limits.Buffered {
-			return errLogTooLarge(s.o.Limits.Buffered).at(s.line, 1)
-		}
-	}
-}
-
-// start creates the CSV decoder s.csv. It detects the separator and the line ending from the first 64 KiB of the file.
-// It returns an error if the file is recognisably something else, such as a zip archive.
-func (s *csvReader) start() error {
-	in := bufio.NewReaderSize(s.in, 64<<10)
-	magic, _ := in.Peek(4) // a later read is expected to return any error again
-	if problem := checkMagic(magic); problem != nil {
-		return problem.at(1, 1)
-	}
-	skipByteOrderMark(in)
-
-	head, _ := in.Peek(in.Size()) // as above, a later read returns any error
-	separator, declarationLength := declaredSeparator(head)
-	if declarationLength > 0 {
-		_, _ = in.Discard(declarationLength) // cannot fail after Peek
-		s.skipped = 1
-		head = head[declarationLength:]
-	} else {
-		separator = guessSeparator(string(head))
 	}
 
-	s.limiter = &recordLimiter{r: in, limit: s.o.Limits.Token}
-	// If the beginning of the file contains no \n, assume that its lines end in \r alone.
-	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
-	s.csv.Comma = separator
-	s.csv.ReuseRecord = true
+	switch {
+	case s.columns == nil && widest == nil:
+		return newError("the file is empty").at(1, 1)
+	case s.columns == nil:
+		return s.readHeader(widest)
+	}
+	s.normaliseDates() // done last, because detecting the order of day and month needs the whole column
 	return nil
 }
 
-// readRecord returns the cells of the next record, and stores the record's line number in s.line. It returns io.EOF
-// after the last record, and an [*Error] if the record is malformed or is not UTF-8. The next call reuses the returned
-// slice.
-func (s *csvReader) readRecord() ([]string, error) {
-	s.limiter.left = s.limiter.limit // the size limit applies to each record separately
-	record, err := s.csv.Read()
-	if err == io.EOF {
-		return nil, err
-	}
-	if err != nil {
-		return nil, s.recordError(err)
-	}
-	s.line, _ = s.csv.FieldPos(0)
-	s.line += s.skipped
+// maxTitleLines is the number of lines that may come before the header.
+const maxTitleLines = 20
 
-	for i, cell := range record {
-		if utf8.ValidString(cell) {
-			continue
-		}
-		// A \r inside quotes was disguised as an invalid byte, so that encoding/csv would not drop it; see crEscaper.
-		// Restore the \r, and check again.
-		record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
-		if !utf8.ValidString(record[i]) {
-			line, col := s.csv.FieldPos(i)
-			return nil, errNotUTF8().at(line+s.skipped, col)
-		}
+func isFilled(cell string) bool { return strings.TrimSpace(cell) != "" }
+
+// addRecord adds one event to s.table. Spaces around a value do not count, so "HS-1 " is the case "HS-1".
+func (s *csvReader) addRecord(record []string) error {
+	if len(record) < len(s.columns) || slices.ContainsFunc(record[len(s.columns):], isFilled) {
+		return newError("the number of cells differs from the header").at(s.line, 1)
 	}
-	return record, nil
+	s.inspectUnused(record)
+
+	// The estimated memory that a cell, a row and a case need in addition to their text, in bytes.
+	const cellOverhead, rowOverhead, caseOverhead = 16, 8, 96
+	cases := len(s.table.ids)
+	caseID := plainName(record[s.caseColumn])
+	row := s.table.add(s.names.intern(caseID), s.line)
+	for i, column := range s.keyColumns {
+		row[i] = s.names.intern(strings.TrimSpace(record[column]))
+		s.buffered += int64(len(row[i]) + cellOverhead)
+	}
+
+	s.buffered += int64(rowOverhead + (len(s.table.ids)-cases)*(len(caseID)+caseOverhead))
+	if s.buffered > s.o.Limits.Buffered {
+		return errLogTooLarge(s.o.Limits.Buffered).at(s.line, 1)
+	}
+	return nil
 }
 
-// isEndOfRecords reports whether err, an error from readRecord, is the normal end of the file rather than a failure.
-func isEndOfRecords(err error) bool {
-	return err == io.EOF //nolint:errorlint // an *Error that wraps an EOF is a read that failed
-}
+// rows yields the cells of each row of the file, and keeps s.line up to date. In a workbook, it reads the first sheet
+// that has the column of case IDs.
+func (s *csvReader) rows(yield func([]string, error) bool) {
+	if head, _ := s.in.Peek(len(zipMagic)); string(head) == zipMagic { // a later read returns any error
+		s.workbookRows(yield)
+		return
+	}
 
-// recordError converts an error from the CSV decoder, or from the readers that feed it, to an [*Error]. It adds the
-// position in the file where possible.
-func (s *csvReader) recordError(err error) *Error {
-	if logErr, ok := errors.AsType[*Error](err); ok {
-		if logErr.Line == 0 { // the readers that enforce the limits do not count lines
-			return logErr.at(s.line+1, 1)
+	reader, err := officefile.NewTextReader(s.in, s.isHeader)
+	for err == nil {
+		var row officefile.Row
+		if row, err = reader.Read(); err == nil {
+			s.line = reader.Line()
+			if !yield(row.Cells, nil) {
+				return
+			}
 		}
-		return logErr
 	}
-	if parseErr, ok := errors.AsType[*csv.ParseError](err); ok {
-		return csvError(parseErr.Err).at(parseErr.Line+s.skipped, parseErr.Column)
+	if err != io.EOF { //nolint:errorlint // an *Error that wraps an EOF is a read that failed
+		yield(nil, err)
 	}
-	return errRead(err)
 }
 
-// declaredSeparator looks for a first line such as "sep=;", which tells spreadsheet programs the separator of a CSV
-// file. The head parameter is the beginning of the file. The results are the separator and the length of that line in
-// bytes, including the line ending. Both are 0 if there is no such line.
-func declaredSeparator(head []byte) (comma rune, length int) {
-	line, _, isWholeLine := bytes.Cut(head, []byte("\n"))
-	if !isWholeLine {
-		line, _, isWholeLine = bytes.Cut(head, []byte("\r"))
+func (s *csvReader) workbookRows(yield func([]string, error) bool) {
+	content, readErr := io.ReadAll(io.LimitReader(s.in, officefile.MaxFile+1))
+	book, err := officefile.Read(content, officefile.Layout{IsHeading: s.isHeader})
+	if errors.Is(err, officefile.ErrFormat) {
+		err = newError("this is a zip archive: unpack it first")
+	}
+	if err := cmp.Or(readErr, err); err != nil || len(book.Sheets) == 0 {
+		yield(nil, cmp.Or(err, officefile.ErrDamaged))
+		return
 	}
 
-	text := strings.Trim(strings.ToLower(string(line)), "\"\r")
-	separator, isDeclaration := strings.CutPrefix(text, "sep=")
-	isSupported := len(separator) == 1 && strings.Contains(",;\t|", separator)
-	if isWholeLine && isDeclaration && isSupported {
-		return rune(separator[0]), len(line) + 1
+	hasHeader := func(sheet officefile.Sheet) bool {
+		return !sheet.IsHidden && slices.ContainsFunc(sheet.Rows, func(r officefile.Row) bool { return s.isHeader(r.Cells) })
 	}
-	return 0, 0
+	for _, row := range book.Sheets[max(slices.IndexFunc(book.Sheets, hasHeader), 0)].Rows {
+		s.line = row.Line
+		missing := make([]string, max(len(s.columns)-len(row.Cells), 0)) // a sheet does not store empty cells
+		if !yield(append(row.Cells, missing...), nil) {
+			return
+		}
+	}
+}
+
+// isHeader reports whether cells include the name of the column of case IDs.
+func (s *csvReader) isHeader(cells []string) bool {
+	return slices.ContainsFunc(cells, func(cell string) bool { return strings.EqualFold(plainName(cell), s.caseKey) })
 }
 
 // normaliseDates converts the buffered times to the form 2026-03-02T08:05:00. It assumes that the columns of event
@@ -275,58 +251,30 @@ func (s *csvReader) unusedTimes() (names []string) {
 // else as detected.
 func (s *csvReader) Dates() DateOrder { return s.order }
 
-// guessSeparator guesses the separator of a CSV file from the first line of head, ignoring quoted text. It returns a
-// comma if the line contains a comma. Otherwise it returns the first semicolon or tab, which spreadsheets use in
-// locales with a decimal comma. The default is a comma.
-func guessSeparator(head string) rune {
-	found, quoted := ',', false
-	for _, c := range head {
-		switch {
-		case c == '"':
-			quoted = !quoted
-		case quoted:
-		case c == ',':
-			return c
-		case c == '\n', c == '\r':
-			return found
-		case found == ',' && (c == ';' || c == '\t'):
-			found = c
-		}
-	}
-	return found
-}
-
-func csvError(err error) *Error {
-	switch {
-	case errors.Is(err, csv.ErrFieldCount):
-		return newError("the number of cells differs from the header")
-	case errors.Is(err, csv.ErrQuote), errors.Is(err, csv.ErrBareQuote):
-		return newError("a quote is misplaced or not closed")
-	}
-	return wrapError(err, i18n.T("the line is not valid CSV"))
-}
-
 // readHeader reads the column names, and selects the columns to keep according to Options.Only. If several columns have
 // the same name, the last is used. It returns an error if the case ID column is missing, or if Options.Instant or
 // Options.Start names a missing column.
-func (s *csvReader) readHeader() error {
-	record, err := s.readRecord()
-	if isEndOfRecords(err) {
-		return newError("the file is empty").at(1, 1)
+func (s *csvReader) readHeader(record []string) error {
+	if len(record) > maxKeys {
+		return newError("the header has more than %d columns", maxKeys).at(s.line, 1)
 	}
-	if err != nil {
-		return err
-	}
+
+	// Spell each name as the caller does, unless the file has that spelling too.
+	wanted := append([]string{s.caseKey, s.timeKey}, s.o.Only...)
 	for _, name := range record {
+		name = plainName(name)
+		i := slices.IndexFunc(wanted, func(key string) bool { return strings.EqualFold(key, name) })
+		if i >= 0 && !slices.Contains(record, wanted[i]) {
+			name = wanted[i]
+		}
 		s.columns = append(s.columns, s.names.intern(name))
 	}
 
 	// The case ID column is always required, because events cannot be grouped without it. A time column is required
 	// only if the caller named it, because a log without times can still be analysed in file order.
-	caseKey := cmp.Or(s.o.Case, csvCase)
-	s.caseColumn = s.column(caseKey)
+	s.caseColumn = s.column(s.caseKey)
 	if s.caseColumn < 0 {
-		return s.errNoColumn(caseKey, "--case-column").at(1, 1)
+		return s.errNoColumn(s.caseKey, "--case-column").at(1, 1)
 	}
 	if s.o.Instant != "" && s.column(s.timeKey) < 0 {
 		return s.errNoColumn(s.timeKey, "--time-column").at(1, 1)
@@ -400,37 +348,6 @@ func (s *csvReader) assemble(index int) error {
 		trace.Events[i].Attrs = s.attrs[from:to:to]
 	}
 	return nil
-}
-
-// crEscaper is a reader that preserves carriage returns inside quoted CSV cells, because encoding/csv would turn \r\n
-// into \n. It replaces each such \r with the byte escapedCR, which never occurs in valid UTF-8. [csvReader.readRecord]
-// restores the \r afterwards.
-//
-// If the file itself contains escapedCR, that byte is replaced with another invalid byte, so that it is not mistaken
-// for \r.
-type crEscaper struct {
-	r      io.Reader
-	quoted bool // the next byte is inside quotes
-	bareCR bool // lines end in \r alone, as in some Mac exports, so an unquoted \r becomes \n
-}
-
-const escapedCR = "\xff"
-
-func (r *crEscaper) Read(p []byte) (int, error) {
-	n, err := r.r.Read(p)
-	for i, c := range p[:n] {
-		switch {
-		case c == '"':
-			r.quoted = !r.quoted
-		case c == '\r' && r.quoted:
-			p[i] = escapedCR[0]
-		case c == '\r' && r.bareCR:
-			p[i] = '\n'
-		case c == escapedCR[0]:
-			p[i] = 0xfe
-		}
-	}
-	return n, err
 }
 
 // table holds the rows of a CSV log in memory, grouped by case. The rows of each case form a linked list, in file

@@ -1,17 +1,25 @@
 package eventlog
 
 import (
+	"archive/zip"
 	"bytes"
 	"encoding/csv"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/xuri/excelize/v2"
+	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/unicode/norm"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/procedures"
 )
 
 // openAll reads a log of any format; the traces are copies.
@@ -49,7 +57,7 @@ func TestCSVYieldsSameTracesAsXES(t *testing.T) {
 			{Seq: 1, Attrs: event("b", "sign", "", "", "3")},
 		}},
 		{Index: 1, Attrs: []Attribute{{Key: "concept:name", Text: "a"}, {Key: "due", Text: "2"}}, Events: []Event{
-			{Seq: 0, Attrs: event("a", "look", "2020-01-01 08:00:00Z", " B\nC ", "2")},
+			{Seq: 0, Attrs: event("a", "look", "2020-01-01 08:00:00Z", "B\nC", "2")},
 		}},
 	}
 	if diff := cmp.Diff(want, got, lines); diff != "" {
@@ -77,17 +85,11 @@ func TestCSVReaderPreservesLineBreaksAndQuotesInsideQuotedCells(t *testing.T) {
 // Where numbers have a comma, as in Viet Nam, spreadsheets write semicolons.
 func TestCSVReaderAcceptsSpreadsheetSeparators(t *testing.T) {
 	for _, doc := range []string{
-		"case:concept:name;a,b\n", // an unquoted comma in the heading is the separator
+		"case:concept:name;a,b\n1;x,y\n",
 		"case:concept:name;\"a,b\"\n1;x,y\n",
 		"case:concept:name\ta;b\n1\tx,y\n",
 	} {
-		traces, log, err := openAll(strings.NewReader(doc), "log.csv", Options{})
-		if !strings.Contains(doc, "x,y") {
-			if err == nil {
-				t.Errorf("openAll(%q) found the columns %v, want an error", doc, log.Keys())
-			}
-			continue
-		}
+		traces, _, err := openAll(strings.NewReader(doc), "log.csv", Options{})
 		if err != nil || traces[0].ID() != "1" || traces[0].Events[0].Attrs[1].Text != "x,y" {
 			t.Errorf("openAll(%q) = %v, %v; want case 1 with the cell x,y", doc, traces, err)
 		}
@@ -109,7 +111,7 @@ func TestCSVReaderKeepsOnlyRequestedColumns(t *testing.T) {
 }
 
 func TestCSVReaderRejectsMalformedOrOversizedFiles(t *testing.T) {
-	small := Limits{Token: 1 << 17, Buffered: 1 << 20, Trace: 1 << 19}
+	small := Limits{Buffered: 1 << 20, Trace: 1 << 19}
 	many := strings.Repeat("7,some text of the case\n", 1<<16)
 	scattered := &repeat{head: "case:concept:name,a\n", unit: "1,aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\n", n: 1 << 20}
 	for _, c := range []struct {
@@ -119,16 +121,17 @@ func TestCSVReaderRejectsMalformedOrOversizedFiles(t *testing.T) {
 	}{
 		{"empty", strings.NewReader(""), "line 1, column 1: the file is empty"},
 		{"only a mark", strings.NewReader("\xef\xbb\xbf"), "line 1, column 1: the file is empty"},
-		{"zip", strings.NewReader("PK\x03\x04"), "line 1, column 1: this is a zip archive"},
-		{"utf-16", strings.NewReader("\xff\xfea\x00"), "line 1, column 1: the file is UTF-16"},
-		{"latin1", strings.NewReader("case:concept:name,a\n1,x\n2,\xe9\n"), "line 3, column 3: the text is not UTF-8"},
-		{"a byte of no text", strings.NewReader("case:concept:name,a\n1,\"\xff\"\n"), "line 2, column 3: the text is not UTF-8"},
+		{"a cut archive", strings.NewReader("PK\x03\x04"), "the file is damaged"},
+		{"an empty archive", bytes.NewReader(zipped(t)), "this is a zip archive"},
+		{"UTF-16 without a mark", strings.NewReader("a\x00,\x00b\x00"), "this kind of file cannot be read"},
+		{"latin1", strings.NewReader("case:concept:name,a\n1,x\n2,\xe9\n"), "line 3 is not UTF-8 text"},
+		{"a byte of no text", strings.NewReader("case:concept:name,a\n1,\"\xff\"\n"), "line 2 is not UTF-8 text"},
 		{"no case", strings.NewReader("a,b\n"), `line 1, column 1: there is no column "case:concept:name"; name the right column with --case-column; the log has these columns: a, b`},
 		{"too few cells", strings.NewReader("case:concept:name,a\n1,x\n2\n"), "line 3, column 1: the number of cells"},
-		{"an open quote", strings.NewReader("case:concept:name,a\n1,\"x\n"), "line 2, column 6: a quote"},
-		{"an endless cell", &repeat{head: "case:concept:name,a\n1,\"", unit: "x", n: 1 << 30}, "line 2, column 1: a line is longer than 131072 bytes"},
-		{"an endless header", &repeat{unit: "x,", n: 1 << 30}, "line 1, column 1: a line is longer"},
-		{"too much to hold", scattered, "the log needs more than 1048576 bytes"},
+		{"an open quote", strings.NewReader("case:concept:name,a\n1,\"x\n"), "row 2 has a quotation mark that is not closed"},
+		{"an endless cell", &repeat{head: "case:concept:name,a\n1,\"", unit: "x", n: 1 << 30}, "row 2 has a quotation mark"},
+		{"an endless header", &repeat{unit: "x,", n: 1 << 30}, "too large"},
+		{"too much to hold", scattered, "the log needs more than 1 MB"},
 		{"too long a case", strings.NewReader("case:concept:name,a\n" + many[:1<<18]), "one case (trace) in the log is longer than 524288 bytes"},
 		{"cut off", bytes.NewReader(packed(t, strings.NewReader("case:concept:name,a\n"+many[:1<<15]))[:90]), "the compressed file is truncated"},
 	} {
@@ -170,7 +173,7 @@ func TestInterleavedCSVRowsAreGroupedByCase(t *testing.T) {
 		_ = w.Write([]string{"n", "case:concept:name"}) // a buffer takes everything
 		want, order := map[string][]string{}, []string{}
 		for i, id := range ids {
-			n := strings.Repeat("i", i)
+			n := strings.Repeat("i", i+1)
 			_ = w.Write([]string{n, id})
 			if want[id] == nil {
 				order = append(order, id)
@@ -211,6 +214,73 @@ func TestCSVReaderConvertsDecomposedUnicodeInHeadersAndCellsToNFC(t *testing.T) 
 	for _, e := range got[0].Events {
 		if unit := e.Attrs[len(e.Attrs)-1]; unit.Key != "Đơn vị" || unit.Text != "Một cửa" {
 			t.Errorf("attribute = %+q: %+q, want Đơn vị: Một cửa in composed letters", unit.Key, unit.Text)
+		}
+	}
+}
+
+// zipped returns a ZIP archive that holds a CSV file.
+func zipped(t *testing.T) []byte {
+	var out bytes.Buffer
+	archive := zip.NewWriter(&out)
+	if _, err := archive.Create("log.csv"); err != nil || archive.Close() != nil {
+		t.Fatal("cannot write the archive")
+	}
+	return out.Bytes()
+}
+
+// The clean log has one case, which goes from the desk to the land office and back.
+func TestUntidyTableGivesFiguresOfCleanLog(t *testing.T) {
+	const clean = "id,step,at,unit\nHS-1,a,2026-03-02 09:00,Một cửa\nHS-1,b,2026-03-03 09:00,Đất đai\nHS-1,c,2026-03-04 09:00,Một cửa\n"
+	figuresOf := func(name, content string) string {
+		request := AnalysisRequest{CaseColumn: "id", ActivityKey: "step", TimeColumn: new("at"), UnitNames: []string{"unit"}}
+		request.Calendar, _ = procedures.Calendar("weekdays")
+		page, err := request.Analyse(strings.NewReader(content))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		text, _ := json.Marshal(page.Figures)
+		return string(text)
+	}
+	want := figuresOf("clean", clean)
+	if !strings.Contains(want, `"cases":1,"events":3`) || !strings.Contains(want, `"cases_with_strict_pingpong":1`) {
+		t.Fatalf("the clean log gives %s", want)
+	}
+
+	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(clean)
+	book := excelize.NewFile()
+	for i, row := range [][]any{
+		{"id", "step", "at", "unit", "note"},
+		{"HS-1", "a", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), "Một cửa"},
+		{"HS-1", "b", time.Date(2026, 3, 3, 9, 0, 0, 0, time.UTC), "Đất đai"},
+		{"HS-1", "c", time.Date(2026, 3, 4, 9, 0, 0, 0, time.UTC), "Một cửa"},
+	} {
+		_ = book.SetSheetRow("Sheet1", fmt.Sprint("A", i+1), &row) // a failure shows in the figures
+	}
+	workbook, _ := book.WriteToBuffer()
+
+	for name, content := range map[string]string{
+		"a space after an id":  strings.Replace(clean, "HS-1,c", "HS-1 ,c", 1),
+		"spaces after commas":  strings.ReplaceAll(clean, ",", ", "),
+		"a comma in a heading": strings.Replace(strings.NewReplacer(",", ";", "\n", ";\n").Replace(clean), "\n", "note, if any\n", 1),
+		"capitals":             strings.Replace(clean, "id,step,at,unit", "ID,Step,At,Unit", 1),
+		"a title and blanks":   "Nhật ký, tháng 3\n\n" + clean + ",,,\n  \n",
+		"UTF-16":               utf16,
+		"a workbook":           workbook.String(),
+	} {
+		if got := figuresOf(name, content); got != want {
+			t.Errorf("%s: got %s\nwant %s", name, got, want)
+		}
+	}
+}
+
+func TestLogInUnsupportedFormOrEncodingIsRefused(t *testing.T) {
+	for content, want := range map[string]string{
+		`<log><object-types/><events><event id="e1"/></events></log>`: "only the JSON form is supported",
+		"SQLite format 3\x00": "only the JSON form is supported",
+		`{"objects":[{"id":"` + "\xe9" + `","type":"case"}]}`: "not in UTF-8",
+	} {
+		if _, _, err := openAll(strings.NewReader(content), "log", Options{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", content, err, want)
 		}
 	}
 }

@@ -3,7 +3,7 @@
 // study the log of another system. The command `motcua audit export` and the server use [Export] to write motcua's own
 // journals as a log.
 //
-// The package reads XES (IEEE 1849), CSV (RFC 4180) and OCEL 2.0 in JSON, plain or gzipped. [Open] detects the format.
+// The package reads XES (IEEE 1849), CSV, .xlsx and OCEL 2.0 in JSON, plain or gzipped. [Open] detects the format.
 // The log then yields one [Trace], a case with its events, at a time:
 //
 //	log, _, err := eventlog.Open(file, "receipt.xes.gz", eventlog.Options{})

@@ -103,6 +103,9 @@ type Deadline struct {
 //     a handover.
 type Perspective struct {
 	Name string `json:"-"`
+	// Alike holds two units whose names differ only in letter case, if there are any. They are counted separately,
+	// because real logs have distinct accounts such as "test" and "TEST".
+	Alike [2]string `json:"-"`
 
 	Units            int            `json:"units"`
 	WithUnit         int            `json:"events_with_unit"`

@@ -10,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // FuzzXES checks that any input gives a result or an *Error. If the reader accepts it, a plain walk over
@@ -26,7 +28,7 @@ func FuzzXES(f *testing.F) {
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		o := Options{Limits: Limits{Total: 1 << 20, Token: 1 << 14}}
 		var own []string
-		for trace, err := range newXESReader(bytes.NewReader(doc), o).Traces() {
+		for trace, err := range openXES(bytes.NewReader(doc), o) {
 			if err != nil {
 				var where *Error
 				if !errors.As(err, &where) {
@@ -130,7 +132,7 @@ func attribute(path []string, e xml.StartElement) (line string, inEvent, ok bool
 	return e.Name.Local + " " + key + "=" + value, inEvent, true
 }
 
-// FuzzMapping checks that any mapping file is either parsed, or refused with a *MappingError in both languages.
+// FuzzMapping checks that any mapping file is either parsed, or refused with an error in both languages.
 func FuzzMapping(f *testing.F) {
 	f.Add([]byte(full))
 	f.Add([]byte("mapping: 1\nunits: {a: [b, c], d: {from: e}}\n"))
@@ -140,7 +142,7 @@ func FuzzMapping(f *testing.F) {
 		if err == nil {
 			return
 		}
-		var e *MappingError
+		var e i18n.Error
 		if !errors.As(err, &e) || e.Text().VI == "" || e.Text().EN == "" {
 			t.Fatalf("not a proper error: %v", err)
 		}

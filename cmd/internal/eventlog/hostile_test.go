@@ -66,8 +66,8 @@ func TestXESReaderRejectsMalformedAndMaliciousFiles(t *testing.T) {
 		{"empty", strings.NewReader(""), "line 1, column 1: there is no XML element"},
 		{"text", strings.NewReader("hello"), "line 1, column 1: this is not XML"},
 		{"csv", strings.NewReader("case,activity\n1,a<b\n"), "line 1, column 1: this is not XML"},
-		{"zip", strings.NewReader("PK\x03\x04<log>"), "line 1, column 1: this is a zip archive"},
-		{"utf-16", strings.NewReader("\xff\xfe<\x00l\x00o\x00g\x00"), "line 1, column 1: the file is UTF-16"},
+		{"zip", strings.NewReader("PK\x03\x04<log>"), "the file is damaged"},
+		{"utf-16", strings.NewReader("\xff\xfe<\x00l\x00o\x00g\x00"), "line 1, column 1: invalid XML: unexpected EOF"},
 		{"latin1", strings.NewReader(`<?xml version="1.0" encoding="ISO-8859-1"?><log/>`), `line 1, column 1: the encoding "ISO-8859-1" is not supported`},
 		{"other root", strings.NewReader("\n<html/>"), "line 2, column 1: not an XES file: the root element is <html>"},
 		{"doctype", strings.NewReader(`<!DOCTYPE log [<!ENTITY a "aaaa"><!ENTITY b "&a;&a;">]><log/>`), "line 1, column 1: declarations such as <!DOCTYPE"},
@@ -91,7 +91,7 @@ func TestXESReaderRejectsMalformedAndMaliciousFiles(t *testing.T) {
 			strings.NewReader("<log><trace><string key=\"a\" value=\"\x01\"/></trace></log>"),
 			"line 1, column 13: invalid XML: illegal character code U+0001",
 		},
-		{"not UTF-8", strings.NewReader("<log><trace><string key=\"a\" value=\"\xc3(\"/></trace></log>"), "line 1, column 13: invalid XML: invalid UTF-8"},
+		{"not UTF-8", strings.NewReader("<log><trace><string key=\"a\" value=\"\xc3(\"/></trace></log>"), "line 1, column 13: the text is not in UTF-8"},
 		{"unclosed", strings.NewReader("<log>\n<trace>"), "line 2, column 8: the file ends unexpectedly: <trace> is not closed"},
 		{"inside a tag", strings.NewReader("<log>\n <trace"), "line 2, column 2: invalid XML: unexpected EOF"},
 		{"wrong end", strings.NewReader("<log><trace></log>"), "line 1, column 13: found </log>, expected </trace>"},
@@ -121,12 +121,12 @@ func TestXESReaderRejectsMalformedAndMaliciousFiles(t *testing.T) {
 		{"changed", bytes.NewReader(changed), "line 1, column"},
 		{"noise", bytes.NewReader(noise), "line 1, column 1: the gzip file is damaged"},
 		{"only magic", bytes.NewReader([]byte{0x1f, 0x8b}), "the gzip file is damaged"},
-		{"twice", bytes.NewReader(packed(t, bytes.NewReader(whole))), "line 1, column 1: the file is compressed with gzip twice"},
+		{"twice", bytes.NewReader(packed(t, bytes.NewReader(whole))), "the file is compressed with gzip twice"},
 		{"bomb", bytes.NewReader(packed(t, &repeat{head: "<log>", unit: "<trace></trace>", n: 2 << 20})), "line 1, column"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var err error
-			for _, e := range newXESReader(c.in, Options{Limits: Limits{Trace: 8 << 20}}).Traces() {
+			for _, e := range openXES(c.in, Options{Limits: Limits{Trace: 8 << 20}}) {
 				err = e
 			}
 			var where *Error
@@ -166,7 +166,7 @@ func TestXESReaderStreams200000TracesWithin4MBOfHeap(t *testing.T) {
 	runtime.GC()
 	runtime.ReadMemStats(&before)
 	n, most := 0, uint64(0)
-	for _, err := range newXESReader(io.MultiReader(in, strings.NewReader("</log>")), Options{}).Traces() {
+	for _, err := range openXES(io.MultiReader(in, strings.NewReader("</log>")), Options{}) {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -99,37 +99,15 @@ func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, wrapError(err, i18n.T("cannot read the file"))
 	}
-	if len(head) < 2 || head[0] != 0x1f || head[1] != 0x8b {
-		return &limitedReader{r: br, left: l.Total, total: l.Total}, nil
+	if string(head) != gzipMagic {
+		return &limitedReader{r: br, total: l.Total}, nil
 	}
-	packed := &countingReader{r: br}
+	packed := &limitedReader{r: br, total: l.Total}
 	z, err := gzip.NewReader(packed)
 	if err != nil {
 		return nil, wrapError(err, i18n.T("the gzip file is damaged"))
 	}
-	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, left: l.Total, total: l.Total}, nil
-}
-
-// countingReader counts the compressed bytes that gzip has consumed. It implements io.ByteReader, because gzip would
-// otherwise add its own buffer and read ahead.
-type countingReader struct {
-	r *bufio.Reader
-	n int64
-}
-
-func (c *countingReader) Read(p []byte) (int, error) {
-	n, err := c.r.Read(p)
-	c.n += int64(n)
-	return n, err
-}
-
-func (c *countingReader) ReadByte() (byte, error) {
-	b, err := c.r.ReadByte()
-	if err != nil {
-		return b, err
-	}
-	c.n++
-	return b, nil
+	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, total: l.Total}, nil
 }
 
 // gunzip is a reader that decompresses a gzip file and guards against decompression bombs. Once it has produced
@@ -137,7 +115,7 @@ func (c *countingReader) ReadByte() (byte, error) {
 // [*Error].
 type gunzip struct {
 	z      *gzip.Reader
-	packed *countingReader
+	packed *limitedReader
 	out    int64
 	ratio  int64
 }
@@ -162,26 +140,21 @@ func (g *gunzip) Read(p []byte) (int, error) {
 
 // limitedReader fails once more than total bytes have been read.
 type limitedReader struct {
-	r           io.Reader
-	left, total int64
+	r        io.Reader
+	n, total int64 // n counts the bytes read
 }
 
 func (l *limitedReader) Read(p []byte) (int, error) {
-	if int64(len(p)) > l.left+1 { // read one byte past the limit, to see whether the file exceeds it
-		p = p[:l.left+1]
-	}
-
 	n, err := l.r.Read(p)
-	l.left -= int64(n)
-	if l.left < 0 {
+	if l.n += int64(n); l.n > l.total {
 		return 0, newError("the file is longer than %d bytes", l.total)
 	}
 	return n, err
 }
 
-// recordLimiter is a reader that limits the size of one CSV record or JSON value, because the standard decoders would
+// recordLimiter is a reader that limits the size of one JSON value, because the standard decoder would
 // buffer any amount. Before decoding each record, the caller must reset the allowance with `left = limit`. The limit is
-// approximate, because the decoders read ahead.
+// approximate, because the decoder reads ahead.
 type recordLimiter struct {
 	r           io.Reader
 	left, limit int

@@ -4,10 +4,13 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"errors"
 	"io"
 	"iter"
 	"path"
 	"strings"
+
+	"golang.org/x/text/encoding"
 
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -47,64 +50,44 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 		return nil, 0, err
 	}
 	br := bufio.NewReaderSize(in, 64<<10)
-	f, ok := formatByExtension[path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
-	if !ok {
-		// Ignore any error from Peek. gzip and the size limit return their errors again on the next read, and r is
-		// expected to do the same.
-		head, _ := br.Peek(512)
-		f = sniff(head)
+	// Ignore any error from Peek. gzip and the size limit return their errors again on the next read, and r is expected
+	// to do the same.
+	head, _ := br.Peek(512)
+	switch {
+	case bytes.HasPrefix(head, []byte(gzipMagic)):
+		return nil, 0, newError("the file is compressed with gzip twice")
+	case bytes.HasPrefix(head, []byte("SQLite format 3")):
+		return nil, 0, newError("this is an SQLite database; of OCEL 2.0, only the JSON form is supported")
 	}
-	switch f {
+
+	format, ok := formatByExtension[path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
+	if !ok || bytes.HasPrefix(head, []byte(zipMagic)) {
+		format = sniff(head)
+	}
+	switch format {
 	case CSV:
 		return newCSV(br, o), CSV, nil
 	case OCEL:
-		skipByteOrderMark(br) // the other two readers do this themselves
-		return newOCEL(br, o), OCEL, nil
+		return newOCEL(i18n.NewReader(br), o), OCEL, nil
 	}
-	x := newXESReader(br, o)
-	x.decompressed = true // Open has decompressed the input above, so the reader must not do it again
-	return x, XES, nil
+	return newXESReader(i18n.NewReader(br), o), XES, nil
 }
 
-// byteOrderMark is the marker that some programs write at the start of a UTF-8 file.
-const byteOrderMark = "\xef\xbb\xbf"
-
-func skipByteOrderMark(br *bufio.Reader) {
-	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // a later read returns any error
-		_, _ = br.Discard(len(byteOrderMark)) // cannot fail after Peek
-	}
-}
+const gzipMagic, zipMagic = "\x1f\x8b", "PK\x03\x04"
 
 // formatByExtension maps file name extensions to formats. Any final ".gz" is removed before the lookup.
 var formatByExtension = map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV, ".json": OCEL, ".jsonocel": OCEL}
 
-// sniff guesses the format of a log from its first bytes: "<" means XES, "{" means OCEL, and any other text means CSV.
-// It also returns XES for an empty file and for a file that checkMagic rejects; the XES reader then reports the
-// problem.
+// sniff guesses the format of a log from its first bytes: "<" means XES, "{" means OCEL, and anything else a table.
 func sniff(head []byte) Format {
-	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), " \t\r\n")
-	switch {
-	case len(head) == 0, head[0] == '<', checkMagic(head) != nil:
+	text, _ := io.ReadAll(i18n.NewReader(bytes.NewReader(head))) // head may end within a character
+	switch text = bytes.TrimSpace(text); {
+	case bytes.HasPrefix(text, []byte("<")):
 		return XES
-	case head[0] == '{':
+	case bytes.HasPrefix(text, []byte("{")):
 		return OCEL
 	}
 	return CSV
-}
-
-// checkMagic recognises common files that cannot be read as a log, such as a zip archive or UTF-16 text, and returns an
-// error that says what is wrong. It returns nil for any other file. The head parameter holds the first bytes of the
-// content, after gzip decompression.
-func checkMagic(head []byte) *Error {
-	switch {
-	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return newError("this is a zip archive: unpack it first")
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return newError("the file is compressed with gzip twice")
-	case bytes.HasPrefix(head, []byte("\xff\xfe")), bytes.HasPrefix(head, []byte("\xfe\xff")):
-		return newError("the file is UTF-16: convert it to UTF-8")
-	}
-	return nil
 }
 
 // Options configures how [Open] reads a log. The zero value keeps all attributes, and uses the default limits and
@@ -130,7 +113,7 @@ type Options struct {
 
 // Limits bounds the resources that reading a log may use, as a defence against malicious files.
 type Limits struct {
-	Token    int   // bytes in one XML tag, comment or run of text, or in one CSV record or JSON value
+	Token    int   // bytes in one XML tag, comment or run of text, or in one JSON value
 	Depth    int   // nesting depth of XML elements
 	Trace    int   // bytes in the keys and values of one case
 	Total    int64 // bytes in the whole file, after decompression
@@ -140,7 +123,7 @@ type Limits struct {
 
 // DefaultLimits is generous enough for every log that we know of. The largest public logs have cases of a few
 // megabytes, and compress to a hundredth of their size.
-var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 1 << 30, Ratio: 500}
+var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 384 << 20, Ratio: 500}
 
 // traceItemOverhead is the number of bytes that each event and each attribute counts towards Limits.Trace, in addition
 // to its text. Otherwise a case could have any number of empty events or attributes.
@@ -194,10 +177,18 @@ func wrapError(cause error, label i18n.Text) *Error {
 // Errors that the readers of several formats share. Each function returns a new value, because the caller may set its
 // position.
 
-func errNotUTF8() *Error { return newError("the text is not UTF-8") }
-
-func errRead(cause error) *Error {
-	return wrapError(cause, i18n.T("cannot read the rest of the file"))
+// logError converts an error from a decoder, or from the readers that feed it, to an [*Error].
+func logError(err error) *Error {
+	if own, ok := errors.AsType[*Error](err); ok {
+		return own
+	}
+	if translated, ok := errors.AsType[i18n.Error](err); ok {
+		return &Error{text: translated.Text(), cause: err}
+	}
+	if errors.Is(err, encoding.ErrInvalidUTF8) {
+		return newError("the text is not in UTF-8; save the file in that encoding")
+	}
+	return wrapError(err, i18n.T("cannot read the rest of the file"))
 }
 
 func errTraceTooLong(limit int) *Error {
@@ -205,5 +196,5 @@ func errTraceTooLong(limit int) *Error {
 }
 
 func errLogTooLarge(limit int64) *Error {
-	return newError("the log needs more than %d bytes of memory", limit)
+	return newError("the log needs more than %d MB of memory; split it, or convert it to XES", limit>>20)
 }

@@ -63,14 +63,6 @@ func (m *Mapping) LoadCalendar(
 // positions maps each key of a mapping file, as a dotted path such as "units.team.from", to its line and column.
 type positions map[string][2]int
 
-// MappingError lists all the problems in a mapping file, one per line.
-type MappingError struct{ text i18n.Text }
-
-func (e *MappingError) Error() string { return e.text.EN }
-
-// Text returns the error message in Vietnamese and English.
-func (e *MappingError) Text() i18n.Text { return e.text }
-
 // diagnostics collects the problems found in a mapping file, so that all of them can be reported together.
 type diagnostics struct {
 	positions positions
@@ -93,7 +85,7 @@ func (f *diagnostics) add(path string, msg i18n.Msg, args ...any) {
 	f.list = append(f.list, locatedDiagnostic{at[0], at[1], text})
 }
 
-// err returns a [*MappingError] that lists the recorded problems in file order, or nil if there are no problems. Each
+// err returns an error that lists the recorded problems in file order, or nil if there are no problems. Each
 // line begins with the file name, if it is not empty, and the problem's line and column.
 func (f *diagnostics) err(file string) error {
 	if len(f.list) == 0 {
@@ -108,7 +100,7 @@ func (f *diagnostics) err(file string) error {
 		}
 		lines = append(lines, i18n.T("%s%s", where, p.text))
 	}
-	return &MappingError{i18n.Join(lines, "\n")}
+	return i18n.NewError("%s", i18n.Join(lines, "\n"))
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

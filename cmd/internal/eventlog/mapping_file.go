@@ -1,38 +1,33 @@
 package eventlog
 
 import (
-	"errors"
 	"regexp"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
-	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/source"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on a mapping file, which bound the memory that the YAML parser uses.
-const (
-	maxMappingBytes = 256 << 10
-	maxMappingDepth = 32
-	maxMappingPath  = 1 << 10 // the combined length in bytes of a key and all the keys that enclose it
-)
-
 // ParseMapping parses a YAML mapping file, which says how to interpret another system's event log. The file parameter
-// is the file's name, and is used only in error messages. Any error is a [*MappingError] that lists all the problems
-// found.
+// is the file's name, and is used only in error messages. An error lists all the problems found.
 func ParseMapping(file string, b []byte) (*Mapping, error) {
+	parsed, err := source.ParseYAML(file, b)
+	if err != nil {
+		return nil, err
+	}
+
 	r := &mappingReader{
 		m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition"},
 		f: diagnostics{positions: positions{}},
 	}
-	if root := r.parse(b); root != nil {
-		r.root(root)
+	if len(parsed.Docs) != 1 || parsed.Docs[0].Body == nil { // an empty file gives a document without a body
+		r.addError("", "expected exactly one YAML document")
+	} else {
+		r.root(parsed.Docs[0].Body)
 	}
 	if err := r.f.err(file); err != nil {
 		return nil, err
@@ -50,147 +45,6 @@ type mappingReader struct {
 
 func (r *mappingReader) addError(path string, msg i18n.Msg, args ...any) {
 	r.f.add(path, msg, args...)
-}
-
-// parse returns the YAML syntax tree of a mapping file. If the file is too large or is not a single valid YAML
-// document, parse records an error and returns nil.
-func (r *mappingReader) parse(b []byte) ast.Node {
-	const beyondBounds i18n.Msg = "the mapping is larger than 256 KB or nested too deeply"
-	if len(b) > maxMappingBytes {
-		r.addError("", beyondBounds)
-		return nil
-	}
-	if !utf8.Valid(b) {
-		r.addError("", "the text is not UTF-8")
-		return nil
-	}
-	// Normalise accents to NFC, as the log readers do, because otherwise names in the mapping might not match names in
-	// the log.
-	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
-	var syntax yaml.Error
-	switch {
-	case errors.Is(err, errTooDeep):
-		r.addError("", beyondBounds)
-	case errors.Is(err, errLongPath):
-		r.addError("", "the full path of a key, including its parent keys, is longer than 1 KB")
-	case errors.As(err, &syntax):
-		// without a token the position is unknown, and the error is reported at 1:1
-		if t := syntax.GetToken(); t != nil {
-			r.f.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
-		}
-		r.addError("yaml", "cannot be read: %s", syntax.GetMessage())
-	case err != nil: // for example a panic that parseYAML has recovered from, which has no position
-		r.addError("yaml", "cannot be read: %s", err.Error())
-	case len(f.Docs) != 1 || f.Docs[0].Body == nil: // an empty file gives a document without a body
-		r.addError("", "expected exactly one YAML document")
-	default:
-		return f.Docs[0].Body
-	}
-	return nil
-}
-
-var (
-	errTooDeep  = errors.New("nested too deeply")
-	errLongPath = errors.New("keys too long")
-)
-
-// parseYAML parses untrusted YAML into a syntax tree. It returns errTooDeep or errLongPath for input that would make
-// the parser use too much memory. The YAML library can panic on malformed input, so parseYAML converts a panic to an
-// error.
-func parseYAML(b []byte) (file *ast.File, err error) {
-	defer func() {
-		if recover() != nil {
-			file = nil
-			err = errors.New("unreadable")
-		}
-	}()
-
-	// Check the depth before parsing, because the parser's memory grows with the square of the depth.
-	tokens := lexer.Tokenize(string(b))
-	if isTooDeep(tokens) {
-		return nil, errTooDeep
-	}
-	if hasLongPath(tokens) {
-		return nil, errLongPath
-	}
-	return parser.Parse(tokens, 0)
-}
-
-// isTooDeep reports whether a YAML document nests more than maxMappingDepth levels, which would make the parser use too
-// much memory. It counts open brackets, and blocks that start on the same line, as in "- - -". It need not count
-// nesting by indentation, because each such level needs a longer line and the file's size is limited.
-func isTooDeep(tokens token.Tokens) bool {
-	var brackets, blocks, line int
-	for _, tok := range tokens {
-		if tok.Position.Line != line {
-			line = tok.Position.Line
-			blocks = 0
-		}
-
-		switch tok.Type {
-		case token.SequenceStartType, token.MappingStartType:
-			brackets++
-		case token.SequenceEndType, token.MappingEndType:
-			brackets = max(brackets-1, 0) // a stray closing bracket must not allow deeper nesting later
-		case token.SequenceEntryType, token.MappingKeyType: // "-", and the "?" of an explicit key
-			blocks++
-		}
-		if brackets+blocks > maxMappingDepth {
-			return true
-		}
-	}
-	return false
-}
-
-// hasLongPath reports whether any key in a YAML document has a path longer than maxMappingPath bytes. A key's path
-// consists of the key and all the keys that enclose it. The parser gives every node its own copy of its path, so a long
-// path above many nodes could use gigabytes of memory.
-func hasLongPath(tokens token.Tokens) bool {
-	type key struct {
-		level int // the nesting level, which is greater than that of the enclosing keys
-		path  int // the combined length of the key and the enclosing keys
-	}
-	open := []key{{level: -1}}
-	var brackets, indent, line, keyLength int
-
-	for _, tok := range tokens {
-		// Treat a list's dash as indentation, because it may be in the same column as the key that encloses it. Skip
-		// comments, so that they are not mistaken for keys.
-		if tok.Type == token.SequenceEntryType || tok.Type == token.CommentType {
-			continue
-		}
-		if tok.Position.Line != line {
-			line = tok.Position.Line
-			// Clamp the column, because a negative level would pop the root (level -1) off the stack of keys.
-			indent = max(tok.Position.Column, 0)
-		}
-
-		switch tok.Type {
-		case token.SequenceStartType, token.MappingStartType:
-			brackets++
-		case token.SequenceEndType, token.MappingEndType:
-			brackets = max(brackets-1, 0) // a stray closing bracket must not cancel a bracket that opens later
-		case token.MappingValueType: // the colon after a key
-			level := indent
-			if brackets > 0 { // a key inside brackets is deeper than any indentation
-				level = maxMappingBytes + brackets
-			}
-			indent++ // another key on this line would be nested inside this key
-
-			// Remove the keys at this level or deeper, which have ended. The remaining keys enclose this key.
-			for open[len(open)-1].level >= level {
-				open = open[:len(open)-1]
-			}
-			path := open[len(open)-1].path + keyLength
-			if path > maxMappingPath {
-				return true
-			}
-			open = append(open, key{level, path})
-		}
-		// remember every token's length, because a key is recognised only at the colon after it
-		keyLength = len(tok.Value)
-	}
-	return false
 }
 
 // root reads the top-level keys of a mapping file into r.m. It records an error unless the file declares its format
@@ -272,31 +126,18 @@ func (r *mappingReader) unknown(path string) {
 	r.addError(path, "unknown key in the mapping file")
 }
 
-func isMap(n ast.Node) bool {
-	switch n.(type) {
-	case *ast.MappingNode, *ast.MappingValueNode:
-		return true
-	}
-	return false
-}
-
 // pairs calls the callback for each key and value of a YAML map, and remembers each key's position for error messages.
 // The path parameter is the dotted path of the map itself, such as "units.team". pairs records an error if node is not
 // a map. A repeated key is also an error, and is skipped.
 func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, value ast.Node)) {
-	var pairs []*ast.MappingValueNode
-	switch node := node.(type) {
-	case *ast.MappingNode:
-		pairs = node.Values
-	case *ast.MappingValueNode: // only a safeguard, because the parser wraps even a single pair in a MappingNode
-		pairs = []*ast.MappingValueNode{node}
-	default:
+	pairs, isMap := node.(*ast.MappingNode) // the parser wraps even a single pair in a MappingNode
+	if !isMap {
 		r.addError(path, "expected “key: value” pairs")
 		return
 	}
 
 	seen := map[string]bool{}
-	for _, pair := range pairs {
+	for _, pair := range pairs.Values {
 		keyToken := pair.Key.GetToken()
 		key := keyToken.Value
 		keyPath := key
@@ -305,7 +146,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 		}
 		r.f.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
 
-		if seen[key] { // only a safeguard, because the parser normally rejects a repeated key
+		if seen[key] {
 			r.addError(keyPath, "the key appears twice")
 			continue
 		}
@@ -372,7 +213,7 @@ func (r *mappingReader) transitions(n ast.Node, path string) []string {
 // recorded under the given key path.
 func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	rule := UnitRule{Name: name}
-	if !isMap(node) {
+	if _, isMap := node.(*ast.MappingNode); !isMap {
 		rule.From = r.scalars(node, path)
 		return rule
 	}

@@ -54,8 +54,9 @@ func TestParseMappingRejectsInvalidFiles(t *testing.T) {
 	head := "mapping: 1\n"
 	for _, c := range []struct{ text, want string }{
 		{"", "expected exactly one YAML document"},
+		{head + "calendar: a\ncalendar: b\n", "the key appears twice"},
 		{"- a\n", "expected “key: value” pairs"},
-		{"a: [\n", "cannot be read"},
+		{"a: [\n", "C00"},
 		{"mapping: 2\n", "m.yaml:1:1 mapping: the key “mapping” gives the format version, and must be 1"},
 		{"calendar: weekdays\n", "m.yaml:1:1 “mapping: 1” is missing"},
 		{head + "activities: {}\n", "m.yaml:2:1 activities: unknown key in the mapping file"},
@@ -64,15 +65,15 @@ func TestParseMappingRejectsInvalidFiles(t *testing.T) {
 		{head + "units:\n  A:\n", "m.yaml:3:3 units.A: the value is missing"},
 		{head + "units:\n  A: [[x]]\n", "m.yaml:3:3 units.A: expected a string"},
 		{head + "units: [office]\n", "m.yaml:2:1 units: expected “key: value” pairs"},
-		{strings.Repeat("[", 20_000), "nested too deeply"},
-		{strings.Repeat("[\n", 100), "nested too deeply"},
-		{strings.Repeat(`["]", `, 100), "nested too deeply"},
-		{strings.Repeat("- ", 100) + "a", "nested too deeply"},
-		{"a: " + strings.Repeat("x", 300<<10), "larger than 256 KB"},
-		{strings.Repeat("k", 1025) + ": [a, b]", "longer than 1 KB"},
-		{strings.Repeat("k", 600) + ":\n- " + strings.Repeat("k", 600) + ": a", "longer than 1 KB"},
-		{strings.Repeat("{"+strings.Repeat("k", 600)+":\n", 2) + "a}}", "longer than 1 KB"},
-		{strings.Repeat("a", 600) + ": x\n" + strings.Repeat("b", 600) + ": x", "“mapping: 1” is missing"},
+		{strings.Repeat("[", 20_000), "at most 16 levels"},
+		{strings.Repeat("[\n", 100), "at most 16 levels"},
+		{strings.Repeat(`["]", `, 100), "at most 16 levels"},
+		{strings.Repeat("- ", 100) + "a", "at most 16 levels"},
+		{"a: " + strings.Repeat("x", 300<<10), "at most 256 KB"},
+		{strings.Repeat("k", 1025) + ": [a, b]", "C04"},
+		{strings.Repeat("k", 600) + ":\n- " + strings.Repeat("k", 600) + ": a", "C04"},
+		{strings.Repeat("{"+strings.Repeat("k", 600)+":\n", 2) + "a}}", "C04"},
+		{strings.Repeat("a", 200) + ": x\n" + strings.Repeat("b", 200) + ": x", "“mapping: 1” is missing"},
 	} {
 		_, err := ParseMapping("m.yaml", []byte(c.text))
 		if err == nil || !strings.Contains(err.Error(), c.want) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -290,12 +291,11 @@ func (s *ocelReader) expect(want json.Delim) error {
 
 // decodeError converts an error from the JSON decoder to an [*Error]. It returns nil if err is nil.
 func (s *ocelReader) decodeError(err error) error {
-	var logErr *Error
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &logErr):
-		return logErr
+	case errors.As(err, new(*Error)), errors.Is(err, encoding.ErrInvalidUTF8):
+		return logError(err)
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return newError("the JSON file ends unexpectedly")
 	}

@@ -3,6 +3,7 @@ package eventlog
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // noUnit is the UnitIndex of an event that names no unit.
@@ -14,13 +15,14 @@ type unitPair [2]UnitIndex
 // unitCounter collects statistics on how the cases in a log pass between units, using one [UnitRule] to find each
 // event's unit. Call [unitCounter.add] for each case, and then get the result from [unitCounter.perspective].
 type unitCounter struct {
-	rule   UnitRule
-	o      *AnalysisOptions
-	f      Perspective
-	names  []string // unit names, by UnitIndex
-	byName map[string]UnitIndex
-	byText map[string]UnitIndex // caches the unit that the rule gives for each attribute value
-	cases  int
+	rule    UnitRule
+	o       *AnalysisOptions
+	f       Perspective
+	names   []string // unit names, by UnitIndex
+	byName  map[string]UnitIndex
+	byText  map[string]UnitIndex // caches the unit that the rule gives for each attribute value
+	byLower map[string]string    // unit names, by their lower-case form
+	cases   int
 
 	walk      Walk
 	handovers map[unitPair]int // counts, by sending and receiving unit
@@ -32,7 +34,7 @@ type unitCounter struct {
 
 func newUnitCounter(rule UnitRule, o *AnalysisOptions) *unitCounter {
 	return &unitCounter{
-		rule: rule, o: o, byName: map[string]UnitIndex{}, byText: map[string]UnitIndex{},
+		rule: rule, o: o, byName: map[string]UnitIndex{}, byText: map[string]UnitIndex{}, byLower: map[string]string{},
 		handovers: map[unitPair]int{}, pingpongs: map[unitPair]int{},
 		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
 	}
@@ -66,6 +68,12 @@ func (r *unitCounter) index(name string) UnitIndex {
 		unit = UnitIndex(len(r.names))
 		r.names = append(r.names, name)
 		r.byName[plain] = unit
+
+		lower := strings.ToLower(plain)
+		if other, exists := r.byLower[lower]; exists {
+			r.f.Alike = [2]string{other, name}
+		}
+		r.byLower[lower] = name
 	}
 	return unit
 }

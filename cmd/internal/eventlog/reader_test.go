@@ -1,6 +1,8 @@
 package eventlog
 
 import (
+	"io"
+	"iter"
 	"slices"
 	"strings"
 	"testing"
@@ -9,12 +11,24 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
 )
+
+const byteOrderMark = "\ufeff"
+
+// openXES opens a log as XES. If Open refuses the log, the error is the first thing that the result yields.
+func openXES(r io.Reader, o Options) iter.Seq2[*Trace, error] {
+	log, _, err := Open(r, "log.xes", o)
+	if err != nil {
+		return func(yield func(*Trace, error) bool) { yield(nil, err) }
+	}
+	return log.Traces()
+}
 
 // readAll reads a whole document; the traces are copies.
 func readAll(doc string, o Options) ([]*Trace, error) {
 	var traces []*Trace
-	for trace, err := range newXESReader(strings.NewReader(doc), o).Traces() {
+	for trace, err := range openXES(strings.NewReader(doc), o) {
 		if err != nil {
 			return traces, err
 		}
@@ -51,7 +65,7 @@ func TestXESReaderParsesNamespacesEntitiesAndTypedAndNestedAttributes(t *testing
 </x:log>
 <!-- end -->
 `
-	r := newXESReader(strings.NewReader(doc), Options{})
+	r := newXESReader(i18n.NewReader(strings.NewReader(doc)), Options{})
 	var got []*Trace
 	for trace, err := range r.Traces() {
 		if err != nil {

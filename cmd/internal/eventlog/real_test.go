@@ -66,7 +66,7 @@ func TestSampleLogsAreReadWithExpectedCaseEventActivityAndHandoverCounts(t *test
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			cases, events, activities, chains := 0, 0, map[string]bool{}, map[string]counts{}
-			for trace, err := range newXESReader(sharedLog(t, c.file), Options{}).Traces() {
+			for trace, err := range openXES(sharedLog(t, c.file), Options{}) {
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -98,7 +98,7 @@ func TestSampleLogsAreReadWithExpectedCaseEventActivityAndHandoverCounts(t *test
 
 func TestSampleLogIsReadWithStartDateEndDateAndDeadlineAttributesOfCases(t *testing.T) {
 	ended, weeks := 0, map[int]int{}
-	for trace, err := range newXESReader(sharedLog(t, "wabo_receipt.xes.gz"), Options{}).Traces() {
+	for trace, err := range openXES(sharedLog(t, "wabo_receipt.xes.gz"), Options{}) {
 		if err != nil {
 			t.Fatal(err)
 		}

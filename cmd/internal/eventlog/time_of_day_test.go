@@ -1,6 +1,9 @@
 package eventlog
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestDateParserAcceptsTwelveHourTimesAndTimeWrittenBeforeDate(t *testing.T) {
 	for text, want := range map[string]string{
@@ -18,8 +21,9 @@ func TestDateParserAcceptsTwelveHourTimesAndTimeWrittenBeforeDate(t *testing.T) 
 
 func TestCSVSeparatorDeclaredInSepLineIsDetectedWithAnyLineEnding(t *testing.T) {
 	for _, end := range []string{"\n", "\r\n", "\r"} {
-		if comma, n := declaredSeparator([]byte("sep=;" + end + "a;b" + end)); comma != ';' || n != len("sep=;"+end) {
-			t.Errorf("%q: %q, %d bytes", end, comma, n)
+		traces, _, err := openAll(strings.NewReader("sep=;"+end+"id;a,b,id"+end+"1;x,y,z"+end), "log.csv", Options{Case: "id"})
+		if err != nil || traces[0].ID() != "1" || traces[0].Events[0].Line != 3 {
+			t.Errorf("%q: %v, %v; want case 1 in line 3", end, traces, err)
 		}
 	}
 }

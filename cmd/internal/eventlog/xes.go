@@ -3,33 +3,32 @@ package eventlog
 import (
 	"io"
 	"iter"
+	"slices"
 )
 
 // xesReader is the [Log] for XES, the XML format for event logs. It streams the file and holds only one case in memory,
 // so its traces can be read only once.
 type xesReader struct {
-	in           io.Reader
-	decompressed bool // Open has already passed the input through decompress
-	o            Options
-	tags         *tagReader
-	trace        Trace
-	traceAttrs   []Attribute // the attributes of the current case
-	eventAttrs   []Attribute // the attributes of all events of the current case
-	spans        []span      // each event's range in eventAttrs
-	size         int         // the bytes counted towards Limits.Trace for the current case
-	names        interner
-	keys         *keySet
-	orphans      int
-	index        int
+	o          Options
+	tags       *tagReader
+	trace      Trace
+	traceAttrs []Attribute // the attributes of the current case
+	eventAttrs []Attribute // the attributes of all events of the current case
+	spans      []span      // each event's range in eventAttrs
+	size       int         // the bytes counted towards Limits.Trace for the current case
+	names      interner
+	keys       *keySet
+	orphans    int
+	index      int
 }
 
 // span is a half-open range of indexes.
 type span struct{ from, to int }
 
-// newXESReader returns a reader for a plain or gzipped XES file. The caller remains responsible for closing r.
+// newXESReader returns a reader for the decoded text of an XES file. The caller remains responsible for closing r.
 func newXESReader(r io.Reader, o Options) *xesReader {
 	o.Limits = o.Limits.withDefaults()
-	return &xesReader{in: r, o: o, names: interner{}, keys: newKeySet(o.Only)}
+	return &xesReader{tags: newTagReader(r, o.Limits), o: o, names: interner{}, keys: newKeySet(o.Only)}
 }
 
 // Orphans implements [Log]. It returns how many events were skipped so far because they are outside any <trace>
@@ -66,23 +65,8 @@ func (r *xesReader) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
-// start sets up r.tags, decompressing the input if necessary, and reads the start tag of the root element. It returns
-// an error if the root is not <log>.
+// start reads the start tag of the root element. It returns an error if the root is not <log>.
 func (r *xesReader) start() error {
-	if !r.decompressed {
-		in, err := decompress(r.in, r.o.Limits)
-		if err != nil {
-			return err
-		}
-		r.in = in
-	}
-
-	tags, err := newTagReader(r.in, r.o.Limits)
-	if err != nil {
-		return err
-	}
-	r.tags = tags
-
 	kind, err := r.tags.next()
 	if err != nil {
 		return err
@@ -112,6 +96,8 @@ func (r *xesReader) next() (bool, error) {
 			return true, nil
 		case r.tags.name() == "event":
 			r.orphans++
+		case slices.Contains([]string{"object-types", "event-types", "objects", "events"}, r.tags.name()):
+			return false, newError("this is OCEL in XML; of OCEL 2.0, only the JSON form is supported")
 		}
 		// Skip everything that is not a <trace>, including stray events. The default attribute values that <global>
 		// elements declare are deliberately ignored.

@@ -30,26 +30,18 @@ const (
 	tokenClose                  // </name>, and the second half of <name …/>
 )
 
-// newTagReader returns a reader for the tags of a UTF-8 XML file. It skips a byte order mark. It returns an error if
-// the file is recognisably something else, such as a zip archive or UTF-16 text.
-func newTagReader(r io.Reader, limits Limits) (*tagReader, error) {
-	buffered := bufio.NewReader(r)
-	skipByteOrderMark(buffered)
-	head, _ := buffered.Peek(4) // a later read returns any error
-	if problem := checkMagic(head); problem != nil {
-		return nil, problem.at(1, 1)
-	}
-
-	in := &tokenLimiter{Reader: buffered, limit: limits.Token}
+// newTagReader returns a reader for the tags of an XML file that has been decoded to UTF-8.
+func newTagReader(r io.Reader, limits Limits) *tagReader {
+	in := &tokenLimiter{Reader: bufio.NewReader(r), limit: limits.Token}
 	decoder := xml.NewDecoder(in)
-	decoder.CharsetReader = acceptASCII
-	return &tagReader{in: in, decoder: decoder, maxDepth: limits.Depth}, nil
+	decoder.CharsetReader = acceptDecoded
+	return &tagReader{in: in, decoder: decoder, maxDepth: limits.Depth}
 }
 
-// acceptASCII is the CharsetReader of the XML decoder, which calls it when a file declares an encoding other than
-// UTF-8. It accepts only US-ASCII, which needs no conversion.
-func acceptASCII(encoding string, in io.Reader) (io.Reader, error) {
-	if !strings.EqualFold(encoding, "us-ascii") {
+// acceptDecoded is the CharsetReader of the XML decoder, which calls it when a file declares an encoding other than
+// UTF-8. It accepts US-ASCII, which needs no conversion, and UTF-16, which has been converted.
+func acceptDecoded(encoding string, in io.Reader) (io.Reader, error) {
+	if !strings.EqualFold(encoding, "us-ascii") && !strings.EqualFold(encoding, "utf-16") {
 		return nil, newError("the encoding %q is not supported: convert the file to UTF-8", clip(encoding))
 	}
 	return in, nil
@@ -153,13 +145,10 @@ func (r *tagReader) locate(err *Error) error { return err.at(r.line, r.col) }
 
 // decodingError converts an error from the XML decoder, or from the readers that feed it, to an [*Error].
 func decodingError(err error) *Error {
-	if own, ok := errors.AsType[*Error](err); ok {
-		return own
-	}
 	if syntax, ok := errors.AsType[*xml.SyntaxError](err); ok {
 		return newError("invalid XML: %s", clip(syntax.Msg))
 	}
-	return errRead(err)
+	return logError(err)
 }
 
 // clip truncates text to 60 bytes, so that untrusted input cannot make an error message very long.

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf8"
 
 	ics "github.com/arran4/golang-ical"
 
@@ -26,6 +25,7 @@ import (
 const (
 	maxBytes    = 2 << 20
 	maxLine     = 2 << 10 // the library needs memory in proportion to the square of a line's length
+	maxDepth    = 16      // of nested components
 	maxHolidays = 1000    // as many as a calendar file can list
 	maxDays     = 366     // of one holiday
 	maxYears    = 100     // from the first holiday to the last
@@ -42,7 +42,8 @@ type File struct {
 	// Years lists, in order, the years that the file is about: those in which a holiday that does not repeat begins.
 	// A file that has only yearly holidays is about the calendar's first two years.
 	Years   []int
-	LeftOut []LeftOut // in the order of the file
+	Taken   []i18n.Text // describes each event that closes the office, in the order of the file
+	LeftOut []LeftOut   // in the order of the file
 
 	single     []calendar.Date // the days closed by the holidays that do not repeat, sorted
 	hasEarlier bool            // whether such a holiday was left out because it is before the calendar's first year
@@ -98,7 +99,7 @@ type LeftOut struct {
 	Title  string
 	Reason i18n.Text
 
-	lastYear int // the last year in which the event may fall
+	lastYear int // the last year in which the event may change the working days, or 0
 }
 
 // holiday is an all-day event.
@@ -118,8 +119,9 @@ type holiday struct {
 // first is the calendar's first year. If it is 0, the calendar starts with the first holiday that does not repeat, or
 // else in thisYear. A yearly holiday is listed from then until eight years after the last of [File.Years].
 //
-// Events that have a time of day, repeat in another way, are cancelled, or begin before the year first are left out.
-// So the result may have no closures. Read returns an error if text is malformed, incomplete or too large.
+// Events that are no days off, have a time of day, repeat in another way, are cancelled, or begin before the year first
+// are left out. So the result may have no closures.
+// Read returns an error if text is malformed, incomplete or too large.
 func Read(text []byte, first, thisYear int) (*File, error) {
 	events, err := parse(text)
 	if err != nil {
@@ -172,6 +174,9 @@ func (f *File) sortOut(events []*ics.VEvent, first int) (holidays []holiday, err
 		}
 
 		switch {
+		case reason == reasonObservance:
+			f.LeftOut = append(f.LeftOut, LeftOut{Date: h.start, Title: h.title, Reason: reason})
+			continue
 		case !reason.IsZero():
 			lastYear := (h.start + calendar.Date(h.days-1)).Year()
 			if repeats(event) {
@@ -189,6 +194,11 @@ func (f *File) sortOut(events []*ics.VEvent, first int) (holidays []holiday, err
 			f.Years = append(f.Years, h.start.Year())
 		}
 		holidays = append(holidays, h)
+		taken := i18n.T("took “%s”: %d {day|days} from %s", h.title, h.days, h.start)
+		if h.yearly != nil {
+			taken = i18n.T("%v, repeating yearly", taken)
+		}
+		f.Taken = append(f.Taken, taken)
 	}
 
 	slices.Sort(f.Years)
@@ -249,7 +259,12 @@ func parse(text []byte) ([]*ics.VEvent, error) {
 		return nil, i18n.NewError("it is larger than %d MB; export only the holidays", maxBytes>>20)
 	}
 
-	text = bytes.TrimSpace(bytes.TrimPrefix(text, []byte("\ufeff")))
+	// Unfold the lines first, because a publisher may fold one in the middle of a character.
+	text, err := i18n.Decode([]byte(unfolder.Replace(string(text))))
+	if err != nil {
+		return nil, err
+	}
+	text = bytes.TrimSpace([]byte(i18n.Normalise(string(text))))
 	upper := bytes.ToUpper(text)
 	switch {
 	case !bytes.HasPrefix(upper, []byte("BEGIN:VCALENDAR")):
@@ -258,7 +273,7 @@ func parse(text []byte) ([]*ics.VEvent, error) {
 		return nil, i18n.NewError("it does not end with END:VCALENDAR, so it may be incomplete; download it again")
 	}
 
-	parsed, err := ics.ParseCalendarWithOptions(bytes.NewReader(text), ics.WithPropertyParser(parseLine))
+	parsed, err := ics.ParseCalendarWithOptions(bytes.NewReader(text), ics.WithPropertyParser(new(lineParser).parse))
 	if malformed, ok := errors.AsType[*ics.MalformedError](err); ok {
 		return nil, i18n.NewError("it is not valid iCalendar text in UTF-8 near line %d; correct it, or download it again", malformed.Line)
 	}
@@ -268,17 +283,27 @@ func parse(text []byte) ([]*ics.VEvent, error) {
 	return parsed.Events(), nil
 }
 
-// usedLine matches the start of a line that Read needs.
-var usedLine = regexp.MustCompile(
-	`^(?i:BEGIN|END|SUMMARY|DTSTART|DTEND|DURATION|STATUS|RRULE|RDATE|EXDATE|UID|RECURRENCE-ID)\b`)
+var (
+	unfolder = strings.NewReplacer("\r\n ", "", "\r\n\t", "", "\n ", "", "\n\t", "")
+	// usedLine matches the start of a line that Read needs, and labelLine captures a line that may classify an event.
+	usedLine = regexp.MustCompile(
+		`^(?i:BEGIN|END|SUMMARY|DTSTART|DTEND|DURATION|STATUS|RRULE|RDATE|EXDATE|UID|RECURRENCE-ID|` + allDayFlag + `)\b`)
+	labelLine = regexp.MustCompile(`^(?i:DESCRIPTION|CATEGORIES)\b[^:]*:(.{0,200})`)
+)
 
-// parseLine parses one unfolded line. It skips those that Read does not need, such as descriptions, because published
-// files often have small faults in them.
-func parseLine(line ics.ContentLine) (*ics.BaseProperty, error) {
+// lineParser parses the unfolded lines of a file.
+type lineParser struct{ depth int }
+
+// parse skips the lines that Read does not need, because published files often have small faults in them. For the same
+// reason it does not check a description, which it returns as one of the event's categories.
+func (p *lineParser) parse(line ics.ContentLine) (*ics.BaseProperty, error) {
+	if label := labelLine.FindStringSubmatch(string(line)); label != nil {
+		return &ics.BaseProperty{IANAToken: string(ics.PropertyCategories), Value: label[1]}, nil
+	}
 	if !usedLine.MatchString(string(line)) {
 		return nil, ics.ErrPropertySkipped
 	}
-	if len(line) > maxLine || !utf8.ValidString(string(line)) {
+	if len(line) > maxLine || p.depth > maxDepth {
 		return nil, ics.ErrParse
 	}
 
@@ -295,6 +320,12 @@ func parseLine(line ics.ContentLine) (*ics.BaseProperty, error) {
 	if property.IANAToken != string(ics.PropertySummary) {
 		property.Value = strings.ToUpper(strings.TrimSpace(property.Value))
 	}
+	switch property.IANAToken {
+	case "BEGIN":
+		p.depth++
+	case "END":
+		p.depth--
+	}
 	return property, nil
 }
 
@@ -309,8 +340,7 @@ func valueOf(event *ics.VEvent, name ics.ComponentProperty) string {
 func listedDates(event *ics.VEvent, name ics.ComponentProperty) (dates []calendar.Date) {
 	for _, property := range event.GetProperties(name) {
 		for value := range strings.SplitSeq(property.Value, ",") {
-			text, _, _ := strings.Cut(value, "T")
-			if date, ok := parseDate(text); ok {
+			if date, ok := parseDay(value); ok {
 				dates = append(dates, date)
 			}
 		}
@@ -324,8 +354,12 @@ func repeats(event *ics.VEvent) bool {
 
 // holidayOf returns the holiday that event describes, and the reason for leaving the event out, if there is one.
 func holidayOf(event *ics.VEvent) (h holiday, reason i18n.Text, err error) {
-	startText, _, hasTime := strings.Cut(valueOf(event, ics.ComponentPropertyDtStart), "T")
-	start, ok := parseDate(startText)
+	startText := valueOf(event, ics.ComponentPropertyDtStart)
+	hasTime := !isAllDay(event)
+	if hasTime {
+		startText, _, _ = strings.Cut(startText, "T")
+	}
+	start, ok := parseDay(startText)
 	h = holiday{title: titleOf(event), start: start, days: 1}
 
 	rules := event.GetProperties(ics.ComponentPropertyRrule)
@@ -340,6 +374,10 @@ func holidayOf(event *ics.VEvent) (h holiday, reason i18n.Text, err error) {
 		return h, reason, i18n.NewError("DTSTART is missing or is not a date; write it like 20260304")
 	case valueOf(event, ics.ComponentPropertyStatus) == string(ics.ObjectStatusCancelled):
 		return h, i18n.T("it is cancelled"), nil
+	case isWorkingDay(event, start):
+		return h, i18n.T("it is a working day, not a day off; add it under worked, with the day for which it is exchanged"), nil
+	case hasLabel(event, observanceLabel) && !hasLabel(event, dayOffLabel):
+		return h, reasonObservance, nil
 	case repeats(event) && h.yearly == nil:
 		return h, i18n.T("it repeats, but not simply once a year; add each of its dates under closures"), nil
 	case hasTime:
@@ -360,7 +398,7 @@ var wholeDays = regexp.MustCompile(`^\+?P(\d{1,4})([DW])$`)
 // result is false if the end cannot be read.
 func lengthOf(event *ics.VEvent, start calendar.Date) (int, bool) {
 	if text := valueOf(event, ics.ComponentPropertyDtEnd); text != "" {
-		end, ok := parseDate(text)
+		end, ok := parseDay(text)
 		return int(end - start), ok
 	}
 
@@ -375,9 +413,11 @@ func lengthOf(event *ics.VEvent, start calendar.Date) (int, bool) {
 	return n, true
 }
 
-func parseDate(text string) (calendar.Date, bool) {
-	t, err := time.Parse("20060102", text)
-	return calendar.DateOf(t.Date()), err == nil
+// parseDay returns the day that a date or a time stands for. Outlook writes a day as its local midnight in UTC, so a
+// time stands for the day that begins nearest to it: 20260303T170000Z is 4 March in Viet Nam.
+func parseDay(text string) (calendar.Date, bool) {
+	t, err := time.Parse("20060102T150405"[:min(max(len(text), 8), 15)], strings.TrimSuffix(text, "Z"))
+	return calendar.DateOf(t.Round(24 * time.Hour).Date()), err == nil
 }
 
 // titleOf returns the event's name as one line of visible text, which a calendar file accepts as a title.

@@ -44,6 +44,19 @@ var readable = []struct{ name, text, want string }{
 	{"twice", published(day + "\nRRULE:FREQ=YEARLY;COUNT=2"), "2026-03-04 A; 2027-03-04 A; [2026 2027]"},
 	{"more dates", published(day + "\nRDATE;VALUE=DATE:20270304"), "without 2026-03-04 A; []"},
 	{"cancelled", published(day + "\nSTATUS:CANCELLED"), "without 2026-03-04 A; []"},
+	{"an observance", published(day + "\nDESCRIPTION:Observance\\nTo hide observances\\, go to Settings"), "without 2026-03-04 A; []"},
+	{"an observance by category", published(day + "\nCATEGORIES:Ngày lễ kỷ niệm"), "without 2026-03-04 A; []"},
+	{"a holiday in observance of", published(day + "\nDESCRIPTION:National holiday - a day of observance"), "2026-03-04 A; [2026]"},
+	{"a working Saturday", published("DTSTART:20260307\nSUMMARY:A\nDESCRIPTION:Working Day on Weekend"), "without 2026-03-07 A; []"},
+	{"a working Saturday by title", published("DTSTART:20260307\nSUMMARY:Làm bù"), "without 2026-03-07 Làm bù; []"},
+	{"the day off for it", published("DTSTART:20260306\nSUMMARY:Hoán đổi (làm bù 7/3)"), "2026-03-06 Hoán đổi (làm bù 7/3); [2026]"},
+	{"Outlook's midnights", published("DTSTART;TZID=X:20260304T000000\nDTEND;TZID=X:20260305T000000\nSUMMARY:A"), "2026-03-04 A; [2026]"},
+	{
+		"Outlook's mark, in UTC",
+		published("DTSTART:20260303T170000Z\nDTEND:20260304T170000Z\nSUMMARY:A\nX-MICROSOFT-CDO-ALLDAYEVENT:TRUE"),
+		"2026-03-04 A; [2026]",
+	},
+	{"a fold within a letter", published("DTSTART:20260304\nSUMMARY:T\xe1\n \xba\xbft"), "2026-03-04 Tết; [2026]"},
 	{"too early", published("DTSTART:20251225\nSUMMARY:B", day), "2026-03-04 A; without 2025-12-25 B; [2026]"},
 }
 
@@ -81,6 +94,9 @@ func TestYearlyHolidayFollowsItsRuleAndExceptionsUntilEightYearsAfterFileEnds(t 
 		{"20000229", "", "2028-02-29 2032-02-29"},
 		{"20330430", "", "2033-04-30 2034-04-30"},
 		{"19800430", ";UNTIL=20270430T000000Z", "2026-04-30 2027-04-30"},
+		{"19800430", ";UNTIL=20270429T170000Z", "2026-04-30 2027-04-30"}, // midnight in Viet Nam
+		{"19800430", ";UNTIL=20270429T165959Z", "2026-04-30"},
+		{"19800430", ";UNTIL=20270430T235959Z", "2026-04-30 2027-04-30"},
 		{"20250430", ";COUNT=3", "2026-04-30 2027-04-30"},
 		{"19810430", ";INTERVAL=5", "2026-04-30 2031-04-30"},
 		{"20260430", ";COUNT=2;BYMONTH=4;BYMONTHDAY=30\nDTEND:20260502", "2026-04-30 2026-05-01 2027-04-30 2027-05-01"},
@@ -138,11 +154,13 @@ func TestYearThatHasOnlyYearlyHolidaysIsPartialIfFileEndsBeforeIt(t *testing.T) 
 // begins before that year.
 func TestLeftOutEventConcernsEveryYearInWhichItMayFall(t *testing.T) {
 	for event, want := range map[string]string{
-		"DTSTART:20270305T140000":              "[2027]",
-		"DTSTART:20270305\nSTATUS:CANCELLED":   "[2027]",
-		"DTSTART:20270305\nRRULE:FREQ=MONTHLY": "[2027 2028]",
-		"DTSTART:20251231\nDTEND:20260103":     "[2026]",
-		"DTSTART:20251231":                     "[]",
+		"DTSTART:20270305T140000":                 "[2027]",
+		"DTSTART:20270305\nSTATUS:CANCELLED":      "[2027]",
+		"DTSTART:20270305\nRRULE:FREQ=MONTHLY":    "[2027 2028]",
+		"DTSTART:20251231\nDTEND:20260103":        "[2026]",
+		"DTSTART:20270305\nCATEGORIES:Observance": "[]",
+		"DTSTART:20270306\nSUMMARY:Làm bù":        "[2027]",
+		"DTSTART:20251231":                        "[]",
 	} {
 		file, err := Read([]byte(published(day, event)), 2026, 2026)
 		if err != nil {
@@ -189,7 +207,7 @@ func TestReadRefusesBadAndHugeFiles(t *testing.T) {
 		{"cut off", strings.TrimSuffix(published(day), "END:VCALENDAR\r\n"), "may be incomplete"},
 		{"an event without its end", published(day + "\nBEGIN:VEVENT\n" + day), "not valid"},
 		{"an event without its beginning", published(day + "\nEND:VEVENT\n" + day), "near line 7"},
-		{"Latin-1", published(day + "\xe9"), "near line 5"},
+		{"Latin-1", published(day + "\xe9"), "line 5: the text is not in UTF-8"},
 		{"a long line", published(day + "\nDTEND" + strings.Repeat(";A=b", 100_000) + ":20260305"), "near line 6"},
 		{"deep nesting", published(strings.Repeat("BEGIN:X\n", 100_000)), "not valid"},
 		{"no start", published("SUMMARY:A"), "“A”: DTSTART"},

@@ -69,8 +69,11 @@ func parseYearly(text string, start calendar.Date) (yearlyRule, bool) {
 	hasValidEnd := true
 	if count := number("COUNT"); count > 0 {
 		rule.until = calendar.DateOf(year+(count-1)*rule.interval, time.December, 31)
-	} else if until, _, _ := strings.Cut(parts["UNTIL"], "T"); until != "" {
-		rule.until, hasValidEnd = parseDate(until)
+	} else if until := parts["UNTIL"]; until != "" {
+		rule.until, hasValidEnd = parseDay(until)
+		if strings.HasSuffix(strings.TrimSuffix(until, "Z"), "5959") { // the last second before that day
+			rule.until--
+		}
 	}
 
 	// Without BYMONTH, a day or a weekday would refer to every month, or to the whole year.

@@ -14,6 +14,8 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/transform"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/domain/organisation"
@@ -46,33 +48,50 @@ type reader struct {
 func parseYAML(file string, b []byte) (*reader, *node) {
 	keyEstimate := bytes.Count(b, []byte(":"))
 	r := &reader{file: file, positions: make(Positions, keyEstimate)}
+	parsed := r.parse(b)
+	if parsed == nil {
+		return r, nil
+	}
+	return r, r.buildDocument(parsed)
+}
+
+// ParseYAML returns the syntax tree of a YAML file that has a schema of its own, such as a server's settings. It
+// applies the same limits as to a procedure. It leaves duplicate keys to the caller. Any error is an [*Error].
+func ParseYAML(file string, b []byte) (*ast.File, error) {
+	r := &reader{file: file}
+	parsed := r.parse(b)
+	return parsed, r.diagnostics.Err()
+}
+
+// parse checks the size and encoding of b, and runs the YAML parser. If it records an error, it returns nil.
+func (r *reader) parse(b []byte) *ast.File {
 	if bytes.HasPrefix(bytes.TrimLeft(b, "\ufeff \r\n"), []byte("BEGIN:VCALENDAR")) {
 		r.addErrorAt(Position{1, 1}, "C00 icalendar", "")
-		return r, nil
+		return nil
 	}
 	if len(b) > maxBytes {
 		size := strconv.Itoa(len(b)>>10) + " KB"
 		r.addErrorAt(Position{1, 1}, "C04", "", size, i18n.T("a file of at most 256 KB").String())
-		return r, nil
+		return nil
 	}
 
 	text, ok := r.checkEncoding(b)
 	if !ok {
-		return r, nil
+		return nil
 	}
 	r.lines = strings.Split(text, "\n")
 
 	tokens := rejoinColons(lexer.Tokenize(text))
 	if !r.checkBounds(tokens) {
-		return r, nil
+		return nil
 	}
 
 	parsed, err := parseTokens(tokens)
 	if err != nil {
 		r.reportSyntax(err)
-		return r, nil
+		return nil
 	}
-	return r, r.buildDocument(parsed)
+	return parsed
 }
 
 // rejoinColons corrects a fault of the YAML library. In a list inside braces, as in {within: [1 day cut-off 22:00]},
@@ -141,8 +160,8 @@ var errUnreadable = errors.New("unreadable")
 // checkEncoding returns the contents of the file b, normalised by [i18n.Normalise]. It records an error and returns
 // false if b is not valid UTF-8 or contains a forbidden control character.
 func (r *reader) checkEncoding(b []byte) (string, bool) {
-	if !utf8.Valid(b) {
-		r.addErrorAt(positionAfter(validUTF8Prefix(b)), "C38 encoding", "").Hint = hintEncoding
+	if valid, _, err := transform.Bytes(encoding.UTF8Validator, b); err != nil {
+		r.addErrorAt(positionAfter(string(valid)), "C38 encoding", "").Hint = hintEncoding
 		return "", false
 	}
 
@@ -152,19 +171,6 @@ func (r *reader) checkEncoding(b []byte) (string, bool) {
 		return "", false
 	}
 	return text, true
-}
-
-// validUTF8Prefix returns the longest prefix of b that is valid UTF-8.
-func validUTF8Prefix(b []byte) string {
-	end := 0
-	for end < len(b) {
-		c, size := utf8.DecodeRune(b[end:])
-		if c == utf8.RuneError && size == 1 {
-			break
-		}
-		end += size
-	}
-	return string(b[:end])
 }
 
 // isForbiddenControl reports whether c is an ASCII control character other than a line feed or a tab.

@@ -214,10 +214,14 @@ const maxStaff = 500
 func (s *setup) askStaff() {
 	in := s.Ask("pasted", "long", s.Tr("Paste from a spreadsheet"), "")
 	in.WithHint(s.Tr("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
-	in.Values = nil // clear the text area, because its rows move into the table
+	pasted, skipped, err := parseStaff(s.Posted.Get("pasted"))
+	if err != nil {
+		in.Refuse("%s", ui.Sentence(i18n.ErrorText(err).In(s.Language)))
+	} else {
+		in.Values = nil // clear the text area, because its rows move into the table
+	}
 
 	rows := s.keptRows()
-	pasted, skipped := parseStaff(s.Posted.Get("pasted"))
 	// Two identical rows in one paste may be two people with the same name, so tell the user that only one was added.
 	// Silently skip a row that is already in the table, so that the user can paste an extended sheet again.
 	var repeated []string

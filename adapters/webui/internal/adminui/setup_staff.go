@@ -2,7 +2,6 @@ package adminui
 
 import (
 	"cmp"
-	"encoding/csv"
 	"fmt"
 	"regexp"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/language"
 
+	"github.com/motcua/motcua/adapters/officefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -42,7 +42,6 @@ var (
 var (
 	serialNumber  = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)]?$`)
 	leadingNumber = regexp.MustCompile(`^(\d+|[IVX]+|[A-Z])[.)] +`)
-	ditto         = regexp.MustCompile(`(?i)^[-– ]*(nt|n/t|như trên|ditto|["”“〃]|'')[-–. ]*$`)
 	postSeparator = regexp.MustCompile(`(?i)[,;/]| [-–] | kiêm | và | and `)
 	personName    = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^[\pL\pM][\pL\pM .'’-]+$`)
@@ -65,8 +64,11 @@ func isPersonName(name string) bool {
 // A heading row determines the columns. Without a heading, the columns are name, unit and job title. A row with only a
 // unit's title starts a section for that unit. An empty unit cell, as left by merged cells, means the same unit as
 // above. Empty rows and rows above the first heading are ignored.
-func parseStaff(pasted string) (rows []staffRow, skipped []string) {
-	table := splitTable(pasted)
+func parseStaff(pasted string) (rows []staffRow, skipped []string, err error) {
+	table, err := splitTable(pasted)
+	if err != nil {
+		return nil, nil, err
+	}
 	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
 	firstHeading := slices.IndexFunc(table, func(cells []string) bool { return columnsOf(cells) != nil })
 
@@ -106,16 +108,16 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 			above = row
 		}
 	}
-	return rows, skipped
+	return rows, skipped, nil
 }
 
 // fillFromAbove copies cells from the previous row of a staff list. It copies the unit if r.Unit is empty or a ditto
 // mark, and the job title if r.Post is a ditto mark.
 func (r *staffRow) fillFromAbove(above staffRow) {
-	if r.Unit == "" || ditto.MatchString(r.Unit) {
+	if r.Unit == "" || officefile.IsDitto(r.Unit) {
 		r.Unit = above.Unit
 	}
-	if ditto.MatchString(r.Post) {
+	if officefile.IsDitto(r.Post) {
 		r.Post = above.Post
 	}
 }
@@ -131,26 +133,20 @@ func cleanCell(cell string) string {
 	return strings.TrimSpace(fmt.Sprintf("%.*s", maxCellLength, text))
 }
 
-// splitTable splits pasted text into rows of cleaned cells. The separator is a tab if the text contains any, or else a
-// semicolon if it contains any, or else a comma.
-func splitTable(pasted string) [][]string {
-	reader := csv.NewReader(strings.NewReader(strings.ToValidUTF8(pasted, "")))
-	reader.FieldsPerRecord = -1
-	reader.LazyQuotes = true
-	switch {
-	case strings.Contains(pasted, "\t"):
-		reader.Comma = '\t'
-	case strings.Contains(pasted, ";"):
-		reader.Comma = ';'
+// splitTable splits pasted text into rows of cleaned cells.
+func splitTable(pasted string) (table [][]string, err error) {
+	isHeading := func(cells []string) bool { return columnsOf(cells) != nil }
+	book, err := officefile.Read([]byte(pasted), officefile.Layout{IsHeading: isHeading})
+	if err != nil || len(book.Sheets) == 0 {
+		return nil, err
 	}
-
-	table, _ := reader.ReadAll() // cannot fail with these settings
-	for _, cells := range table {
-		for i, cell := range cells {
-			cells[i] = cleanCell(cell)
+	for _, row := range book.Sheets[0].Rows {
+		for i, cell := range row.Cells {
+			row.Cells[i] = cleanCell(cell)
 		}
+		table = append(table, row.Cells)
 	}
-	return table
+	return table, nil
 }
 
 // wordsAmong returns the cells that are neither empty nor just a serial number such as "3." or "IV".

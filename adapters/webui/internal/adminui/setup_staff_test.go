@@ -31,18 +31,33 @@ var pastedStaff = []struct{ name, pasted, want, skipped string }{
 	},
 	{"a unit is no heading", "Lê Thu Hà\tPhòng\tCán bộ\nĐỗ Thị My\tOffice\tOfficer", "Lê Thu Hà|Phòng|Cán bộ|; Đỗ Thị My|Office|Officer|", ""},
 	{"ditto marks", "Lê Thu Hà\tMột cửa\tChuyên viên\nĐỗ Thị My\tnt\t-nt-", "Lê Thu Hà|Một cửa|Chuyên viên|; Đỗ Thị My|Một cửa|Chuyên viên|", ""},
+	{
+		"quotation marks as ditto marks", "Lê Thu Hà\tMột cửa\nĐỗ Thị My\t\"\nVũ Anh\tVăn phòng\nHồ Cúc\t\"\n",
+		"Lê Thu Hà|Một cửa||; Đỗ Thị My|Một cửa||; Vũ Anh|Văn phòng||; Hồ Cúc|Văn phòng||", "",
+	},
 	{"in English", "Department\tName\tJob title\nDesk\tAnn O'Neil\tHead", "Ann O'Neil|Desk|Head|", ""},
 }
 
 func TestPastedStaffSpreadsheetIsParsedIntoNameUnitJobTitleAndEmail(t *testing.T) {
 	for _, c := range pastedStaff {
-		rows, skipped := parseStaff(c.pasted)
+		rows, skipped, err := parseStaff(c.pasted)
+		if err != nil {
+			t.Errorf("%s: %v", c.name, err)
+		}
 		var got []string
 		for _, r := range rows {
 			got = append(got, r.Name+"|"+r.Unit+"|"+r.Post+"|"+r.Email)
 		}
 		if diff := cmp.Diff([]string{c.want, c.skipped}, []string{strings.Join(got, "; "), strings.Join(skipped, "; ")}); diff != "" {
 			t.Errorf("%s: rows and skipped lines of parseStaff (-want +got):\n%s", c.name, diff)
+		}
+	}
+}
+
+func TestPastedStaffThatLostLettersIsRefused(t *testing.T) {
+	for _, pasted := range []string{"Nguy?n V?n An\tM?t c?a", "L\xea Thu H\xe0"} {
+		if rows, _, err := parseStaff(pasted); err == nil || !strings.Contains(err.Error(), "CSV UTF-8") {
+			t.Errorf("%q gives %v, %v", pasted, rows, err)
 		}
 	}
 }
@@ -82,7 +97,7 @@ func FuzzParseStaff(f *testing.F) {
 		f.Add(c.pasted)
 	}
 	f.Fuzz(func(t *testing.T, pasted string) {
-		rows, _ := parseStaff(pasted)
+		rows, _, _ := parseStaff(pasted)
 		for _, r := range rows {
 			if !isPersonName(r.Name) || cleanCell(r.Unit) != r.Unit {
 				t.Errorf("%q does not survive the form", r)

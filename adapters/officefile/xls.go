@@ -6,32 +6,28 @@ import (
 	"io"
 	"math"
 	"strconv"
+	"strings"
 	"unicode/utf16"
 
 	"github.com/richardlehane/mscfb"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ReadXLS extracts the cell text from an Excel 97-2003 binary workbook (BIFF8, specified in [MS-XLS]). For a formula,
-// it uses the result saved in the file, and never evaluates formulas or runs macros. It returns an error if the file is
-// password-protected.
-func ReadXLS(content []byte) (*Book, error) {
+// readXLS extracts the cell text from an Excel 97-2003 binary workbook (BIFF8, specified in [MS-XLS]). For a formula,
+// it uses the result saved in the file, and never evaluates formulas or runs macros. It returns [ErrFormat] if the file
+// is password-protected.
+func readXLS(content []byte) (*Book, error) {
 	streams, err := mscfb.New(bytes.NewReader(content))
 	if err != nil {
 		return nil, ErrDamaged
 	}
 
 	for stream, err := streams.Next(); err == nil; stream, err = streams.Next() {
-		switch stream.Name {
-		case "Workbook":
+		if stream.Name == "Workbook" {
 			// Limit the stream to the file's size, because a malformed file can link its sectors in an endless cycle.
 			return readWorkbookStream(io.LimitReader(stream, int64(len(content))))
-		case "EncryptedPackage":
-			return nil, errLocked
 		}
 	}
-	return nil, i18n.NewError("the .xls file is too old or is not a spreadsheet; open it in Excel and save it as .xlsx")
+	return nil, ErrFormat // an old Word document, or a file with a password
 }
 
 // readWorkbookStream parses the stream named "Workbook" in an .xls file, which holds all the sheets and cells, and
@@ -54,17 +50,17 @@ func readWorkbookStream(stream io.Reader) (*Book, error) {
 	return w.book, nil
 }
 
-var errLocked = i18n.NewError("the file is password-protected; save it without a password")
-
 // Record types of the .xls file format (BIFF8). RK is the format's name for its compact 32-bit encoding of a number.
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000A
 	recPassword = 0x002F
+	recFont     = 0x0031
 	recContinue = 0x003C
 	recSheet    = 0x0085
 	recRKs      = 0x00BD
 	recRich     = 0x00D6
+	recFormat   = 0x00E0
 	recMerged   = 0x00E5
 	recTexts    = 0x00FC
 	recShared   = 0x00FD
@@ -78,10 +74,13 @@ const (
 
 // workbook holds the state for converting the records of an .xls file into a [Book].
 type workbook struct {
-	book   *Book
-	sheets map[int]Sheet // name and visibility of each sheet, keyed by its offset in the stream
-	shared []string
-	depth  int // number of open substreams; a chart's substream is nested in its sheet's
+	book    *Book
+	sheets  map[int]Sheet // name and visibility of each sheet, keyed by its offset in the stream
+	shared  []richText
+	fonts   []font
+	formats []int // for each cell format, its index in fonts
+	font    font  // of the latest cell
+	depth   int   // number of open substreams; a chart's substream is nested in its sheet's
 	// line and column locate the latest cell. They are kept because a formula's text result follows in a separate
 	// record.
 	line, column int
@@ -112,6 +111,9 @@ func (w *workbook) read(stream []byte) error {
 			if err := w.readRecord(id, &recordReader{parts: parts}); err != nil {
 				return err
 			}
+		}
+		if w.depth > maxDepth {
+			return ErrLarge
 		}
 		if err := w.book.checkSize(); err != nil {
 			return err
@@ -174,7 +176,7 @@ func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 func (w *workbook) readRecord(id int, record *recordReader) error {
 	switch id {
 	case recPassword: // the rest of the workbook is encrypted
-		return errLocked
+		return ErrFormat
 	case recSheet:
 		if len(w.sheets) == maxSheets {
 			return ErrLarge
@@ -183,7 +185,17 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 		isHidden := record.u16()&3 != 0 // 1 is hidden, and 2 is "very hidden"
 		nameLength := record.u8()
 		nameFlags := record.u8()
-		w.sheets[offset] = Sheet{Name: record.chars(nameLength, nameFlags), IsHidden: isHidden}
+		w.sheets[offset] = Sheet{Name: string(utf16.Decode(record.chars(nameLength, nameFlags))), IsHidden: isHidden}
+	case recFont:
+		record.skip(2) // the height
+		isStruck := record.u16()&8 != 0
+		record.skip(4) // the colour and the weight
+		w.fonts = append(w.fonts, font{isStruck: isStruck, isRaised: record.u16() == 1})
+		if len(w.fonts) == 4 { // the format never uses the index 4
+			w.fonts = append(w.fonts, font{})
+		}
+	case recFormat:
+		w.formats = append(w.formats, record.u16())
 	case recRow:
 		line := record.u16() + 1
 		record.skip(10) // to the row's flags
@@ -195,7 +207,7 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 			return err
 		}
 	case recString: // the text result of the preceding formula
-		if err := w.book.Put(w.line, w.column, record.text()); err != nil {
+		if err := w.book.put(w.line, w.column, w.shown(record.text())); err != nil {
 			return err
 		}
 	case recMerged:
@@ -220,7 +232,7 @@ func (w *workbook) readSharedTexts(record *recordReader) error {
 	for left := record.u32(); left > 0 && !record.short; left-- {
 		text := record.text()
 		w.shared = append(w.shared, text)
-		size += len(text) + stringOverhead
+		size += 2*len(text.units) + 8*len(text.runs) + 3*stringOverhead
 		if size > maxText {
 			return ErrLarge
 		}
@@ -228,17 +240,14 @@ func (w *workbook) readSharedTexts(record *recordReader) error {
 	return nil
 }
 
-// readMerged parses an .xls record that lists ranges of merged cells. It adds the ranges that span several rows to
-// w.book, and ignores the others.
+// readMerged parses an .xls record that lists ranges of merged cells. It adds them to w.book.
 func (w *workbook) readMerged(record *recordReader) {
 	for left := record.u16(); left > 0 && !record.short; left-- {
 		firstRow := record.u16()
 		lastRow := record.u16()
 		column := record.u16()
 		record.skip(2) // the last column
-		if lastRow > firstRow {
-			w.book.merge(MergedCell{Column: column, From: firstRow + 1, To: lastRow + 1})
-		}
+		w.book.merge(MergedCell{Column: column, From: firstRow + 1, To: lastRow + 1})
 	}
 }
 
@@ -251,15 +260,15 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	// left unread because they are too short for a value.
 	if id == recRKs {
 		for column := w.column; record.left() >= formatSize+4; column++ {
-			record.skip(formatSize)
-			if err := w.book.Put(w.line, column, formatRK(record.u32())); err != nil {
+			w.readFormat(record)
+			if err := w.book.put(w.line, column, w.font.apply(formatRK(record.u32()))); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 
-	record.skip(formatSize)
+	w.readFormat(record)
 	text := ""
 	switch id {
 	case recShared:
@@ -267,25 +276,61 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 		if index >= len(w.shared) {
 			return ErrDamaged
 		}
-		text = w.shared[index]
+		text = w.shown(w.shared[index])
 	case recLabel, recRich:
-		text = record.text()
+		text = w.shown(record.text())
 	case recNumber:
-		text = formatNumber(record.f64())
+		text = w.font.apply(formatNumber(record.f64()))
 	case recRK:
-		text = formatRK(record.u32())
+		text = w.font.apply(formatRK(record.u32()))
 	case recFormula:
 		// 0xFFFF in the top 16 bits means that the formula's result is not a number. A text result follows in a
 		// recString record. A boolean or error result leaves the cell empty.
 		if value := record.f64(); math.Float64bits(value)>>48 != 0xFFFF {
-			text = formatNumber(value)
+			text = w.font.apply(formatNumber(value))
 		}
 	}
 
 	if record.short {
 		return ErrDamaged
 	}
-	return w.book.Put(w.line, w.column, text)
+	return w.book.put(w.line, w.column, text)
+}
+
+// readFormat reads the index of a cell's format, and sets w.font to that format's font.
+func (w *workbook) readFormat(record *recordReader) {
+	w.font = font{}
+	if index := record.u16(); index < len(w.formats) {
+		w.font = w.fontAt(w.formats[index])
+	}
+}
+
+func (w *workbook) fontAt(index int) font {
+	if index >= len(w.fonts) {
+		return font{}
+	}
+	return w.fonts[index]
+}
+
+// richText is a string of an .xls file. It starts in its cell's font, which each of runs changes.
+type richText struct {
+	units []uint16 // UTF-16
+	runs  []fontRun
+}
+
+type fontRun struct{ start, font uint16 }
+
+// shown returns what text contributes to the latest cell.
+func (w *workbook) shown(text richText) string {
+	var shown strings.Builder
+	current, start := w.font, 0
+	for _, run := range text.runs {
+		if end := min(int(run.start), len(text.units)); end >= start {
+			shown.WriteString(current.apply(string(utf16.Decode(text.units[start:end]))))
+			current, start = w.fontAt(int(run.font)), end
+		}
+	}
+	return shown.String() + current.apply(string(utf16.Decode(text.units[start:])))
 }
 
 func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
@@ -352,17 +397,21 @@ func (p *recordReader) skip(n int) {
 }
 
 // text reads a string from an .xls record. The string begins with its length and a byte of flags. The flags say whether
-// formatting data (flag 8) or pronunciation data (flag 4) follows the characters. Such data is skipped.
-func (p *recordReader) text() string {
+// changes of font (flag 8) or pronunciation data (flag 4) follow the characters. The latter is skipped.
+func (p *recordReader) text() richText {
 	length, flags := p.u16(), p.u8()
-	trailer := 0
+	var runs, trailer int
 	if flags&8 != 0 {
-		trailer += 4 * p.u16()
+		runs = p.u16()
 	}
 	if flags&4 != 0 {
-		trailer += p.u32()
+		trailer = p.u32()
 	}
-	text := p.chars(length, flags)
+
+	text := richText{units: p.chars(length, flags)}
+	for ; runs > 0 && !p.short; runs-- {
+		text.runs = append(text.runs, fontRun{start: uint16(p.u16()), font: uint16(p.u16())})
+	}
 	p.skip(trailer)
 	return text
 }
@@ -372,7 +421,7 @@ func (p *recordReader) text() string {
 //
 // A long record is split into pieces. If the string continues in the next piece, that piece starts with a new flags
 // byte.
-func (p *recordReader) chars(length, flags int) string {
+func (p *recordReader) chars(length, flags int) []uint16 {
 	units := make([]uint16, 0, length)
 	for len(units) < length && !p.short {
 		if len(p.parts[0]) == 0 && len(p.parts) > 1 {
@@ -385,5 +434,5 @@ func (p *recordReader) chars(length, flags int) string {
 			units = append(units, uint16(p.u8()))
 		}
 	}
-	return string(utf16.Decode(units))
+	return units
 }

@@ -1,38 +1,27 @@
 package officefile
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
 
-// ReadPackage extracts the text of a Word document (.docx). Any other ZIP archive is passed to [ReadXLSX].
+// readDOCX extracts the text of a Word document, whose body is in the part mainPart.
 //
 // The document becomes one sheet. Each table row becomes a row of the sheet, and so does each paragraph outside a
 // table. Tracked changes are treated as accepted. A paragraph in a numbered list begins with its number, but bullets
 // are omitted.
-func ReadPackage(content []byte) (*Book, error) {
-	zipped, err := openArchive(content)
-	if err != nil {
-		return nil, err
-	}
-	root, err := zipped.relations("")
+func readDOCX(zipped *archive, mainPart string) (*Book, error) {
+	lists, err := readNumbering(zipped)
 	if err != nil {
 		return nil, err
 	}
 
-	// Both formats are ZIP archives. Word keeps the main content under "word/", and Excel under "xl/".
-	mainPart := root["officeDocument"]
-	if !strings.HasPrefix(strings.ToLower(mainPart), "word/") {
-		return ReadXLSX(content)
-	}
-
-	lists, err := readNumbering(zipped, mainPart)
-	if err != nil {
+	reader := &wordReader{book: &Book{}, lists: lists, styles: map[string]font{}}
+	if err := zipped.walkPart(stylesPart, reader.styleVisitor()); err != nil {
 		return nil, err
 	}
-
-	reader := &wordReader{book: &Book{}, lists: lists}
-	if err := zipped.walkPart(mainPart, reader.book.bounded(reader.visit)); err != nil {
+	if err := zipped.walkPart(mainPart, reader.visit); err != nil {
 		return nil, err
 	}
 	if !reader.whole { // the main part is missing or truncated, which walkPart does not report
@@ -43,6 +32,8 @@ func ReadPackage(content []byte) (*Book, error) {
 	}
 	return reader.book, nil
 }
+
+const stylesPart, numberingPart = "word/styles.xml", "word/numbering.xml"
 
 // wordReader holds the state for converting the XML of a Word document's body into a [Book].
 type wordReader struct {
@@ -59,6 +50,9 @@ type wordReader struct {
 
 	lists *numbering // the document's numbered and bulleted lists
 	item  listItem   // the list and level of the current paragraph
+
+	styles         map[string]font // by the style's id
+	paragraph, run font            // of the current paragraph's style, and of the current piece of text
 
 	depth   int          // number of open tables
 	rows    [][]wordCell // rows of the current table that are not yet written to book
@@ -79,12 +73,12 @@ type wordCell struct {
 
 // skippedElements lists the Word XML elements whose content is ignored. They hold either the state before a tracked
 // change, or a duplicate of text that appears elsewhere.
-var skippedElements = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprchange"}
+var skippedElements = []string{"fallback", "movefrom", "pprchange", "rprchange", "tcprchange", "trprchange"}
 
 // visit handles one XML token of a Word document's body. It collects the visible text, and writes each finished
 // paragraph or table to w.book. In Word's XML, <p> is a paragraph and <t> holds text.
 func (w *wordReader) visit(token *markup) error {
-	// Check the size here, because a paragraph or table is buffered until it ends, and the checks in Book.Put would
+	// Check the size here, because a paragraph or table is buffered until it ends, and the checks in Book.put would
 	// come too late.
 	if w.size > maxText || w.text.Len() > maxCell {
 		return ErrLarge
@@ -96,7 +90,7 @@ func (w *wordReader) visit(token *markup) error {
 	case token.isText():
 		// Ignore text outside <t>, such as a tracked deletion or a field code, because it is not visible text.
 		if w.inside {
-			n, _ := w.text.Write(token.Text())
+			n, _ := w.text.WriteString(w.run.apply(string(token.Text())))
 			w.size += n
 		}
 	case token.opens("t"), token.closes("t"):
@@ -104,24 +98,62 @@ func (w *wordReader) visit(token *markup) error {
 	case token.opens("br"), token.opens("cr"), token.opens("tab"): // each separates words
 		w.text.WriteByte(' ')
 	case token.opens("nobreakhyphen"): // Word stores this hyphen as an element, not as a character
-		w.text.WriteByte('-')
+		w.text.WriteString(w.run.apply("-"))
 	case token.closes("p"), token.opens("p") && token.empty:
 		if w.depth > 0 { // join the paragraphs of a table cell with spaces
 			w.text.WriteByte(' ')
 			return nil
 		}
 		w.line++
-		return w.book.Put(w.line, 0, w.take())
+		return w.book.put(w.line, 0, w.take())
 	case token.closes("body"):
 		w.whole = w.depth == 0 // a table that is still open has rows that were never written
 	case !token.empty && slices.ContainsFunc(skippedElements, token.opens):
 		w.skipped = string(token.name)
 		w.nested = 1
 	default:
+		w.visitFont(token)
 		w.visitList(token)
 		return w.visitTable(token)
 	}
 	return nil
+}
+
+// visitFont keeps w.run up to date. A run (<r>) is a piece of text in one font. It starts with the font of its
+// paragraph's style, which its own style and properties then override.
+func (w *wordReader) visitFont(token *markup) {
+	isOn := func() bool { return !slices.Contains([]string{"0", "false", "off"}, token.attr("val")) }
+	switch {
+	case token.opens("p"), token.opens("pstyle"):
+		w.paragraph = w.styles[token.attr("val")]
+	case token.opens("r"):
+		w.run = w.paragraph
+	case token.opens("rstyle"), token.opens("basedon"):
+		w.run = cmp.Or(w.styles[token.attr("val")], w.run)
+	case token.opens("strike"):
+		w.run.isStruck = isOn()
+	case token.opens("dstrike"):
+		w.run.isStruck = w.run.isStruck || isOn()
+	case token.opens("vanish"):
+		w.run.isHidden = isOn()
+	case token.opens("vertalign"):
+		w.run.isRaised = token.attr("val") == "superscript"
+	}
+}
+
+// styleVisitor returns a token callback that fills w.styles from the document's styles.xml.
+func (w *wordReader) styleVisitor() func(*markup) error {
+	var id string
+	return func(token *markup) error {
+		w.visitFont(token)
+		if token.opens("style") {
+			id, w.run = token.attr("styleid"), font{}
+		}
+		if token.closes("style") && w.run != (font{}) && len(w.styles) < maxParts {
+			w.styles[id] = w.run
+		}
+		return nil
+	}
 }
 
 // visitList restores the number of a paragraph in a numbered list, because Word does not store that number in the text.
@@ -267,7 +299,7 @@ func (w *wordReader) writeRows() error {
 			}
 			end(column)
 			open[column] = MergedCell{Column: column, From: w.line, To: w.line}
-			if err := w.book.Put(w.line, column, cell.text); err != nil {
+			if err := w.book.put(w.line, column, cell.text); err != nil {
 				return err
 			}
 		}

@@ -60,22 +60,14 @@ type list struct {
 	isUsed [listLevels]bool // whether the list has had a paragraph at each level
 }
 
-// readNumbering reads the definitions of the numbered lists in a .docx archive. mainPart is the path of the document's
-// body in the archive, such as "word/document.xml". If the document defines no lists, the result is empty but not nil.
-func readNumbering(zipped *archive, mainPart string) (*numbering, error) {
-	parts, err := zipped.relations(mainPart)
-	if err != nil {
-		return nil, err
-	}
-
+// readNumbering reads the definitions of the numbered lists in a .docx archive. If the document defines no lists,
+// the result is empty but not nil.
+func readNumbering(zipped *archive) (*numbering, error) {
 	n := &numbering{schemes: map[string]*listScheme{}, lists: map[string]*list{}, styles: map[string]listItem{}}
-	if parts["numbering"] == "" {
-		return n, nil
-	}
-	if err := zipped.walkPart(parts["numbering"], n.listVisitor()); err != nil {
+	if err := zipped.walkPart(numberingPart, n.listVisitor()); err != nil {
 		return nil, err
 	}
-	if err := zipped.walkPart(parts["styles"], n.styleVisitor()); err != nil {
+	if err := zipped.walkPart(stylesPart, n.styleVisitor()); err != nil {
 		return nil, err
 	}
 	return n, nil

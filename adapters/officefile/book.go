@@ -1,9 +1,11 @@
-// Package officefile extracts the text from uploaded spreadsheets, Word documents and text files. Packages annex and
-// memberimport call it to import procedures and staff lists, and they interpret the text. Uploads are untrusted, so the
-// package limits the memory and time that a file can consume.
+// Package officefile reads the tables that users bring: Word documents, Excel workbooks, CSV files and pasted text.
+// Every import calls it, and then interprets the cells. The files are untrusted, so the package limits the memory and
+// time that one can consume.
 //
-// Each reader, such as [ReadXLSX] or [ReadHTML], returns a [Book] with the raw text of the cells. [Decode] turns the
-// bytes of a text file into a string, and [Clean] prepares the text of a cell for display and comparison.
+// [Read] returns a whole file as a [Book], and a [TextReader] streams delimited text of any length. Text that is struck
+// out or hidden is left out, and so are raised footnote marks. [Clean] prepares a cell for display and comparison.
+//
+// The API of this package may change in any release.
 package officefile
 
 import (
@@ -19,11 +21,12 @@ const MaxFile = 32 << 20
 const (
 	maxUnzip   = 128 << 20 // bytes after unpacking
 	maxText    = 32 << 20  // bytes of text kept from a file
-	maxToken   = 4 << 20   // bytes of one XML or HTML token; parsing a tag's attributes needs many times its size
+	maxToken   = 4 << 20   // bytes of one XML token; parsing a tag's attributes needs many times its size
 	maxCells   = 2 << 20   // cells kept from a file, in all its sheets together
 	maxCell    = 1 << 20   // bytes of one cell; Excel allows 32,767 characters
 	maxColumns = 256       // columns beyond this are ignored
-	maxParts   = 10_000    // files in a ZIP archive, and links from one such file to others
+	maxParts   = 10_000    // files in a ZIP archive
+	maxDepth   = 200       // levels of XML elements
 	maxSheets  = 1000      // sheets in a workbook
 )
 
@@ -39,21 +42,22 @@ const (
 // string table, so that even empty strings count towards maxText.
 const stringOverhead = 16
 
-// ErrLarge means that a file exceeds a size limit. ErrDamaged means that a file is malformed or truncated.
+// ErrLarge means that a file exceeds a size limit, and ErrDamaged that it is malformed or truncated. ErrFormat means
+// that the package does not read the file's format.
 var (
-	ErrLarge   = i18n.NewError("the file is too large; split it into several")
+	ErrLarge   = i18n.NewError("the file is too large or nested too deeply; split it into several")
 	ErrDamaged = i18n.NewError("the file is damaged or truncated; export it again")
+	ErrFormat  = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or “CSV UTF-8”, without a password")
 )
 
 // Book holds the text extracted from a file, as sheets of rows. All file formats are converted to this form. Empty rows
-// are omitted. The zero value is an empty book, ready for [Book.Put].
+// are omitted.
 type Book struct {
 	Sheets      []Sheet
-	active      int // index in Sheets of the sheet being filled
 	cells, text int // cells and bytes of text stored so far, for checkSize
 }
 
-// Sheet is one table of text in a [Book]. It holds a spreadsheet's sheet, an HTML table, or a whole Word or CSV file.
+// Sheet is one table of text in a [Book]. It holds a spreadsheet's sheet, or a whole Word or CSV file.
 type Sheet struct {
 	Name   string
 	Rows   []Row
@@ -79,17 +83,6 @@ func (b *Book) checkSize() error {
 	return nil
 }
 
-// bounded adds a size check to a callback that parses XML or HTML tokens into the book. After each token, the new
-// callback returns [ErrLarge] if the book has exceeded a limit, which stops the parsing.
-func (b *Book) bounded(visit func(*markup) error) func(*markup) error {
-	return func(token *markup) error {
-		if err := visit(token); err != nil {
-			return err
-		}
-		return b.checkSize()
-	}
-}
-
 // set stores text in the given column, and grows the row with empty cells if it is too short. It returns the number of
 // cells added.
 func (r *Row) set(column int, text string) (added int) {
@@ -104,9 +97,8 @@ func (r *Row) set(column int, text string) (added int) {
 // empty.
 type MergedCell struct{ Column, From, To int }
 
-// addSheet appends an empty sheet to the book. Later calls of [Book.Put] write to that sheet.
+// addSheet appends an empty sheet to the book. Later calls of put write to that sheet.
 func (b *Book) addSheet(name string) {
-	b.active = len(b.Sheets)
 	b.Sheets = append(b.Sheets, Sheet{Name: name})
 	b.cells += sheetCost
 }
@@ -116,7 +108,7 @@ func (b *Book) current() *Sheet {
 	if len(b.Sheets) == 0 {
 		b.addSheet("")
 	}
-	return &b.Sheets[b.active]
+	return &b.Sheets[len(b.Sheets)-1]
 }
 
 // hide marks the row with the given line number as hidden in the sheet being filled. It is called for rows that the
@@ -131,17 +123,21 @@ func (b *Book) hide(line int) {
 }
 
 // merge records that a cell spans several rows of the sheet being filled. A later call of fillMerged copies the cell's
-// text into those rows.
+// text into those rows. A range within one row needs no copy, and is ignored.
 func (b *Book) merge(m MergedCell) {
+	if m.To <= m.From {
+		return
+	}
 	s := b.current()
 	s.Merged = append(s.Merged, m)
 	b.cells += mergeCost
 }
 
-// Put stores the text of one cell in the sheet being filled. The line parameter is the row's number, counted from 1;
-// rows must be stored in ascending order. Columns count from 0. Put ignores empty text, and columns outside the range 0
+// put stores the text of one cell in the sheet being filled. The line parameter is the row's number, counted from 1;
+// rows must be stored in ascending order. Columns count from 0. put ignores empty text, and columns outside the range 0
 // to 255. It returns [ErrLarge] if the cell or the book exceeds a size limit.
-func (b *Book) Put(line, column int, text string) error {
+func (b *Book) put(line, column int, text string) error {
+	text = withoutFootnotes(text)
 	if text == "" || column < 0 || column >= maxColumns {
 		return nil
 	}
@@ -168,7 +164,7 @@ func (b *Book) fillMerged() error {
 		rows := sheet.Rows
 		for _, merged := range sheet.Merged {
 			top, found := slices.BinarySearchFunc(rows, merged.From, func(r Row, line int) int { return r.Line - line })
-			// Put does not store an empty cell, so the top row may be missing or may end before the column. There is
+			// put does not store an empty cell, so the top row may be missing or may end before the column. There is
 			// no text to copy then. A malformed range can give a negative column.
 			if !found || merged.Column < 0 || merged.Column >= len(rows[top].Cells) {
 				continue

@@ -72,7 +72,7 @@ func TestAutomaticListsAreNumberedAsWordShowsThem(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	book, err := ReadPackage(file.Bytes())
+	book, err := Read(file.Bytes(), staffList)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,160 @@
+package officefile
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// readXLSX extracts the cell text from an .xlsx workbook, which must have passed [checkWorkbook]. For a formula, it uses
+// the result saved in the file.
+func readXLSX(content []byte) (book *Book, err error) {
+	defer func() {
+		_, isInWords := errors.AsType[i18n.Error](err)
+		if recover() != nil || (err != nil && !isInWords) { // excelize panics on some malformed sheets
+			book, err = nil, ErrDamaged
+		}
+	}()
+
+	// With equal limits, excelize writes no temporary files, so the file need not be closed.
+	file, err := excelize.OpenReader(bytes.NewReader(content),
+		excelize.Options{RawCellValue: true, UnzipSizeLimit: maxUnzip, UnzipXMLSizeLimit: maxUnzip})
+	if err != nil {
+		return nil, err
+	}
+
+	reader := &xlsxReader{File: file, book: &Book{}, styles: map[int]*excelize.Style{}}
+	for _, reader.sheet = range file.GetSheetList() {
+		if err := reader.readSheet(); err != nil {
+			return nil, err
+		}
+	}
+	return reader.book, reader.book.fillMerged()
+}
+
+// xlsxReader copies the sheets of a workbook into a [Book].
+type xlsxReader struct {
+	*excelize.File
+	book   *Book
+	sheet  string                  // the name of the sheet being read
+	styles map[int]*excelize.Style // by index, because excelize builds a style anew for each call
+}
+
+func (x *xlsxReader) readSheet() error {
+	merged, err := x.GetMergeCells(x.sheet, true)
+	if err != nil && strings.HasSuffix(err.Error(), "is not a worksheet") { // a chart; the error has no type
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	isVisible, _ := x.GetSheetVisible(x.sheet) // fails only for an invalid name, as the call above does
+	x.book.addSheet(x.sheet)
+	x.book.current().IsHidden = !isVisible
+
+	// Refuse sheets that share their content, because checkWorkbook has counted it only once.
+	parsed := 0
+	for range x.Sheet.Range {
+		parsed++
+	}
+	if parsed < len(x.book.Sheets) {
+		return ErrDamaged
+	}
+
+	for _, cells := range merged {
+		area := areaOf(cells[0])
+		x.book.merge(MergedCell{Column: area.Min.X - 1, From: area.Min.Y, To: area.Max.Y - 1})
+	}
+	// Otherwise excelize would search the merged ranges for each cell that it is asked about.
+	if err := x.UnmergeCell(x.sheet, "A1", "XFD1048576"); err != nil {
+		return err
+	}
+	return x.readRows()
+}
+
+func (x *xlsxReader) readRows() error {
+	rows, err := x.Rows(x.sheet)
+	if err != nil {
+		return err
+	}
+	for line := 1; rows.Next(); line++ {
+		isHidden := rows.GetRowOpts().Hidden
+		values, err := rows.Columns()
+		if err != nil {
+			return err
+		}
+		if isHidden && len(values) > 0 {
+			x.book.hide(line)
+		}
+
+		for column, value := range values[:min(len(values), maxColumns)] {
+			if value == "" {
+				continue
+			}
+			name, _ := excelize.CoordinatesToCellName(column+1, line) // excelize has checked the position
+			text, err := x.textOf(name, value)
+			if err := cmp.Or(err, x.book.put(line, column, text)); err != nil {
+				return err
+			}
+		}
+	}
+	return rows.Close()
+}
+
+// textOf returns the text of a cell such as "B2", given its raw value.
+func (x *xlsxReader) textOf(cell, value string) (string, error) {
+	index, styleErr := x.GetCellStyle(x.sheet, cell)
+	kind, typeErr := x.GetCellType(x.sheet, cell)
+	runs, runsErr := x.GetCellRichText(x.sheet, cell)
+	if x.styles[index] == nil {
+		style, _ := x.GetStyle(index) // nil if the workbook has no such style
+		x.styles[index] = cmp.Or(style, &excelize.Style{})
+	}
+	style := x.styles[index]
+
+	if kind == excelize.CellTypeUnset || kind == excelize.CellTypeNumber {
+		value = x.formatNumber(value, style)
+	}
+	if len(runs) == 0 || (len(runs) == 1 && runs[0].Font == nil) {
+		runs = []excelize.RichTextRun{{Text: value}}
+	}
+
+	var text strings.Builder
+	for _, run := range runs {
+		own := cmp.Or(run.Font, style.Font, &excelize.Font{})
+		text.WriteString(font{isStruck: own.Strike, isRaised: own.VertAlign == "superscript"}.apply(run.Text))
+	}
+	return strings.ReplaceAll(text.String(), "_x000D_", ""), cmp.Or(styleErr, typeErr, runsErr)
+}
+
+// dateFormat matches a number format that shows a day and a month, such as dd/mm/yyyy.
+var dateFormat = regexp.MustCompile(`(?i)d\W*m|m\W*d`)
+
+// formatNumber returns the raw value of a numeric cell as text. A date becomes "2026-03-02 08:05:00", and a code keeps
+// the leading zeros that its format shows. Other formats are ignored, because they would round the number.
+func (x *xlsxReader) formatNumber(value string, style *excelize.Style) string {
+	format := *cmp.Or(style.CustomNumFmt, new(""))
+	if strings.Trim(format, "0") == "" && len(value) < len(format) && strings.Trim(value, "0123456789") == "" {
+		return format[len(value):] + value
+	}
+
+	isBuiltInDate := (style.NumFmt >= 14 && style.NumFmt <= 17) || style.NumFmt == 22
+	if !isBuiltInDate && !dateFormat.MatchString(format) {
+		return value
+	}
+	serial, parseErr := strconv.ParseFloat(value, 64)
+	properties, _ := x.GetWorkbookProps() // cannot fail once the workbook is open
+	date, err := excelize.ExcelDateToTime(serial, *cmp.Or(properties.Date1904, new(false)))
+	if parseErr != nil || err != nil {
+		return value
+	}
+	return date.Round(time.Second).Format(time.DateTime)
+}
