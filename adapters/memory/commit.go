@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 
@@ -51,7 +52,9 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	if !d.isCurrent(change) || !d.knewConfigLog(change) {
+	claim := change.Claim
+	lostClaim := claim.Name != "" && !bytes.Equal(s.items[name][itemKey{store.ClaimKind, claim.Name}], claim.Seen)
+	if !d.isCurrent(change) || !d.knewConfigLog(change) || lostClaim {
 		return store.Outcome{Kind: store.Conflict, Seq: d.seq(change.Row.Case), ConfigLog: int64(len(d.configLog))}
 	}
 
@@ -68,6 +71,10 @@ func (s *Store) apply(d *district, change *store.Change) store.Outcome {
 
 	s.advanceClock(change.Row.At)
 	position := d.write(change, number)
+	if name := change.Claim.Name; name != "" {
+		command := change.Command()
+		s.putItems(change.Row.District, []store.Item{{Kind: store.ClaimKind, Name: name, Value: command[:]}})
+	}
 
 	won := store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Position: position}
 	if isOpening := change.Expect == 0; isOpening {

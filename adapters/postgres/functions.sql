@@ -43,7 +43,7 @@ $$;
 create or replace function motcua.commit(a_district bigint,
     c_district bigint[], c_case uuid[], c_expect bigint[], c_since timestamptz[], c_register bigint[], c_epoch timestamptz[],
     c_command uuid[], c_fence bigint[], c_seq bigint[], c_at timestamptz[], c_outcome text[],
-    c_follows uuid[], c_wake timestamptz[], c_series text[], c_number bigint[],
+    c_follows uuid[], c_wake timestamptz[], c_series text[], c_number bigint[], c_claim text[], c_seen bytea[],
     e_change bigint[], e_seq bigint[], e_command uuid[], e_hash bytea[], e_bytes bytea[],
     p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[],
     a_schema integer
@@ -66,7 +66,7 @@ begin
     for i in 1 .. cardinality(c_district) loop
         if i = 1 or c_district[i] <> a_district then
             a_district := c_district[i];
-            select d.log_size, d.register_size, d.epoch_at, d.fence into home from district d where d.district_id = a_district for no key update;
+            select d.name, d.log_size, d.register_size, d.epoch_at, d.fence into home from district d where d.district_id = a_district for no key update;
             perform motcua.check_schema(a_schema); -- after the lock; see the end of this file
             size := home.log_size;
             latest := null;
@@ -84,6 +84,9 @@ begin
             v_wake timestamptz := c_wake[i];
             v_sweep timestamptz := case when v_wake is not null then greatest(v_wake, v_at) end;
             v_series text := c_series[i];
+            v_called text := home.name;
+            v_claim text := c_claim[i];
+            v_seen bytea := c_seen[i];
             v_number bigint := 0;
             v_hash bytea;
             v_bytes bytea;
@@ -103,6 +106,10 @@ begin
                 v_register := v_register + 1;
                 perform from register r where r.district_id = a_district and r.position = v_register and r.at < v_at;
                 kind := case when found then 3 else 1 end;
+            end if;
+            if kind = 1 and v_claim <> '' then
+                select n.value into v_bytes from item n where n.district_id = a_district and n.kind = 'claim' and n.name = v_claim;
+                kind := case when coalesce(v_bytes, '') = v_seen then 1 else 3 end;
             end if;
 
             if kind = 1 and v_expect > 0 then
@@ -127,6 +134,19 @@ begin
                 end if;
                 if kind = 1 and v_number > c_number[i] then
                     insert into numbers (district_id, series, number, case_id) values (a_district, v_series, v_number, v_case);
+                end if;
+            end if;
+
+            if kind = 1 and v_claim <> '' then -- motcua.put does not lock the district, so compare again
+                v_bytes := uuid_send(v_command);
+                if v_seen = '' then
+                    insert into item (district_id, district, kind, name, value) values (a_district, v_called, 'claim', v_claim, v_bytes)
+                    on conflict do nothing;
+                else
+                    update item n set value = v_bytes where n.district_id = a_district and n.kind = 'claim' and n.name = v_claim and n.value = v_seen;
+                end if;
+                if not found then
+                    raise 'a claim has changed' using errcode = 'serialization_failure';
                 end if;
             end if;
 
@@ -182,7 +202,7 @@ $$;
 create or replace function motcua.batch(
     c_district bigint[], c_case uuid[], c_expect bigint[], c_since timestamptz[], c_register bigint[], c_epoch timestamptz[],
     c_command uuid[], c_fence bigint[], c_seq bigint[], c_at timestamptz[], c_outcome text[],
-    c_follows uuid[], c_wake timestamptz[], c_series text[], c_number bigint[],
+    c_follows uuid[], c_wake timestamptz[], c_series text[], c_number bigint[], c_claim text[], c_seen bytea[],
     e_change bigint[], e_seq bigint[], e_command uuid[], e_hash bytea[], e_bytes bytea[],
     p_change bigint[], p_seq bigint[], p_name text[], p_salt bytea[], p_value bytea[],
     a_schema integer
@@ -237,6 +257,14 @@ begin
                 and c_fence[i] in (0, fences[home])) is not true then
                 raise exception 'a district does not admit a change as it is' using errcode = 'MC002';
             end if;
+            if c_claim[i] <> '' then -- items of this kind are never deleted, so a missing one was not seen either
+                insert into item as n (district_id, district, kind, name, value)
+                select d.district_id, d.name, 'claim', c_claim[i], uuid_send(c_command[i]) from district d where d.district_id = c_district[i]
+                on conflict (district_id, kind, name) do update set value = excluded.value where n.value = c_seen[i];
+                if not found then
+                    raise exception 'a claim has changed' using errcode = 'MC002';
+                end if;
+            end if;
             given := 0;
             if c_expect[i] > 0 then
                 moves := moves + 1;
@@ -287,7 +315,7 @@ begin
         return result;
     exception when sqlstate 'MC002' or integrity_constraint_violation then
         return motcua.commit(c_district[1], c_district, c_case, c_expect, c_since, c_register, c_epoch,
-            c_command, c_fence, c_seq, c_at, c_outcome, c_follows, c_wake, c_series, c_number,
+            c_command, c_fence, c_seq, c_at, c_outcome, c_follows, c_wake, c_series, c_number, c_claim, c_seen,
             e_change, e_seq, e_command, e_hash, e_bytes, p_change, p_seq, p_name, p_salt, p_value, a_schema);
     end;
 end

@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -97,7 +98,30 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 	if !knewConfigLog {
 		return b.conflict(change, district)
 	}
+	if change.Claim.Name != "" {
+		return b.claimAndWrite(change, district)
+	}
 	return b.compareAndWrite(change, district)
+}
+
+// claimAndWrite is [batch.compareAndWrite] for a change that has a [store.Claim].
+func (b *batch) claimAndWrite(change *store.Change, district *districtRow) (store.Outcome, error) {
+	claim := change.Claim
+	var current []byte // stays nil if nobody has claimed the name
+	if _, err := b.get(&current, sqlClaim, district.ID, claim.Name); err != nil {
+		return store.Outcome{}, err
+	}
+	if !bytes.Equal(current, claim.Seen) {
+		return b.conflict(change, district)
+	}
+
+	outcome, err := b.compareAndWrite(change, district)
+	if err != nil || outcome.Kind != store.Won {
+		return outcome, err
+	}
+	command := change.Command()
+	_, err = b.exec(sqlSetClaim, district.ID, district.Name, store.ClaimKind, claim.Name, command[:])
+	return outcome, err
 }
 
 // compareAndWrite stores a change to a case, provided that the case is still as the engine read it. The outcome is

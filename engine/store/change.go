@@ -9,8 +9,8 @@ import (
 // Change is one atomic write to one case: new journal entries, and the case's updated row. The engine builds a Change
 // after it has loaded the case and decided what happens to it.
 //
-// Expect, Since, ConfigLog and Epoch record the state on which the decision was based. If that state is out of date,
-// [Committer.Commit] writes nothing and reports [Conflict].
+// Expect, Since, ConfigLog, Epoch and Claim record the state on which the decision was based. If that state is out of
+// date, [Committer.Commit] writes nothing and reports [Conflict].
 type Change struct {
 	// Expect is the sequence number of the case's last entry when the decision was made. It is 0 for a change that
 	// opens a new case.
@@ -37,6 +37,21 @@ type Change struct {
 	// Fence is the fencing token from [Leases.Lease], for a change made by background work. The change fails if another
 	// owner has since taken the lease. A change with Fence 0 needs no lease.
 	Fence int64
+	// Claim, unless zero, makes the change conflict with concurrent changes to other cases that claim the same name.
+	Claim Claim
+}
+
+// Claim is a compare-and-swap on an [Item] of [ClaimKind] in the district of a [Change]. It protects a decision that
+// depends on other cases, such as "no other permit has this number". The engine reads the item, then examines the other
+// cases, and commits the change with the value that it read.
+//
+// The change conflicts unless the item still has the value Seen. If the change wins, the item's value becomes the 16
+// bytes of the change's command id, in the same transaction.
+type Claim struct {
+	// Name is the name of the item.
+	Name string
+	// Seen is the value that the engine read, or nil if there was no such item.
+	Seen []byte
 }
 
 // Command returns the id of the command that caused the change, or uuid.Nil if none of its entries has a command id.
@@ -132,7 +147,7 @@ const (
 	// caller must compare Outcome.First with its command, because reusing an id with different content is an error.
 	Replayed
 	// Conflict means that nothing was written, because the change was based on outdated state. Load the case and decide
-	// again. The fields Expect, Since, ConfigLog and Epoch of [Change] describe what is compared.
+	// again. The fields Expect, Since, ConfigLog, Epoch and Claim of [Change] describe what is compared.
 	Conflict
 	// Failed means that nothing was written and that retrying cannot help. Outcome.Err is ErrInvalid, ErrFenced,
 	// ErrNotFound (unknown district) or ErrFull. The other changes in the batch are unaffected.

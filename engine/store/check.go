@@ -31,7 +31,11 @@ func (c *Change) Check() error {
 		return invalid("a change at sequence %d has an invalid time range, %v to %v", c.Expect, c.Since, row.At)
 	}
 
-	if err := checkText(row.District, row.Outcome); err != nil {
+	if c.Claim.Name != "" && c.Command() == uuid.Nil {
+		return invalid("a change with a claim needs a command id")
+	}
+
+	if err := checkText(row.District, row.Outcome, c.Claim.Name); err != nil {
 		return err
 	}
 	if err := checkTime(row.At, row.Wake, c.Since); err != nil {

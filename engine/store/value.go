@@ -56,6 +56,9 @@ const (
 // cannot open it yet. A child case is work that another case has requested, such as an opinion.
 const DeferredChildKind = "child"
 
+// ClaimKind is the Kind of the items that a [Claim] compares and replaces.
+const ClaimKind = "claim"
+
 // MayHaveDue reports whether a timer in the district may be due at the given time. If it returns false, there is no
 // need to call [Timers.Due].
 func (d *District) MayHaveDue(now time.Time) bool {
