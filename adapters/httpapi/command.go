@@ -32,6 +32,8 @@ func openingOf(body *wire.Opening, id string) engine.Opening {
 		Follows:   body.Follows,
 		Applicant: body.Applicant,
 		Received:  body.Received,
+		Exclude:   body.Exclude,
+		Namesakes: body.Namesakes,
 	}
 }
 

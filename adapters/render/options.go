@@ -18,6 +18,10 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 		p.WriteString(p.Tr("There is nothing to do.\n"))
 	}
 	p.writeCaveat("", options.Caveat)
+	if concerned := options.Concerned; concerned != nil && len(concerned.Named) > 0 {
+		names := joinMapped(concerned.Named, ", ", func(named view.Choice) string { return named.Title })
+		p.Line("%s", p.Tr("The case contains the names of these officers: %s.", names))
+	}
 
 	var refused Table
 	for i := range options.Options {
@@ -43,6 +47,12 @@ func (p *Printer) writeOption(option *view.Option) {
 	p.Table("  ", 3, mapSlice(option.Form, p.formFieldRow)...)
 	if option.Preview != nil {
 		p.writeEffects(option.Preview.Effects)
+	}
+	if access := option.Access; access != nil && access.Notice != "" {
+		p.Line("  → %s", access.Notice)
+	}
+	if access := option.Access; access != nil && access.Blocked != nil {
+		p.Line("  → %s", access.Blocked.Message)
 	}
 }
 

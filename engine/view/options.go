@@ -25,6 +25,7 @@ type Option struct {
 	//   - "leader": the head of a unit that has had the case, or of a unit above it.
 	//   - "reader": a person with access to a confidential case. If all of them have left or are on leave, it is an
 	//     auditor.
+	//   - "auditor": an auditor who neither reads a confidential case nor is excluded from it.
 	//   - "respondent": a person who is named in a finding or was asked for an explanation.
 	By []string `json:"by"`
 	// ByTitles describes each element of By in words.
@@ -46,6 +47,9 @@ type Option struct {
 	//   - Confirming a pending correction.
 	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`
+	// Access says who could read a confidential case after the command. It is included only for an officer's
+	// transition, forward or exclusion.
+	Access *AccessChange `json:"access,omitempty"`
 
 	// Onward reports whether the transition leads towards the result. The first such option is the usual next action.
 	//
@@ -80,7 +84,9 @@ type Options struct {
 	// Caveat repeats the warning that the case itself carries, for example that its district has relocated to another
 	// database and the data may be out of date. It is omitted if there is no warning.
 	Caveat string `json:"caveat,omitempty"`
-	AsOf   AsOf   `json:"as_of"` // the time and the log positions that the response reflects
+	// Concerned is included if an officer is opening a confidential case.
+	Concerned *Concerned `json:"concerned,omitempty"`
+	AsOf      AsOf       `json:"as_of"` // the time and the log positions that the response reflects
 
 	// Version is the version of the procedure that the case has, or would get if it were opened now.
 	Version int `json:"-"`

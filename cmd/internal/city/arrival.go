@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // scheduleArrivals schedules about Config.Daily random applications per working day for a district, for the whole
@@ -144,6 +145,9 @@ func (c *City) openCase(at site, actor string, filed application, script func(*p
 			return
 		}
 		if refusal != nil {
+			if refusal.Code == errs.CodeOfficerNamed { // an invented name can equal an officer's by chance
+				opening.Namesakes = append(opening.Namesakes, refusal.Names...)
+			}
 			continue
 		}
 

@@ -50,7 +50,7 @@ func checkBase(w *world, wr *write) {
 		}
 	}
 	// Questions, answers and changes of the readers undo nothing that others have done.
-	if event := wr.step.get("event"); slices.Contains(leadingEvents, event) || event == engine.Exclude || event == engine.Admit {
+	if event := wr.step.get("event"); slices.Contains(leadingEvents, event) || event == engine.Exclude || journal.IsOpenToAuditors(event) {
 		return
 	}
 	for _, e := range c.History[:wr.seq-1] {

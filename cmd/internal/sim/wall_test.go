@@ -20,7 +20,7 @@ func (*wall) afterStep(w *world) {
 		c, entries := w.cases[label], w.newEntries(label)
 		for i, e := range entries {
 			home, _, isElsewhere := strings.Cut(e.Actor, ":")
-			if !isElsewhere || e.Kind == journal.Admitted {
+			if !isElsewhere || e.Kind == journal.Admitted || e.Kind == journal.Lifted {
 				continue
 			}
 			if home != c.TakenInBy || e.Kind != journal.Opened && !journal.BuiltinTitle(e.Event).IsZero() {

@@ -32,6 +32,10 @@ func (c *Case) applyExclusion(e *journal.Entry) {
 	c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool { return p.Officer == e.Officer })
 }
 
+// ExcludeBeforeOpening bars officers from a confidential case that is about to be opened, so that the decision on the
+// opening can already leave them out. The opening's entry must record them, because applying it replaces the list.
+func (c *Case) ExcludeBeforeOpening(officers []string) { c.Fold.excluded = officers }
+
 // IsExcluded reports whether officer has been barred from this confidential case.
 func (c *Case) IsExcluded(officer string) bool { return slices.Contains(c.Fold.excluded, officer) }
 

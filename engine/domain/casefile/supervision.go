@@ -47,6 +47,8 @@ func (c *Case) applySupervision(e *journal.Entry) {
 		c.addPrompt(e, e.Kind, e.Officer)
 	case journal.Excluded:
 		c.applyExclusion(e)
+	case journal.Lifted:
+		c.Fold.excluded = slices.DeleteFunc(c.Fold.excluded, func(officer string) bool { return officer == e.Officer })
 	case journal.Answered, journal.Explained:
 		c.addOpenAnswer(e)
 	case journal.AnswerAccepted, journal.AnswerReturned:

@@ -125,6 +125,12 @@ type Command struct {
 	// Similar holds the ids of the cases that resemble a case being opened. It is only recorded, in
 	// [journal.Opening.Similar].
 	Similar []string
+	// Excluded lists the officers to bar from a confidential case that is being opened.
+	Excluded []string
+	// Named lists the officers whose names occur in the values of such an opening. An officer who opens the case must
+	// put each of them in Excluded or in Namesakes. Any other actor cannot be asked, so they are all excluded. Named is
+	// derived from personal data, so the journal records neither it nor Namesakes.
+	Named, Namesakes []string
 	// Recipient says how the result can be sent to the applicant, so that the command can be checked against that. Nil
 	// skips the check. Recipient is derived from personal data, so it is always nil in a replay.
 	Recipient *Recipient

@@ -14,10 +14,9 @@ import (
 // checkConfidential refuses the command if the case is confidential and the actor is an officer who has no access to
 // it. The check is skipped for a form or preview that ignores who the actor is ([WaiveBy]).
 func (d *env) checkConfidential() error {
-	// Let through the command that gives an officer access (EventAdmit), because an auditor may send it without having
-	// access. authoriseAdmit checks the sender.
-	isAdmission := d.cmd.Event == journal.EventAdmit && d.builtin() != nil
-	if d.waive&WaiveBy != 0 || d.isOpenTo(d.cmd.Actor) || isAdmission {
+	// Let through the commands that an auditor may send without having access. They check the sender themselves.
+	isForAuditors := journal.IsOpenToAuditors(d.cmd.Event) && d.c.Started() && d.builtin() != nil
+	if d.waive&WaiveBy != 0 || d.isOpenTo(d.cmd.Actor) || isForAuditors {
 		return nil
 	}
 	return d.refuse(casefile.CodeNotYours, textConfidential)
@@ -44,12 +43,15 @@ func (d *env) authoriseExclude(now time.Time) (string, error) {
 
 func (d *env) excludeForm(o *Option, refused error, _ time.Time) error {
 	o.Fields = slices.Insert(o.Fields, 0, d.officerField(labelExcluded, d.excludable()))
+	if o.Access != nil && d.cmd.Officer != "" {
+		o.Access.Blockage = d.blockageFrom(d.m.State(d.c.State), append(d.c.ExcludedOfficers(), d.cmd.Officer))
+	}
 	return refused
 }
 
 // exclude bars d.cmd.Officer from a confidential case, and records that in the new journal entry e. If the case is
-// assigned to that officer, it returns to the unit's queue. The command is refused if it would bar the last officer who
-// has access and could do the current step.
+// assigned to that officer, it returns to the unit's queue. The exclusion takes effect even if it blocks a step,
+// because the case may concern the only officer who can do that step; see [Blockage].
 func (d *decider) exclude(e *journal.Entry) error {
 	e.Kind = journal.Excluded
 	e.Officer = d.cmd.Officer
@@ -63,8 +65,10 @@ func (d *decider) exclude(e *journal.Entry) error {
 	if excludesOther := e.Officer != author; excludesOther && d.isColleagueOfOpener(author) {
 		return d.refuse(casefile.CodeNotYours, textOnlyOpenerExcludes)
 	}
-	if err := d.checkSomebodyIsLeft(e.Assignee, e.Officer); err != nil {
-		return err
+	if !d.rules().LiftsExclusions() {
+		if err := d.checkSomebodyIsLeft(e.Assignee, e.Officer); err != nil {
+			return err
+		}
 	}
 
 	if e.Assignee.Officer == e.Officer {
@@ -113,10 +117,11 @@ func (d *env) isColleagueOfOpener(officer string) bool {
 // checkSomebodyIsLeft prevents a confidential case from getting stuck where nobody can see it. It returns a refusal if
 // the assignee's unit has officers in the assignee's role, but none of them would have access.
 //
-// It is called before the case is handed over, and before an officer is excluded from the case. excluding is the
-// officer about to be excluded, or "".
+// It is called before the case is handed over. Editions that cannot lift an exclusion also call it before an officer is
+// excluded, and pass that officer as excluding. An opening is never refused, because the office must record a report
+// even if it concerns everybody at the first step.
 func (d *env) checkSomebodyIsLeft(assignee journal.Assignee, excluding string) error {
-	if !d.m.Confidential {
+	if !d.m.Confidential || !d.c.Started() {
 		return nil
 	}
 

@@ -56,11 +56,14 @@ func (d *env) isOpenTo(person string) bool {
 	if !d.m.Confidential || !d.c.Started() || !journal.IsOfficer(person) {
 		return true
 	}
-	if d.c.IsExcluded(person) {
-		return false
-	}
+	return !d.c.IsExcluded(person) && d.hasGrant(person)
+}
+
+// hasGrant reports whether officer was given access to the confidential case, and has kept the role for which it was
+// given. It ignores exclusions.
+func (d *env) hasGrant(officer string) bool {
 	return slices.ContainsFunc(d.c.Fold.Grants, func(g casefile.Grant) bool {
-		return g.Officer == person && d.hasKeptRole(g)
+		return g.Officer == officer && d.hasKeptRole(g)
 	})
 }
 
@@ -110,8 +113,9 @@ func (d *env) hasKeptRole(g casefile.Grant) bool {
 }
 
 // nameReaders sets e.Readers to the officers who gain access to a confidential case through the new journal entry e.
-// Access is granted when the case is opened, changes state or is forwarded, and when an officer is explicitly added as
-// a reader. emit calls nameReaders for every entry of a confidential case.
+// Access is granted when the case is opened, changes state or is forwarded, when an officer is explicitly added as a
+// reader, and when the exclusion of an officer of the current step is lifted. emit calls nameReaders for every entry
+// of a confidential case.
 func (d *env) nameReaders(e *journal.Entry) {
 	e.Readers = nil
 	switch {
@@ -119,7 +123,7 @@ func (d *env) nameReaders(e *journal.Entry) {
 		d.nameFirstReaders(e)
 	case e.Kind == journal.Admitted:
 		d.addReaders(e, d.asReader(e.Officer)...)
-	case e.Kind.ChangesState() || e.Kind == journal.Forwarded:
+	case e.Kind.ChangesState() || e.Kind == journal.Forwarded || e.Kind == journal.Lifted:
 		d.nameReadersOfAssignee(e)
 	}
 }
@@ -169,7 +173,9 @@ func (d *env) nameReadersOfAssignee(e *journal.Entry) {
 // addReaders appends readers to e.Readers, skipping duplicates and officers who are barred from the case.
 func (d *env) addReaders(e *journal.Entry, readers ...journal.Reader) {
 	for _, reader := range readers {
-		if !d.c.IsExcluded(reader.Officer) && !slices.Contains(e.Readers, reader) {
+		isLifted := e.Kind == journal.Lifted && e.Officer == reader.Officer
+		isBarred := d.c.IsExcluded(reader.Officer) && !isLifted
+		if !isBarred && !slices.Contains(e.Readers, reader) {
 			e.Readers = append(e.Readers, reader)
 		}
 	}

@@ -29,7 +29,9 @@ func (w *editionWalk) drawEvent(f *walkedCase) string {
 
 	switch {
 	case w.oneIn(7):
-		return drawOne(w, builtins...).event
+		// A released edition draws only from the commands that it had, or its recorded walks would change.
+		isLater := func(b builtin) bool { return b.event == journal.EventLift && !w.edition.LiftsExclusions() }
+		return drawOne(w, slices.DeleteFunc(slices.Clone(builtins), isLater)...).event
 	case w.oneIn(40):
 		return drawOne(w, f.m.Events...).Name
 	case c.Pending != nil && !w.oneIn(3):
@@ -217,7 +219,7 @@ func (w *editionWalk) fillBuiltin(f *walkedCase, cmd *Command) {
 	switch cmd.Event {
 	case journal.EventClaim, journal.EventRelease, journal.EventResume, journal.EventTakeBack:
 		keys = nil
-	case journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude:
+	case journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude, journal.EventLift:
 		keys = append(keys, casefile.OfficerName)
 	case journal.EventForward:
 		keys = append(keys, casefile.UnitName)

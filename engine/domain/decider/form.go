@@ -195,6 +195,7 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 		return err
 	}
 
+	option.Access = d.newAccessChange(option)
 	err = d.buildForm(option, f.now)
 	err = joinRefusals(err, d.checkFieldErrors()) // report unusable input even if the form is incomplete
 	if errors.As(err, &option.Refusal) {
@@ -219,6 +220,9 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
 	if errors.As(err, &option.Refusal) {
 		return nil
+	}
+	if err == nil && option.Access != nil {
+		option.Access.readTrial(f.buf.Entries, Readers(f.m, f.org, f.c, f.now))
 	}
 	return err
 }
@@ -250,6 +254,9 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	_, refused := d.resolveEvent(now)
 	if refused == nil {
 		refused = d.checkActorMayChoose(option, now)
+	}
+	if refused == nil {
+		refused = d.excludeAtOpening()
 	}
 
 	option.IsRepeat = mayOnlyRepeat(d.c, trans)
@@ -483,6 +490,7 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 	if err != nil {
 		return err
 	}
+	d.previewArrival(option, next)
 	d.addOfficerField(option, now, next)
 	return d.checkLoopPolicy(next)
 }

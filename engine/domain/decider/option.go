@@ -21,7 +21,7 @@ type Option struct {
 	// Title is the event's display name.
 	Title i18n.Text
 	// By lists who may take the action: role names, "holder" (the assignee), "applicant" or "parent". Built-in events
-	// also use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByReceiver and ByRespondent.
+	// also use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByAuditor, ByReceiver and ByRespondent.
 	By []string
 	// Needs lists the inputs that the command takes, such as fields and documents.
 	Needs []procedure.Need
@@ -44,6 +44,9 @@ type Option struct {
 	// Preview shows what a correction would change. [Forms] sets it once the correction's form is filled in, even if
 	// the reason is still missing. It is also set for [journal.EventConfirm].
 	Preview *Preview
+	// Access says how the action would change who reads a confidential case. [Forms] sets it for an officer's
+	// transition, forward or exclusion, and leaves it nil otherwise.
+	Access *AccessChange
 }
 
 // IsBuiltin reports whether the option is a built-in event, such as claim or forward, and not a transition of the
@@ -60,6 +63,8 @@ const (
 	// ByReader is a person who has access to a confidential case. An auditor may act instead if everyone with access
 	// has left or, while the case is open, is on leave.
 	ByReader = "reader"
+	// ByAuditor is an auditor who neither has access to a confidential case nor is excluded from it.
+	ByAuditor = "auditor"
 	// ByReceiver is an officer of the unit that received the case.
 	ByReceiver = "receiver"
 	// ByRespondent is a person who may respond to a finding: an officer named in the finding, the head of a unit named

@@ -83,9 +83,16 @@ func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) e
 		return err
 	}
 
+	if err := d.excludeAtOpening(); err != nil {
+		return err
+	}
+
 	draft := d.draft(now, journal.Moved)
 	d.stampCommand(draft, onBehalfOf)
 	next, err := d.resolveTransition(draft, trans)
+	if err == nil {
+		err = d.checkNamedOfficers(onBehalfOf)
+	}
 	if err != nil {
 		return d.refuseTransition(draft, next, err)
 	}

@@ -29,6 +29,7 @@ func (c *codec) opening(field **Opening) {
 	c.balance(23, &opening.Balance)
 	c.origin(24, &opening.Origin)
 	strs(c, 25, &opening.Similar)
+	officerIDs(c, 26, &opening.Excluded)
 }
 
 func (c *codec) origin(tag uint64, origin *Origin) {

@@ -53,6 +53,9 @@ type Opening struct {
 	AskedUnit string
 	// Lacks names, in sorted order, the documents that were missing when an officer opened the case.
 	Lacks []string
+	// Excluded lists, in sorted order, the officers whom the opening bars from a confidential case, apart from those
+	// in Predecessor.Excluded.
+	Excluded []string
 }
 
 // CaseRef identifies a case by its id and its district. The zero value refers to no case.

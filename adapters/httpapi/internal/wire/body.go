@@ -27,13 +27,15 @@ type Form struct {
 
 // Opening is the request body that opens a case.
 type Opening struct {
-	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
-	Event     string `json:"event,omitempty" enum:"open" doc:"Optional: the event named in the option for opening a case"`
-	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
-	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
-	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. Cases are linked only by this field, which cannot be added later"`
-	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
-	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the input reason, and a head must confirm it"`
+	Procedure string   `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
+	Event     string   `json:"event,omitempty" enum:"open" doc:"Optional: the event named in the option for opening a case"`
+	District  string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Key       string   `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
+	Follows   string   `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. Cases are linked only by this field, which cannot be added later"`
+	Applicant string   `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
+	Received  string   `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the input reason, and a head must confirm it"`
+	Exclude   []string `json:"exclude,omitempty" maxItems:"1000" doc:"The ids of the officers whom a confidential case concerns. They never see it"`
+	Namesakes []string `json:"namesakes,omitempty" maxItems:"1000" doc:"The ids of officers who only share their name with somebody in a confidential case. Every officer whose name occurs in the request must be listed here or in exclude"`
 	Form
 }
 

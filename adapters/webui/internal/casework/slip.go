@@ -97,7 +97,10 @@ func addReceiptActions(req *ui.Request, page *slipPage, ref string) error {
 		page.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
 	}
 	option := onwardTransition(&c.Case, c.Next)
-	if option != nil && c.WaitsFor == "" && !forms.NeedsInput(option) {
+	if option != nil && option.Access != nil { // the form says who will read the confidential case
+		page.Next = new(forms.NewTransitionButton(&c.Case, option))
+		page.Next.FormURL = ui.FormURL(c.Number, option.Event)
+	} else if option != nil && c.WaitsFor == "" && !forms.NeedsInput(option) {
 		page.Next = new(forms.NewTransitionButton(&c.Case, option))
 		page.Next.From = "/reception"
 	}

@@ -60,8 +60,8 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 //     is not one of them.
 //   - The case is confidential, and the caller may not read it.
 //
-// The district's auditors may know of every case there, even if they may not read its personal data. So may the
-// server's operator, unless acting for an officer.
+// The district's auditors may know of every case there, even if they may not read its personal data, unless they are
+// excluded from it. So may the server's operator, unless acting for an officer.
 func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
 	if !file.Started() { // a safeguard: a case without entries has nothing to hide
 		return false, nil
@@ -95,7 +95,8 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 		return false, err
 	}
 	if seesAll {
-		return false, nil
+		officer, err := c.localOfficer(ctx, file.District)
+		return file.IsExcluded(officer), err
 	}
 
 	mayRead, err := c.MayRead(ctx, machine, file)
@@ -103,6 +104,43 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 		return false, err
 	}
 	return !mayRead, nil
+}
+
+// localOfficer returns the id of the officer who calls, or for whom the operator acts, if that officer can be excluded
+// from the district's cases. It returns "" for the operator alone, and for an officer of another district.
+func (c *Checker) localOfficer(ctx context.Context, district string) (string, error) {
+	officer, err := c.AuthorIn(ctx, district)
+	switch {
+	case err != nil:
+		return "", err
+	case c.actor != "":
+		officer = c.actorIn(ctx, district)
+	case c.IsOperator:
+		return "", nil
+	}
+
+	if strings.Contains(officer, ":") {
+		return "", nil
+	}
+	return officer, nil
+}
+
+// hidesFromAuditor is [Checker.Hides] for a caller who sees all of the district's cases, apart from those from which
+// they are excluded. It does not hide a damaged case, because the auditor has to report the damage.
+func (c *Checker) hidesFromAuditor(ctx context.Context, key store.Key) (bool, error) {
+	officer, err := c.localOfficer(ctx, key.District)
+	if err != nil || officer == "" { // no need to load the case
+		return false, err
+	}
+
+	stored, err := c.ForLookup().LoadCase(ctx, key)
+	switch {
+	case errors.Is(err, errs.ErrNotFound), errors.Is(err, errs.ErrCorrupt):
+		return false, nil
+	case err != nil:
+		return false, err
+	}
+	return stored.Case.IsExcluded(officer), nil
 }
 
 // seesAll reports whether the caller can see all of a district's cases, including confidential cases. That is true for
@@ -140,8 +178,8 @@ func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if seesAll { // no need to load the case
-		return false, nil
+	if seesAll {
+		return c.hidesFromAuditor(ctx, key)
 	}
 
 	// Even in a query about the past, load the case as it is today, because today's permissions apply.

@@ -156,7 +156,7 @@ func (r *readerCases) apply(id uuid.UUID, entry *journal.Entry) {
 	mayOpenConfidential := entry.Opening != nil && slices.Contains(r.procedures, entry.Opening.Procedure)
 
 	switch {
-	case admits, mayOpenConfidential && r.reader == "":
+	case admits, entry.Kind == journal.Lifted && entry.Officer == r.reader, mayOpenConfidential && r.reader == "":
 		r.ids[id] = true
 	case entry.Kind == journal.Excluded && entry.Officer == r.reader:
 		delete(r.ids, id)

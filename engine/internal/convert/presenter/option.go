@@ -94,6 +94,7 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		Form:     c.form(o, needs),
 		Possible: o.Refusal == nil,
 		IsSpent:  o.IsSpent,
+		Access:   c.accessChange(o.Access),
 	}
 
 	if o.Refusal != nil {
@@ -187,6 +188,8 @@ func (c *Case) actorTitle(option *decider.Option, by string) string {
 		return c.tr("the receiving unit")
 	case by == decider.ByReader:
 		return c.tr("anyone with access to the case")
+	case by == decider.ByAuditor:
+		return c.tr("an auditor who does not work on the case")
 	case by == decider.ByMaker:
 		return c.tr("the person who took the action")
 	case by == decider.ByRespondent:

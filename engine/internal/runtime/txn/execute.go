@@ -29,6 +29,13 @@ func (cs *Cases) Execute(
 	}
 	defer tx.Close()
 
+	if target.Open != nil && tx.Loaded.Machine.Confidential {
+		cmd.Named, err = cs.NamedOfficers(ctx, tx.Loaded.configLog, passedTexts(target.Open, cmd, inherited))
+		if err != nil {
+			return Result{}, err
+		}
+	}
+
 	// If the decision used stale data, Commit reloads the case and returns false. The loop ends, because Commit returns
 	// an error after too many reloads.
 	for {

@@ -122,10 +122,10 @@ func TestExcludedOfficerCannotTakePartInConfidentialCase(t *testing.T) {
 	hidden(engine.Command{Event: engine.Claim, Actor: "binh"})
 	hidden(engine.Command{Event: engine.Assign, Actor: "son", Input: map[string]any{"officer": "an"}})
 	try(casefile.CodeNeeds, engine.Command{Event: engine.Assign, Actor: "an", Input: map[string]any{"officer": "binh"}})
-	try(casefile.CodeNameTheUnit, engine.Command{
-		Event: engine.Exclude, Actor: "an",
-		Input: map[string]any{"officer": "an", engine.KeyReason: "because"},
-	}) // nobody would be left
+	last := engine.Command{Event: engine.Exclude, Actor: "an", Input: map[string]any{"officer": "an"}}
+	if form, err := p.Options(t.Context(), p.id, last); err != nil || form.Options[0].Access.Blocked == nil {
+		t.Errorf("the form does not warn that nobody would be left: %+v, %v", form, err)
+	}
 	try("", engine.Command{Event: "pass", Actor: "an"})
 	try("", engine.Command{Event: engine.Claim, Actor: "chi"})
 	try("", engine.Command{

@@ -44,7 +44,10 @@ func (p preparation) fits(loaded *txn.LoadedCase) bool {
 func (x executor) prepareAttempt(
 	ctx, limited context.Context, sub *submission, tx *txn.Txn, last preparation,
 ) (preparation, error) {
-	if last.fits(tx.Loaded) {
+	// Never reuse what depends on more than the case: a result's number on other cases, and the opening of a
+	// confidential case on the staff's names.
+	dependsOnOthers := sub.opening != nil && tx.Loaded.Machine.Confidential
+	if last.fits(tx.Loaded) && !dependsOnOthers {
 		return last, nil
 	}
 
@@ -112,6 +115,9 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	}
 
 	if err := x.findNumberHolder(ctx, sub, machine, loaded.Case); err != nil {
+		return nil, err
+	}
+	if err := x.findNamedOfficers(ctx, sub, machine); err != nil {
 		return nil, err
 	}
 	if err := x.findRecipient(ctx, sub, machine, loaded.Case); err != nil {

@@ -47,6 +47,8 @@ type Opening struct {
 	Follows   string
 	Applicant string
 	Received  string
+	Exclude   []string
+	Namesakes []string
 }
 
 // Result describes an accepted command. It is the internal copy of engine.Result, which documents the fields. RawEntry

@@ -5,7 +5,9 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
+	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -15,10 +17,10 @@ import (
 //   - external programs that act for no officer ("outsiders")
 //   - the front desks of other districts
 //
-// Desks are not accepted for [journal.EventAdmit], which gives a person access to a confidential case. Later checks
-// would mistake the desk for an auditor, and skip the usual restrictions on desks.
+// Desks are not accepted for the events that are open to auditors. Later checks would mistake the desk for an auditor,
+// and skip the usual restrictions on desks.
 func allowOutsideSenders(scope snapshot.Scope, event string) snapshot.Scope {
-	if event == journal.EventAdmit {
+	if journal.IsOpenToAuditors(event) {
 		return scope.WithOutsiders()
 	}
 	return scope.WithOutsiders().WithDesks()
@@ -28,7 +30,7 @@ func allowOutsideSenders(scope snapshot.Scope, event string) snapshot.Scope {
 // auditor. Auditors have no general right to change cases, so such a command needs a different permission check. The
 // result is false for the server's operator, who has every right anyway, and for a service, which is never an auditor.
 func (x executor) mayBeAuditorsAdmission(sub *submission) bool {
-	return sub.cmd.Event == journal.EventAdmit && !x.IsOperator && x.Who.Service == nil
+	return journal.IsOpenToAuditors(sub.cmd.Event) && !x.IsOperator && x.Who.Service == nil
 }
 
 // findCaseToAdmitTo looks up a confidential case to which the caller wants to give somebody access. It also returns the
@@ -47,6 +49,31 @@ func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.
 		return store.Key{}, "", err
 	}
 	return key, actor, nil
+}
+
+// findNamedOfficers sets sub.named, if sub opens a confidential case. It searches the values, the reason, the names of
+// the files and the text that identifies the applicant.
+func (x executor) findNamedOfficers(ctx context.Context, sub *submission, machine *procedure.Machine) error {
+	if sub.opening == nil || !machine.Confidential {
+		return nil
+	}
+
+	texts := []string{sub.applicantID()}
+	for key, value := range sub.input {
+		if key == procedure.NeedReason || machine.Field(key) != nil {
+			texts = append(texts, value.Texts...)
+		}
+	}
+	for _, file := range sub.files() {
+		texts = append(texts, file.Name)
+	}
+
+	state, err := x.Node.ConfigLogs.Refresh(ctx, sub.key.District)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+	sub.named, err = x.Node.Cases.NamedOfficers(ctx, state, texts)
+	return errmap.Wrap(err)
 }
 
 // excludeFromChildren is called after an officer has been excluded from a confidential case. It excludes the officer

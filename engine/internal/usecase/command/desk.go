@@ -34,10 +34,9 @@ func (x executor) qualifyActor(ctx context.Context, sub *submission, district st
 // isFromOtherDesk reports whether s claims to come from the front desk of another district. A desk can receive
 // applications on behalf of other districts in its province, and its actor then has the form "district:id".
 //
-// An auditor who grants access to a confidential case ([journal.EventAdmit]) can have that form too, so the result is
-// false for that event.
+// An auditor can have that form too, so the result is false for the events that are open to auditors.
 func (s *submission) isFromOtherDesk() bool {
-	return strings.Contains(s.cmd.Actor, ":") && s.cmd.Event != journal.EventAdmit
+	return strings.Contains(s.cmd.Actor, ":") && !journal.IsOpenToAuditors(s.cmd.Event)
 }
 
 // actAsOtherDesk gives a second chance to a caller who was denied the right to open a case in a district. A front desk
@@ -150,7 +149,7 @@ func (x executor) otherDesksOptions(
 ) ([]view.Option, error) {
 	// A desk may not grant access to a confidential case. The check is needed here, because checkOtherDesk lets this
 	// event through for the sake of auditors from other districts.
-	if sub.cmd.Event == journal.EventAdmit {
+	if journal.IsOpenToAuditors(sub.cmd.Event) {
 		return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 	}
 	if err := x.checkOtherDesk(ctx, sub, described.Machine, described.File); err != nil {

@@ -109,7 +109,8 @@ func (c *inputConverter) takes(key string) bool {
 	case key == casefile.NotPaidName:
 		return isAnyOf(journal.EventVoid, journal.EventReopen)
 	case key == casefile.OfficerName:
-		return isTransition || isAnyOf(journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude)
+		return isTransition ||
+			isAnyOf(journal.EventAssign, journal.EventAsk, journal.EventAdmit, journal.EventExclude, journal.EventLift)
 	case key == casefile.UnitName:
 		return isTransition || isAnyOf(journal.EventForward) || journal.ManagesRequest(event)
 	case key == casefile.StatedName:

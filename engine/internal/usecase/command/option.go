@@ -100,9 +100,17 @@ func OpeningOptions(ctx context.Context, scope snapshot.Scope, opening Opening) 
 		return doc, err
 	}
 
+	if err := exec.findNamedOfficers(ctx, sub, empty.Machine); err != nil {
+		return doc, err
+	}
+
 	doc, err = exec.optionsResponse(ctx, sub, empty)
 	if err != nil {
 		return doc, err
+	}
+	// Only the district's own officers may see its staff.
+	if empty.Machine.Confidential && journal.IsOfficer(sub.cmd.Actor) && !sub.isFromOtherDesk() {
+		doc.Concerned = empty.Concerned(sub.named)
 	}
 	if err := exec.addOpeningPreview(ctx, sub, empty, &doc); err != nil {
 		return doc, err
@@ -288,7 +296,9 @@ func (x executor) chooseActorOfForms(ctx context.Context, sub *submission, subje
 	if err != nil {
 		return false, err
 	}
-	if !decider.MayAdmit(subject.Machine, subject.ConfigLog.Timeline, subject.File, auditor, sub.now) {
+	machine, org := subject.Machine, subject.ConfigLog.Timeline
+	if !decider.MayAdmit(machine, org, subject.File, auditor, sub.now) &&
+		!decider.MayLift(machine, org, subject.File, auditor, sub.now) {
 		return false, nil
 	}
 	sub.cmd.Actor = auditor

@@ -153,6 +153,11 @@ func (x executor) useDisplayNames(ctx context.Context, sub *submission, refusal 
 	// Keep the IDs if the names cannot be loaded.
 	if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
 		refusal.UseDisplayNames(names.Label)
+		if refusal.Code == casefile.CodeOfficerNamed {
+			for _, officer := range refusal.Names {
+				refusal.Titles[officer] = i18n.Verbatim(names.Label(officer))
+			}
+		}
 	}
 
 	// The reason why a unit is invalid may quote the unit's title, which would let another district's desk look up

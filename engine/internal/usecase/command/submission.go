@@ -80,6 +80,7 @@ type submission struct {
 	filed map[string][]record.File
 
 	numberTakenBy       string               // the case that already uses the result's reference number, or ""
+	named               []string             // the officers whom the opening of a confidential case names
 	recipient           *decider.Recipient   // how the applicant wants to get the result
 	districtFieldErrors map[string]i18n.Text // by field name, why a chosen district is invalid
 	classes             []string             // the categories, such as "remote", of the district that the case concerns
@@ -351,6 +352,9 @@ func (s *submission) prepare(
 		Migration:         s.migration,
 		Versions:          s.versions,
 		Disabled:          s.disabled,
+	}
+	if s.opening != nil {
+		cmd.Excluded, cmd.Namesakes, cmd.Named = s.opening.Exclude, s.opening.Namesakes, s.named
 	}
 	if service := s.service; service != nil {
 		cmd.Service = service.name

@@ -55,6 +55,7 @@ func Describe(ctx context.Context, scope snapshot.Scope, result command.Result) 
 		doc.Warning = new(described.TransferWarning(call.linkToSuccessor(ctx, described.File)))
 	}
 	doc.Warning = command.SimilarNotice(ctx, call.Call, &result, doc.Warning)
+	doc.Warning = described.WithAccessNotice(doc.Warning, &result.RawEntry)
 	doc.Warning = described.WithCalendarNotice(doc.Warning)
 	call.addChangesSince(ctx, described, &doc)
 	doc.Caveat = call.withEarlierPayment(ctx, doc.Caveat, described)
