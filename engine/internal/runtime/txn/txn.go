@@ -77,6 +77,9 @@ type Txn struct {
 	Loaded *LoadedCase
 	// Result is valid once Commit has returned true.
 	Result Result
+	// Claim is committed with the command's entry, if the command is accepted. If another case has claimed the same name
+	// first, Commit returns false, and the caller must renew Claim and whatever it protects.
+	Claim store.Claim
 
 	cases            *Cases
 	target           Target
@@ -481,6 +484,10 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 		ConfigLog: loaded.configLog.Position,
 		Epoch:     loaded.configLog.Epoch().At,
 		Fence:     tx.target.Fence,
+	}
+
+	if tx.rejected == nil && tx.Result.Entry != nil {
+		change.Claim = tx.Claim
 	}
 
 	head := loaded.head

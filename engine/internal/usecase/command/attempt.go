@@ -46,7 +46,7 @@ func (x executor) prepareAttempt(
 ) (preparation, error) {
 	// Never reuse what depends on more than the case: a result's number on other cases, and the opening of a
 	// confidential case on the staff's names.
-	dependsOnOthers := sub.opening != nil && tx.Loaded.Machine.Confidential
+	dependsOnOthers := sub.claim.Name != "" || (sub.opening != nil && tx.Loaded.Machine.Confidential)
 	if last.fits(tx.Loaded) && !dependsOnOthers {
 		return last, nil
 	}
@@ -114,6 +114,9 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 		return nil, x.Refused(sub.key.District, sub.key.Case.String(), refusal)
 	}
 
+	if err := x.claimResultNumber(ctx, sub, machine, loaded.Case); err != nil {
+		return nil, err
+	}
 	if err := x.findNumberHolder(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
@@ -178,6 +181,7 @@ func (x executor) decideAndCommit(
 	cmd.Unchanged = slices.DeleteFunc(cmd.Unchanged, sub.supplementsOnPaper)
 
 	cmd.AssignedOfficer = "" // clear the choice of an earlier attempt that lost to another writer
+	tx.Claim = sub.claim
 	tx.Decide(cmd)
 	if sub.newCase != nil && tx.IsAccepted() {
 		if err := x.recordSimilar(limited, sub, cmd, tx); err != nil {

@@ -2,6 +2,8 @@ package command
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"math"
 	"slices"
@@ -13,34 +15,83 @@ import (
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
+
+// claimResultNumber sets sub.claim if sub gives the case's result a reference number. Of concurrent commands with the
+// same number, the store then accepts only one, and the others are checked again. Call it before
+// [executor.findNumberHolder], because the claim covers only what is committed after this call.
+func (x executor) claimResultNumber(
+	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
+) (err error) {
+	sub.claim = store.Claim{}
+	number := sub.newResultNumber(file)
+	field := machine.Field(procedure.ResultNumber)
+	if number == "" || field == nil || field.Personal { // personal values are never compared
+		return nil
+	}
+
+	hash := sha256.Sum256([]byte(record.ResultNumberSearchText(machine.Name, number)))
+	sub.claim.Name = hex.EncodeToString(hash[:16])
+	sub.claim.Seen, err = kv.Claim.Bytes(ctx, x.Store, sub.key.District, sub.claim.Name)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	// Merged districts share their numbers, but a commit covers only one district. So break the claims in the others
+	// now. A rival there has then either committed already, and the search finds it, or will have to search again.
+	logs, err := x.Districts.LineageLogs(ctx, sub.key.District)
+	if err != nil {
+		return err
+	}
+	for _, log := range logs {
+		if log == sub.key.District {
+			continue
+		}
+		mark, err := record.NewID(sub.now, sub.random)
+		if err != nil {
+			return err
+		}
+		if err := kv.Claim.PutBytes(ctx, x.Store, log, sub.claim.Name, mark[:]); err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	return nil
+}
+
+// newResultNumber returns the normalised reference number that s would give to the case's result. It returns "" if s
+// gives none, or repeats the present number: a reissued result may keep its number, even if another case shares it.
+func (s *submission) newResultNumber(file *casefile.Case) string {
+	number := record.NormalResultNumber(s.input.Text(procedure.ResultNumber))
+	// A correction of the number may be waiting for a unit head to confirm it. Use the corrected number then, so that
+	// the head is warned too. Event is empty when the caller lists all available actions.
+	mayConfirm := file.Pending != nil && (s.cmd.Event == journal.EventConfirm || s.cmd.Event == "")
+	if number == "" && mayConfirm {
+		number = resultNumberIn(file.Pending.Data)
+	}
+
+	if number == resultNumberIn(file.Data) {
+		return ""
+	}
+	return number
+}
 
 // findNumberHolder checks whether the reference number that an officer enters for a result, such as a permit, is
 // already in use. If another case of the same procedure used it this year, findNumberHolder records which case in
 // sub.numberTakenBy. The decider then refuses the command unless the officer gives a reason.
 //
-// The search covers the district and any districts merged with it, but not cases that are hidden from the caller. It is
-// meant to catch typing mistakes and takes no lock, so two concurrent commands can use the same number.
+// The search covers the district and any districts merged with it, but not cases that are hidden from the caller.
 func (x executor) findNumberHolder(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
 	sub.numberTakenBy = "" // an earlier attempt to commit may have set it
 
-	number := record.NormalResultNumber(sub.input.Text(procedure.ResultNumber))
-	// A correction of the number may be waiting for a unit head to confirm it. Check the corrected number then, so that
-	// the head is warned too. Event is empty when the caller lists all available actions.
-	mayConfirm := file.Pending != nil && (sub.cmd.Event == journal.EventConfirm || sub.cmd.Event == "")
-	if number == "" && mayConfirm {
-		number = resultNumberIn(file.Pending.Data)
-	}
-
-	// A reissued result may keep its number, even if another case shares that number.
-	keepsNumber := number == resultNumberIn(file.Data)
+	number := sub.newResultNumber(file)
 	// Skip programs, which could not respond to the refusal, and applicants, who must not learn of other cases.
 	isExempt := sub.cmd.Actor == journal.Program || sub.cmd.Actor == journal.Applicant
-	if number == "" || keepsNumber || isExempt {
+	if number == "" || isExempt {
 		return nil
 	}
 

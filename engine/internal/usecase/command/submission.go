@@ -80,6 +80,7 @@ type submission struct {
 	filed map[string][]record.File
 
 	numberTakenBy       string               // the case that already uses the result's reference number, or ""
+	claim               store.Claim          // protects numberTakenBy against concurrent commands
 	named               []string             // the officers whom the opening of a confidential case names
 	recipient           *decider.Recipient   // how the applicant wants to get the result
 	districtFieldErrors map[string]i18n.Text // by field name, why a chosen district is invalid
