@@ -30,7 +30,8 @@ document.addEventListener("keydown", (e) => {
   e.preventDefault();
   act();
 });
-document.querySelector(":is(form.do, .kind[open]) :is(input:not([type=hidden]), textarea, select), input[form=sheet], .do .act")?.focus();
+// Focus the first field, but not in the form that approves a restored database, which a stray Enter must not send.
+document.querySelector(":is(form.do, .kind[open]) :is(input:not([type=hidden], [name=reinstate]), textarea, select), input[form=sheet], .do .act")?.focus();
 for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
