@@ -48,7 +48,7 @@ type Option struct {
 	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`
 	// Access says who could read a confidential case after the command. It is included only for an officer's
-	// transition, forward or exclusion.
+	// transition, forward, request or exclusion.
 	Access *AccessChange `json:"access,omitempty"`
 
 	// Onward reports whether the transition leads towards the result. The first such option is the usual next action.

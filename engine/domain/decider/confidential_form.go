@@ -20,8 +20,8 @@ type AccessChange struct {
 // newAccessChange returns the empty value for [Option.Access], or nil if option has none. An applicant gets none,
 // because it would name the office's staff.
 func (d *env) newAccessChange(option *Option) *AccessChange {
-	changesAccess := option.Transition != nil || option.Event == journal.EventForward ||
-		option.Event == journal.EventExclude
+	events := []string{journal.EventForward, journal.EventRequestAsk, journal.EventExclude}
+	changesAccess := option.Transition != nil || slices.Contains(events, option.Event)
 	if !d.m.Confidential || !changesAccess || !journal.IsOfficer(d.cmd.Actor) {
 		return nil
 	}

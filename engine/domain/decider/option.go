@@ -45,7 +45,7 @@ type Option struct {
 	// the reason is still missing. It is also set for [journal.EventConfirm].
 	Preview *Preview
 	// Access says how the action would change who reads a confidential case. [Forms] sets it for an officer's
-	// transition, forward or exclusion, and leaves it nil otherwise.
+	// transition, forward, request or exclusion, and leaves it nil otherwise.
 	Access *AccessChange
 }
 

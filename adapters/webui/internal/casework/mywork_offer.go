@@ -31,7 +31,7 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 		case !option.Possible:
 		case option.Event == engine.Assign:
 			offer.Officers = forms.ChoicesOf(option, engine.KeyOfficer)
-		case option.Event == engine.Forward:
+		case option.Event == engine.Forward && option.Access == nil: // only its own form names the new readers
 			offer.Units = forms.ChoicesOf(option, engine.KeyUnit)
 		case isBulkEvent(c, option) && (offer.Events == nil || ui.Deref(option.For) == principal):
 			principal = ui.Deref(option.For)

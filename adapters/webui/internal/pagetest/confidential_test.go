@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/internal/browsertest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
@@ -286,4 +287,34 @@ func TestAuditorLiftsTheExclusionOfTheOnlyDecider(t *testing.T) {
 
 	w.pressMain(verifier, number, "report", onPaper("report"))
 	w.pressMain(chair, number, "conclude", onPaper("conclusion"))
+}
+
+func TestDenunciationOfTheChairIsPassedOnInABrowser(t *testing.T) {
+	browsertest.Chromium(t) // skips the test before its fixture is built
+	w := newDenouncingWard(t)
+	user := receptionist
+	b, home := w.browse(&user)
+	b.Open(home + denunciationURL + "&lang=en")
+	b.Type("Who denounces", "Au Thi Mot")
+	b.Type("Who is denounced", "Nguyen Duc Anh")
+	b.Type("Which officer does this case concern?", "No officer")
+	b.Click("Denunciation")
+	b.Submit("Receive and print receipt")
+	b.Expect("The case contains the name Nguyễn Đức Anh")
+
+	// The page's script fetches the warning as soon as the answer is given.
+	b.Click("Yes, keep the case from this officer")
+	b.Eval(`new Promise((resolve, reject) => {
+		setInterval(() => document.querySelector(".disclosure.blocked") && resolve(), 20);
+		setTimeout(reject, 60000, "no warning appeared");
+	})`)
+	b.Expect("With Nguyễn Đức Anh excluded, nobody can do these steps")
+	b.Inspect("confidential-opening")
+	b.Submit("Receive and print receipt")
+
+	b.Submit("See the case")
+	b.Submit("Pass to who is competent")
+	b.Type("Reason", "It concerns the chair")
+	b.Submit("Confirm")
+	b.Expect("Passed to who is competent")
 }
