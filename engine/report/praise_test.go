@@ -15,6 +15,7 @@ func TestDistrictPraiseNeedsTwentyOnTimeResultsAndCleanRecord(t *testing.T) {
 		{District: "task", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, Tasks: TaskCount{Open: 1, Overdue: 1}},
 		{District: "loops", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, Looping: 1},
 		{District: "passer", Counts: Counts{OnTime: 50, OriginalDueKept: 50, BuckPassing: 1}},
+		{District: "explained", Counts: Counts{OnTime: 50, OriginalDueKept: 50, Explained: 1}},
 	}}
 	if got := fmt.Sprint(praisedIn(&doc, nil)); got != "[twenty]" {
 		t.Errorf("praised = %s, want [twenty]", got)

@@ -73,6 +73,9 @@ type Option struct {
 	IsSpent bool `json:"spent,omitempty"`
 	// IsApology reports whether the transition issues an apology for a delay, which promises the applicant a new date.
 	IsApology bool `json:"apology,omitempty"`
+	// Findings is set for the command that gives an explanation, and lists the findings that the explanation would
+	// answer. Show them beside the form, and send their ids with the command.
+	Findings []Finding `json:"findings,omitempty"`
 }
 
 // Options lists the commands that can be offered for an existing case, or for opening a new case.

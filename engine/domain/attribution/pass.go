@@ -66,7 +66,7 @@ func PassesOf(h *history.History, breakdown func() *Breakdown) Passes {
 	}
 	r.markEmpty()
 
-	all := slices.Concat(r.list, r.endings())
+	all := slices.Concat(r.list, r.endings(), cancellations(h))
 	slices.SortStableFunc(all, func(a, b Pass) int { return cmp.Compare(a.Seq, b.Seq) })
 	return all
 }

@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/loop"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // Uncharged says what happened in time that is charged to nobody, so that a page can explain it. It holds only facts,
@@ -53,7 +56,40 @@ type Return struct {
 type Opinion struct {
 	Request *Request
 	// Asker is zero if the request was made in a voided case that this one replaces.
-	Asker Participant
+	Asker  Participant
+	Ending OpinionEnding
+}
+
+// OpinionEnding says how the request for an [Opinion] ended.
+type OpinionEnding uint8
+
+// The ways in which a request for an opinion can end.
+const (
+	OpinionOpen       OpinionEnding = iota // the case still wants the answer
+	OpinionAnswered                        // the office agreed or objected
+	OpinionCancelled                       // the asking office recalled the request, or voided its case
+	OpinionUnanswered                      // the request timed out, or the case got its result or ended without it
+)
+
+// endingOf returns how child, a request of the case in h, has ended. child is nil if the request was made in a voided
+// case that this one replaces.
+func endingOf(h *history.History, child *casefile.Child) OpinionEnding {
+	switch {
+	case child == nil:
+		return OpinionCancelled
+	case isAnswered(child):
+		return OpinionAnswered
+	case child.IsWithdrawn || child.IsDropped:
+		return OpinionCancelled
+	case child.Open() && h.Resolved.IsZero():
+		return OpinionOpen
+	}
+	return OpinionUnanswered
+}
+
+// isAnswered reports whether the asked office has itself agreed or objected.
+func isAnswered(child *casefile.Child) bool {
+	return !child.IsSilent && (child.IsAnswer(procedure.Done) || child.IsAnswer(procedure.Refused))
 }
 
 // SlowStep is a step that exceeded its limit, with the time in which it changed hands or was left unattended.
@@ -99,6 +135,7 @@ func (a *Breakdown) unchargedIn(rows []*Row) (facts Uncharged, explained time.Du
 				facts.Consulted += span.Time
 				explainedInRow += span.Time
 				a.addOpinions(&facts, span)
+			case span.isCancelledWait():
 			case a.isRepeat(span.Visit):
 				repeated += span.Time
 				explainedInRow += span.Time - span.Overrun
@@ -175,8 +212,9 @@ func (a *Breakdown) addOpinions(facts *Uncharged, span *Span) {
 			continue
 		}
 
-		opinion := Opinion{Request: request}
-		if child := h.Case.Child(request.ID); child != nil {
+		child := h.Case.Child(request.ID)
+		opinion := Opinion{Request: request, Ending: endingOf(h, child)}
+		if child != nil {
 			opinion.Asker.Unit, opinion.Asker.Officer = h.ActorOf(&h.Entries[child.Requested-1])
 		}
 		facts.Opinions = append(facts.Opinions, opinion)

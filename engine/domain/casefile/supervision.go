@@ -35,7 +35,7 @@ type Prompt struct {
 // who acted for the author, and the officers involved in the problem.
 type OpenAnswer struct {
 	Seq    int64
-	kind   journal.Kind // journal.Answered or journal.Explained
+	kind   journal.Kind // journal.Answered or journal.Explained, which only older editions tell apart
 	Person string
 }
 
@@ -110,8 +110,7 @@ func (c *Case) rememberPassers(e *journal.Entry) {
 //   - the officers involved in those problems.
 func (c *Case) addOpenAnswer(e *journal.Entry) {
 	author := cmp.Or(e.For, e.Actor)
-	// An explanation closes the head's request for it. A response to a finding does not.
-	if e.Kind == journal.Explained {
+	if e.Kind == journal.Explained || e.Rules.UnitesExplanations() {
 		c.endPrompts(journal.Asked, author)
 	}
 
@@ -136,7 +135,8 @@ func (c *Case) addOpenAnswer(e *journal.Entry) {
 // If e returns an explanation as unsatisfactory, its author is asked to explain again.
 func (c *Case) closeAnswer(e *journal.Entry) {
 	answer := c.Fold.OpenAnswer(e.Answer)
-	if e.Kind == journal.AnswerReturned && answer != nil && answer.kind == journal.Explained {
+	isReturned := e.Kind == journal.AnswerReturned && answer != nil
+	if isReturned && (answer.kind == journal.Explained || e.Rules.UnitesExplanations()) {
 		c.addPrompt(e, journal.Asked, answer.Person)
 	}
 	c.Fold.Answers = slices.DeleteFunc(c.Fold.Answers, func(a OpenAnswer) bool { return a.Seq == e.Answer })

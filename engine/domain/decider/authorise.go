@@ -222,14 +222,6 @@ func (d *env) mayNote(person string) bool {
 	return false
 }
 
-// isConcerned reports whether person may respond to q, a request to explain a finding. The person must be on the
-// district's staff, and must be named in q or head a unit that is named in q.
-func (d *env) isConcerned(person string, q *journal.Question) bool {
-	return d.view.IsServing(person) && slices.ContainsFunc(q.Parties, func(h journal.Assignee) bool {
-		return h.Officer == person || d.view.Leads(person, h.Unit)
-	})
-}
-
 // leadsHoldingUnit reports whether officer heads the unit to which the case is assigned. For an ended case, that is the
 // last unit that had the case. If the unit has been dissolved, the heads of its successors qualify.
 func (d *env) leadsHoldingUnit(officer string) bool {
@@ -238,24 +230,6 @@ func (d *env) leadsHoldingUnit(officer string) bool {
 		unit = d.c.Fold.FinalUnit
 	}
 	return d.view.Leads(officer, unit)
-}
-
-// MayAnswer returns a function that reports whether the given person may now respond to a question about c. A question
-// asks officers to explain a detected problem, such as buck-passing.
-//
-// The person may respond personally, or as the substitute of an absent officer. onBehalfOf names that absent officer,
-// as [Command.For] does, and may be "".
-func MayAnswer(
-	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person, onBehalfOf string, now time.Time,
-) func(journal.Question) bool {
-	return func(q journal.Question) bool {
-		cmd := &Command{Event: journal.EventAnswer, Actor: person, For: onBehalfOf, Questions: []journal.Question{q}}
-		d := env{m: m, org: org, c: c, cmd: cmd}
-		d.setView(now)
-
-		_, err := d.authoriseAnswer(now)
-		return err == nil
-	}
 }
 
 // Access says whether, and on what grounds, a person may read the personal data, reasons and notes of a case.

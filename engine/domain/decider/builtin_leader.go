@@ -76,11 +76,6 @@ func (d *env) authoriseAsk(now time.Time) (string, error) {
 	return onBehalfOf, nil
 }
 
-func (d *env) authoriseExplain(now time.Time) (string, error) {
-	isAsked := func(person string) bool { return d.c.IsAsked(person) && d.view.IsServing(person) }
-	return d.requirePrincipal(now, isAsked, textNotAsked)
-}
-
 // authoriseReview checks that the actor may review an officer's answer, by accepting or returning it. An answer is an
 // explanation of the case, or a response to a detected problem. The actor must supervise the case (see isLeader).
 // Nobody may review an answer that involves them, so the check fails if all the waiting answers involve the actor.
@@ -190,11 +185,6 @@ func (d *decider) ask(e *journal.Entry) error {
 	if !slices.Contains(d.askable(e.For), e.Officer) {
 		return d.refuse(casefile.CodeNeeds, textBadAsked, casefile.OfficerName)
 	}
-	return d.emit(e)
-}
-
-func (d *decider) explain(e *journal.Entry) error {
-	e.Kind = journal.Explained
 	return d.emit(e)
 }
 

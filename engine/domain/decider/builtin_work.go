@@ -368,24 +368,6 @@ func (d *decider) takeResume(e *journal.Entry) error {
 	return d.resume(e)
 }
 
-// authoriseAnswer checks that the actor may respond to the first question in Command.Questions. A question asks for an
-// explanation of a finding, which is a detected problem such as buck-passing. The officers whom the question names may
-// respond, and so may the heads of the units that it names. authoriseAnswer returns the officer on whose behalf the
-// actor acts, or "".
-func (d *env) authoriseAnswer(now time.Time) (string, error) {
-	if len(d.cmd.Questions) == 0 || len(d.cmd.Questions[0].Parties) == 0 {
-		return "", d.refuse(casefile.CodeNoFinding, textNoFinding)
-	}
-	isConcerned := func(person string) bool { return d.isConcerned(person, &d.cmd.Questions[0]) }
-	return d.requirePrincipal(now, isConcerned, textNotConcerned)
-}
-
-func (d *decider) answerFindings(e *journal.Entry) error {
-	e.Kind = journal.Answered
-	e.Questions = d.questionsTo(cmp.Or(e.For, e.Actor))
-	return d.emit(e)
-}
-
 // presentOfficers returns the officers to whom a unit head can assign the case now. They must have the assigned role in
 // the assigned unit, must not be on leave, and must have access if the case is confidential. They also must not be
 // barred by separation of duties, as when they would approve their own draft or give an opinion that they asked for.
@@ -417,21 +399,4 @@ func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedu
 		}
 	}
 	return units
-}
-
-// questionsTo returns copies of the questions in Command.Questions that the given person may answer. A question asks
-// officers to explain a detected problem, such as buck-passing. The person answers all of the returned questions with
-// one response.
-func (d *env) questionsTo(person string) []journal.Question {
-	var questions []journal.Question
-	for _, question := range d.cmd.Questions {
-		if d.isConcerned(person, &question) {
-			questions = append(questions, journal.Question{
-				Indicator: question.Indicator,
-				Evidence:  slices.Clone(question.Evidence),
-				Parties:   slices.Clone(question.Parties),
-			})
-		}
-	}
-	return questions
 }

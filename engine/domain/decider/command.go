@@ -95,9 +95,11 @@ type Command struct {
 	// file that has expired, and has left out of the fields above. If there are any, the command is refused, and the
 	// refusal lists them with its other field errors. The Reason of an invalid input must not repeat the input's name.
 	FieldErrors []casefile.FieldError
-	// Questions lists the detected problems, such as a long delay, that a person explains with [journal.EventAnswer].
-	// The first must concern that person. Any others that do not are ignored.
+	// Questions lists the findings that an explanation may answer. Those that do not concern its author are ignored.
 	Questions []journal.Question
+	// NamesFindings reports that the sender chose Questions. The command is then refused unless there is at least one,
+	// and all of them concern the sender.
+	NamesFindings bool
 	// Heads lists those who can end the loop, if the case is in one. [journal.EventRemind] is then addressed to them.
 	Heads []string
 

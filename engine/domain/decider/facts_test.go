@@ -59,8 +59,8 @@ func TestTimerBoundToDateFieldMovesWhenFieldChanges(t *testing.T) {
 	}
 	w.refused(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-03T11:00:00+07:00", casefile.CodePastDate)
 	w.sweep(t, "2026-03-12 18:00")
-	if e := w.journal[len(w.journal)-1]; e.Kind != journal.Warned || e.Deadline.Timer != "meeting" || !e.At.Equal(at("2026-03-12 17:00")) {
-		t.Errorf("last entry = %+v; want a warning of meeting at 2026-03-12 17:00", e)
+	if e := w.journal[len(w.journal)-1]; e.Kind != journal.Warned || e.Deadline.Timer != "meeting" || !e.At.Equal(at("2026-03-12 08:00")) {
+		t.Errorf("last entry = %+v; want a warning of meeting at 2026-03-12 08:00", e)
 	}
 }
 
@@ -114,10 +114,10 @@ func TestTimerBoundToMidnightDateFieldWarnsOneWorkingDayAhead(t *testing.T) {
 	isWarned := false
 	for _, e := range w.journal {
 		if e.Kind == journal.Warned && e.Deadline.Timer == "meeting" {
-			isWarned = e.At.Equal(at("2026-03-04 17:00"))
+			isWarned = e.At.Equal(at("2026-03-04 08:00"))
 		}
 	}
 	if !isWarned {
-		t.Error("there is no warning at the close of Wednesday")
+		t.Error("there is no warning on Wednesday morning")
 	}
 }

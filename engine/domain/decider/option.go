@@ -47,6 +47,8 @@ type Option struct {
 	// Access says how the action would change who reads a confidential case. [Forms] sets it for an officer's
 	// transition, forward, request or exclusion, and leaves it nil otherwise.
 	Access *AccessChange
+	// Questions lists the findings that an explanation would answer. Only [Forms] sets it.
+	Questions []journal.Question
 }
 
 // IsBuiltin reports whether the option is a built-in event, such as claim or forward, and not a transition of the

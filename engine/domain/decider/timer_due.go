@@ -11,7 +11,9 @@ import (
 )
 
 // counter returns a calculator of due dates that uses the decision's calendar and the case's field values.
-func (d *decider) counter() sla.Counter { return sla.Counter{Calendar: d.cal, Fields: d} }
+func (d *decider) counter() sla.Counter {
+	return sla.Counter{Calendar: d.cal, Fields: d, WarnsAtClose: !d.c.Fold.Rules.WarnsInTheMorning()}
+}
 
 // FieldDue implements [sla.Fields]. It returns the deadline given by the case's date field, or the zero time if the
 // field is not set.

@@ -69,11 +69,11 @@ func TestDatePromisedInApologyExpiresUnlessCaseIsFinishedOrExtendedFirst(t *test
 		command string // sent on 17 March
 		want    []string
 	}{
-		"broken":    {"hoa note reason=x", []string{"warned 18/03 17:00", "expired 20/03 17:00"}},
+		"broken":    {"hoa note reason=x", []string{"warned 18/03 08:00", "expired 20/03 17:00"}},
 		"kept":      {"hoa finish", nil},
 		"overtaken": {"hoa extend", nil},
 		"suspended": {"hoa hold", []string{"expired 24/03 17:00"}},
-		"corrected": {"hoa correction.replace reason=x promised=2026-03-25", []string{"warned 23/03 17:00", "expired 25/03 17:00"}},
+		"corrected": {"hoa correction.replace reason=x promised=2026-03-25", []string{"warned 23/03 08:00", "expired 25/03 17:00"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newSurvey(t, survey)
@@ -90,7 +90,7 @@ func TestDatePromisedInApologyGetsWarningAndLeavesDueDateUnchanged(t *testing.T)
 	w.do(t, "2026-03-13 09:00", "hoa apologise reason=x promised=2026-03-20")
 	w.sweep(t, "2026-03-20 17:00")
 
-	w.hasPromiseEntries(t, "warned 19/03 17:00")
+	w.hasPromiseEntries(t, "warned 19/03 08:00")
 	w.due(t, "legal", "2026-03-16 17:00")
 	if !w.c.IsResultOverdue() {
 		t.Error("IsResultOverdue() = false, want true")

@@ -74,7 +74,7 @@ func TestTimerJournalsWarningsBeforeDueDateAndRemindersAfterExpiry(t *testing.T)
 		}
 	}
 	want := []string{
-		"warned ahead 03-09 17:00:00", "warned ahead 03-12 17:00:00", "expired overdue 03-16 17:00:00",
+		"warned ahead 03-09 08:00:00", "warned ahead 03-12 08:00:00", "expired overdue 03-16 17:00:00",
 		"warned reminder 03-17 17:00:00", "warned reminder 03-19 17:00:00",
 	}
 	if len(got) != len(want) {
@@ -95,13 +95,13 @@ func TestExtensionLengthensTimeLimitWithoutRestartingTimer(t *testing.T) {
 	w.due(t, "legal", "2026-03-19 17:00")
 	w.due(t, "visit", "2026-03-05 09:00")
 	w.refused(t, "2026-03-03 09:00", "lam extend reason=x", casefile.CodeAtMost)
-	// The warning at 50 % of 13 days comes after 6 days, and only once.
+	// The warning at 50 % of 13 days comes on the sixth day, and only once.
 	w.sweep(t, "2026-03-20 08:00")
 	n := 0
 	for _, e := range w.journal {
 		if e.Kind == journal.Warned && e.Deadline.Timer == "legal" && w.m.Timer("legal").WarnAt[e.Deadline.WarningIndex].Percent == 50 {
 			n++
-			if !e.At.Equal(at("2026-03-10 17:00")) {
+			if !e.At.Equal(at("2026-03-10 08:00")) {
 				t.Errorf("half of the extended limit is warned of at %v", e.At.In(local))
 			}
 		}
@@ -244,8 +244,8 @@ func TestStepWhoseDatePassesDuringSuspensionIsDueOnResumption(t *testing.T) {
 	w.do(t, "2026-03-09 10:00", "lam resume")
 	w.due(t, "visit", "2026-03-09 10:00")
 	w.sweep(t, "2026-03-09 10:01")
-	if w.kinds(4) != "resumed warned expired moved" || !w.c.At.Equal(at("2026-03-09 10:00:00.000001")) {
-		t.Errorf("%s at %v", w.kinds(4), w.c.At.In(local))
+	if w.kinds(5) != "warned suspended resumed expired moved" || !w.c.At.Equal(at("2026-03-09 10:00:00.000001")) {
+		t.Errorf("%s at %v", w.kinds(5), w.c.At.In(local))
 	}
 }
 

@@ -178,7 +178,7 @@ func AnswerEntries(h *History) (answers []*journal.Entry) {
 // place.
 func withAnswer(answers []*journal.Entry, e *journal.Entry) []*journal.Entry {
 	switch e.Kind {
-	case journal.Answered:
+	case journal.Answered, journal.Explained:
 		return append(answers, e)
 	case journal.AnswerReturned:
 		return slices.DeleteFunc(answers, func(answer *journal.Entry) bool { return answer.Seq == e.Answer })

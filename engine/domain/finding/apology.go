@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/attribution"
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
@@ -314,6 +315,41 @@ func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) ti
 		return time.Time{}
 	}
 	return deadline
+}
+
+// LastDayToApologise returns the last day on which an apology for missing the named timer of c is in time. It returns 0
+// if no apology is owed: m has no way to send one, one has been sent, the timer is not counting down to a date that the
+// applicant was given, or its limit is too short.
+func LastDayToApologise(cal *calendar.Calendar, m *procedure.Machine, c *casefile.Case, name string) calendar.Date {
+	timer := c.DeclaredTimer(name)
+	if timer == nil || !timer.Active || !timer.Promised.IsZero() || m.IsPeriod(name) || c.IsInternalDue(name, timer.Due) {
+		return 0
+	}
+
+	hasApology := func(state *procedure.State) bool { return offers(state, procedure.Apology) }
+	deadline := apologyDeadline(cal, timer, timer.Due)
+	if deadline.IsZero() || !slices.ContainsFunc(m.States, hasApology) {
+		return 0
+	}
+	return cal.DueDate(deadline)
+}
+
+// ApologyAhead returns [LastDayToApologise] for the applicant's due date, once it is time to think of an apology: the
+// case has been warned of that date, or that day has come. Otherwise it returns 0.
+func ApologyAhead(h *History) calendar.Date {
+	timer := h.Case.ResultTimer()
+	if timer == nil || !h.Resolved.IsZero() {
+		return 0
+	}
+
+	day := LastDayToApologise(h.Calendar, h.Machine, h.Case, timer.Name)
+	isWarning := func(e history.Entry) bool {
+		return e.Kind == journal.Warned && !e.Refuted && e.Deadline.Timer == timer.Name && e.Deadline.Due.Equal(timer.Due)
+	}
+	if h.Calendar.DateOf(h.Until) < day && !slices.ContainsFunc(h.Entries, isWarning) {
+		return 0
+	}
+	return day
 }
 
 // wasShortened reports whether migrating the case to another version of its procedure made the named timer's due date

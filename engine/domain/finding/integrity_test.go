@@ -148,7 +148,7 @@ func TestLateAndRepeatedApologiesInOneCaseFormOneFindingWithStableID(t *testing.
 	w.play(`
 		06/02/2026 09:00 appraiser apologise reason promised=2026-02-10
 		09/02/2026 09:00 appraiser apologise reason promised=2026-02-12`)
-	w.wantFindings("missing-apology", "4,5,6 09/02/2026 09:00 8h0m0s")
+	w.wantFindings("missing-apology", "4,5,7 09/02/2026 09:00 8h0m0s")
 	w.wantSentence("missing-apology", "the applicant had no apology")
 	if finding.IndexByID(w.findings(), id) < 0 {
 		t.Errorf("the id %s is lost", id)

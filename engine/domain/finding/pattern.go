@@ -106,7 +106,7 @@ func (d *easyFirst) overtake(scan *officeScan, earlier []*queuedCase) {
 	var neglected []*queuedCase
 	for _, queued := range earlier {
 		// This also skips a queued case that is waiting or has no time limit, because its difficulty is 0.
-		if scan.difficulty(queued.history.Case) <= finishedDifficulty {
+		if scan.difficulty(queued.history.Case) <= finishedDifficulty || queued.history.IsBarred() {
 			continue
 		}
 		queued.overtaken++

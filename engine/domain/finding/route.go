@@ -52,25 +52,47 @@ func (f *Finding) UnitsToDecideBetween() (units []string) {
 	return units
 }
 
+// IsOpenDispute reports whether f is about units of this district that keep forwarding the case to each other, and no
+// head has decided between them yet. [Finding.UnitsToDecideBetween] lists those units.
+func (f *Finding) IsOpenDispute() bool {
+	units := f.UnitsToDecideBetween()
+	return IsLoop(f.Indicator) && !f.IsSettled && len(units) > 0 && !slices.Contains(units, "")
+}
+
+// StandingDecision returns the entry in which a head last decided between units that disputed the case in h, or 0 if
+// there is none. A decision stands while the case is in the same step, and with the unit that the head chose. found
+// holds the case's findings.
+func StandingDecision(h *History, found []Finding) (seq int64) {
+	for i := range found {
+		if found[i].IsOpenDispute() {
+			return 0
+		}
+		seq = max(seq, found[i].Decision)
+	}
+	if seq == 0 || h.Entries[seq-1].Assignee.Unit != h.Case.Assignee.Unit {
+		return 0
+	}
+	return seq
+}
+
 // disputingUnits returns the units that still disagree about which of them should handle the case. route lists the
 // actions by which the case was passed back and forth. The result is sorted. If the dispute is between districts, the
 // result includes "", which stands for the case's own district; see [Finding.DisputingUnits].
 //
 // A dispute is over once the case changes state. A dispute between units is also over once their common superior has
-// forwarded or assigned the case.
-func (s *search) disputingUnits(route []loop.Evidence) []string {
+// forwarded or assigned the case. decision is then the sequence number of that entry, and otherwise 0.
+func (s *search) disputingUnits(route []loop.Evidence) (units []string, decision int64) {
 	if s.Case.Ended() {
-		return nil
+		return nil, 0
 	}
 
-	var units []string
 	var lastForward int64
 	isBetweenDistricts := false
 	stateBegan := s.lastChangeOfState()
 	for _, evidence := range route {
 		p := &s.passes()[evidence.Index]
 		switch {
-		case p.Seq < stateBegan:
+		case p.Seq < stateBegan, p.Kind == loop.Cancellation:
 		case p.Kind == loop.Forward:
 			units = append(units, p.By.Unit, p.To[0].Unit)
 			lastForward = p.Seq
@@ -79,14 +101,17 @@ func (s *search) disputingUnits(route []loop.Evidence) []string {
 		}
 	}
 
-	if len(units) > 0 && s.hasCommonHeadDecided(units, lastForward) {
+	if len(units) > 0 {
+		decision = s.commonHeadsDecision(units, lastForward)
+	}
+	if decision > 0 {
 		units = nil
 	}
 	if isBetweenDistricts {
 		units = append(units, "")
 	}
 	slices.Sort(units)
-	return slices.Compact(units)
+	return slices.Compact(units), decision
 }
 
 // lastChangeOfState returns the sequence number of the entry that brought the case into its current state.
@@ -99,10 +124,10 @@ func (s *search) lastChangeOfState() int64 {
 	return openingSeq
 }
 
-// hasCommonHeadDecided reports whether a dispute between the given units, about which of them should handle the case,
-// has been settled. It is settled once a head who oversees all of them forwards or assigns the case. firstSeq is the
-// sequence number of the first entry to consider.
-func (s *search) hasCommonHeadDecided(units []string, firstSeq int64) bool {
+// commonHeadsDecision returns the sequence number of the entry that settled a dispute between units about which of them
+// should handle the case, or 0 if there is none. That is the first entry from firstSeq on in which a head who oversees
+// all of them forwards or assigns the case.
+func (s *search) commonHeadsDecision(units []string, firstSeq int64) int64 {
 	for _, e := range s.Entries[firstSeq-1:] {
 		if e.Kind != journal.Forwarded && e.Kind != journal.Assigned {
 			continue
@@ -111,8 +136,8 @@ func (s *search) hasCommonHeadDecided(units []string, firstSeq int64) bool {
 		staff := s.ConfigLog.Organisation().At(e.At)
 		isOutOfReach := func(unit string) bool { return !staff.Oversees(cmp.Or(e.For, e.Actor), unit) }
 		if !slices.ContainsFunc(units, isOutOfReach) {
-			return true
+			return e.Seq
 		}
 	}
-	return false
+	return 0
 }

@@ -44,6 +44,8 @@ type Entry struct {
 	AttestedBy journal.Attester
 	// Route says how the entry passed the case on, such as by sending it back.
 	Route Route
+	// WasBarred is the result of [History.IsBarred] just before the entry.
+	WasBarred bool
 	// IsProgress is true if the entry advances the case. Examples are a new document or value, an action by the
 	// applicant, the answer of a child case, and the first visit to a state. Granting more time is not progress.
 	IsProgress bool

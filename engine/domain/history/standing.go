@@ -108,7 +108,7 @@ func (h *History) takeBack(entry *journal.Entry) error {
 	})
 
 	undone := h.Entries[entry.TakesBack-1:]
-	before := undone[0].Before
+	before, wasBarred := undone[0].Before, undone[0].WasBarred
 	holder := cmp.Or(entry.Gap.Assignee, before.Assignee)
 	for i := range undone {
 		old := &undone[i]
@@ -128,6 +128,7 @@ func (h *History) takeBack(entry *journal.Entry) error {
 			state.Pending, state.Prompts = old.Before.Pending, old.Before.Prompts
 		}
 		old.replace(kept, state)
+		old.WasBarred = wasBarred
 	}
 	if entry.RevokesRequest() {
 		undone[0].IsRevokedRequest = true
@@ -228,5 +229,6 @@ func blankEnding(ending *Entry) {
 func (e *Entry) replace(with *journal.Entry, before *casefile.Case) {
 	*e = Entry{
 		Entry: with, Recorded: e.Recorded, IsUndone: e.IsUndone, Before: before, Machine: e.Machine, DayCalendar: e.DayCalendar,
+		WasBarred: e.WasBarred,
 	}
 }

@@ -424,6 +424,8 @@ func (u *usedNames) addNeeds(needs []Need) {
 // checkTimedWaits reports warning C47 for a state that is really a wait, but is not declared with "waits_for". In such
 // a state no officer can take the case forward, and only an automatic transition does. Without "waits_for", the time
 // spent there would count as the unit's working time.
+//
+// It reports warning C79 for a state in which an officer has a way forward, but only once a period has expired.
 func (c *compiler) checkTimedWaits(g *graph) {
 	isOffice := func(by string) bool { return by != ByApplicant && by != ByParent }
 
@@ -451,6 +453,13 @@ func (c *compiler) checkTimedWaits(g *graph) {
 
 		if advancesAutomatically && !officeCanAdvance {
 			c.warn("C47", "states."+state.Name, state.Name)
+			continue
+		}
+		if hasErrors(c.diagnostics) || hasErrors(c.readDiagnostics) { // a faulty condition cannot be evaluated
+			continue
+		}
+		if period := c.m.barringPeriod(state); period != "" {
+			c.warn("C79", "states."+state.Name, state.Name, period)
 		}
 	}
 }

@@ -163,6 +163,7 @@ var messages = map[string]i18n.Text{
 	"C76 restarts":     i18n.T("“{0}” under restarts never has an effect, because the timer is not active before that transition, or stops with it; remove it, or use starts to start a timer that is not active"),
 	"C77":              i18n.T("an internal procedure cannot be opened by an applicant, issue a receipt or wait for an applicant; remove the key internal"),
 	"C78":              i18n.T("a fee cannot be negative; enter an amount such as 50000, or describe the fee in words"),
+	"C79":              i18n.T("nobody can move the case on from state “{0}” until the period “{1}” has expired, but the step's time limit runs meanwhile; put a state before it, with “waits_for: date” and a transition “after: expiry of {1}”"),
 	"L01":              i18n.T("documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); use one event with at_most: 1, or give the reason under legal.differs.one_supplement"),
 	"L02":              i18n.T("timer “{0}” does not warn officers in time to send an apology, which must be sent at least a day before the due date (Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at to “1 working day before” or earlier, or give the reason under legal.differs.timely_apology"),
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),

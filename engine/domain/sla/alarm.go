@@ -40,6 +40,9 @@ type Given func(warning int) (forDue, inRun bool)
 // NextAlarm returns the next thing that will happen to an active timer if nobody acts. That may be the passing of its
 // due date, or one of the warnings. The result has the kind NoAlarm if nothing is pending.
 //
+// A warning that is whole days before the due date comes when the office opens. For example, if t is due on Friday, "1
+// working day before" is Thursday morning. One that would fall on a day off comes on the working morning before.
+//
 // The callback says which warnings have already been issued. An alarm that would fall before notBefore is postponed to
 // that time.
 //
@@ -72,11 +75,32 @@ func (c Counter) NextAlarm(t *Timer, warnings []Warning, given Given, notBefore 
 		// A change of the due date can put a warning's time in the past. Issue such a warning immediately, unless it
 		// has already been issued since the timer started.
 		isRepeat := givenInRun && at.Before(notBefore)
-		if !at.IsZero() && !isRepeat {
-			offer(Alarm{Kind: Warn, At: at, Warning: i})
+		if at.IsZero() || isRepeat {
+			continue
 		}
+		if warnings[i].isDaysBefore(t) && !c.WarnsAtClose {
+			at = c.openingBefore(at)
+		}
+		offer(Alarm{Kind: Warn, At: at, Warning: i})
 	}
 	return first, nil
+}
+
+// isDaysBefore reports whether w is a whole number of days before the due date of t. A percentage is if the limit is in
+// days, because it is then rounded down to whole days.
+func (w *Warning) isDaysBefore(t *Timer) bool {
+	unit := w.Limit.Unit
+	if w.Percent > 0 {
+		unit = t.Limit.Unit
+	}
+	return !w.After && w.Percent < 100 && unit != calendar.Minute && unit != calendar.WorkingMinute
+}
+
+// openingBefore returns the opening time of the working day that ends at closing. A warning at closing time could not
+// be obeyed that day, although it may be the last on which to apologise for a delay.
+func (c Counter) openingBefore(closing time.Time) time.Time {
+	day := c.Calendar.DueDate(c.Calendar.LastOpen(closing.Add(-calendar.Tick)))
+	return calendar.Earliest(closing, c.Calendar.NextOpen(c.Calendar.Midnight(day)))
 }
 
 // warningAt returns the time at which to issue warning w for timer t, or zero if w does not apply. A warning before the

@@ -85,18 +85,19 @@ func TestWarningFallsAtItsShareOrDistanceFromTheDueDateInOfficeHours(t *testing.
 	)
 	for _, tt := range []struct{ name, story, warning, want string }{
 		{"a share of hours", twoDays, "25%", "Mon 2 14:00"},
-		{"a share of days is rounded down", fiveDays, "50%", "Wed 4 17:00"},
+		{"a share of days is rounded down", fiveDays, "50%", "Wed 4 09:00"},
 		{"a share after a pause", paused, "90%", "Wed 4 11:24"},
 
-		{"working days before", fiveDays, "2 working days before", "Thu 5 17:00"},
+		{"working days before", fiveDays, "2 working days before", "Thu 5 09:00"},
 		{"the time that is left, not counting a pause", paused, "3 working hours before", "Tue 3 15:00"},
 		{"as long as the limit", twoDays, "16 working hours before", ""},
-		{"Sunday moves back to Friday", "Wed 4 10:00 start 5 days", "1 day before", "Fri 6 17:00"},
+		{"Sunday moves back to Friday", "Wed 4 10:00 start 5 days", "1 day before", "Fri 6 09:00"},
 		{"working hours before working days", fiveDays, "2 working hours before", "Mon 9 15:00"},
 		{"hours before a fixed date", hearing, "2 hours before", "Wed 4 15:00"},
-		{"a day before a fixed date", hearing, "1 day before", "Tue 3 17:00"},
-		{"midnight belongs to the day that ends", inDays, "1 working day before", "Wed 4 17:00"},
-		{"days before the end of a month", "Mon 2 10:00 start 1 month", "3 days before", "Mon 30 17:00"},
+		{"a day before a fixed date", hearing, "1 day before", "Tue 3 09:00"},
+		{"midnight belongs to the day that ends", inDays, "1 working day before", "Wed 4 09:00"},
+		{"days before the end of a month", "Mon 2 10:00 start 1 month", "3 days before", "Mon 30 09:00"},
+		{"the whole of a limit in days", fiveDays, "100%", "Mon 9 17:00"},
 		{"no due date to count back from", hearing + "; Mon 2 11:00 pause", "2 hours before", ""},
 
 		{"working days after", fiveDays, "1 working day after", "Tue 10 17:00"},
@@ -135,6 +136,29 @@ func TestWarningIsRepeatedForANewDueDateOnlyIfItsTimeIsStillAhead(t *testing.T) 
 	} {
 		given := func(int) (forDue, inRun bool) { return tt.forDue, tt.inRun }
 		got := must(counter.NextAlarm(play(t, twoDays), warnings("50%"), given, at(tt.now)))
+		checkEqual(t, tt.name+": NextAlarm()", got, tt.want)
+	}
+}
+
+// The timer starts on Friday at 10:00, and is due on Monday. A day before that is Sunday, so the warning belongs to
+// Friday, whose morning has passed.
+func TestMorningWarningComesAtOnceIfItsDayHasBegun(t *testing.T) {
+	const threeDays = "Fri 6 10:00 start 3 days"
+	closing := counter
+	closing.WarnsAtClose = true
+
+	for _, tt := range []struct {
+		name, now string
+		counter   sla.Counter
+		inRun     bool
+		want      sla.Alarm
+	}{
+		{"not before the timer starts", "Fri 6 10:00", counter, false, warn(0, "Fri 6 10:00")},
+		{"again, for a date that was changed that day", "Fri 6 14:00", counter, true, warn(0, "Fri 6 14:00")},
+		{"under older rules", "Fri 6 10:00", closing, false, warn(0, "Fri 6 17:00")},
+	} {
+		given := func(int) (forDue, inRun bool) { return false, tt.inRun }
+		got := must(tt.counter.NextAlarm(play(t, threeDays), warnings("1 day before"), given, at(tt.now)))
 		checkEqual(t, tt.name+": NextAlarm()", got, tt.want)
 	}
 }

@@ -15,6 +15,9 @@ import (
 type Counter struct {
 	Calendar *calendar.Calendar // the office hours and closures
 	Fields   Fields             // needed only for limits that end on a date; see Limit.Until
+	// WarnsAtClose makes a warning that is whole days before a due date come at closing time instead of in the morning,
+	// as older editions of the rules did.
+	WarnsAtClose bool
 }
 
 // Fields looks up the dates that are stored in a case's fields. A [Counter] needs them for a time limit that lasts

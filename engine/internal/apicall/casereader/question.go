@@ -24,7 +24,7 @@ import (
 // used until the case or its district's configuration changes, or the passing of time could change the findings.
 func (r *Reader) OpenQuestions(c *presenter.Case) []journal.Question {
 	if !r.IsQuery() || c.File.Seq < txn.MinLongJournal {
-		return openQuestions(c, c.Found())
+		return finding.OpenQuestions(c.History, c.Found())
 	}
 
 	remembered := cache.Shared[store.Key, *longCaseQuestions](&r.Today.Node.Caches)
@@ -61,7 +61,7 @@ func findQuestions(c *presenter.Case) *longCaseQuestions {
 	now := c.History.Until
 	until := calendar.Earliest(nextChange, now.Add(summary.RenewalInterval))
 	return &longCaseQuestions{
-		open:        openQuestions(c, found),
+		open:        finding.OpenQuestions(c.History, found),
 		head:        c.Head,
 		configLog:   c.ConfigLog,
 		replacement: c.Replacement,
@@ -75,44 +75,6 @@ func (q *longCaseQuestions) isValidFor(c *presenter.Case) bool {
 	return isSameCase && q.configLog == c.ConfigLog && q.period.Contains(c.History.Until)
 }
 
-// openQuestions selects the findings that still need an explanation. It returns each as a question, which is a request
-// to explain the finding. A finding needs an explanation if it has no answer, or if a supervisor has sent an answer
-// back.
-//
-// Some findings only note that the case went round a loop or through many units (IsRoute). They blame nobody, and need
-// no explanation.
-func openQuestions(c *presenter.Case, found []finding.Finding) []journal.Question {
-	answerEntries := finding.AnswerEntries(c.History)
-	returned := answersToRewrite(c.History)
-
-	var open []journal.Question
-	for i := range found {
-		if found[i].IsRoute() {
-			continue
-		}
-		if !finding.IsAnswered(found, i, answerEntries) || finding.IsAnswered(found, i, returned) {
-			open = append(open, QuestionOf(&found[i]))
-		}
-	}
-	return open
-}
-
-// answersToRewrite returns the journal entries of explanations that must be written again. An officer explains a delay
-// or buck-passing in a case, and a supervisor may send the explanation back as insufficient. Any new explanation in the
-// case counts as rewriting all that were sent back before it.
-func answersToRewrite(h *finding.History) (returned []*journal.Entry) {
-	for i := range h.Entries {
-		entry := &h.Entries[i]
-		switch entry.Kind {
-		case journal.Answered:
-			returned = nil
-		case journal.AnswerReturned:
-			returned = append(returned, h.Entries[entry.Answer-1].Entry) // sequence numbers count from 1
-		}
-	}
-	return returned
-}
-
 // MayAnswer returns a function that reports whether a person may answer a question, which is a request to explain a
 // delay or buck-passing in the case. If the person is a substitute, absentee names the officer they stand in for. If no
 // person is named (journal.Engine), the function accepts every question.
@@ -121,14 +83,4 @@ func MayAnswer(c *presenter.Case, person, absentee string, now time.Time) func(j
 		return func(journal.Question) bool { return true }
 	}
 	return decider.MayAnswer(c.Machine, c.ConfigLog.Timeline, c.File, person, absentee, now)
-}
-
-// QuestionOf converts a finding into a request for an explanation, addressed to the units and officers that the finding
-// names.
-func QuestionOf(f *finding.Finding) journal.Question {
-	q := journal.Question{Indicator: f.Indicator, Evidence: f.Evidence}
-	for _, p := range f.Parties {
-		q.Parties = append(q.Parties, journal.Assignee{Unit: p.Unit, Officer: p.Officer})
-	}
-	return q
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -25,7 +27,7 @@ import (
 // work they are:
 //
 //   - cases whose summaries are out of date;
-//   - cases in which the officer may have to give an explanation or confirm a correction, whoever the assignee is;
+//   - cases in which the officer may have to explain, confirm a correction or decide a dispute, whoever has the case;
 //   - open confidential cases.
 func (b *builder) collectWork(ctx context.Context, district string) error {
 	described, err := b.District(ctx, district)
@@ -60,6 +62,9 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	if err := b.collectByID(ctx, district, slices.Collect(maps.Keys(upFront))); err != nil {
 		return err
 	}
+	if err := b.findDisputes(ctx, work, district); err != nil {
+		return err
+	}
 	if b.worklist != nil {
 		err := b.addLogToWorklist(ctx, described, work, upFront)
 		b.keepLoadedWork(work, district)
@@ -77,6 +82,25 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 		stream.Unit = unit
 		stream.Status = store.Open
 		stream.workload = work
+	}
+	return nil
+}
+
+// findDisputes fills in work.decides for the cases of district in b.loaded.
+func (b *builder) findDisputes(ctx context.Context, work *workload, district string) error {
+	if !slices.ContainsFunc(work.people, work.org.HeadsAnyUnit) {
+		return nil
+	}
+	for _, item := range b.loaded {
+		own := item.Case
+		if item.log != district || own.File.Ended() || !own.File.MayPingPong() {
+			continue
+		}
+		if err := b.read.AddJournal(ctx, own); err != nil {
+			return err
+		}
+		_, heads := own.Dispute()
+		work.decides[own.File.ID] = slices.Contains(heads, b.query.Mine)
 	}
 	return nil
 }
@@ -132,7 +156,9 @@ type workload struct {
 	// admits is a set of case ids. It holds the confidential cases that are stuck until somebody is given access, if
 	// the officer may grant that access.
 	admits map[string]bool
-	asked  map[uuid.UUID]bool // cases that may need a response; true if the officer owes an explanation
+	// decides is a set of case ids. It holds the cases in which the officer must decide between disputing units.
+	decides map[string]bool
+	asked   map[uuid.UUID]bool // cases that may need a response; true if the officer owes an explanation
 }
 
 // newWorkload returns a workload, which decides which cases of a district belong on the officer's worklist at the given
@@ -146,6 +172,8 @@ func newWorkload(district *presenter.District, officer string, now time.Time) *w
 		now:    now,
 		people: append([]string{officer}, org.StandsInFor(officer, now)...),
 		admits: map[string]bool{},
+
+		decides: map[string]bool{},
 	}
 
 	for _, unit := range org.Units() {
@@ -239,8 +267,11 @@ func (w *workload) includes(item *Item) bool {
 		return len(p.Heads) > 0 && !slices.ContainsFunc(w.people, isRecipient)
 	})
 	isReminded := slices.ContainsFunc(listed.Prompts, func(p view.Prompt) bool { return len(p.Heads) > 0 })
-	if isReminded && (why == view.WhyAsked || why == view.WhyReturned) {
+	switch isOthersWork := why == view.WhyAsked || why == view.WhyReturned; {
+	case isOthersWork && isReminded:
 		why = view.WhyReminded
+	case isOthersWork && w.decides[listed.ID]:
+		why = view.WhyDisputed
 	}
 
 	listed.Why = &why
@@ -345,7 +376,7 @@ const endedCaseLifetime = 90 * 24 * time.Hour
 // such case maps to:
 //
 //   - true if a head has asked the officer for an explanation;
-//   - false if it only has a correction that somebody must confirm, or a reminder to the heads who can end its loop.
+//   - false if it only awaits a head; see [record.AwaitsHead].
 //
 // It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. changed lists the
 // cases for which the index is out of date. Such a case is included only if its journal shows that the officer owes an
@@ -363,7 +394,7 @@ func (b *builder) casesAwaitingAnswer(
 	for id, parties := range awaiting {
 		if slices.Contains(strings.Fields(parties), officer+record.Questioned) {
 			asked[id] = true
-		} else if strings.HasPrefix(parties, record.AwaitsHead) { // a pending correction, or a reminder to heads
+		} else if strings.HasPrefix(parties, record.AwaitsHead) {
 			asked[id] = false
 		}
 	}
@@ -401,5 +432,6 @@ func (b *builder) mustAnswer(ctx context.Context, key store.Key) (bool, error) {
 		return false, err
 	}
 
-	return slices.Contains(record.QuestionedOfficers(c.History, c.Found), b.query.Mine), nil
+	isMine := func(request casefile.Prompt) bool { return request.Officer == b.query.Mine }
+	return slices.ContainsFunc(finding.OpenRequests(c.History, c.Found), isMine), nil
 }

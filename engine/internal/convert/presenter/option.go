@@ -95,6 +95,7 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		Possible: o.Refusal == nil,
 		IsSpent:  o.IsSpent,
 		Access:   c.accessChange(o.Access),
+		Findings: c.findingsAskedBy(o.Questions),
 	}
 
 	if o.Refusal != nil {

@@ -32,7 +32,20 @@ func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 		},
 		{
 			"an optional opinion", "10 binh request.ask request=works reason\n44 hai agree in=works",
-			"Waited 34 h for 1 opinion from Works, which binh asked for.",
+			"Waited 34 h for 1 opinion from Works, which binh asked for; Works answered.",
+		},
+		{
+			"a cancelled opinion", "10 binh request.ask request=works reason\n44 binh request.recall request=works reason",
+			"Waited 34 h for 1 opinion from Works, which binh asked for; the asking office cancelled its request to Works.",
+		},
+		{
+			"an open opinion", "10 binh request.ask request=works reason\n44",
+			"Waited 34 h for 1 opinion from Works, which binh asked for; the request to Works is still open.",
+		},
+		{
+			"an opinion that nobody gave",
+			"10 binh request.ask request=works reason\n44 binh submit\n44 chair sign\n44 kim issue",
+			"Waited 34 h for 1 opinion from Works, which binh asked for; the request to Works was left unanswered.",
 		},
 		{
 			"the opinions that the procedure prescribes", "24 binh consult\n30 lam agree in=fire\n44 minh agree in=roads",

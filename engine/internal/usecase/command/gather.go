@@ -48,8 +48,8 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 			return err
 		}
 		return x.prepareCorrection(ctx, sub)
-	case journal.EventAnswer:
-		return x.prepareAnswer(ctx, sub)
+	case journal.EventAnswer, journal.EventExplain:
+		return x.prepareExplanation(ctx, sub)
 	case journal.EventRemind:
 		return x.prepareReminder(ctx, sub)
 	}
@@ -73,16 +73,5 @@ func (x executor) prepareReminder(ctx context.Context, sub *submission) error {
 		return err
 	}
 	sub.heads = described.HeadsOfLoop()
-	return nil
-}
-
-// prepareAnswer prepares a command in which somebody explains a finding, which is a suspected irregularity in the case.
-// It loads the case's findings into sub.questions, so that the decider can check that the sender may answer.
-func (x executor) prepareAnswer(ctx context.Context, sub *submission) error {
-	described, err := x.Read.Case(ctx, sub.key)
-	if err != nil {
-		return err
-	}
-	sub.questions = sub.questionsIn(described, x.Read.OpenQuestions(described))
 	return nil
 }

@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
-	"github.com/motcua/motcua/engine/domain/finding"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
-	"github.com/motcua/motcua/engine/internal/apicall/casereader"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
 	"github.com/motcua/motcua/engine/internal/convert/namematch"
@@ -348,6 +345,12 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 	}
 	subject.Recipient = sub.recipient
 
+	// Findings are expensive to detect, so look for them only if a form will show them.
+	mayExplain := mayLookUp && sub.mayListFindings(subject)
+	if mayExplain {
+		sub.chooseQuestions(subject, x.Read.OpenQuestions(subject))
+	}
+
 	options, err := sub.forms(subject)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -365,11 +368,8 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 		options[0].Refusal = sub.nothingToErase()
 	}
 
-	// The form for answering a finding needs the case's findings, so build it separately. Skip it if the engine's
-	// configuration disables answers.
-	wantsAnswerOption := event == "" || event == journal.EventAnswer
-	if mayLookUp && wantsAnswerOption && !slices.Contains(sub.disabled, journal.EventAnswer) {
-		options, err = sub.addAnswerOption(subject, x.Read.OpenQuestions(subject), options)
+	if mayExplain {
+		options, err = sub.withAnswerOption(subject, options)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -407,93 +407,4 @@ func (s *submission) forms(subject *presenter.Case) ([]decider.Option, error) {
 		nameWhoMayRule(cmd, options[i].Refusal)
 	}
 	return options, nil
-}
-
-// addAnswerOption adds the action "answer a finding" to a case's available actions. A finding is a suspected
-// irregularity in the case. Each of the given questions asks for an explanation of one finding, and is still
-// unanswered.
-//
-// The action is added only if the actor may answer one of those questions, or if the command names a finding. When it
-// is added, the event of s is changed to [journal.EventAnswer].
-func (s *submission) addAnswerOption(
-	subject *presenter.Case, open []journal.Question, options []decider.Option,
-) ([]decider.Option, error) {
-	s.questions = s.questionsIn(subject, open)
-	// If the command names a finding, always add the option, so that the caller sees either the form or the refusal.
-	if s.cmd.Finding == "" {
-		mayAnswer := casereader.MayAnswer(subject, s.cmd.Actor, s.cmd.For, s.now)
-		if !slices.ContainsFunc(s.questions, mayAnswer) {
-			return options, nil
-		}
-	}
-
-	s.cmd.Event = journal.EventAnswer
-	answer, err := s.forms(subject)
-	if err != nil {
-		return nil, err
-	}
-	// Record who may take the action: the people whom the finding concerns. The decider leaves this field empty,
-	// because it does not list this action itself.
-	answer[0].By = []string{decider.ByRespondent}
-
-	// If the command named this event, options already has a version that was built without the findings. Replace it.
-	isAnswer := func(option decider.Option) bool { return option.Event == journal.EventAnswer }
-	options = slices.DeleteFunc(options, isAnswer)
-	return append(options, answer...), nil
-}
-
-// questionsIn lists the questions that a command may answer. Officers are asked to explain findings, with one question
-// for each finding. questionsIn takes the case's unanswered questions, and may modify that slice.
-//
-// The decider checks the actor's rights against the first question in the result. That is the question about
-// Command.Finding or, if that field is empty, one that the actor may answer. The other unanswered questions follow,
-// because one explanation answers all those that concern the same person.
-//
-// If Command.Finding names no existing finding, the result is nil. The decider then refuses a new command, while a
-// retry still gets its original result.
-func (s *submission) questionsIn(subject *presenter.Case, open []journal.Question) []journal.Question {
-	var first journal.Question
-	if s.cmd.Finding != "" {
-		// Search all findings, not just the unanswered ones, because a finding can be answered again.
-		i := s.indexOfNamedFinding(subject)
-		if i < 0 {
-			return nil
-		}
-		first = casereader.QuestionOf(&subject.Found()[i])
-	} else {
-		i := slices.IndexFunc(open, casereader.MayAnswer(subject, s.cmd.Actor, s.cmd.For, s.now))
-		if i < 0 { // the actor may answer none of them, so the decider will refuse the command
-			return open
-		}
-		first = open[i]
-	}
-
-	// Do not list the first question twice. Questions have no id, so compare their contents.
-	others := slices.DeleteFunc(open, func(q journal.Question) bool {
-		return q.Indicator == first.Indicator && slices.Equal(q.Evidence, first.Evidence) &&
-			slices.Equal(q.Parties, first.Parties)
-	})
-	return slices.Insert(others, 0, first)
-}
-
-// indexOfNamedFinding returns the index in subject.Found() of the finding that Command.Finding names, or -1 if there is
-// none.
-//
-// An id can be ambiguous. If several parties needlessly passed the case on, each gets a finding (see NamesPasser) whose
-// id ends in "@party". For an id without that suffix, the first of these findings that the actor may answer is
-// preferred.
-func (s *submission) indexOfNamedFinding(subject *presenter.Case) int {
-	found := subject.Found()
-	named := finding.IndexByID(found, s.cmd.Finding)
-	if named < 0 || !found[named].NamesPasser() || strings.Contains(s.cmd.Finding, "@") {
-		return named
-	}
-
-	mayAnswer := casereader.MayAnswer(subject, s.cmd.Actor, s.cmd.For, s.now)
-	for i := range found {
-		if found[i].NamesPasser() && mayAnswer(casereader.QuestionOf(&found[i])) {
-			return i
-		}
-	}
-	return named
 }

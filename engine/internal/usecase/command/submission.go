@@ -338,6 +338,7 @@ func (s *submission) prepare(
 		Channel:           s.channel,
 		Documents:         s.erase, // the decider expects the values to erase in Documents
 		Questions:         s.questions,
+		NamesFindings:     s.namesFindings(),
 		Heads:             s.heads,
 		DuplicateOf:       s.duplicateOf,
 		NumberTakenBy:     s.numberTakenBy,
