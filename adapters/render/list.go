@@ -156,6 +156,8 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		return p.Tr("assigned to %s; you may take it over", c.Assignee.OfficerLabel())
 	case view.WhyWaiting:
 		return p.Tr("waiting on others")
+	case view.WhyDisputed:
+		return p.Tr("decide whose case it is")
 	case view.WhyVacant:
 		if c.Assignee.LacksReader { // the case is confidential, and no available officer has access to it
 			return p.Tr("vacant: grant access to an officer who can claim the case")

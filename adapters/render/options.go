@@ -45,6 +45,9 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 func (p *Printer) writeOption(option *view.Option) {
 	p.Line("%s — %s", option.Event, option.Title)
 	p.Table("  ", 3, mapSlice(option.Form, p.formFieldRow)...)
+	for i := range option.Findings {
+		p.Line("  → %s", p.Tr("answers the finding: %s", option.Findings[i].Message))
+	}
 	if option.Preview != nil {
 		p.writeEffects(option.Preview.Effects)
 	}

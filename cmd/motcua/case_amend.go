@@ -53,9 +53,9 @@ func caseAnswerCmd(app *app) *cobra.Command {
 		Short: app.Tr("Answer a finding with an explanation"),
 		Long: app.Tr("Record an explanation for a case's findings. A finding can be answered by an officer whom it " +
 			"concerns, or\nby the head of a unit that it concerns. Your explanation covers all of the case's " +
-			"findings that concern\nyou, and is shown with each of them.\n\nGive FINDING only to add to an earlier " +
-			"explanation. FINDING is the finding's title, its indicator, or the\nnumber of a journal entry that it " +
-			"cites. motcua case show CASE lists the findings."),
+			"unanswered findings that\nconcern you, and any question that a head has put to you.\n\nGive FINDING to " +
+			"answer only that finding, or to add to an earlier explanation of it. FINDING is the\nfinding's title, its " +
+			"indicator, or the number of a journal entry that it cites. motcua case show CASE\nlists the findings."),
 		Example: `  motcua case answer 0001 --as minh --text ` + app.Tr("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {

@@ -22,7 +22,7 @@ func (in *Input) UnmarshalJSON(data []byte) error {
 type Form struct {
 	For     string `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
 	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the transition's form asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, not-paid, extend-TIMER, unit-CHILD or item-N. A value may be sent as its JSON type or as a string. A document is a list of upload ids, or on_paper. A list with one element is treated as that element. An empty value is treated as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take the key request. The events request.ask and request.extend also take the key due" example:"{\"copies\": 2}"`
-	Finding string `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if the finding already has an answer"`
+	Finding string `json:"finding,omitempty" maxLength:"2000" doc:"For answer_finding and give_explanation, optional: the ids of the findings that the explanation answers, separated by spaces, or none. By default it answers all the unanswered findings that concern its author"`
 }
 
 // Opening is the request body that opens a case.

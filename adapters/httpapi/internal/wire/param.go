@@ -72,6 +72,7 @@ type ListParams struct {
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
 	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only applications that were pending at the end of this period"`
 	PostponedIn   string   `query:"postponed_in" maxLength:"18" doc:"Only applications that were on time in this period, but missed their original due date after a postponement"`
+	AcceptedLate  bool     `query:"accepted_late" doc:"With postponed_in: only the applications that the office accepted late"`
 	MeasuredIn    string   `query:"measured_in" maxLength:"18" doc:"Only cases that the process map measures for this period"`
 	From          string   `query:"moved_from" maxLength:"128" doc:"With measured_in: only cases that made a transition from this state"`
 	To            string   `query:"moved_to" maxLength:"128" doc:"With measured_in: only cases that made a transition to this state"`

@@ -12,16 +12,29 @@ import (
 )
 
 // auditedPeriod returns the first and last day of the period from which cases are sampled, as given by the URL
-// parameters "from" and "to". The last day defaults to today. The first day defaults to the start of the last day's
-// month.
+// parameters "from" and "to". They default to the URL's "period" or, without one, to the current month until today. If
+// only the last day is given, the first day is the start of its month.
 func auditedPeriod(req *ui.Request) (from, to calendar.Date, err error) {
-	to, err = dateParam(req, "to", req.Cal.DateOf(req.Now))
-	if err != nil {
+	from, to, hasPeriod := view.Period(req.R.URL.Query().Get("period")).Dates()
+	if !hasPeriod {
+		to = req.Cal.DateOf(req.Now)
+	}
+	if to, err = dateParam(req, "to", to); err != nil {
 		return 0, 0, err
 	}
-	first, _, _ := view.MonthOf(to).Dates()
-	from, err = dateParam(req, "from", first)
-	return from, to, err
+	if !hasPeriod {
+		from, _, _ = view.MonthOf(to).Dates()
+	}
+	if from, err = dateParam(req, "from", from); err != nil {
+		return 0, 0, err
+	}
+
+	if to < from {
+		zone := req.Cal.Zone()
+		return 0, 0, ui.BadRequest(nil, "the period ends on %s, before it begins on %s; correct one of the dates",
+			zone.FormatDate(to), zone.FormatDate(from))
+	}
+	return from, to, nil
 }
 
 // dateParam parses the named URL parameter as a date. It returns fallback if the parameter is missing or empty.

@@ -73,6 +73,25 @@ func TestAuditPageSelectsPeriodAndSaysHowToGetRestOfLongList(t *testing.T) {
 	p.expect(p.get("an", "/audit?period=soon"), http.StatusUnprocessableEntity)
 }
 
+// A case of November is erased in November, which the audit lists. The page is opened in December.
+func TestAuditPageKeepsToTheChosenPeriodInItsDocumentAndItsSample(t *testing.T) {
+	p, _ := newAdministered(t)
+	number := p.fileForSignature(1)[0]
+	erasure := engine.Command{Event: engine.Erase, Input: map[string]any{"field": "owner", "reason": "Theo yêu cầu"}}
+	_, err := p.As(view.Identity{District: "xa-a", Officer: "chi"}).Do(t.Context(), number, erasure)
+	p.check(err)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
+	p.audit("oanh", "/audit")
+
+	const accusation = "16/11/2026 09:"
+	p.expect(p.get("oanh", "/audit?period=2026-11"), 200, accusation,
+		`name="from" type="date" value="2026-11-01"`, `name="to" type="date" value="2026-11-30"`)
+	p.expectNone(p.get("oanh", "/audit?period=2026-12"), accusation)
+
+	reversed := p.getInEnglish("oanh", "/audit/sample?from=2026-11-30&to=2026-11-01&seed=1&sample=5")
+	p.expect(reversed, http.StatusUnprocessableEntity, "ends on 01/11/2026, before it begins on 30/11/2026")
+}
+
 func TestAuditPageShowsOfficersNamesUntilTheyAreErased(t *testing.T) {
 	p := newFixture(t)
 	p.expect(p.audit("an", "/audit"), 200, "Chưa có hồ sơ nào")

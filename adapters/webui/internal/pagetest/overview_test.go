@@ -117,7 +117,7 @@ func TestOverviewChatSummaryAndExcelExportReportSameOverdueCase(t *testing.T) {
 
 // Both cases are signed in time, but after their original due date. One waited for the applicant. The other
 // should have been accepted by Wednesday evening, and was accepted on Friday.
-func TestWorkbookCountsLateAcceptanceAmongPostponements(t *testing.T) {
+func TestWorkbookCountsLateAcceptanceAmongPostponementsAndOverviewListsIt(t *testing.T) {
 	const day = 24
 	act := newFixtureWith(t, strings.Replace(permit, "stops: [done]", "paused_in: [supplement], stops: [done]", 1))
 	waited, acceptedLate := act.fileCase("Trần Thị Nở"), act.fileCase("Lê Văn Tám")
@@ -132,6 +132,28 @@ func TestWorkbookCountsLateAcceptanceAmongPostponements(t *testing.T) {
 
 	const postponed, ofThoseAcceptedLate = "2", "1"
 	act.expectSheet("2026-11", "Totals", "Total|2|2|0|2|0|0|0|0|"+postponed+"|"+ofThoseAcceptedLate+"|0|0")
+
+	const list = "/cases?accepted_late=true&district=xa-a&postponed_in=2026-11"
+	act.expect(act.getInEnglish("an", "/city?period=2026-11"), http.StatusOK, `<a href="`+list+`">1 accepted late</a>`)
+	act.expect(act.get("an", list), http.StatusOK, acceptedLate)
+	act.expectNone(act.get("an", list), waited)
+}
+
+// Binh of Land and Dung of Urban each forward a case twice, and the signer then keeps it until it is late.
+func TestWardsWorkbookIsNamedAfterItAndHasTheOverviewsColumnsForUnits(t *testing.T) {
+	act, number := newDisputedCase(t)
+	act.forward(number, "binh", "do-thi")
+	act.forward(number, "dung", "mot-cua")
+	act.transition(number, "binh", "submit")
+	act.moveAt(9*24, number, "chi", "sign") // 48 working hours later (24 November is a holiday); the step allows 15
+
+	act.expectSheet("2026-11", "Units and officers",
+		"Unit|Pending now|Overdue now|Overrun (hours)|Made late|Possible buck-passing|With accepted explanations",
+		"Leaders|0|0|33.00|1|0|0", "Urban|0|0|0.00|0|1|0")
+	name := act.getInEnglish("an", "/city/excel?period=2026-11").Header().Get("Content-Disposition")
+	if want := `attachment; filename="overview-xa-a-2026-11.xlsx"`; name != want {
+		t.Errorf("Content-Disposition is %s, want %s", name, want)
+	}
 }
 
 // expectSheet fails unless a sheet of the ward's English workbook has each row in want. Cells are separated by "|".
