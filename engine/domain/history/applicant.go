@@ -126,7 +126,8 @@ func (h *History) ReceivingUnit() string {
 // returns "" if no unit there may open such a case. It also does so unless both districts are still in one province,
 // because only then do they accept applications for each other.
 func (h *History) unitOfReceiver(receiver *organisation.View) (first string) {
-	if receiver == nil || receiver.Province() == "" || receiver.Province() != h.ConfigLog.Organisation().Latest().Province() {
+	province := h.ConfigLog.Organisation().Latest().Province()
+	if receiver == nil || province == "" || receiver.Province() != province {
 		return ""
 	}
 

@@ -25,13 +25,17 @@ func IsBacklogReceipt(e *journal.Entry) bool {
 //
 // Corrections to the arrival time of additional documents are not included.
 func (h *History) StatedReceipts() (stated []*Entry) {
-	for _, e := range h.all(func(e *Entry) bool { return e.Kind == journal.ReceivedEarlier && e.Correction.Supply == 0 }) {
+	for _, e := range h.all((*Entry).datesApplication) {
 		if e.PostponesReceipt() {
 			stated = nil
 		}
 		stated = append(stated, e)
 	}
 	return stated
+}
+
+func (e *Entry) datesApplication() bool {
+	return e.Kind == journal.ReceivedEarlier && e.Correction.Supply == 0
 }
 
 // CorrectedSupply returns the time at which missing documents really arrived, if an officer has corrected that time. It

@@ -60,8 +60,8 @@ func (h *History) Slips() (slips []Paper) {
 		e := &h.Entries[i]
 		isWithdrawn := e.IssuesDecision() && e.Seq < reissue
 		for _, kind := range e.SlipKinds() {
-			isInvalid := (kind == procedure.Refusal && isWithdrawn) || (kind == procedure.Notice && (isWithdrawn || h.Case.Voided))
-			if !isInvalid {
+			isStaleNotice := kind == procedure.Notice && (isWithdrawn || h.Case.Voided)
+			if isStaleRefusal := kind == procedure.Refusal && isWithdrawn; !isStaleNotice && !isStaleRefusal {
 				slips = append(slips, Paper{Entry: e, Slip: kind})
 			}
 		}
@@ -106,7 +106,8 @@ func (h *History) IssuedDocuments() (issued []Paper) {
 			issued = slices.DeleteFunc(issued, func(earlier Paper) bool { return earlier.Document == document })
 			// The signed document is the decision itself, even if a transition issues it before the result or the
 			// refusal.
-			issued = append(issued, Paper{Entry: e, Document: document, IsResult: isDecided || document.Name == procedure.Signed})
+			isResult := isDecided || document.Name == procedure.Signed
+			issued = append(issued, Paper{Entry: e, Document: document, IsResult: isResult})
 		}
 	}
 	// A reissue withdraws the files of the previous decision. Other issued files remain valid.

@@ -83,7 +83,7 @@ func (h *History) BindingDue() (missed time.Time) {
 // PromiseOf returns the date that an apology promised, with any corrections of that date.
 func (h *History) PromiseOf(apology *Entry) time.Time {
 	last := apology
-	for _, e := range h.all(func(e *Entry) bool { return e.Seq > apology.Seq && slices.ContainsFunc(e.TimerChanges, isPromise) }) {
+	for _, e := range h.all(func(e *Entry) bool { return e.Seq > apology.Seq && e.promises() }) {
 		if e.Kind != journal.Corrected { // another apology, which has its own slip
 			break
 		}
@@ -101,13 +101,15 @@ func (h *History) TypedPromise() (typed *journal.FieldValue, told time.Time) {
 
 	apology := h.Apology()
 	i := slices.IndexFunc(apology.Data, func(d journal.FieldValue) bool { return d.Value.Type == procedure.Date })
-	if i < 0 || !slices.ContainsFunc(apology.TimerChanges, isPromise) {
+	if i < 0 || !apology.promises() {
 		return nil, time.Time{}
 	}
 	return h.AsCorrected(apology, apology.Data[i].Name), h.PromiseOf(apology)
 }
 
-func isPromise(change sla.Change) bool { return change.Kind == sla.Promise }
+func (e *Entry) promises() bool {
+	return slices.ContainsFunc(e.TimerChanges, func(change sla.Change) bool { return change.Kind == sla.Promise })
+}
 
 // CorrectionsOf returns the later entries that correct what a paper issued by e says. Besides corrected values, these
 // are a later time of receipt, a new time for documents that had arrived by e, and the migration that such a time needs.
@@ -119,14 +121,16 @@ func (h *History) CorrectionsOf(e *Entry) []*Entry {
 		case later.Kind == journal.ReceivedEarlier && later.Correction.Supply != 0:
 			return later.Correction.Supply <= e.Seq
 		}
-		return later.Kind == journal.Corrected || later.PostponesReceipt() || (later.Migration != nil && later.Migration.ForReceipt)
+		migratesForReceipt := later.Migration != nil && later.Migration.ForReceipt
+		return later.Kind == journal.Corrected || later.PostponesReceipt() || migratesForReceipt
 	})
 }
 
 // changesResultDue reports whether e changes a timer in a way that can affect the date on a receipt. It ignores the
 // step's timer, which is internal, and a promised date, which is printed in its apology.
 func (e *Entry) changesResultDue() bool {
-	return slices.ContainsFunc(e.TimerChanges, func(c sla.Change) bool { return c.Timer != sla.StepTimer && !isPromise(c) })
+	affectsDue := func(change sla.Change) bool { return change.Timer != sla.StepTimer && change.Kind != sla.Promise }
+	return slices.ContainsFunc(e.TimerChanges, affectsDue)
 }
 
 // isBackdated reports whether receipt was issued at the opening or in the first step, and a timer counts from before
@@ -144,9 +148,7 @@ func (h *History) backdatedDue(receipt *Entry) (due time.Time) {
 	// receipt, that correction and the backdating, whichever came last.
 	correctsLimit := func(e *Entry) bool { return e.Kind == journal.Corrected && e.changesResultDue() }
 	if h.last(correctsLimit) != nil {
-		last := h.last(func(e *Entry) bool {
-			return e.Seq == receipt.Seq || correctsLimit(e) || (e.Kind == journal.ReceivedEarlier && e.Correction.Supply == 0)
-		})
+		last := h.last(func(e *Entry) bool { return e.Seq == receipt.Seq || correctsLimit(e) || e.datesApplication() })
 		return h.CaseAfter(last.Seq).Due().Told
 	}
 

@@ -29,7 +29,8 @@ func (h *History) EntryThatBrought(document journal.Document) *journal.Entry {
 
 // RenamingAfter returns the first migration after entry seq that renamed states, or nil. h may be nil.
 func (h *History) RenamingAfter(seq int64) *journal.Entry {
-	return h.firstRecord(func(e *journal.Entry) bool { return e.Seq > seq && e.Migration != nil && len(e.Migration.States) > 0 })
+	renames := func(e *journal.Entry) bool { return e.Seq > seq && e.Migration != nil && len(e.Migration.States) > 0 }
+	return h.firstRecord(renames)
 }
 
 // StepStartBefore returns the last entry before seq that started the step's timer, or nil. h may be nil.

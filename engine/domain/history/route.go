@@ -78,9 +78,11 @@ func (h *History) IsNewsTo(officer string, e *Entry) bool {
 	if e.Kind == journal.Supplied { // the engine writes that entry when somebody adds the last document
 		cause = h.lastEntry(func(other *Entry) bool { return other.Seq <= e.Seq && len(other.Documents) > 0 })
 	}
-	return cause.Actor != officer && h.last(func(later *Entry) bool {
-		return later.Seq > e.Seq && (later.Actor == officer || later.Kind.ChangesState() || later.Kind == journal.Forwarded)
-	}) == nil
+	outdates := func(later *Entry) bool {
+		movesOn := later.Kind.ChangesState() || later.Kind == journal.Forwarded
+		return later.Seq > e.Seq && (later.Actor == officer || movesOn)
+	}
+	return cause.Actor != officer && h.last(outdates) == nil
 }
 
 // HasHeeded reports whether an officer has worked on the case since a warning about its due date, and has been its

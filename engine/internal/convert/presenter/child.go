@@ -151,8 +151,10 @@ func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 // title of the objecting office's district. earlier is that case, with its personal values if the reader may see the
 // office's reason, or nil if it cannot be read.
 func (c *Case) InheritedObjection(objection journal.Objection, district string, earlier *Case) view.Child {
-	doc := view.Child{ID: objection.ID, Name: objection.Name, District: objection.District, DistrictTitle: district, ObjectionStands: true}
-	doc.Title = c.Machine.RequestTitle(objection.Name).In(c.Lang)
+	doc := view.Child{
+		ID: objection.ID, Name: objection.Name, Title: c.Machine.RequestTitle(objection.Name).In(c.Lang),
+		District: objection.District, DistrictTitle: district, ObjectionStands: true,
+	}
 	if earlier != nil {
 		child := earlier.File.Child(objection.ID)
 		doc.Title = earlier.objector(child, district)

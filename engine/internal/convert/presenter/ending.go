@@ -34,7 +34,8 @@ func (c *Case) Ending() view.ResultSummary {
 		c.addHandOver(&doc)
 	}
 
-	if draft := journal.FindDocument(c.File.Documents, procedure.Draft); draft != nil && c.IsReadable && c.History.HasDraft() {
+	draft := journal.FindDocument(c.File.Documents, procedure.Draft)
+	if draft != nil && c.IsReadable && c.History.HasDraft() {
 		for i := range draft.Files.List() {
 			doc.Draft = append(doc.Draft, FileRef(draft.Name, i))
 		}
