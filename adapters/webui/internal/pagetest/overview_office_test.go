@@ -106,7 +106,7 @@ func TestWorkbookMovesExcusedHoursFromUnitsDelayToSeparateRow(t *testing.T) {
 	})
 	p.check(err)
 
-	p.expectSheet("", "Units and officers", "Leaders|1|1|33.00", "Excused|0|0|16.00")
+	p.expectSheet("", "Units and officers", "Leaders|1|1|33.00|1|0|0", "Excused|0|0|16.00")
 }
 
 func TestWardOverviewExcludesCaseReturnsMadeByOfficeInAnotherDistrict(t *testing.T) {

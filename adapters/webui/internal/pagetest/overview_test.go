@@ -83,7 +83,7 @@ func TestOverviewDownloadsAsExcelWorkbook(t *testing.T) {
 	// One signature came 41 working hours late, and another has been due for 89.
 	for name, want := range map[string][]string{
 		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0", "0", "0", "0", "0", "0"},
-		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00"},
+		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00", "2", "0", "0"},
 	} {
 		rows, err := book.GetRows(name)
 		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {

@@ -113,9 +113,9 @@ func TestReplacingAnotherOfficersDecisionFileNeedsHeadsConfirmation(t *testing.T
 func TestTimeLimitInMonthsWarnsOnScheduleWithLeadTimeInHoursDaysOrWeeks(t *testing.T) {
 	// The case is opened on Monday 2 March and due on Thursday 2 April, or 42 days later after the pause.
 	for _, x := range []struct{ warning, plain, paused string }{
-		{"5 days", "03-27 17:00", "05-08 17:00"}, // brought forward from a Saturday
-		{"1 week", "03-26 17:00", "05-07 17:00"},
-		{"3 working days", "03-30 17:00", "05-11 17:00"},
+		{"5 days", "03-27 08:00", "05-08 08:00"}, // brought forward from a Saturday
+		{"1 week", "03-26 08:00", "05-07 08:00"},
+		{"3 working days", "03-30 08:00", "05-11 08:00"},
 		{"60 hours", "03-31 12:00", "05-12 12:00"},
 	} {
 		for pause, want := range map[int]string{0: x.plain, 42: x.paused} {

@@ -210,6 +210,10 @@ func TestAcceptingOrReturningAnswerToFindingDoesNotRemoveFinding(t *testing.T) {
 		Event: engine.AcceptAnswer,
 		Input: map[string]any{"answer": l.answerFinding("an", "I was")},
 	}, "")
+	if !slices.ContainsFunc(l.work("uyen"), isAsked) {
+		t.Error("somebody else's answer closed the head's request to Uyen")
+	}
+	l.answerFinding("uyen", "An was away")
 	if got := len(l.seenBy("son").Findings); got != findings || slices.ContainsFunc(l.work("uyen"), isAsked) {
 		t.Errorf("%d findings of %d are left, or one awaits an answer", got, findings)
 	}
