@@ -219,6 +219,8 @@ func openError(db string, mode OpenMode, err error) error {
 		return BadInput("%q is an audit copy without personal values, and is read-only", name)
 	case errors.Is(err, store.ErrNotVirtual):
 		return BadInput("%q already contains data that was recorded with the real clock; a virtual clock needs a new database", name)
+	case errors.Is(err, store.ErrInvalid):
+		return BadInput("%q is not a valid URL; expected one like postgres://motcua@localhost/motcua", name)
 	case errors.Is(err, store.ErrNewer):
 		return BadInput("%q was written by a newer version of motcua; upgrade the program", name)
 	case errors.Is(err, store.ErrOlder):
