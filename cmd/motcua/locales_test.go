@@ -81,7 +81,8 @@ func TestTranslationOverrideChangesNoJournalCheckpointOrAudit(t *testing.T) {
 	if !strings.Contains(summary, overrideMark) {
 		t.Fatalf("the overrides are not shown:\n%s", summary)
 	}
-	for _, table := range []string{"journal", "register", "definition", "item", "summary"} {
+	const items = "item where kind <> 'attachment-mark'" // the marker's name is random, whatever the seed
+	for _, table := range []string{"journal", "register", "definition", items, "summary"} {
 		want := tableRows(t, plain, table)
 		if len(want) == 0 || !slices.Equal(tableRows(t, overridden, table), want) {
 			t.Errorf("the table %s is empty or differs", table)
