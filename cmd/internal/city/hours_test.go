@@ -121,7 +121,7 @@ func chargesOfCases(t *testing.T, operator *engine.Client, period view.Period) m
 	return charges
 }
 
-// secondsInSheet returns the hours in the last column of a sheet, as seconds.
+// secondsInSheet returns the hours of overrun, which are in the fourth column of a sheet, as seconds.
 func secondsInSheet(t *testing.T, book *excelize.File, sheet string) (seconds []int64) {
 	rows, err := book.GetRows(sheet, excelize.Options{RawCellValue: true})
 	must(t, err)
@@ -130,7 +130,7 @@ func secondsInSheet(t *testing.T, book *excelize.File, sheet string) (seconds []
 		if strings.HasPrefix(row[0], " ") { // a detail of the row above, such as an officer
 			continue
 		}
-		hours, err := strconv.ParseFloat(row[len(row)-1], 64)
+		hours, err := strconv.ParseFloat(row[3], 64)
 		must(t, err)
 		seconds = append(seconds, int64(math.Round(hours*3600)))
 	}
