@@ -63,6 +63,14 @@ func forEachOlderRelease(t *testing.T, test func(*testing.T, olderRelease)) {
 // functionCall matches the call of an SQL function. Its groups are the name, and the arguments before schemaArg.
 var functionCall = regexp.MustCompile(`(motcua\.\w+)\(([$0-9,\s]*?)(, )?` + schemaArg + `\)`)
 
+// claimArguments matches a call that commits, up to the two arrays of claims. Its groups are the start of the call, the
+// cases' numbers, and those two arrays.
+var claimArguments = regexp.MustCompile(`(motcua\.(?:commit_v\d\(\$1, |batch_v\d\()(?:\$\d+, ){14})(\$\d+),\s+(\$\d+),\s+(\$\d+)`)
+
+// withoutClaims replaces a match of claimArguments with a call that passes no claims, which releases up to 0.11.0 did
+// not have. It still mentions their parameters, because the server must know the type of each.
+const withoutClaims = "${1}case when num_nulls(${3}::text[], ${4}::bytea[]) >= 0 then ${2}::bigint[] end"
+
 // renamingConn is a connection that calls the SQL functions as a release with the given number of migrations does.
 type renamingConn struct {
 	net.Conn
@@ -84,6 +92,7 @@ func (c renamingConn) Write(p []byte) (int, error) {
 	for rest := p; len(rest) > 0; {
 		end := 1 + binary.BigEndian.Uint32(rest[1:])
 		body := functionCall.ReplaceAll(rest[5:end], []byte(call))
+		body = claimArguments.ReplaceAll(body, []byte(withoutClaims))
 		sent = binary.BigEndian.AppendUint32(append(sent, rest[0]), uint32(4+len(body)))
 		sent, rest = append(sent, body...), rest[end:]
 	}
