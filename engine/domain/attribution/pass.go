@@ -125,7 +125,7 @@ func (r *passReader) read(e *history.Entry) {
 		r.readRelease(e)
 	case len(e.ChildRequests) > 0 && e.ChildRequests[0].IsAdvisory():
 		r.readAdvice(e)
-	case e.RequestsSupplement():
+	case e.Issues(procedure.SupplementRequest):
 		r.readSupplement(e)
 	case e.Route.IsReturn() && !e.Reissues && !r.staysWithSender(e):
 		r.readReturn(e)
@@ -507,7 +507,7 @@ func RelaysObjection(h *history.History, request *history.Entry) bool {
 	var taken time.Duration
 	for seq := request.Seq; seq > openingSeq && taken <= loop.Grace; seq-- {
 		e, previous := &h.Entries[seq-1], &h.Entries[seq-2]
-		if seq < request.Seq && e.RequestsSupplement() {
+		if seq < request.Seq && e.Issues(procedure.SupplementRequest) {
 			return false
 		}
 		if objectedBy(h, e) != nil || (isTransitionOfOffice(e) && e.Route.IsReturn()) {

@@ -104,11 +104,6 @@ func (e *Entry) ChangesTurn() bool {
 	return e.Kind == journal.Supplied || e.Kind == journal.HandedBack
 }
 
-// RequestsSupplement reports whether e asks the applicant for missing documents.
-func (e *Entry) RequestsSupplement() bool {
-	return slices.Contains(e.Issued, procedure.SupplementRequest)
-}
-
 // classify sets entry.Transition, entry.Route and entry.IsProgress, which say how the entry passed the case on and
 // whether it advanced the case. Call classify before applying the entry to h.Case.
 func (h *History) classify(entry *Entry) {

@@ -51,16 +51,16 @@ func (h *History) WasApplied(answer *journal.Entry) bool {
 	return next != nil && next.Kind == journal.Moved
 }
 
-// ValuesBefore returns the field values that the case had just before entry seq. h may be nil.
-func (h *History) ValuesBefore(seq int64) []journal.FieldValue {
+// CaseBefore returns the whole state of the case just before entry seq, whereas [Entry.Before] is a partial copy. It
+// replays the journal. h may be nil, and the result is then an unopened case.
+func (h *History) CaseBefore(seq int64) *casefile.Case {
 	var before casefile.Case
 	for _, e := range h.Written() {
-		// The values are only for display, so if the replay fails, use those found so far.
-		if e.Seq >= seq || casefile.Apply(&before, e.Recorded) != nil {
-			break
+		if e.Seq < seq {
+			_ = casefile.Apply(&before, e.Recorded) // cannot fail, because h has applied the entry before
 		}
 	}
-	return before.Data
+	return &before
 }
 
 // CalendarOf returns the version of the calendar from which a timer's due date was calculated. For an active timer,

@@ -120,20 +120,6 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 	if err != nil {
 		return nil, err
 	}
-	entries := journal.Entries
-
-	// The opening entry and each migration entry select a version. Stop before the last such entry, which selects the
-	// current version.
-	for i := 0; i < len(entries) && len(former) < migrations; i++ {
-		if entries[i].Pins() == "" {
-			continue
-		}
-
-		pinned, err := r.Node.Machines.Pinned(ctx, &entries[i])
-		if err != nil {
-			return nil, err
-		}
-		former = append(former, pinned.Machine)
-	}
-	return former, nil
+	versions, err := r.Node.Machines.PinnedIn(ctx, journal.Entries)
+	return versions[:min(migrations, len(versions))], err // the case may have migrated again since it was read
 }

@@ -98,19 +98,8 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 	}
 	journal.Entries = slices.Clip(journal.Entries) // so that an append by the caller cannot write into the cache
 
-	// Only an opening or a migration sets the case's procedure version.
-	for i := range journal.Entries {
-		entry := &journal.Entries[i]
-		if entry.Pins() == "" {
-			continue
-		}
-		version, err := dp.machines.Pinned(ctx, entry)
-		if err != nil {
-			return Journal{}, err
-		}
-		journal.Versions = append(journal.Versions, version.Machine)
-	}
-	return journal, nil
+	journal.Versions, err = dp.machines.PinnedIn(ctx, journal.Entries)
+	return journal, err
 }
 
 // readJournalUpTo builds a case's [Journal] from the store when it is not cached. The caller supplies the last entry,

@@ -25,7 +25,7 @@ var journalKeepers = []string{
 var historyDisplays = map[string][]string{
 	"adapters/render":                    {"Handovers", "proofCheckText", "writeJournal"},
 	"adapters/webui/internal/casework":   {"NewJournal", "lastCorrection", "lastReason", "latestActions"},
-	"engine/internal/apicall/casereader": {"formerVersions", "hideDuplicateOf"},
+	"engine/internal/apicall/casereader": {"hideDuplicateOf"},
 	"engine/internal/convert/presenter":  {"Journal", "dueChanges", "previewLaterSteps", "reasons", "stages"},
 	"engine/internal/usecase/command":    {"FoldAfter", "textsOf", "withUnseen"},
 	"engine/view":                        {"ForApplicant"},
