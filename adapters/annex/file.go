@@ -135,7 +135,8 @@ func isAnyHeading(cells []string) bool {
 // result has exactly as many cells as the header row. It leaves worksheets and catalogue sheets alone, because their
 // rows may be short.
 func joinBroken(records []officefile.Row) []officefile.Row {
-	if len(records) == 0 || len(records) > maxRows || isWorksheetHeading(records[0].Cells) || isList(joinHeadingRows(records)) {
+	if len(records) == 0 || len(records) > maxRows || isWorksheetHeading(records[0].Cells) ||
+		isList(joinHeadingRows(records)) {
 		return records
 	}
 

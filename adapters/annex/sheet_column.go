@@ -90,7 +90,9 @@ var (
 	wholeAmount = pattern(`^\d{1,12}$`)
 	// plainAmount matches a number that means the same whether a point or a comma separates the thousands.
 	plainAmount = pattern(`^\d{1,9}(?:[.,]\d{1,2})?$`)
-	ownCurrency = pattern(`(?i)\d ?(?:(?:nghìn|ngàn|triệu) )?(?:đồng|vn[dđ]|usd|đ(?:$|\PL))`)
+	// groupedAmount captures a whole number of đồng, such as "20.000" or "20,000", without any zero fraction.
+	groupedAmount = pattern(`^([1-9]\d{0,2}(?:[., ]\d{3})+|\d+)(?:[.,]00?)?$`)
+	ownCurrency   = pattern(`(?i)\d ?(?:(?:nghìn|ngàn|triệu) )?(?:đồng|vn[dđ]|usd|đ(?:$|\PL))`)
 )
 
 // inDong converts a fee from the unit that its heading states. For example, "50" under "Lệ phí (nghìn đồng)" gives
@@ -98,6 +100,9 @@ var (
 // is an error, such as "1.500", which could mean 1,500 or 1,500,000 đồng.
 func inDong(cell, heading string) (string, error) {
 	unit := feeUnit().FindString(words(heading))
+	if amount := groupedAmount().FindStringSubmatch(cell); unit == "" && amount != nil {
+		return i18n.Fold(amount[1]), nil // only the digits
+	}
 	if unit == "" || !strings.ContainsAny(cell, "0123456789") || ownCurrency().MatchString(cell) {
 		return cell, nil
 	}

@@ -24,6 +24,8 @@ func TestFeeIsReadInUnitOfItsHeadingAndFromAllItsColumns(t *testing.T) {
 	const start, dig = "Mã TTHC;Tên thủ tục;Thời hạn;", "\n1.900004;Đào giếng;10 ngày làm việc;"
 	for list, want := range map[string]string{
 		start + "Lệ phí (đồng)" + dig + "50000":                     "50.000 đồng",
+		start + "Lệ phí" + dig + "50,000":                           "50.000 đồng",
+		start + "Lệ phí" + dig + "50000.0":                          "50.000 đồng",
 		start + "Lệ phí (nghìn đồng)" + dig + "50":                  "50.000 đồng",
 		start + "Lệ phí (1.000 đồng)" + dig + "2,5":                 "2.500 đồng",
 		start + "Phí (triệu đồng)" + dig + "1.5":                    "1.500.000 đồng",
@@ -86,4 +88,16 @@ func TestStruckTextDoesNotJoinTimeLimit(t *testing.T) {
 	const struck = "<w:r><w:rPr><w:strike/></w:rPr><w:t>7</w:t></w:r><w:r><w:t>05 ngày"
 	rows := strings.Replace(wordRows(printedHeading+fillRow), "<w:r><w:t>05 ngày", struck, 1)
 	wantParts(t, allTexts(readList(t, wordFile(t, "<w:tbl>"+rows+"</w:tbl>"), Options{})), "within: 05 ngày làm việc")
+}
+
+func TestListWithoutRowsOrTitlesIsRefusedWithCause(t *testing.T) {
+	for list, want := range map[string]string{
+		printedHeading: "no rows below its headings",
+		"Mã TTHC;Thời hạn;Phí\n1.900004;5 ngày;Không\n": "needs columns for the title",
+	} {
+		report, err := Read(t.Context(), []byte(list), Options{Lang: i18n.EN, Level: commune})
+		if got := fmt.Sprint(report, err); !strings.Contains(got, want) {
+			t.Errorf("%q gives %s, want %q", list, got, want)
+		}
+	}
 }

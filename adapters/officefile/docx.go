@@ -27,10 +27,7 @@ func readDOCX(zipped *archive, mainPart string) (*Book, error) {
 	if !reader.whole { // the main part is missing or truncated, which walkPart does not report
 		return nil, ErrDamaged
 	}
-	if err := reader.book.fillMerged(); err != nil {
-		return nil, err
-	}
-	return reader.book, nil
+	return reader.book, reader.book.fillMerged()
 }
 
 const stylesPart, numberingPart = "word/styles.xml", "word/numbering.xml"
@@ -269,13 +266,8 @@ func (w *wordReader) writeRows() error {
 
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
 	// Track the latest cell in each column, because later rows may extend it downwards. Once it can grow no further,
-	// record it as merged if it covers several rows. From is 0 if the column has had no cell yet.
+	// record it as merged if it covers several rows.
 	var open [maxColumns]MergedCell // indexed by column
-	end := func(column int) {
-		if s := open[column]; s.From > 0 && s.To > s.From {
-			w.book.merge(s)
-		}
-	}
 
 	for _, row := range w.rows {
 		w.line++
@@ -297,7 +289,7 @@ func (w *wordReader) writeRows() error {
 				open[column].To = w.line
 				continue
 			}
-			end(column)
+			w.book.merge(open[column])
 			open[column] = MergedCell{Column: column, From: w.line, To: w.line}
 			if err := w.book.put(w.line, column, cell.text); err != nil {
 				return err
@@ -306,7 +298,7 @@ func (w *wordReader) writeRows() error {
 	}
 
 	for column := range min(len(widest), maxColumns) {
-		end(column)
+		w.book.merge(open[column])
 	}
 	w.rows = nil
 	return nil

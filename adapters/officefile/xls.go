@@ -44,10 +44,7 @@ func readWorkbookStream(stream io.Reader) (*Book, error) {
 	if err := w.read(records.Bytes()); err != nil {
 		return nil, err
 	}
-	if err := w.book.fillMerged(); err != nil {
-		return nil, err
-	}
-	return w.book, nil
+	return w.book, w.book.fillMerged()
 }
 
 // Record types of the .xls file format (BIFF8). RK is the format's name for its compact 32-bit encoding of a number.

@@ -65,7 +65,7 @@ func (c *calendarNew) skeleton(name string) (text []byte, next string, err error
 // importHolidays is the [skeletonFunc] for --holidays. It lists the events in the file at path that it takes, and
 // warns of those that it leaves out.
 func (c *calendarNew) importHolidays(name, zone, path string) (text []byte, next string, err error) {
-	published, err := cli.ReadBinary(path)
+	published, err := c.ReadInput(path, cli.MaxText, cli.ReadBytes)
 	if err != nil {
 		return nil, "", err
 	}

@@ -146,7 +146,7 @@ func readWithin(folder string) readFunc {
 			return nil, cli.ReadError(path, err)
 		}
 		defer file.Close()
-		return cli.ReadText(path, file, cli.MaxFile)
+		return cli.ReadText(path, file, cli.MaxText)
 	}
 }
 

@@ -48,24 +48,17 @@ func OpenFile(file string) (io.ReadCloser, int64, error) {
 	}
 }
 
-// MaxFile is the size limit of an input file, in bytes, unless its reader has a limit of its own.
-const MaxFile = 32 << 20
+// MaxText is the size limit of a text file, in bytes. It is far above the size of any definition or settings file.
+const MaxText = 16 << 20
 
 // ReadFile returns the text in a file, as [ReadText] does.
-func ReadFile(file string) ([]byte, error) { return readFile(file, ReadText) }
-
-// ReadBinary returns the content of a file that need not be text, as [ReadBytes] does.
-func ReadBinary(file string) ([]byte, error) { return readFile(file, ReadBytes) }
-
-type readFunc = func(file string, in io.Reader, limit int64) ([]byte, error)
-
-func readFile(file string, read readFunc) ([]byte, error) {
+func ReadFile(file string) ([]byte, error) {
 	in, _, err := OpenFile(file)
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	return read(file, in, MaxFile)
+	return ReadText(file, in, MaxText)
 }
 
 // ReadText is like [ReadBytes], but decodes the content with [i18n.Decode]. If that fails, it returns the raw content
@@ -96,7 +89,7 @@ func ReadBytes(file string, in io.Reader, limit int64) ([]byte, error) {
 }
 
 // ReadInput opens a file with [App.OpenInput], and reads it with read, which is [ReadText] or [ReadBytes].
-func (a *App) ReadInput(file string, limit int64, read readFunc) ([]byte, error) {
+func (a *App) ReadInput(file string, limit int64, read func(string, io.Reader, int64) ([]byte, error)) ([]byte, error) {
 	in, _, err := a.OpenInput(file)
 	if err != nil {
 		return nil, err

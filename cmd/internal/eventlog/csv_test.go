@@ -230,7 +230,7 @@ func zipped(t *testing.T) []byte {
 
 // The clean log has one case, which goes from the desk to the land office and back.
 func TestUntidyTableGivesFiguresOfCleanLog(t *testing.T) {
-	const clean = "id,step,at,unit\nHS-1,a,2026-03-02 09:00,Một cửa\nHS-1,b,2026-03-03 09:00,Đất đai\nHS-1,c,2026-03-04 09:00,Một cửa\n"
+	const clean = "id,step,at,unit\nHS-1,a b,2026-03-02 09:00,Một cửa\nHS-1,b,2026-03-03 09:00,Đất đai\nHS-1,a b,2026-03-04 09:00,Một cửa\n"
 	figuresOf := func(name, content string) string {
 		request := AnalysisRequest{CaseColumn: "id", ActivityKey: "step", TimeColumn: new("at"), UnitNames: []string{"unit"}}
 		request.Calendar, _ = procedures.Calendar("weekdays")
@@ -250,16 +250,17 @@ func TestUntidyTableGivesFiguresOfCleanLog(t *testing.T) {
 	book := excelize.NewFile()
 	for i, row := range [][]any{
 		{"id", "step", "at", "unit", "note"},
-		{"HS-1", "a", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), "Một cửa"},
+		{"HS-1", "a b", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), "Một cửa"},
 		{"HS-1", "b", time.Date(2026, 3, 3, 9, 0, 0, 0, time.UTC), "Đất đai"},
-		{"HS-1", "c", time.Date(2026, 3, 4, 9, 0, 0, 0, time.UTC), "Một cửa"},
+		{"HS-1", "a b", time.Date(2026, 3, 4, 9, 0, 0, 0, time.UTC), "Một cửa"},
 	} {
 		_ = book.SetSheetRow("Sheet1", fmt.Sprint("A", i+1), &row) // a failure shows in the figures
 	}
 	workbook, _ := book.WriteToBuffer()
 
 	for name, content := range map[string]string{
-		"a space after an id":  strings.Replace(clean, "HS-1,c", "HS-1 ,c", 1),
+		"a space after an id":  strings.Replace(clean, "HS-1,b", "HS-1 ,b", 1),
+		"a no-break space":     strings.Replace(clean, "a b", "a\u00a0b", 1),
 		"spaces after commas":  strings.ReplaceAll(clean, ",", ", "),
 		"a comma in a heading": strings.Replace(strings.NewReplacer(",", ";", "\n", ";\n").Replace(clean), "\n", "note, if any\n", 1),
 		"capitals":             strings.Replace(clean, "id,step,at,unit", "ID,Step,At,Unit", 1),

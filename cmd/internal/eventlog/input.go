@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	"errors"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -41,9 +40,8 @@ func (in interner) intern(text string) string {
 // keySet decides which event attributes a log reader should keep, and remembers which attribute keys have occurred in
 // the file. It backs [Log.Keys] and [Log.Has].
 type keySet struct {
-	only   []string            // the keys to keep; nil means all
-	seen   []bool              // for each key in only, whether it has occurred
-	others map[string]struct{} // the keys that have occurred and are not in only
+	only []string        // the keys to keep; nil means all
+	seen map[string]bool // the keys that have occurred
 }
 
 // A [keySet] remembers the attribute keys that occur in a log. These limits on the number of keys, and on their length
@@ -54,41 +52,17 @@ const (
 )
 
 func newKeySet(only []string) *keySet {
-	return &keySet{only: only, seen: make([]bool, len(only)), others: map[string]struct{}{}}
+	return &keySet{only: only, seen: map[string]bool{}}
 }
 
 // note records that an attribute key has occurred in the file, and reports whether the reader should keep that
 // attribute.
 func (k *keySet) note(key string) bool {
-	for i, o := range k.only {
-		if key == o {
-			k.seen[i] = true
-			return true
-		}
+	isWanted := slices.Contains(k.only, key)
+	if !k.seen[key] && (isWanted || (len(k.seen) < maxKeys && len(key) <= maxKeyLen)) {
+		k.seen[key] = true
 	}
-	if _, ok := k.others[key]; !ok && len(k.others) < maxKeys && len(key) <= maxKeyLen {
-		k.others[key] = struct{}{}
-	}
-	return k.only == nil
-}
-
-func (k *keySet) has(key string) bool {
-	if i := slices.Index(k.only, key); i >= 0 && k.seen[i] {
-		return true
-	}
-	_, ok := k.others[key]
-	return ok
-}
-
-func (k *keySet) sorted() []string {
-	keys := slices.Collect(maps.Keys(k.others))
-	for i, o := range k.only {
-		if k.seen[i] {
-			keys = append(keys, o)
-		}
-	}
-	slices.Sort(keys)
-	return slices.Compact(keys)
+	return isWanted || k.only == nil
 }
 
 // decompress returns a reader for the content of a log file. If the file begins with the gzip magic number, the reader
@@ -99,15 +73,16 @@ func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, wrapError(err, i18n.T("cannot read the file"))
 	}
+	tooLong := newError("the file is longer than %d bytes", l.Total)
+	raw := &limitedReader{r: br, total: l.Total, tooLong: tooLong}
 	if string(head) != gzipMagic {
-		return &limitedReader{r: br, total: l.Total}, nil
+		return raw, nil
 	}
-	packed := &limitedReader{r: br, total: l.Total}
-	z, err := gzip.NewReader(packed)
+	z, err := gzip.NewReader(raw)
 	if err != nil {
 		return nil, wrapError(err, i18n.T("the gzip file is damaged"))
 	}
-	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, total: l.Total}, nil
+	return &limitedReader{r: &gunzip{z: z, packed: raw, ratio: l.Ratio}, total: l.Total, tooLong: tooLong}, nil
 }
 
 // gunzip is a reader that decompresses a gzip file and guards against decompression bombs. Once it has produced
@@ -138,33 +113,17 @@ func (g *gunzip) Read(p []byte) (int, error) {
 	return n, wrapError(err, i18n.T("the gzip file is damaged"))
 }
 
-// limitedReader fails once more than total bytes have been read.
+// limitedReader fails once more than total bytes have been read. A caller that resets n limits each part of the input.
 type limitedReader struct {
 	r        io.Reader
 	n, total int64 // n counts the bytes read
+	tooLong  error
 }
 
 func (l *limitedReader) Read(p []byte) (int, error) {
 	n, err := l.r.Read(p)
 	if l.n += int64(n); l.n > l.total {
-		return 0, newError("the file is longer than %d bytes", l.total)
+		return 0, l.tooLong
 	}
-	return n, err
-}
-
-// recordLimiter is a reader that limits the size of one JSON value, because the standard decoder would
-// buffer any amount. Before decoding each record, the caller must reset the allowance with `left = limit`. The limit is
-// approximate, because the decoder reads ahead.
-type recordLimiter struct {
-	r           io.Reader
-	left, limit int
-}
-
-func (g *recordLimiter) Read(p []byte) (int, error) {
-	if g.left <= 0 {
-		return 0, newError("a line is longer than %d bytes", g.limit)
-	}
-	n, err := g.r.Read(p)
-	g.left -= n
 	return n, err
 }

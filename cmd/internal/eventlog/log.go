@@ -123,7 +123,7 @@ type Limits struct {
 
 // DefaultLimits is generous enough for every log that we know of. The largest public logs have cases of a few
 // megabytes, and compress to a hundredth of their size.
-var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 384 << 20, Ratio: 500}
+var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 256 << 20, Ratio: 500}
 
 // traceItemOverhead is the number of bytes that each event and each attribute counts towards Limits.Trace, in addition
 // to its text. Otherwise a case could have any number of empty events or attributes.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/source"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // ParseMapping parses a YAML mapping file, which says how to interpret another system's event log. The file parameter
@@ -25,7 +24,7 @@ func ParseMapping(file string, b []byte) (*Mapping, error) {
 		f: diagnostics{positions: positions{}},
 	}
 	if len(parsed.Docs) != 1 || parsed.Docs[0].Body == nil { // an empty file gives a document without a body
-		r.addError("", "expected exactly one YAML document")
+		r.f.add("", "expected exactly one YAML document")
 	} else {
 		r.root(parsed.Docs[0].Body)
 	}
@@ -43,10 +42,6 @@ type mappingReader struct {
 	f diagnostics
 }
 
-func (r *mappingReader) addError(path string, msg i18n.Msg, args ...any) {
-	r.f.add(path, msg, args...)
-}
-
 // root reads the top-level keys of a mapping file into r.m. It records an error unless the file declares its format
 // version with "mapping: 1".
 func (r *mappingReader) root(node ast.Node) {
@@ -58,12 +53,12 @@ func (r *mappingReader) root(node ast.Node) {
 		}
 		hasVersion = true
 		if r.scalar(value, key) != "1" {
-			r.addError(key, "the key “mapping” gives the format version, and must be 1")
+			r.f.add(key, "the key “mapping” gives the format version, and must be 1")
 		}
 	})
 
 	if !hasVersion {
-		r.addError("", "“mapping: 1” is missing")
+		r.f.add("", "“mapping: 1” is missing")
 	}
 }
 
@@ -77,13 +72,13 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 		if offset, ok := calendar.ParseOffset(r.scalar(node, key)); ok {
 			r.m.Offset = &offset
 		} else {
-			r.addError(key, `write the UTC offset like "+01:00"`)
+			r.f.add(key, `write the UTC offset like "+01:00"`)
 		}
 	case "dates":
 		if order, ok := ParseDateOrder(r.scalar(node, key)); ok {
 			r.m.Dates = &order
 		} else {
-			r.addError(key, "specify day, month and year, such as dd/mm/yyyy")
+			r.f.add(key, "specify day, month and year, such as dd/mm/yyyy")
 		}
 	case "attributes":
 		r.attributes(node)
@@ -123,7 +118,7 @@ func (r *mappingReader) attributes(n ast.Node) {
 }
 
 func (r *mappingReader) unknown(path string) {
-	r.addError(path, "unknown key in the mapping file")
+	r.f.add(path, "unknown key in the mapping file")
 }
 
 // pairs calls the callback for each key and value of a YAML map, and remembers each key's position for error messages.
@@ -132,7 +127,7 @@ func (r *mappingReader) unknown(path string) {
 func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, value ast.Node)) {
 	pairs, isMap := node.(*ast.MappingNode) // the parser wraps even a single pair in a MappingNode
 	if !isMap {
-		r.addError(path, "expected “key: value” pairs")
+		r.f.add(path, "expected “key: value” pairs")
 		return
 	}
 
@@ -147,7 +142,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 		r.f.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
 
 		if seen[key] {
-			r.addError(keyPath, "the key appears twice")
+			r.f.add(keyPath, "the key appears twice")
 			continue
 		}
 		seen[key] = true
@@ -167,10 +162,10 @@ func (r *mappingReader) scalar(n ast.Node, path string) string {
 		return strings.TrimRight(n.Value.Value, "\n")
 	}
 	if n != nil && n.GetToken().Type != token.ImplicitNullType {
-		r.addError(path, "expected a string")
+		r.f.add(path, "expected a string")
 		return ""
 	}
-	r.addError(path, "the value is missing")
+	r.f.add(path, "the value is missing")
 	return ""
 }
 
@@ -226,7 +221,7 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 		case "match":
 			pattern, err := regexp.Compile(r.scalar(value, keyPath))
 			if err != nil {
-				r.addError(keyPath, "not a regular expression: %s", err)
+				r.f.add(keyPath, "not a regular expression: %s", err)
 			}
 			rule.Match = pattern
 		case "as":
@@ -245,10 +240,10 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	})
 
 	if len(rule.From) == 0 {
-		r.addError(path, "the key “from” is missing")
+		r.f.add(path, "the key “from” is missing")
 	}
 	if rule.As != "" && rule.Match == nil {
-		r.addError(path, "“as” requires “match”")
+		r.f.add(path, "“as” requires “match”")
 	}
 
 	// Without "as", the unit is the pattern's first group, or the whole match if the pattern has no group.

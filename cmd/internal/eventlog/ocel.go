@@ -22,7 +22,7 @@ import (
 // describes the attributes that each event gets.
 type ocelReader struct {
 	o        Options
-	limiter  *recordLimiter
+	limiter  *limitedReader // limits one value, because the decoder would buffer any amount
 	json     *json.Decoder
 	names    interner
 	keys     *keySet
@@ -73,7 +73,9 @@ type ocelObject struct {
 }
 
 func newOCEL(in io.Reader, opts Options) *ocelReader {
-	limiter := &recordLimiter{r: in, limit: opts.Limits.Token}
+	// The limit is approximate, because the decoder reads ahead.
+	limiter := &limitedReader{r: in, total: int64(opts.Limits.Token)}
+	limiter.tooLong = newError("a line is longer than %d bytes", limiter.total)
 	decoder := json.NewDecoder(limiter)
 	decoder.UseNumber()
 
@@ -92,10 +94,10 @@ func newOCEL(in io.Reader, opts Options) *ocelReader {
 func (s *ocelReader) Orphans() int { return s.orphans }
 
 // Keys implements [Log].
-func (s *ocelReader) Keys() []string { return s.keys.sorted() }
+func (s *ocelReader) Keys() []string { return sortedKeys(s.keys.seen) }
 
 // Has implements [Log].
-func (s *ocelReader) Has(key string) bool { return s.keys.has(key) }
+func (s *ocelReader) Has(key string) bool { return s.keys.seen[key] }
 
 // Dates implements [Log]. It always returns the standard order, yyyy-mm-dd, which OCEL requires.
 func (s *ocelReader) Dates() DateOrder { return "" }
@@ -267,12 +269,12 @@ func (s *ocelReader) readArray(read func() error) error {
 }
 
 func (s *ocelReader) decode(to any) error {
-	s.limiter.left = s.limiter.limit
+	s.limiter.n = 0
 	return s.decodeError(s.json.Decode(to))
 }
 
 func (s *ocelReader) token() (json.Token, error) {
-	s.limiter.left = s.limiter.limit
+	s.limiter.n = 0
 	t, err := s.json.Token()
 	return t, s.decodeError(err)
 }

@@ -36,10 +36,10 @@ func newXESReader(r io.Reader, o Options) *xesReader {
 func (r *xesReader) Orphans() int { return r.orphans }
 
 // Keys implements [Log]. The list may be incomplete if the file has very many or very long keys.
-func (r *xesReader) Keys() []string { return r.keys.sorted() }
+func (r *xesReader) Keys() []string { return sortedKeys(r.keys.seen) }
 
 // Has implements [Log].
-func (r *xesReader) Has(key string) bool { return r.keys.has(key) }
+func (r *xesReader) Has(key string) bool { return r.keys.seen[key] }
 
 // Dates implements [Log]. It always returns the standard order, yyyy-mm-dd, which XES requires.
 func (r *xesReader) Dates() DateOrder { return "" }

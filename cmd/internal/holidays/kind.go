@@ -38,7 +38,8 @@ func hasLabel(event *ics.VEvent, label *regexp.Regexp) bool {
 func isWorkingDay(event *ics.VEvent, start calendar.Date) bool {
 	title := i18n.Fold(titleOf(event))
 	isWeekend := start.Weekday() == time.Saturday || start.Weekday() == time.Sunday
-	return isWeekend && (hasLabel(event, workingLabel) || (workingLabel.MatchString(title) && !dayOffLabel.MatchString(title)))
+	isNamedSo := workingLabel.MatchString(title) && !dayOffLabel.MatchString(title)
+	return isWeekend && (isNamedSo || hasLabel(event, workingLabel))
 }
 
 // allDayFlag is the property by which Outlook marks an all-day event, which it writes with a time of day.
