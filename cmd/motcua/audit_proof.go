@@ -93,7 +93,7 @@ func (a *app) verifyProof(file, checkpointFolder string) error {
 		return err
 	}
 	proof, err := a.ReadInput(file, maxProof, cli.ReadText)
-	if err != nil {
+	if proof == nil { // a file that is not text, such as a database, is refused below as not being a proof
 		return err
 	}
 

@@ -42,7 +42,7 @@ func catalogueFiles(folder string) ([]source.File, error) {
 	var files []source.File
 	for _, path := range yamlFiles(folder) {
 		text, err := cli.ReadFile(path)
-		if err != nil {
+		if text == nil { // a wrong encoding becomes a diagnostic, like any other fault of the content
 			return nil, err
 		}
 		if source.KindOf(text) == source.KindProcedure {

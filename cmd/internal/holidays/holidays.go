@@ -194,7 +194,7 @@ func (f *File) sortOut(events []*ics.VEvent, first int) (holidays []holiday, err
 			f.Years = append(f.Years, h.start.Year())
 		}
 		holidays = append(holidays, h)
-		taken := i18n.T("took “%s”: %d {day|days} from %s", h.title, h.days, h.start)
+		taken := i18n.T("took %d {day|days} from %s: “%s”", h.days, h.start, h.title)
 		if h.yearly != nil {
 			taken = i18n.T("%v, repeating yearly", taken)
 		}
