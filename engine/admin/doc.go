@@ -45,6 +45,6 @@
 // # Start-up and monitoring
 //
 // [IsEmpty], [DistrictsFromFiles], [Alerts], [Progress], [UntrustedClock], [MarkAttachments], [CheckAttachments] and
-// [HasAttachments] are
-// for the program that hosts the engine. They take an engine instead of a client, and check no permissions.
+// [HasAttachments] are for the program that hosts the engine. They take an engine instead of a client, and check no
+// permissions.
 package admin
