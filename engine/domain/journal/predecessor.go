@@ -74,7 +74,7 @@ type Predecessor struct {
 	// District is the district of the voided case. It is set whenever ReceivedAt is set.
 	District string
 	// Paid is the fee that was paid in the voided case and stays in the books there. The new case does not take that
-	// amount again.
+	// amount again. It is set only if ReceivedAt is set, so that a later application cannot be passed off as paid.
 	Paid int64
 }
 
@@ -102,6 +102,7 @@ func (p *Predecessor) DropUnlessTakenOver(cal *calendar.Calendar, opened time.Ti
 	p.Stops = nil
 	p.Visits = nil
 	p.District = ""
+	p.Paid = 0
 }
 
 // followWithin is how soon after the end of a case a new case must be opened to count as its continuation; see

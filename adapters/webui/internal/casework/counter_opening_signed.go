@@ -76,6 +76,14 @@ func signatureFields(req *ui.Request, m *procedure.Machine) (fields []forms.Fiel
 		}
 		fields = append(fields, field)
 	}
+
+	// The form is shown again if the result's number is taken, which a reason can allow.
+	if signatureOf(req.R.PostForm).Has(forms.ValuePrefix + procedure.ResultNumber) {
+		reason := forms.Field{Title: req.Tr("Reason, if another case has the same number"), Input: "text", Optional: true}
+		reason.Name = signaturePrefix + forms.ValuePrefix + engine.KeyReason
+		reason.Given = req.R.PostForm[reason.Name]
+		fields = append(fields, reason)
+	}
 	return fields
 }
 
@@ -143,7 +151,7 @@ func checkSignature(req *ui.Request, name string, signature url.Values) error {
 }
 
 // recordSignature ends the case that the clerk has just opened, and returns to the counter for the next applicant. If
-// the engine refuses, for example because the result's number is taken, the case stays open, and the counter shows the
+// the engine refuses, as when a colleague has just taken the result's number, the case stays open, and the counter shows the
 // transition's own form with the reason.
 func recordSignature(req *ui.Request, opened engine.Result, signature url.Values) error {
 	described, err := req.Client.Describe(req.Ctx(), opened)

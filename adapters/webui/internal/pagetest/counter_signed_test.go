@@ -88,9 +88,16 @@ func TestCounterLosesNoInputIfSignatureCannotBeRecorded(t *testing.T) {
 		act.expect(act.post("em", "/reception", signedCopyForm("b", signature...)), http.StatusSeeOther)
 	}
 	page = act.post("em", "/reception", signedCopyForm("c", signature...))
-	act.expect(page, http.StatusConflict, `value="signed_on_paper"`, `value="Trần Xuân Bách"`, `value="7/SCT"`)
-	if ended, open := count(view.Query{Ended: true}), count(view.Query{Open: true}); ended != 1 || open != 1 {
-		t.Errorf("%d cases have ended and %d are open, want one of each", ended, open)
+	act.expect(page, http.StatusUnprocessableEntity,
+		"7/SCT”", `value="Khách c"`, `value="Trần Xuân Bách"`, `value="7/SCT"`, `name="signature.value.reason"`)
+	if n := count(view.Query{}); n != 1 {
+		t.Errorf("there are %d cases, want none for the number that is taken", n)
+	}
+
+	shared := signedCopyForm("c", append(signature, "value.reason", "Một quyết định cho hai hồ sơ")...)
+	act.expect(act.post("em", "/reception", shared), http.StatusSeeOther)
+	if ended, open := count(view.Query{Ended: true}), count(view.Query{Open: true}); ended != 2 || open != 0 {
+		t.Errorf("%d cases have ended and %d are open, want both ended", ended, open)
 	}
 }
 

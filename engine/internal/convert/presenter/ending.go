@@ -19,6 +19,7 @@ import (
 // and the official number are still those of the withdrawn result.
 func (c *Case) Ending() view.ResultSummary {
 	doc := view.ResultSummary{
+		FeePaid:           c.paidText(),
 		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),
 		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
 	}
@@ -44,7 +45,7 @@ func (c *Case) Ending() view.ResultSummary {
 }
 
 // addHandOver adds to doc what the front desk needs to give the decision to the applicant: the method of delivery, any
-// postal address, the fee and the amount paid.
+// postal address, and the fee that is still owed.
 func (c *Case) addHandOver(doc *view.ResultSummary) {
 	values := c.Values()
 	switch {
@@ -64,7 +65,6 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 	if !doc.IsRefusal {
 		doc.Fee = c.unpaidFee()
 	}
-	doc.FeePaid = c.paidText()
 }
 
 // signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee. Nghị

@@ -248,6 +248,22 @@ func TestFeeOfVoidedCaseStaysOnItsDayAndIsNotTakenAgainInItsOneReplacement(t *te
 	d.CheckAudit()
 }
 
+func TestLaterApplicationCannotBePassedOffAsPaidByLinkingItToAVoidedCase(t *testing.T) {
+	d := newCopyDesk(t)
+	id := d.certify("An", march(2, 9))
+	d.confirmed(id, because(engine.Reopen, "oanh", march(2, 10)))
+	if got := d.CaseOf("ward", id).ResultSummary.FeePaid; got != "10,000 VND paid on 02/03/2026" {
+		t.Errorf("the reopened copy shows %q, want its payment", got)
+	}
+	d.confirmed(id, because(engine.Void, "oanh", march(2, 10)))
+
+	opening := copyOpening("An", march(17, 9)) // ten working days ended on the 16th
+	opening.Follows = id
+	d.handOver(mustOpen(d.City, opening), march(17, 9))
+	d.wantFees(17, 17, 10000)
+	d.CheckAudit()
+}
+
 func TestFeeOfDoubleLeavesTotalOnlyIfHeadConfirmsThatItWasTakenOnce(t *testing.T) {
 	d := newCopyDesk(t)
 	first := d.certify("An", march(6, 16)) // a Friday

@@ -49,6 +49,8 @@ type Opening struct {
 	Received  string
 	Exclude   []string
 	Namesakes []string
+
+	ResultNumber string
 }
 
 // Result describes an accepted command. It is the internal copy of engine.Result, which documents the fields. RawEntry

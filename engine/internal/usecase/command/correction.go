@@ -145,7 +145,7 @@ func (x executor) compareWithOriginal(ctx context.Context, sub *submission, orig
 // addOriginal sets subject.Original to the case that sub has compared subject with, if the caller may see that case.
 // It loads the personal values of both, so that a preview can show the names.
 func (x executor) addOriginal(ctx context.Context, sub *submission, subject *presenter.Case) error {
-	if sub.original == nil {
+	if sub.original == nil || x.Who.IsOutsider() {
 		return nil
 	}
 	inDistrict := x.With(x.ConfinedTo(sub.key.District))

@@ -87,6 +87,10 @@ func OpenCase(ctx context.Context, scope snapshot.Scope, opening Opening, filing
 		return Result{}, err
 	}
 
+	if err := exec.checkResultNumber(ctx, sub); err != nil {
+		return Result{}, err
+	}
+
 	// Record that the district uses keys. Do so before the commit, because an audit fails if it finds a case with a key
 	// in a district without this record.
 	if sub.newCase.Key != "" {

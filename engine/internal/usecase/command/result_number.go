@@ -86,30 +86,53 @@ func (s *submission) newResultNumber(file *casefile.Case) string {
 func (x executor) findNumberHolder(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
-	sub.numberTakenBy = "" // an earlier attempt to commit may have set it
+	var err error
+	sub.numberTakenBy, err = x.numberHolder(ctx, sub, machine, sub.newResultNumber(file))
+	return err
+}
 
-	number := sub.newResultNumber(file)
+// checkResultNumber refuses the opening in sub if another case already has Opening.ResultNumber.
+func (x executor) checkResultNumber(ctx context.Context, sub *submission) error {
+	number := record.NormalResultNumber(sub.opening.ResultNumber)
+	if number == "" || !x.isInsider(sub) {
+		return nil
+	}
+	empty, err := x.Node.Cases.Peek(ctx, sub.target())
+	if err != nil {
+		return x.explainError(ctx, sub, err)
+	}
+
+	holder, err := x.numberHolder(ctx, sub, empty.Machine, number)
+	if err != nil || holder == "" {
+		return err
+	}
+	refusal := errs.New(errs.ErrInvalid,
+		"case %s has already used the result number “%s” this year; correct the number, or give a reason if one decision covers both cases",
+		holder, sub.opening.ResultNumber)
+	return x.unlessRetry(ctx, sub, refusal) // on a retry, the holder is the case that the first attempt opened
+}
+
+// numberHolder returns the number of the case that keeps the actor of sub from using the normalised result number, or "".
+func (x executor) numberHolder(
+	ctx context.Context, sub *submission, machine *procedure.Machine, number string,
+) (string, error) {
 	// Skip programs, which could not respond to the refusal, and applicants, who must not learn of other cases.
 	isExempt := sub.cmd.Actor == journal.Program || sub.cmd.Actor == journal.Applicant
 	if number == "" || isExempt {
-		return nil
+		return "", nil
 	}
 
 	logs, err := x.Districts.LineageLogs(ctx, sub.key.District)
 	if err != nil {
-		return err
+		return "", err
 	}
-
 	for _, log := range logs {
-		sub.numberTakenBy, err = x.numberHolderIn(ctx, log, machine, number, sub.now)
-		if err != nil {
-			return err
-		}
-		if sub.numberTakenBy != "" {
-			break
+		holder, err := x.numberHolderIn(ctx, log, machine, number, sub.now)
+		if err != nil || holder != "" {
+			return holder, err
 		}
 	}
-	return nil
+	return "", nil
 }
 
 // numberHolderIn searches one district for a result, such as a permit, that got the given reference number this year.
