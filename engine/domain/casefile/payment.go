@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -40,6 +41,15 @@ func (c *Case) HasOwnPayment() bool {
 func (c *Case) HasPaymentInEnding() bool {
 	before := c.BeforeEnding()
 	return before != nil && c.Fold.paidSeq > before.Seq && c.TotalPaid() > before.TotalPaid()
+}
+
+// ChangesPayer reports whether correcting values could make a paid case somebody else's. That is so if one of them is a
+// personal value on the application form of m, such as the applicant's name.
+func (c *Case) ChangesPayer(m *procedure.Machine, values []journal.FieldValue) bool {
+	return c.TotalPaid() > 0 && slices.ContainsFunc(values, func(value journal.FieldValue) bool {
+		isContact := procedure.HasNeed(m.Open.Contact, value.Name)
+		return !value.Commitment.IsZero() && procedure.HasNeed(m.Open.Needs, value.Name) && !isContact
+	})
 }
 
 // LastPaymentEntered returns the time of the last entry that raised the total by a payment in this case, or zero.

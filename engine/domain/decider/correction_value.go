@@ -101,7 +101,7 @@ func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 //
 //   - the extension of a deadline;
 //   - a field that a guard or time limit reads;
-//   - the fee that was paid, or its time;
+//   - the fee that was paid, its time, or who the applicant of a paid case is;
 //   - one of the office's own documents (see isProtected);
 //   - a document that was sent to another office, once that office has answered.
 func (d *env) isMinorCorrection(e *journal.Entry) bool {
@@ -112,7 +112,8 @@ func (d *env) isMinorCorrection(e *journal.Entry) bool {
 		return false
 	}
 
-	if (e.RecordsFee() || !e.Correction.Stated.IsZero()) && d.rules().KeepsPayments() {
+	changesPayment := e.RecordsFee() || !e.Correction.Stated.IsZero() || d.c.ChangesPayer(d.m, e.Data)
+	if changesPayment && d.rules().KeepsPayments() {
 		return false
 	}
 

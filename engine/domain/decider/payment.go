@@ -91,4 +91,7 @@ func (d *env) notPaidFields(hasPayment bool) []Field {
 	}}
 }
 
-var textNoPaymentToUndo = i18n.T("this request cancels no action that recorded a payment; if an amount is wrong, correct it")
+var (
+	textNoPaymentToUndo = i18n.T("this request cancels no action that recorded a payment; if an amount is wrong, correct it")
+	textNoPaymentToDate = i18n.T("the time of a payment can be corrected only within ten working days of its entry, and not to before the case's receipt; if the application came earlier, correct the time of receipt first")
+)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 )
 
 // Payment is money that was taken in a case: one increase of the total in the field fee_paid. For example, a case that
@@ -24,15 +25,16 @@ type Payment struct {
 	TakenBy, Service string
 	// Recorded is the amount as it was entered, and Amount is the part of it that still counts.
 	Recorded, Amount int64
-	// IsCorrection reports that the payment was recorded by a correction, and not by a transition.
-	IsCorrection bool
+	// Added is the correction that recorded the payment, or nil if a transition did.
+	Added *PaymentChange
 	// Changes lists what has happened to the payment since, oldest first.
 	Changes []PaymentChange
 
 	transition int64 // the entry whose confirmed time the payment takes
 }
 
-// PaymentChange is an entry that moved a payment to another time, reduced it, or voided its case.
+// PaymentChange is a correction or an undo that added a payment, moved it to another time, reduced it, or voided its
+// case.
 type PaymentChange struct {
 	// Entry is the entry as it was written. Its kind says what happened, such as [journal.Reopened].
 	Entry *journal.Entry
@@ -113,6 +115,17 @@ func (h *History) StatedTime(payment *Payment, correction *journal.Correction) t
 		return time.Time{}
 	}
 	return stated
+}
+
+// IsInQuestion reports whether a correction that awaits confirmation may change the amount or the day of payment.
+func (h *History) IsInQuestion(payment *Payment) bool {
+	pending := h.Case.Pending
+	if pending == nil || payment.Amount == 0 {
+		return false
+	}
+	stated := h.StatedTime(payment, &pending.Correction)
+	changesDay := !stated.IsZero() && h.Calendar.DateOf(stated) != h.Calendar.DateOf(payment.At)
+	return changesDay || pending.NotPaid || journal.FindFieldValue(pending.Data, procedure.FeePaid) != nil
 }
 
 // latest returns the last payment that counts, or the zero Payment.
@@ -200,7 +213,7 @@ func (h *History) datePayments(e *journal.Entry) {
 // of the request.
 func (h *History) addCorrectedPayment(e *journal.Entry, amount int64) {
 	added := newPayment(e, amount)
-	added.IsCorrection = true
+	added.Added = new(newPaymentChange(e))
 
 	if n := len(h.payments.list); n > 0 && !h.payments.list[n-1].isUndone() {
 		last := &h.payments.list[n-1]

@@ -1,9 +1,12 @@
 package presenter
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -41,15 +44,20 @@ func (c *Case) OutstandingFee() string {
 // paidText says what the applicant has paid and when, as in "100,000 VND paid on 06/10/2026". It returns "" if nothing
 // has been paid. c.History must be loaded.
 func (c *Case) paidText() string {
-	var parts []string
-	copied := c.File.TotalPaid()
+	// Add up each day, because an amount that was corrected upwards was paid only once.
+	byDay := map[calendar.Date]int64{}
 	for _, payment := range c.History.Payments() {
 		if payment.Amount > 0 {
-			parts = append(parts, c.tr("%s paid on %s", c.amount(payment.Amount).Text, c.dayOf(payment.At)))
+			byDay[c.Calendar().DateOf(payment.At)] += payment.Amount
 		}
 	}
+	var parts []string
+	for _, day := range slices.Sorted(maps.Keys(byDay)) {
+		parts = append(parts, c.tr("%s paid on %s", c.amount(byDay[day]).Text, c.Calendar().Zone().FormatDate(day)))
+	}
+
 	own, _ := c.History.Paid()
-	if copied -= own; copied > 0 && !c.File.Voided {
+	if copied := c.File.TotalPaid() - own; copied > 0 && !c.File.Voided {
 		parts = append(parts, c.tr("%s paid in another case", c.amount(copied).Text))
 	}
 	return strings.Join(parts, "; ")
@@ -76,6 +84,8 @@ func (c *Case) feeHelp() string {
 func (c *Case) feeNotes() (notes []string) {
 	if paid := c.paidText(); paid != "" {
 		notes = append(notes, c.tr("Fee:")+" "+paid)
+	} else if c.File.Value(procedure.FeePaid).Type == procedure.Money && len(c.History.Payments()) == 0 && !c.File.Voided {
+		notes = append(notes, c.tr("Fee:")+" "+c.amount(0).Text) // the clerk has said that nothing was taken
 	}
 	for _, payment := range c.History.Payments() {
 		if payment.Amount == 0 {

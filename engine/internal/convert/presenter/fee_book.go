@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -91,15 +92,27 @@ func (c *Case) payment(payment *history.Payment) view.Payment {
 	if payment.TakenBy == journal.Program {
 		row.TakenBy = cmp.Or(payment.Service, c.tr("program"))
 	}
-	if payment.IsCorrection {
-		row.Notes = append(row.Notes, c.tr("Added by a correction."))
+	if payment.Added != nil {
+		row.Notes = append(row.Notes, c.withAuthor(c.tr("Correction of an amount that was entered too low"), payment.Added))
 	}
 	for i := range payment.Changes {
 		if note := c.paymentNote(payment, &payment.Changes[i]); note != "" {
 			row.Notes = append(row.Notes, note)
 		}
 	}
+	if c.History.IsInQuestion(payment) {
+		row.Notes = append(row.Notes, c.tr("Waiting for confirmation: %s.", c.pendingPaymentChange()))
+	}
 	return row
+}
+
+// pendingPaymentChange says what the pending correction would do to the case's payments.
+func (c *Case) pendingPaymentChange() string {
+	pending := c.File.Pending
+	if total := journal.FindFieldValue(pending.Data, procedure.FeePaid); total != nil {
+		return c.tr("the case's total is corrected to %s", c.amount(total.Value.Int).Text)
+	}
+	return cmp.Or(c.paymentMoves(&pending.Correction), c.tr("the fee was recorded by mistake"))
 }
 
 // paymentNote returns a sentence that says how change affected payment, and who answers for that. It returns "" if the
@@ -125,7 +138,11 @@ func (c *Case) paymentNote(payment *history.Payment, change *history.PaymentChan
 	default:
 		what = c.tr("Entered as %s, and corrected by %s less", c.amount(payment.Recorded).Text, less)
 	}
+	return c.withAuthor(what, change)
+}
 
+// withAuthor completes the sentence what with who answers for change.
+func (c *Case) withAuthor(what string, change *history.PaymentChange) string {
 	at := change.Entry.At
 	if change.ConfirmedBy == "" || change.ConfirmedBy == change.By {
 		return c.tr("%s (by %s alone, on %s).", what, c.actor(change.Entry), c.dayOf(at))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -25,7 +26,11 @@ func (c *Case) previewPayment(doc *view.Preview, preview *decider.Preview) {
 
 	switch moves := c.paymentMoves(correction); {
 	case moves != "":
-		addEffect(doc, title, moves, c.tr("it stays on the day of its entry if the person who took it confirms"))
+		isTaker := func(payment history.Payment) bool {
+			return slices.Contains(preview.Confirmers, payment.TakenBy) || (preview.Alone && payment.TakenBy == correction.By)
+		}
+		aside := c.tr("it stays on the day of its entry if the person who took it confirms")
+		addEffect(doc, title, moves, textIf(slices.ContainsFunc(c.History.Payments(), isTaker), aside))
 		doc.Warnings = append(doc.Warnings, title+": "+moves+".")
 	case correction.Event == journal.EventCorrect && change > 0 && own == 0:
 		addEffect(doc, title, c.tr("%s is added on the day of this request", c.amount(change).Text), "")

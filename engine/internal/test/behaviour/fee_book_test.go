@@ -136,7 +136,7 @@ func TestFeesFromPowerCutCountOnTheirConfirmedDays(t *testing.T) {
 	d := newCopyDesk(t)
 	first, request := d.enterPaperCopy("Một", "oanh", 10000, march(30, 9), march(32, 8))
 	expect(d.City, "", first, request)
-	d.wantFees(32, 32, 10000) // the time is only stated
+	d.wantFees(32, 32, 10000, "Chờ xác nhận: khoản thu 10.000 đồng chuyển") // the time is only stated
 	if got := d.CaseOf("ward", first).Pending.Message; !strings.Contains(got, "10,000 VND moves from 01/04/2026 to 30/03/2026") {
 		t.Errorf("the request is %q, want it to show the amount", got)
 	}
@@ -201,7 +201,10 @@ func TestMistypedFeeIsCorrectedOnItsOwnDayAndOnlyWithAHead(t *testing.T) {
 	// The reopened copy is unsigned, so the clerk could correct any other value alone.
 	d.confirmed(high, because(engine.Reopen, "oanh", march(3, 9)))
 	expect(d.City, "", high, because(engine.Correct, "oanh", march(3, 9), "fee_paid", "1000"))
-	d.wantFees(2, 2, 24000)
+	d.wantFees(2, 2, 24000, "Chờ xác nhận: sửa tổng số đã thu của hồ sơ thành 1.000 đồng", "nhập thiếu (nam xác nhận")
+	if got := d.CaseOf("ward", low).ResultSummary.FeePaid; got != "14,000 VND paid on 02/03/2026" {
+		t.Errorf("the amount that was corrected upwards reads %q, want one payment", got)
+	}
 	d.MustDo(high, engine.Confirm, "nam", march(3, 10))
 
 	d.wantFees(2, 2, 15000, "đã đính chính giảm 9.000 đồng (nam xác nhận ngày 03/03/2026)")
@@ -246,6 +249,38 @@ func TestFeeOfVoidedCaseStaysOnItsDayAndIsNotTakenAgainInItsOneReplacement(t *te
 	d.wantFees(2, 2, 10000, "Hồ sơ đã hủy, nhưng tiền đã thu nên vẫn tính")
 	d.wantFees(3, 3, 2000)
 	d.CheckAudit()
+}
+
+// Otherwise a clerk could serve a second applicant under the first one's payment, and keep the second fee.
+func TestApplicantOfPaidCaseIsCorrectedOnlyWithAHeadWhoSeesThePayment(t *testing.T) {
+	d := newCopyDesk(t)
+	rename := func(id, name, paid string) {
+		d.confirmed(id, because(engine.Correct, "oanh", march(2, 10), "requester", name), paid, "check that it is the same person")
+	}
+	id := d.certify("An", march(2, 9))
+	d.confirmed(id, because(engine.Reopen, "oanh", march(2, 10)))
+	rename(id, "Ba", "10,000 VND paid on 02/03/2026")
+
+	d.confirmed(id, because(engine.Void, "oanh", march(2, 10)))
+	opening := copyOpening("Ba", march(2, 10))
+	opening.Follows = id
+	rename(mustOpen(d.City, opening), "Chi", "10,000 VND paid in another case")
+	d.CheckAudit()
+}
+
+func TestLogbookPrintsAFeeOfZeroAndRefusalSaysWhyNoPaymentCanBeDated(t *testing.T) {
+	d := newCopyDesk(t)
+	id := d.receive("An", march(2, 9))
+	expect(d.City, "", id, paying("signed_on_paper", 0, march(2, 9)))
+	logbook, err := d.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipLogbook, From: dayOfMarch(2), Until: dayOfMarch(3)})
+	if Must(t, err); !slices.Contains(logbook.Cases[0].Notes, "Phí, lệ phí: 0 đồng") {
+		t.Errorf("the row has the notes %q, want the fee of 0", logbook.Cases[0].Notes)
+	}
+
+	dating := because(engine.Correct, "oanh", march(2, 11), engine.KeyStated, march(2, 8).Format(time.RFC3339))
+	if _, err := d.Do(t.Context(), d.certify("Ba", march(2, 10)), dating); !strings.Contains(fmt.Sprint(err), "time of receipt first") {
+		t.Errorf("dating a fee that was paid at the receipt gives %v, want advice", err)
+	}
 }
 
 func TestLaterApplicationCannotBePassedOffAsPaidByLinkingItToAVoidedCase(t *testing.T) {
