@@ -47,8 +47,7 @@ func (s *search) addDelay(f Finding, c *casefile.Case) {
 // f.Evidence must be sorted, because its first entry determines which unit had the case.
 func (s *search) markIndirect(f *Finding) {
 	if f.Family == Delay && s.Machine != nil {
-		_, afterFirst := s.After(&s.Entries[f.Evidence[0]-1])
-		f.Indirect = afterFirst.Assignee.Unit != f.Parties[0].Unit
+		f.Indirect = s.CaseAfter(f.Evidence[0]).Assignee.Unit != f.Parties[0].Unit
 	}
 }
 

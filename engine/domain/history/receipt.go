@@ -71,14 +71,7 @@ func (h *History) ReplacedDue() (printed time.Time) {
 
 // BindingDue returns the date by which the case counts as on time or late: the first due date that it missed, or else
 // its legal due date.
-func (h *History) BindingDue() (missed time.Time) {
-	for i := range h.Case.Timers {
-		for _, miss := range h.Case.MissedResultDues(&h.Case.Timers[i], h.Until) {
-			missed = calendar.Earliest(missed, miss.Due)
-		}
-	}
-	return cmp.Or(missed, h.Case.Due().Legal)
-}
+func (h *History) BindingDue() time.Time { return cmp.Or(h.FirstMissedDue(), h.Case.Due().Legal) }
 
 // PromiseOf returns the date that an apology promised, with any corrections of that date.
 func (h *History) PromiseOf(apology *Entry) time.Time {
