@@ -33,7 +33,7 @@ func (h *History) trackAppeal(entries []Entry) {
 // window.
 func opensAppealWindow(entries []Entry) bool {
 	e := &entries[len(entries)-1]
-	staysActive := func(t sla.Timer) bool { return t.Active && e.change(t.Name, sla.Stop) == nil }
+	staysActive := func(t sla.Timer) bool { return t.Active && e.TimerChange(t.Name, sla.Stop) == nil }
 	isDecided := e.Wait.CanFollowResult() && hasFreshDecision(entries)
 	return isDecided && !slices.ContainsFunc(e.Before.Timers, staysActive) && e.Machine.IsAppealWindow(e.To)
 }

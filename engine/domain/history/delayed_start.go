@@ -24,7 +24,7 @@ const leastDelayedStart = 8 * time.Hour
 // The ledger cannot do this, because a later case stores the ledger's dates in its journal, where they must replay
 // unchanged.
 func (h *History) withDelayedStart(given journal.OriginalDue) journal.OriginalDue {
-	i := slices.IndexFunc(h.Entries, func(e Entry) bool { return e.change(given.Timer, sla.Start) != nil })
+	i := slices.IndexFunc(h.Entries, func(e Entry) bool { return e.Starts(given.Timer) })
 	timer := h.Case.DeclaredTimer(given.Timer)
 	if i < 0 || timer == nil || len(h.Entries[i].Before.Timers) > 0 {
 		return given
@@ -39,7 +39,7 @@ func (h *History) withDelayedStart(given journal.OriginalDue) journal.OriginalDu
 	if err != nil { // before the calendar's range
 		return given
 	}
-	due, _, err := h.Calendar.Due(h.Entries[i].change(given.Timer, sla.Start).Limit.Limit, start, nil)
+	due, _, err := h.Calendar.Due(h.Entries[i].TimerChange(given.Timer, sla.Start).Limit.Limit, start, nil)
 	if err != nil { // the limit is a date, for example, which no delay moves
 		return given
 	}
@@ -81,7 +81,7 @@ func (h *History) overrunUntil(entries []Entry, end time.Time) (lost time.Durati
 // entry began to the entry ended. A handover does not renew the limit. The result is 0 for a wait, and for a step
 // without a limit.
 func (h *History) overrunOfStep(began, ended *Entry, from, to time.Time) time.Duration {
-	step := began.change(sla.StepTimer, sla.Start)
+	step := began.TimerChange(sla.StepTimer, sla.Start)
 	if began.Wait != "" || step == nil || step.Due.IsZero() {
 		return 0
 	}
@@ -91,14 +91,4 @@ func (h *History) overrunOfStep(began, ended *Entry, from, to time.Time) time.Du
 		used -= h.Calendar.Between(pause.From, calendar.Earliest(pause.To, to))
 	}
 	return max(0, used-began.DayCalendar.Between(began.EffectiveAt(), step.Due))
-}
-
-// change returns the change of the given kind that e makes to the named timer, or nil.
-func (e *Entry) change(timer string, kind sla.Kind) *sla.Change {
-	for i := range e.TimerChanges {
-		if change := &e.TimerChanges[i]; change.Timer == timer && change.Kind == kind {
-			return change
-		}
-	}
-	return nil
 }
