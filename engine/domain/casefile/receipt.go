@@ -60,7 +60,7 @@ func (c *Case) IsReception(e *journal.Entry) bool {
 	}
 	// A handover raises Run but not Visits, and a rollback lowers Run but not Visits.
 	leavesFirstState := e.Kind == journal.Moved && (c.StepTimer.Run == 1 || c.Visits == 1)
-	return leavesFirstState && slices.Contains(e.Issued, procedure.Receipt)
+	return leavesFirstState && e.Issues(procedure.Receipt)
 }
 
 // StatedReceipt returns when the application really arrived, if an officer has stated that it arrived before the case

@@ -57,10 +57,10 @@ type issuedRefusal struct {
 // record is cleared when the office withdraws that refusal by a reissue, or issues a result after all.
 func (f *FoldState) trackRefusal(e *journal.Entry) {
 	isReissue := e.Kind == journal.Moved && e.Event == procedure.ReissueEvent
-	if isReissue || slices.Contains(e.Issued, procedure.Result) {
+	if isReissue || e.Issues(procedure.Result) {
 		f.refusal = issuedRefusal{}
 	}
-	if f.refusal.at.IsZero() && slices.Contains(e.Issued, procedure.Refusal) {
+	if f.refusal.at.IsZero() && e.Issues(procedure.Refusal) {
 		f.refusal = issuedRefusal{at: e.EffectiveAt(), by: e.Actor}
 	}
 }

@@ -65,7 +65,7 @@ func (c *Case) recordUploads(e *journal.Entry) {
 // can be requested (at_most), but one such repetition is allowed beyond that limit. The entry must not have been
 // applied yet.
 func (c *Case) IsRepeatedRequest(e *journal.Entry) bool {
-	return slices.Contains(e.Issued, procedure.SupplementRequest) && c.AreUploaded(e.Lacks)
+	return e.Issues(procedure.SupplementRequest) && c.AreUploaded(e.Lacks)
 }
 
 // AreUploaded reports whether the applicant has just sent all the named documents online. Such a file may turn out to

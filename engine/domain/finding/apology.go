@@ -383,7 +383,7 @@ func (s *search) wasInRevokedWait(at time.Time) bool {
 // the applicant. It returns nil if there is none.
 func (s *search) lastApology(before *history.Entry) *history.Entry {
 	for i := before.Seq - 2; i >= 0; i-- {
-		if e := &s.Entries[i]; slices.Contains(e.Issued, procedure.Apology) {
+		if e := &s.Entries[i]; e.Issues(procedure.Apology) {
 			return e
 		}
 	}

@@ -166,7 +166,7 @@ func (e *Entry) isOnBehalf() bool {
 
 	// Recording that missing documents arrived makes no statement for the applicant, even if the entry lists no
 	// documents.
-	isSupplement := len(e.Before.Lacks) > 0 || slices.Contains(e.Issued, procedure.Receipt)
+	isSupplement := len(e.Before.Lacks) > 0 || e.Issues(procedure.Receipt)
 
 	// Require that the case was still waiting. If the applicant had already ended the wait, the officer only confirms
 	// what they sent.

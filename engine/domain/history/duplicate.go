@@ -28,7 +28,7 @@ func (h *History) AdmitsDuplicate(arrived time.Time) bool {
 func (h *History) cancelResult() {
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		if e.Seq == h.Case.EndingSeq() || slices.Contains(e.Issued, procedure.Result) || len(e.IssuedFiles) > 0 {
+		if e.Seq == h.Case.EndingSeq() || e.Issues(procedure.Result) || len(e.IssuedFiles) > 0 {
 			e.cancelIssued()
 		}
 	}

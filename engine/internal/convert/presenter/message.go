@@ -102,7 +102,7 @@ func (c *Case) endingMessage() string {
 	// A case can end in the same entry that issues its result. The applicant may not have been present then, and so may
 	// still lack the result.
 	ending := c.History.FinalEntry()
-	endsWithResult := ending != nil && slices.Contains(ending.Issued, procedure.Result)
+	endsWithResult := ending != nil && ending.Issues(procedure.Result)
 
 	switch {
 	case c.isDeliveredOnline() && c.IsRefused():
@@ -123,7 +123,7 @@ func (c *Case) endingMessage() string {
 // also issued a result, as when an application is granted in part.
 func (c *Case) IsRefused() bool {
 	refusal := c.History.RefusalInForce()
-	return refusal != nil && !slices.Contains(refusal.Issued, procedure.Result)
+	return refusal != nil && !refusal.Issues(procedure.Result)
 }
 
 // refusalMessage tells the applicant that their application was refused, and how they will get the written refusal. It

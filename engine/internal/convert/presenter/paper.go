@@ -60,8 +60,7 @@ func (c *Case) Papers() []Paper {
 // awaitsCorrection reports whether an officer has asked to replace an issued document, and a unit head has not yet
 // decided on that request. The applicant must not get the document meanwhile, because the file may be another person's.
 func (c *Case) awaitsCorrection(paper history.Paper) bool {
-	isSameDocument := func(proposed journal.Document) bool { return proposed.Name == paper.Document.Name }
-	return c.File.Pending != nil && slices.ContainsFunc(c.File.Pending.Documents, isSameDocument)
+	return c.File.Pending != nil && journal.FindDocument(c.File.Pending.Documents, paper.Document.Name) != nil
 }
 
 // resultAwaitsCorrection reports whether a document of the case's decision is being withheld from the applicant,

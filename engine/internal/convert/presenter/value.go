@@ -159,8 +159,8 @@ func (c *Case) ApplicantNumberField() string {
 // not been loaded into c.Private.
 func (c *Case) Applicant() string {
 	field := c.ApplicantField()
-	if i := slices.IndexFunc(c.File.Data, func(d journal.FieldValue) bool { return d.Name == field }); i >= 0 {
-		return string(c.PrivateValue(field, c.File.Data[i].Commitment))
+	if name := journal.FindFieldValue(c.File.Data, field); name != nil {
+		return string(c.PrivateValue(field, name.Commitment))
 	}
 	return ""
 }

@@ -578,9 +578,7 @@ func isCorrectedAfter(corrections []journal.Entry, name string, at time.Time) bo
 		if isFromRelative || !e.At.After(at) {
 			return false
 		}
-		hasValue := slices.ContainsFunc(e.Data, func(d journal.FieldValue) bool { return d.Name == name })
-		hasDocument := slices.ContainsFunc(e.Documents, func(d journal.Document) bool { return d.Name == name })
-		return hasValue || hasDocument
+		return journal.FindFieldValue(e.Data, name) != nil || journal.FindDocument(e.Documents, name) != nil
 	})
 }
 
