@@ -53,12 +53,7 @@ func (r *Reader) Case(ctx context.Context, key store.Key) (*presenter.Case, erro
 // Cases loads a page of distinct cases with their journals, in the given order. It is like calling [Reader.Case] for
 // each key, but in a query it batches the reads.
 func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
-	if err := r.ProjectCases(ctx, page...); err != nil {
-		return nil, err
-	}
-	// Prefetch the cases in one batch. ProjectCases, above, brings cases up to date, but does not read those that are
-	// already current.
-	if err := r.LoadWithRelatives(ctx, page); err != nil {
+	if err := r.prefetch(ctx, page); err != nil {
 		return nil, err
 	}
 
@@ -77,12 +72,7 @@ func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case
 // [Reader.Cases], it does not set Replacement, because finding out whether a voided case was replaced takes an extra
 // read for each such case.
 func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
-	if err := r.ProjectCases(ctx, page...); err != nil {
-		return nil, err
-	}
-	// Prefetch the cases in one batch. ProjectCases, above, brings cases up to date, but does not read those that are
-	// already current.
-	if err := r.LoadWithRelatives(ctx, page); err != nil {
+	if err := r.prefetch(ctx, page); err != nil {
 		return nil, err
 	}
 
@@ -107,6 +97,14 @@ func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*p
 		return nil, err
 	}
 	return cases, nil
+}
+
+// prefetch brings a page of cases up to date, and reads them in one batch.
+func (r *Reader) prefetch(ctx context.Context, page []store.Key) error {
+	if err := r.ProjectCases(ctx, page...); err != nil {
+		return err
+	}
+	return r.LoadWithRelatives(ctx, page) // ProjectCases does not read the cases that are already current
 }
 
 // Describe combines a stored case with its district's configuration and display names. The result is enough to show the
