@@ -55,34 +55,31 @@ type OfficerPart struct {
 // the case during the visit, or who ended the visit.
 func PartsOf(visit *attribution.StateVisit) []OfficerPart {
 	var parts []OfficerPart
-	indexOf := func(officer string) int {
-		return slices.IndexFunc(parts, func(part OfficerPart) bool { return part.Officer == officer })
+	partOf := func(officer, unit string) *OfficerPart {
+		i := slices.IndexFunc(parts, func(part OfficerPart) bool { return part.Officer == officer })
+		if i < 0 {
+			i = len(parts)
+			parts = append(parts, OfficerPart{Officer: officer, Unit: unit})
+		}
+		return &parts[i]
 	}
 
 	// A holding is the time for which an officer had the case in one unit. An officer who had it in two units has two
 	// holdings, so merge them into one part.
 	for _, holding := range visit.Holdings {
-		i := indexOf(holding.Officer.Officer)
-		if i < 0 {
-			i = len(parts)
-			parts = append(parts, OfficerPart{Officer: holding.Officer.Officer, Unit: holding.Officer.Unit})
-		}
-		parts[i].Held += holding.Held
-		parts[i].Overrun += holding.Overrun
-		parts[i].At = calendar.Later(parts[i].At, holding.Until.Add(-calendar.Tick))
+		part := partOf(holding.Officer.Officer, holding.Officer.Unit)
+		part.Held += holding.Held
+		part.Overrun += holding.Overrun
+		part.At = calendar.Later(part.At, holding.Until.Add(-calendar.Tick))
 	}
 
 	// The officer who ended the visit gets a part even without having held the case. There is no such officer if the
 	// visit is still running, or was ended by the applicant, a program, a parent case or the engine.
 	if end := visit.End; end != nil && end.ByOfficer() {
-		i := indexOf(end.Actor)
-		if i < 0 {
-			i = len(parts)
-			parts = append(parts, OfficerPart{Officer: end.Actor, Unit: end.Before.Assignee.Unit})
-		}
-		parts[i].At = calendar.Later(parts[i].At, end.At)
-		parts[i].HasFinished = true
-		parts[i].IsReturn = end.Route.IsReturn()
+		part := partOf(end.Actor, end.Before.Assignee.Unit)
+		part.At = calendar.Later(part.At, end.At)
+		part.HasFinished = true
+		part.IsReturn = end.Route.IsReturn()
 	}
 	return parts
 }
