@@ -256,8 +256,8 @@ func TestFormRefusalListsEveryInvalidField(t *testing.T) {
 	if want := "fee_paid:not_accepted metres:invalid plan:invalid trader:missing"; bad != want {
 		t.Errorf("the bad fields are %q, want %q", bad, want)
 	}
-	if old := apply(`"values": {"metres": "3"}`).expect(http.StatusUnprocessableEntity); !strings.Contains(old.Body.String(), "“input”") {
-		t.Errorf("an old member gets %s", old.Body)
+	if unknown := apply(`"values": {"metres": "3"}`).expect(http.StatusUnprocessableEntity); !strings.Contains(unknown.Body.String(), `"body.values"`) {
+		t.Errorf("an unknown member gets %s", unknown.Body)
 	}
 	hoa.post(t, "/uploads", "<html><script>", "File-Name: scan.pdf", "Content-Type: application/pdf").expect(http.StatusUnprocessableEntity)
 }
