@@ -288,14 +288,14 @@ func contactOf(c *casefile.Case) string {
 // lets a change of address be detected without storing personal data. The result is "" if the contact field,
 // [procedure.Phone], is absent.
 func contactIn(data []journal.FieldValue) string {
-	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.Phone })
-	if i < 0 {
+	contact := journal.FindFieldValue(data, procedure.Phone)
+	if contact == nil {
 		return ""
 	}
 
-	commitment := data[i].Commitment
+	commitment := contact.Commitment
 	if commitment.IsZero() { // the field is not declared personal, so the journal has its text
-		commitment = sha256.Sum256([]byte(data[i].Value.Text))
+		commitment = sha256.Sum256([]byte(contact.Value.Text))
 	}
 	return hex.EncodeToString(commitment[:])
 }

@@ -195,9 +195,8 @@ func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 // number is normalised for comparison. It is "" if the field is missing, or holds personal data and so is not in the
 // journal.
 func resultNumberIn(data []journal.FieldValue) string {
-	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.ResultNumber })
-	if i < 0 {
-		return ""
+	if number := journal.FindFieldValue(data, procedure.ResultNumber); number != nil {
+		return record.NormalResultNumber(number.Input().Text)
 	}
-	return record.NormalResultNumber(data[i].Input().Text)
+	return ""
 }
