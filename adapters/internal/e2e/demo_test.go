@@ -40,6 +40,7 @@ func TestDemoInABrowserShowsOverdueCaseInBothLanguagesAndScreensOfEachStaffRole(
 		t.Run("picture", func(t *testing.T) { takeReadmePicture(t, site) })
 		t.Run("picture of the map", func(t *testing.T) { takeMapPicture(t, site) })
 	}
+	t.Run("explanation", func(t *testing.T) { testDemoExplanation(t, site) })
 }
 
 // testDemoMeasures checks that the demo's pages show their main facts without scrolling on a screen of 1366 by 768, and
@@ -188,4 +189,31 @@ func takeMapPicture(t *testing.T, site string) {
 	must(t, err)
 	b.Resize(1366, height)
 	b.SavePicture(filepath.Join(repository, "cmd/motcua/docs/pictures/map.png"))
+}
+
+// testDemoExplanation checks that a visitor can ask, explain and accept in the first case, and that one round settles
+// its findings. It changes that case.
+func testDemoExplanation(t *testing.T, site string) {
+	b := browsertest.Start(t)
+	openAsChair := func() {
+		b.Open(site + "/demo?lang=en")
+		b.Submit("Ward chair")
+		b.Open(site + "/cases/H99.12.01-261130-0001")
+	}
+
+	openAsChair()
+	b.Submit("Ask for an explanation")
+	b.Eval(`document.querySelector("#do textarea").value = "Why three times?"`)
+	b.Submit("Confirm")
+	b.Submit("Explain as Lê Mạnh Cường")
+	b.Type("Your explanation", "The drawings were wrong.")
+	b.Submit("Send the explanation")
+
+	openAsChair()
+	b.Expect("Accepting it settles:")
+	b.Submit("Accept the explanation")
+	b.Expect("Accepted by Nguyễn Đức Anh")
+	if strings.Contains(b.Text(), "Not yet explained") {
+		t.Errorf("a finding is still unexplained:\n%s", b.Text())
+	}
 }
