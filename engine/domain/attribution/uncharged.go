@@ -67,8 +67,9 @@ type OpinionEnding uint8
 const (
 	OpinionOpen       OpinionEnding = iota // the case still wants the answer
 	OpinionAnswered                        // the office agreed or objected
-	OpinionCancelled                       // the asking office recalled the request, or voided its case
-	OpinionUnanswered                      // the request timed out, or the case got its result or ended without it
+	OpinionCancelled                       // the asking office recalled or replaced the request, or voided its case
+	OpinionUnanswered                      // the request passed its due date, and then timed out or was no longer needed
+	OpinionNotDue                          // the case got its result or ended before the answer was due
 )
 
 // endingOf returns how child, a request of the case in h, has ended. child is nil if the request was made in a voided
@@ -79,10 +80,12 @@ func endingOf(h *history.History, child *casefile.Child) OpinionEnding {
 		return OpinionCancelled
 	case isAnswered(child):
 		return OpinionAnswered
-	case child.IsWithdrawn || child.IsDropped:
+	case child.IsWithdrawn || child.IsDropped || (!child.IsSilent && !h.Case.IsCurrent(child)):
 		return OpinionCancelled
 	case child.Open() && h.Resolved.IsZero():
 		return OpinionOpen
+	case !child.IsSilent && child.Due.After(calendar.Earliest(child.EndedAt, h.Resolved)):
+		return OpinionNotDue
 	}
 	return OpinionUnanswered
 }

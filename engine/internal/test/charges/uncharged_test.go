@@ -36,7 +36,14 @@ func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 		},
 		{
 			"a cancelled opinion", "10 binh request.ask request=works reason\n44 binh request.recall request=works reason",
-			"Waited 34 h for 1 opinion from Works, which binh asked for; the asking office cancelled its request to Works.",
+			"Waited 34 h for 1 opinion from Works, which binh asked for; the asking office cancelled 1 request to Works.",
+		},
+		{
+			"replaced opinions",
+			"10 binh request.ask request=works reason\n20 binh request.ask request=works reason\n" +
+				"30 binh request.ask request=works reason\n44",
+			"Waited 34 h for 3 opinions from Works, which binh asked for; " +
+				"the asking office cancelled 2 requests to Works; the request to Works is still open.",
 		},
 		{
 			"an open opinion", "10 binh request.ask request=works reason\n44",
@@ -45,7 +52,8 @@ func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 		{
 			"an opinion that nobody gave",
 			"10 binh request.ask request=works reason\n44 binh submit\n44 chair sign\n44 kim issue",
-			"Waited 34 h for 1 opinion from Works, which binh asked for; the request to Works was left unanswered.",
+			"Waited 34 h for 1 opinion from Works, which binh asked for; " +
+				"the request to Works was left unanswered, but was not yet due.",
 		},
 		{
 			"the opinions that the procedure prescribes", "24 binh consult\n30 lam agree in=fire\n44 minh agree in=roads",
@@ -73,6 +81,16 @@ func TestLateCaseSaysWhatHappenedInTimeThatIsChargedToNobody(t *testing.T) {
 			wantLines(t, got, "Nobody in particular: "+c.want)
 		})
 	}
+
+	t.Run("an overdue opinion that nobody gave", func(t *testing.T) {
+		w := newWard(t, procedure, wardFile)
+		w.play(reachesBinh + "\n10 binh request.ask request=works reason\n58 binh submit\n58 chair sign\n58 kim issue")
+
+		shares := must(w.engine.Operator().InDistrict("ward").InLanguage("en").Case(t.Context(), w.id)).Breakdown.Shares
+		if why := shares[0].Why; !strings.HasSuffix(why, "the request to Works was left unanswered.") {
+			t.Errorf("the shares are %+v", shares)
+		}
+	})
 }
 
 // Both offices are asked at hour 24. Fire's silence counts as agreement at hour 40, and Roads answers at 44.
