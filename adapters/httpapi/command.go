@@ -11,7 +11,10 @@ import (
 
 // commandOf converts a request's form into an engine command. The key parameter is the Idempotency-Key header, or "".
 func commandOf(form *wire.Form, event, key string) engine.Command {
-	return engine.Command{ID: key, Event: event, For: form.For, Input: form.Input, Finding: form.Finding}
+	return engine.Command{
+		ID: key, Event: event, For: form.For, Input: form.Input, Finding: form.Finding,
+		Exclude: form.Exclude, Namesakes: form.Namesakes,
+	}
 }
 
 // openingOf converts the body of a request to open a case into the engine's command. The id parameter is the
@@ -32,8 +35,6 @@ func openingOf(body *wire.Opening, id string) engine.Opening {
 		Follows:   body.Follows,
 		Applicant: body.Applicant,
 		Received:  body.Received,
-		Exclude:   body.Exclude,
-		Namesakes: body.Namesakes,
 	}
 }
 

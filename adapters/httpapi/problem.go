@@ -140,7 +140,7 @@ func (c *call) refusalProblem(refused *errs.RefusedError) *wire.Problem {
 	p.Place = c.redactRefusal(&r)
 	if r.Code == errs.CodeOfficerNamed { // a problem must be safe to log, and the officer may be the accused
 		r.Names = nil
-		r.Reason += "; " + i18n.T("to learn who is named, send the same body to /cases/options, and read concerned.named").In(c.lang)
+		r.Reason += "; " + i18n.T("to learn who is named, send the same body to /cases/options or /cases/CASE/options, and read concerned.named").In(c.lang)
 	}
 	p.Detail = r.Reason
 	p.Names = r.Names

@@ -12,7 +12,6 @@ import (
 
 func caseOptionsCmd(app *app) *cobra.Command {
 	var at, procedure, received string
-	var opening engine.Opening
 	flags := newCommandFlags("")
 	flags.isDraft = true // the command is never sent, so the files of --doc are not stored
 
@@ -39,10 +38,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 
 			var doc view.Options
 			if flags.ref == "" {
-				opening.Command, opening.Procedure, opening.Received = flags.Command, procedure, received
-				if err := flags.resolveConcerned(ctx, s, &opening); err != nil {
-					return err
-				}
+				opening := engine.Opening{Command: flags.Command, Procedure: procedure, Received: received}
 				doc, err = s.OpeningOptions(ctx, opening)
 			} else {
 				doc, err = s.Options(ctx, flags.ref, flags.Command)
@@ -64,7 +60,6 @@ func caseOptionsCmd(app *app) *cobra.Command {
 	flags.addForAnyEvent(app, cmd)
 	app.Flags(cmd).Add(&procedure, "--open PROCEDURE", "Show what is needed to open a case of this procedure")
 	addReceivedFlag(app, cmd, &received)
-	addConcernedFlags(app, cmd, &opening)
 	addAsOfFlag(app.Flags(cmd), &at)
 	return cmd
 }

@@ -28,7 +28,7 @@ const (
 	CodeRequired         = casefile.CodeRequired         // the case needs another office's opinion
 	CodeNameTheUnit      = casefile.CodeNameTheUnit      // a unit must be named, or the named one is not allowed
 	CodeLoopPolicy       = casefile.CodeLoopPolicy       // the case may not be sent back between two units again
-	CodeOfficerNamed     = casefile.CodeOfficerNamed     // a confidential opening names an officer who is not excluded
+	CodeOfficerNamed     = casefile.CodeOfficerNamed     // a confidential case names an officer who is not excluded
 	CodeNumberTaken      = casefile.CodeNumberTaken      // another case's result has this number
 	CodeNoFinding        = casefile.CodeNoFinding        // the finding to explain does not exist
 	CodePending          = casefile.CodePending          // another correction awaits a unit head's decision

@@ -22,8 +22,8 @@ type Blocked struct {
 	Event string `json:"event,omitempty"`
 }
 
-// Concerned helps an officer who opens a confidential case to say whom it concerns. Do not log it, because it can
-// reveal who is accused.
+// Concerned helps an officer to say whom a confidential case concerns. Do not log it, because it can reveal
+// who is accused.
 type Concerned struct {
 	// Officers lists the officers who can be excluded, sorted by id.
 	Officers []Choice `json:"officers"`

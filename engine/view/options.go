@@ -48,7 +48,7 @@ type Option struct {
 	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`
 	// Access says who could read a confidential case after the command. It is included only for an officer's
-	// transition, forward, request or exclusion.
+	// transition, forward, request or exclusion, and for a command that names an officer.
 	Access *AccessChange `json:"access,omitempty"`
 
 	// Onward reports whether the transition leads towards the result. The first such option is the usual next action.
@@ -76,6 +76,11 @@ type Option struct {
 	// Findings is set for the command that gives an explanation, and lists the findings that the explanation would
 	// answer. Show them beside the form, and send their ids with the command.
 	Findings []Finding `json:"findings,omitempty"`
+
+	// # For motcua's own pages; these fields may change in any release
+	//
+	// Named repeats the named officers of Options.Concerned, for an existing case.
+	Named []Choice `json:"-"`
 }
 
 // Options lists the commands that can be offered for an existing case, or for opening a new case.
@@ -87,7 +92,7 @@ type Options struct {
 	// Caveat repeats the warning that the case itself carries, for example that its district has relocated to another
 	// database and the data may be out of date. It is omitted if there is no warning.
 	Caveat string `json:"caveat,omitempty"`
-	// Concerned is included if an officer is opening a confidential case.
+	// Concerned is included if an officer is opening a confidential case, or enters an officer's name in one.
 	Concerned *Concerned `json:"concerned,omitempty"`
 	AsOf      AsOf       `json:"as_of"` // the time and the log positions that the response reflects
 

@@ -41,8 +41,8 @@ const (
 	CodeNoFinding   Code = "no_finding"    // the detected problem to explain does not exist or was refuted
 	CodePending     Code = "pending"       // another correction awaits a unit head's decision
 	CodeNotMigrated Code = "not_migrated"  // the case does not fit the other version of its procedure
-	// CodeOfficerNamed means that a value in the opening of a confidential case names an officer who is neither excluded
-	// nor declared a namesake. Only Names and Titles say who, so that the error's text is safe to log.
+	// CodeOfficerNamed means that a new value in a confidential case names an officer who is neither excluded nor
+	// declared a namesake. Only Names and Titles say who, so that the error's text is safe to log.
 	CodeOfficerNamed Code = "officer_named"
 )
 

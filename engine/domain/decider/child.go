@@ -231,10 +231,14 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 			return true, d.applyPassedCorrection(now)
 		}
 	case journal.EventExclude:
-		// This event bars an officer from all access to a confidential case. It is a delivery only if the parent case
-		// sends it.
+		// This event bars an officer from all access to a confidential case. It is a delivery if the parent case sends
+		// it.
 		if d.cmd.Actor == journal.Parent {
 			return true, d.takeExclusion(now)
+		}
+		// An audit replays the exclusion of a named officer apart from the command that named them.
+		if d.cmd.Actor == journal.Engine && d.m.Confidential && d.rules().ExcludesNamedOfficers() {
+			return true, d.bar(now, journal.Engine, d.cmd.Officer)
 		}
 	case journal.EventChildEnded:
 		return true, d.childEnded(now)

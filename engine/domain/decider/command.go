@@ -127,9 +127,9 @@ type Command struct {
 	// Similar holds the ids of the cases that resemble a case being opened. It is only recorded, in
 	// [journal.Opening.Similar].
 	Similar []string
-	// Excluded lists the officers to bar from a confidential case that is being opened.
+	// Excluded lists the officers to bar from a confidential case. After the opening, they must be in Named.
 	Excluded []string
-	// Named lists the officers whose names occur in the values of such an opening. An officer who opens the case must
+	// Named lists the officers whose names occur in the command's values, in a confidential case. An officer must
 	// put each of them in Excluded or in Namesakes. Any other actor cannot be asked, so they are all excluded. Named is
 	// derived from personal data, so the journal records neither it nor Namesakes.
 	Named, Namesakes []string

@@ -86,18 +86,32 @@ func (d *decider) takeExclusion(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, journal.EventExclude)
 	}
-	if !d.m.Confidential || d.c.IsExcluded(d.cmd.Officer) {
+	if !d.m.Confidential {
 		return nil
 	}
+	return d.bar(now, journal.Parent, d.cmd.Officer)
+}
 
-	e := d.draft(now, journal.Excluded)
-	e.Event = journal.EventExclude
-	e.Actor = journal.Parent
-	e.Officer = d.cmd.Officer
-	if e.Assignee.Officer == e.Officer {
-		e.Assignee = e.Assignee.WithOfficer("")
+// bar excludes officers without asking anybody, unless they are excluded already. actor is [journal.Parent] or
+// [journal.Engine].
+func (d *decider) bar(now time.Time, actor string, officers ...string) error {
+	for _, officer := range officers {
+		if d.c.IsExcluded(officer) {
+			continue
+		}
+
+		e := d.draft(now, journal.Excluded)
+		e.Event = journal.EventExclude
+		e.Actor = actor
+		e.Officer = officer
+		if e.Assignee.Officer == officer {
+			e.Assignee = e.Assignee.WithOfficer("")
+		}
+		if err := d.emit(e); err != nil {
+			return err
+		}
 	}
-	return d.emit(e)
+	return nil
 }
 
 // isColleagueOfOpener reports whether officer works at the desk that received this confidential case, but the case was

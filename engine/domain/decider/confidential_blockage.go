@@ -20,6 +20,8 @@ type Blockage struct {
 	Steps []*procedure.State
 	// Officers lists, in sorted order, the excluded officers who could do one of the steps.
 	Officers []string
+	// Closed lists the current step's transitions that are not possible, because they lead only to blocked steps.
+	Closed []*procedure.Transition
 	// WayOut is the transition that passes the case to another authority. It is nil if the current step has no such
 	// transition, or if the case can reach its result without the blocked steps.
 	WayOut *procedure.Transition
@@ -62,6 +64,12 @@ func (d *env) blockageFrom(start *procedure.State, excluded []string) *Blockage 
 	blockage.Officers = slices.Compact(slices.Sorted(slices.Values(blockage.Officers)))
 	if d.c.Started() {
 		start = d.m.State(d.c.State)
+	}
+	isOpen := func(b procedure.Branch) bool { return !slices.Contains(blockage.Steps, d.m.State(b.To)) }
+	for _, trans := range start.Transitions {
+		if isManual(trans) && !slices.ContainsFunc(trans.Branches, isOpen) {
+			blockage.Closed = append(blockage.Closed, trans)
+		}
 	}
 	blockage.WayOut = d.wayOut(start, blockage.Steps)
 	return &blockage

@@ -2,6 +2,7 @@ package decider
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/journal"
 )
@@ -21,11 +22,26 @@ type AccessChange struct {
 // because it would name the office's staff.
 func (d *env) newAccessChange(option *Option) *AccessChange {
 	events := []string{journal.EventForward, journal.EventRequestAsk, journal.EventExclude}
-	changesAccess := option.Transition != nil || slices.Contains(events, option.Event)
+	changesAccess := option.Transition != nil || slices.Contains(events, option.Event) || len(d.cmd.Named) > 0
 	if !d.m.Confidential || !changesAccess || !journal.IsOfficer(d.cmd.Actor) {
 		return nil
 	}
 	return &AccessChange{}
+}
+
+// previewExclusions applies to the form's copy of an existing case the exclusions that the command would make, so that
+// the form shows the right readers, confirmers and blocked steps.
+func (d *decider) previewExclusions(option *Option, now time.Time) error {
+	officers := d.namedAndConcerned()
+	if !d.c.Started() || option.Access == nil || len(officers) == 0 {
+		return nil
+	}
+
+	if err := d.bar(now, journal.Engine, officers...); err != nil {
+		return err
+	}
+	option.Access.Blockage = d.blockageFrom(d.m.State(d.c.State), d.c.ExcludedOfficers())
+	return nil
 }
 
 // previewArrival fills in option.Access for a transition that takes the case to next.assignee. Unlike a trial of the

@@ -2,6 +2,7 @@ package decider
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/journal"
@@ -9,7 +10,8 @@ import (
 )
 
 // This file keeps a confidential case from the officers whom it concerns, starting with its first entry. An exclusion
-// that followed the opening would leave them a moment in which to read the case.
+// that followed the opening would leave them a moment in which to read the case. For the same reason, a later command
+// that names an officer, such as a correction of who is accused, excludes that officer in its own commit.
 
 // excludeAtOpening bars the officers whom the command excludes from the case that it opens. Call it after checking the
 // actor, who may exclude themselves, and before choosing the assignee. It does nothing if the case is open already.
@@ -51,7 +53,52 @@ func (d *env) newlyExcluded() []string {
 	return slices.Compact(slices.Sorted(slices.Values(officers)))
 }
 
-// checkNamedOfficers refuses an opening whose values name an officer who is neither excluded nor declared a namesake.
+// excludeNamed excludes the officers whom a command on an existing case names and concerns, before the command itself
+// is decided. If the command would be refused, it excludes nobody and returns the refusal.
+func (d *decider) excludeNamed(now time.Time) error {
+	if !d.c.Started() || len(d.cmd.Named)+len(d.cmd.Excluded) == 0 {
+		return nil
+	}
+
+	// Try the command on a copy first, because the entries of a refused command would still be stored.
+	plain := *d.cmd
+	plain.Named, plain.Excluded = nil, nil
+	trial := d.fork()
+	trial.cmd = &plain
+	if err := trial.bar(now, journal.Engine, d.namedAndConcerned()...); err != nil {
+		return err
+	}
+	if err := trial.decideCommand(now); err != nil {
+		return err
+	}
+
+	isUnnamed := func(officer string) bool { return !slices.Contains(d.cmd.Named, officer) }
+	if slices.ContainsFunc(d.cmd.Excluded, isUnnamed) {
+		return d.refuse(casefile.CodeNeeds, textOnlyNamedExcluded)
+	}
+	// The trial's case has the exclusions, and its command's entry says for whom the actor acts.
+	trial.cmd = d.cmd
+	onBehalfOf := d.cmd.For
+	if i := slices.IndexFunc(trial.out.Entries, func(e journal.Entry) bool { return e.Actor == d.cmd.Actor }); i >= 0 {
+		onBehalfOf = trial.out.Entries[i].For
+	}
+	if err := trial.checkNamedOfficers(onBehalfOf); err != nil {
+		asRefusal(err).State = d.c.State
+		return err
+	}
+	return d.bar(now, journal.Engine, d.namedAndConcerned()...)
+}
+
+// namedAndConcerned returns the officers whom a command on an existing case excludes. The actor is never among them,
+// because an excluded actor could not go on.
+func (d *env) namedAndConcerned() []string {
+	return slices.DeleteFunc(slices.Clone(d.cmd.Named), func(officer string) bool {
+		isConcerned := slices.Contains(d.cmd.Excluded, officer) || !journal.IsOfficer(d.cmd.Actor)
+		return !isConcerned || officer == d.cmd.Actor || d.isStranger(officer)
+	})
+}
+
+// checkNamedOfficers refuses a command whose values name an officer who is neither excluded nor declared a namesake.
 // The actor cannot declare a namesake of themselves, nor of onBehalfOf, the colleague whom they stand in for.
 func (d *env) checkNamedOfficers(onBehalfOf string) error {
 	reason := textOfficerNamed
@@ -75,6 +122,7 @@ func (d *env) checkNamedOfficers(onBehalfOf string) error {
 
 var (
 	textUnknownConcerned    = i18n.T("only a current officer of the district can be excluded or declared a namesake")
+	textOnlyNamedExcluded   = i18n.T("this action can exclude only an officer whom it names; to exclude another, use the action “Exclude an officer”")
 	textOnlyOfficerDeclares = i18n.T("only an officer can declare a namesake")
 	textOfficerNamed        = i18n.T("this confidential case contains the name of an officer; exclude that officer, or declare that the name belongs to somebody else")
 	textOpenerNamed         = i18n.T("this confidential case contains your name, or that of the officer for whom you act; let a colleague enter it, or exclude that officer")

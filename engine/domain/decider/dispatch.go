@@ -37,6 +37,9 @@ func (d *decider) decideCommand(now time.Time) error {
 	}
 
 	d.setView(now)
+	if err := d.excludeNamed(now); err != nil {
+		return err
+	}
 	trans, err := d.resolveEvent(now)
 	if err != nil {
 		return err

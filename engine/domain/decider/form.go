@@ -196,6 +196,9 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	}
 
 	option.Access = d.newAccessChange(option)
+	if err := d.previewExclusions(option, f.now); err != nil {
+		return err
+	}
 	err = d.buildForm(option, f.now)
 	err = joinRefusals(err, d.checkFieldErrors()) // report unusable input even if the form is incomplete
 	if errors.As(err, &option.Refusal) {

@@ -45,7 +45,7 @@ type Option struct {
 	// the reason is still missing. It is also set for [journal.EventConfirm].
 	Preview *Preview
 	// Access says how the action would change who reads a confidential case. [Forms] sets it for an officer's
-	// transition, forward, request or exclusion, and leaves it nil otherwise.
+	// transition, forward, request or exclusion, and for a command that names an officer. Otherwise it is nil.
 	Access *AccessChange
 	// Questions lists the findings that an explanation would answer. Only [Forms] sets it.
 	Questions []journal.Question

@@ -82,7 +82,6 @@ func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) e
 	if err != nil {
 		return err
 	}
-
 	if err := d.excludeAtOpening(); err != nil {
 		return err
 	}
@@ -90,7 +89,7 @@ func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) e
 	draft := d.draft(now, journal.Moved)
 	d.stampCommand(draft, onBehalfOf)
 	next, err := d.resolveTransition(draft, trans)
-	if err == nil {
+	if err == nil && !d.c.Started() && d.waive == 0 { // a preview of the due date need not wait for the answer
 		err = d.checkNamedOfficers(onBehalfOf)
 	}
 	if err != nil {

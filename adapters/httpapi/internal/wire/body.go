@@ -23,19 +23,20 @@ type Form struct {
 	For     string `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
 	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the transition's form asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, not-paid, extend-TIMER, unit-CHILD or item-N. A value may be sent as its JSON type or as a string. A document is a list of upload ids, or on_paper. A list with one element is treated as that element. An empty value is treated as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take the key request. The events request.ask and request.extend also take the key due" example:"{\"copies\": 2}"`
 	Finding string `json:"finding,omitempty" maxLength:"2000" doc:"For answer_finding and give_explanation, optional: the ids of the findings that the explanation answers, separated by spaces, or none. By default it answers all the unanswered findings that concern its author"`
+
+	Exclude   []string `json:"exclude,omitempty" maxItems:"1000" doc:"The ids of the officers whom a confidential case concerns. They are barred from it in the same commit. After the opening, only officers whom the input names can be listed"`
+	Namesakes []string `json:"namesakes,omitempty" maxItems:"1000" doc:"The ids of officers who only share their name with somebody in a confidential case. Every officer whose name occurs in the request must be listed here or in exclude"`
 }
 
 // Opening is the request body that opens a case.
 type Opening struct {
-	Procedure string   `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
-	Event     string   `json:"event,omitempty" enum:"open" doc:"Optional: the event named in the option for opening a case"`
-	District  string   `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
-	Key       string   `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
-	Follows   string   `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. Cases are linked only by this field, which cannot be added later"`
-	Applicant string   `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
-	Received  string   `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the input reason, and a head must confirm it"`
-	Exclude   []string `json:"exclude,omitempty" maxItems:"1000" doc:"The ids of the officers whom a confidential case concerns. They never see it"`
-	Namesakes []string `json:"namesakes,omitempty" maxItems:"1000" doc:"The ids of officers who only share their name with somebody in a confidential case. Every officer whose name occurs in the request must be listed here or in exclude"`
+	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
+	Event     string `json:"event,omitempty" enum:"open" doc:"Optional: the event named in the option for opening a case"`
+	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
+	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
+	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. Cases are linked only by this field, which cannot be added later"`
+	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
+	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the input reason, and a head must confirm it"`
 	Form
 }
 

@@ -45,14 +45,18 @@ type NamedOfficer struct {
 // IsTicked reports whether officer is among c.Further.
 func (c *Concerned) IsTicked(officer string) bool { return slices.Contains(c.Further, officer) }
 
+// IsAsking reports whether a question about a named officer is still unanswered. c may be nil.
+func (c *Concerned) IsAsking() bool {
+	return c != nil && slices.ContainsFunc(c.Named, func(officer NamedOfficer) bool { return officer.Answer == "" })
+}
+
 // newConcerned fills in the engine's question with the given answers. It returns nil if asked is nil.
 func newConcerned(asked *view.Concerned, user string, given url.Values) *Concerned {
 	if asked == nil {
 		return nil
 	}
 
-	concerned := &Concerned{Officers: slices.Clone(asked.Officers), First: given.Get(concernsInput)}
-	slices.SortFunc(concerned.Officers, func(a, b view.Choice) int { return ui.CompareTitles(a.Title, b.Title) })
+	concerned := &Concerned{Officers: sortedByTitle(asked.Officers), First: given.Get(concernsInput)}
 	if chosen := given[concernsInput]; len(chosen) > 1 {
 		concerned.Further = chosen[1:]
 	}
@@ -65,11 +69,41 @@ func newConcerned(asked *view.Concerned, user string, given url.Values) *Concern
 	return concerned
 }
 
-// ReadConcerned sets opening.Exclude and opening.Namesakes from a submitted application form.
-func ReadConcerned(opening *engine.Opening, form url.Values) {
+// completeConfidentialForm adds to the form of an existing case a question for each officer whom its values name. In
+// the form for an exclusion, it offers the officers in a sorted menu.
+func completeConfidentialForm(req *ui.Request, form *TransitionForm, option *view.Option, given url.Values) {
+	if field := form.FieldFor(engine.KeyOfficer); field != nil && option.Event == engine.Exclude {
+		field.Input = "list"
+		field.Choices = sortedByTitle(field.Choices)
+	}
+
+	for _, officer := range option.Named {
+		if officer.Value == req.User.Officer { // the refusal says to let a colleague do it
+			continue
+		}
+		name := namedPrefix + officer.Value
+		form.Fields = append(form.Fields, Field{
+			Key: name, Name: name, Input: "one", Given: given[name],
+			Title: req.Tr("The case contains the name %s. Is that the officer of this office?", officer.Title),
+			Choices: []view.Choice{
+				{Value: excludeAnswer, Title: req.Tr("Yes, keep the case from this officer")},
+				{Value: namesakeAnswer, Title: req.Tr("No, it is somebody else with the same name")},
+			},
+		})
+	}
+}
+
+func sortedByTitle(choices []view.Choice) []view.Choice {
+	byTitle := func(a, b view.Choice) int { return ui.CompareTitles(a.Title, b.Title) }
+	return slices.SortedFunc(slices.Values(choices), byTitle)
+}
+
+// readConcerned sets cmd.Exclude and cmd.Namesakes from a submitted form.
+func readConcerned(cmd *engine.Command, form url.Values) {
+	cmd.Exclude, cmd.Namesakes = nil, nil
 	for _, officer := range form[concernsInput] {
 		if officer != "" && officer != noOfficer {
-			opening.Exclude = append(opening.Exclude, officer)
+			cmd.Exclude = append(cmd.Exclude, officer)
 		}
 	}
 
@@ -77,9 +111,9 @@ func ReadConcerned(opening *engine.Opening, form url.Values) {
 		officer, isNamed := strings.CutPrefix(name, namedPrefix)
 		switch answer := form.Get(name); {
 		case isNamed && answer == excludeAnswer:
-			opening.Exclude = append(opening.Exclude, officer)
+			cmd.Exclude = append(cmd.Exclude, officer)
 		case isNamed && answer == namesakeAnswer:
-			opening.Namesakes = append(opening.Namesakes, officer)
+			cmd.Namesakes = append(cmd.Namesakes, officer)
 		}
 	}
 }

@@ -318,3 +318,30 @@ func TestDenunciationOfTheChairIsPassedOnInABrowser(t *testing.T) {
 	b.Submit("Confirm")
 	b.Expect("Passed to who is competent")
 }
+
+func TestCorrectionPageAsksAboutTheOfficerWhomItNames(t *testing.T) {
+	w := newDenouncingWard(t)
+	receipt := w.confirm(receptionist, w.get(receptionist, denunciationURL), denunciationForm("Ông Nào Đó", "-"))
+	number := caseNumber.FindStringSubmatch(receipt.text)[1]
+	w.pressMain(receptionist, number, "propose", nil)
+
+	address := "/cases/" + number + "/correct"
+	answers := url.Values{"value.accused": {"Trần Thị Hoa"}, "value.reason": {"Thiếu tên"}}
+	send := func(page response) response {
+		_, form, _ := strings.Cut(page.text, `<form class="card-foot columns"`)
+		form, _, _ = strings.Cut(form, "</form>")
+		values := maps.Clone(answers)
+		for _, input := range hidden.FindAllStringSubmatch(form, -1) {
+			values.Set(input[1], input[2])
+		}
+		return w.post(otherReceptionist, address, values)
+	}
+
+	asked := send(w.get(otherReceptionist, address+"?do="+engine.Correct+"&field=accused"))
+	w.expect(asked, http.StatusUnprocessableEntity, `name="named.hoa" value="exclude"`)
+	answers.Set("named.hoa", "exclude")
+	previewed := send(asked)
+	w.expect(previewed, http.StatusOK, "Nguyễn Đức Anh")
+	w.expect(send(previewed), http.StatusSeeOther)
+	w.expect(w.get(receptionist, "/cases/"+number), http.StatusNotFound)
+}

@@ -231,6 +231,9 @@ func (w *walker) send(officer string, form *html.Node) response {
 		if strings.HasSuffix(name, "commune") {
 			values[name] = cmp.Or(w.commune, procedure.OtherDistrict)
 		}
+		if name == "concerns" {
+			values[name] = "-" // no officer
+		}
 		if _, isFilled := values[name]; isFilled || name == "" || input.Data != "input" && input.Data != "textarea" {
 			continue
 		}

@@ -10,13 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Concerned returns the officers whom the opening of a confidential case can exclude. named lists those whose names
-// occur in its input.
-func (c *Case) Concerned(named []string) *view.Concerned {
+// AskWhomItConcerns adds to doc the officers whom a command on a confidential case can exclude. named lists those whose
+// names occur in its input.
+func (c *Case) AskWhomItConcerns(doc *view.Options, named []string) {
 	choice := func(officer string) view.Choice { return view.Choice{Value: officer, Title: c.Names.Label(officer)} }
-	return &view.Concerned{
-		Officers: nonNil(mapSlice(c.Organisation().People(), choice)),
-		Named:    nonNil(mapSlice(named, choice)),
+	named = slices.DeleteFunc(slices.Clone(named), c.File.IsExcluded)
+
+	doc.Concerned = &view.Concerned{Named: nonNil(mapSlice(named, choice))}
+	if !c.File.Started() {
+		doc.Concerned.Officers = nonNil(mapSlice(c.Organisation().People(), choice))
+		return
+	}
+	doc.Concerned.Officers = doc.Concerned.Named
+	for i := range doc.Options {
+		doc.Options[i].Named = doc.Concerned.Named
 	}
 }
 
@@ -89,6 +96,10 @@ func (c *Case) blocked(blockage *decider.Blockage) *view.Blocked {
 	sentences := []string{c.tr("With %s excluded, nobody can do these steps: %s.",
 		c.labels(blockage.Officers), strings.Join(slices.Compact(steps), ", "))}
 
+	if len(blockage.Closed) > 0 {
+		actions := mapSlice(blockage.Closed, func(t *procedure.Transition) string { return "“" + t.Title.In(c.Lang) + "”" })
+		sentences = append(sentences, c.tr("These actions lead there, and are not possible: %s.", strings.Join(actions, ", ")))
+	}
 	if wayOut := blockage.WayOut; wayOut != nil {
 		doc.Event = wayOut.Event
 		sentences = append(sentences, c.tr("The case can leave this office by “%s”.", wayOut.Title.In(c.Lang)))

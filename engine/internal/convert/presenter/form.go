@@ -40,6 +40,10 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 		if field.Name == procedure.NeedReason {
 			field.Help = strings.TrimSpace(field.Help + " " + c.questionHelp(option))
 		}
+		isPrompt := option.Event == journal.EventRemind || option.Event == journal.EventAsk
+		if field.Name == procedure.NeedReason && isPrompt && c.Machine.Confidential {
+			field.Help = c.tr("No e-mail is sent about a confidential case. The officer sees this in their work list.")
+		}
 		if field.Name == casefile.RequestDue && option.Event == journal.EventRequestAsk {
 			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
 		}

@@ -55,7 +55,7 @@ func denunciationOf(accused string, exclude ...string) engine.Opening {
 	input := map[string]any{
 		"denouncer": "Âu Thị Một", "accused": accused, "several_places": false, "denunciation": engine.OnPaper,
 	}
-	return engine.Opening{Procedure: "denunciation", Exclude: exclude, Command: engine.Command{Input: input}}
+	return engine.Opening{Procedure: "denunciation", Command: engine.Command{Input: input, Exclude: exclude}}
 }
 
 func (c denunciations) open(opening engine.Opening) string {
@@ -296,5 +296,38 @@ func TestOnlyOfficerOfCurrentStepCanBeExcludedAndReplaced(t *testing.T) {
 		t.Errorf("after the admission, the case says %q", blocked.Message)
 	}
 	testcity.Must(t, c.send(id, "bach", "accept", "acceptance", engine.OnPaper))
+	c.CheckAudit()
+}
+
+func TestCorrectionThatNamesAnOfficerExcludesThemInItsOwnCommit(t *testing.T) {
+	c := newDenunciations(t)
+	id := c.open(denunciationOf("Somebody"))
+	correct := func(accused string, exclude, namesakes []string) string {
+		return testcity.RefusalCode(testcity.ErrOf(c.AsOfficer("ward", "kien").Do(t.Context(), id, engine.Command{
+			Event: engine.Correct, Exclude: exclude, Namesakes: namesakes, IfMatch: c.CaseOf("ward", id).ETag,
+			Input: map[string]any{"accused": accused, "reason": "The name was missing"},
+		})))
+	}
+	hoa, kien := []string{"hoa"}, []string{"kien"}
+
+	if correct("Trần Thị Hoa", hoa, nil) == "" {
+		t.Error("the correction was requested, although nobody would be left to confirm it")
+	}
+	testcity.Must(t, c.send(id, "kien", engine.Admit, "officer", "bach", "reason", "To confirm"))
+	for want, got := range map[string][]string{
+		"officer_named": {correct("TRAN THI HOA", nil, nil), correct("Lê Trung Kiên", nil, kien), correct("Lê Trung Kiên", kien, nil)},
+		"needs":         {correct("Somebody else", hoa, nil)},
+	} {
+		if slices.ContainsFunc(got, func(code string) bool { return code != want }) {
+			t.Errorf("got the refusals %q, want %q", got, want)
+		}
+	}
+	if got := c.CaseOf("ward", id); len(got.Excluded) > 0 || got.Pending != nil {
+		t.Fatalf("the refused corrections left %v and %v", got.Excluded, got.Pending)
+	}
+
+	correct("Trần Thị Hoa", hoa, nil)
+	c.wantHidden(id, "hoa")
+	testcity.Must(t, c.send(id, "bach", engine.Confirm))
 	c.CheckAudit()
 }

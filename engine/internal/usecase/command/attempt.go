@@ -120,7 +120,7 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	if err := x.findNumberHolder(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
-	if err := x.findNamedOfficers(ctx, sub, machine); err != nil {
+	if err := x.findNamedOfficers(ctx, sub, machine, sub.key.District); err != nil {
 		return nil, err
 	}
 	if err := x.findRecipient(ctx, sub, machine, loaded.Case); err != nil {

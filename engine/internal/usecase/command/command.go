@@ -23,6 +23,8 @@ type Command struct {
 	Input     map[string]any
 	Localised bool
 	Finding   string
+	Exclude   []string
+	Namesakes []string
 	At        time.Time
 	InTx      func(context.Context, *sql.Tx, view.EntryRef) error `json:"-"`
 }
@@ -47,8 +49,6 @@ type Opening struct {
 	Follows   string
 	Applicant string
 	Received  string
-	Exclude   []string
-	Namesakes []string
 
 	ResultNumber string
 }

@@ -51,24 +51,33 @@ func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.
 	return key, actor, nil
 }
 
-// findNamedOfficers sets sub.named, if sub opens a confidential case. It searches the values, the reason, the names of
-// the files and the text that identifies the applicant.
-func (x executor) findNamedOfficers(ctx context.Context, sub *submission, machine *procedure.Machine) error {
-	if sub.opening == nil || !machine.Confidential {
+// findNamedOfficers sets sub.named, if the case is confidential. It searches the values of fields. In an opening it also
+// searches the reason, the names of the files and the text that identifies the applicant. Later reasons and files are
+// the officers' own work, and name colleagues as a matter of course.
+func (x executor) findNamedOfficers(
+	ctx context.Context, sub *submission, machine *procedure.Machine, district string,
+) error {
+	if !machine.Confidential {
 		return nil
 	}
 
-	texts := []string{sub.applicantID()}
+	var texts []string
 	for key, value := range sub.input {
-		if key == procedure.NeedReason || machine.Field(key) != nil {
+		if machine.Field(key) != nil && key != procedure.SignedBy {
 			texts = append(texts, value.Texts...)
 		}
 	}
-	for _, file := range sub.files() {
-		texts = append(texts, file.Name)
+	if sub.opening != nil {
+		texts = append(texts, sub.applicantID(), sub.input.Text(procedure.NeedReason))
+		for _, file := range sub.files() {
+			texts = append(texts, file.Name)
+		}
+	}
+	if len(texts) == 0 {
+		return nil
 	}
 
-	state, err := x.Node.ConfigLogs.Refresh(ctx, sub.key.District)
+	state, err := x.Node.ConfigLogs.Refresh(ctx, district)
 	if err != nil {
 		return errmap.Wrap(err)
 	}

@@ -97,17 +97,9 @@ func OpeningOptions(ctx context.Context, scope snapshot.Scope, opening Opening) 
 		return doc, err
 	}
 
-	if err := exec.findNamedOfficers(ctx, sub, empty.Machine); err != nil {
-		return doc, err
-	}
-
 	doc, err = exec.optionsResponse(ctx, sub, empty)
 	if err != nil {
 		return doc, err
-	}
-	// Only the district's own officers may see its staff.
-	if empty.Machine.Confidential && journal.IsOfficer(sub.cmd.Actor) && !sub.isFromOtherDesk() {
-		doc.Concerned = empty.Concerned(sub.named)
 	}
 	if err := exec.addOpeningPreview(ctx, sub, empty, &doc); err != nil {
 		return doc, err
@@ -133,9 +125,17 @@ func (x executor) trialSubmission(ctx context.Context, cmd Command) (*submission
 func (x executor) optionsResponse(
 	ctx context.Context, sub *submission, subject *presenter.Case,
 ) (doc view.Options, err error) {
+	if err := x.findNamedOfficers(ctx, sub, subject.Machine, subject.File.District); err != nil {
+		return doc, err
+	}
 	doc.Options, err = x.options(ctx, sub, subject)
 	if err != nil {
 		return doc, err
+	}
+	// Only the district's own officers may see its staff.
+	isAsked := subject.Machine.Confidential && (sub.opening != nil || len(sub.named) > 0)
+	if isAsked && journal.IsOfficer(sub.cmd.Actor) && !sub.isFromOtherDesk() {
+		subject.AskWhomItConcerns(&doc, sub.named)
 	}
 	err = x.Districts.AddDistrictChoices(ctx, subject.File.District, subject.Machine, x.Lang, doc.Options)
 	if err != nil {

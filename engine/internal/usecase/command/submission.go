@@ -81,7 +81,7 @@ type submission struct {
 
 	numberTakenBy       string               // the case that already uses the result's reference number, or ""
 	claim               store.Claim          // protects numberTakenBy against concurrent commands
-	named               []string             // the officers whom the opening of a confidential case names
+	named               []string             // the officers whom the command names, in a confidential case
 	recipient           *decider.Recipient   // how the applicant wants to get the result
 	districtFieldErrors map[string]i18n.Text // by field name, why a chosen district is invalid
 	classes             []string             // the categories, such as "remote", of the district that the case concerns
@@ -354,9 +354,9 @@ func (s *submission) prepare(
 		Migration:         s.migration,
 		Versions:          s.versions,
 		Disabled:          s.disabled,
-	}
-	if s.opening != nil {
-		cmd.Excluded, cmd.Namesakes, cmd.Named = s.opening.Exclude, s.opening.Namesakes, s.named
+		Excluded:          s.cmd.Exclude,
+		Namesakes:         s.cmd.Namesakes,
+		Named:             s.named,
 	}
 	if service := s.service; service != nil {
 		cmd.Service = service.name

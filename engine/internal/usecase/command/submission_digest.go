@@ -60,9 +60,9 @@ func (s *submission) contentHash() [32]byte {
 		out.Text(8, opening.Follows)
 		out.Text(9, opening.Applicant)
 		out.Text(10, opening.Received)
-		for _, officer := range slices.Sorted(slices.Values(opening.Exclude)) {
-			out.Item(11, officer)
-		}
+	}
+	for _, officer := range slices.Sorted(slices.Values(cmd.Exclude)) {
+		out.Item(11, officer)
 	}
 	return sha256.Sum256(out.Bytes())
 }
