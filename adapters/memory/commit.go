@@ -52,13 +52,18 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	claim := change.Claim
-	lostClaim := claim.Name != "" && !bytes.Equal(s.items[name][itemKey{store.ClaimKind, claim.Name}], claim.Seen)
-	if !d.isCurrent(change) || !d.knewConfigLog(change) || lostClaim {
+	if !d.isCurrent(change) || !d.knewConfigLog(change) || s.hasLostClaim(change) {
 		return store.Outcome{Kind: store.Conflict, Seq: d.seq(change.Row.Case), ConfigLog: int64(len(d.configLog))}
 	}
 
 	return s.apply(d, change)
+}
+
+// hasLostClaim reports whether the item that change claims has been replaced since the engine read it.
+func (s *Store) hasLostClaim(change *store.Change) bool {
+	claim := change.Claim
+	current := s.items[change.Row.District][itemKey{store.ClaimKind, claim.Name}]
+	return claim.Name != "" && !bytes.Equal(current, claim.Seen)
 }
 
 // apply writes a change that [Store.decide] has validated, and returns store.Won, the outcome for success. It fails

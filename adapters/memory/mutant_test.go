@@ -63,7 +63,7 @@ func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	if f := d.cases[c.Row.Case]; f != nil && !g.compare {
 		same.Expect, same.Since = f.row.Seq, f.row.At
 	}
-	if !d.isCurrent(&same) || g.configLog && !d.knewConfigLog(c) {
+	if !d.isCurrent(&same) || g.configLog && !d.knewConfigLog(c) || s.hasLostClaim(c) {
 		return store.Outcome{Kind: store.Conflict, Seq: d.seq(c.Row.Case), ConfigLog: int64(len(d.configLog))}, true
 	}
 	return store.Outcome{}, false
@@ -106,6 +106,13 @@ var mutants = map[string]func() *mutant{
 	"looks, then locks":                     func() *mutant { return &mutant{commit: late(all, steps{})} },
 	"asks for replays before it locks": func() *mutant {
 		return &mutant{commit: late(steps{replay: true}, steps{false, true, true, true})}
+	},
+	"ignores claims": func() *mutant {
+		return &mutant{commit: func(s *Store, c *store.Change) store.Outcome {
+			unclaimed := *c
+			unclaimed.Claim = store.Claim{}
+			return without(all)(s, &unclaimed)
+		}}
 	},
 	"asks for conflicts before replays": func() *mutant {
 		return &mutant{commit: func(s *Store, c *store.Change) store.Outcome {
