@@ -26,7 +26,7 @@ func TestCasePageTellsApplicantWhatToBringAndByWhen(t *testing.T) {
 
 	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 2)))
 	checking := minh.press(asked, "Xem lại", file{"file.drawing", "a.pdf", pdf}, file{"file.item-1", "b.pdf", pdf + "b"})
-	minh.press(checking, "Xác nhận").expect(http.StatusOK, "25/11", "Ngày hẹn trước là", "23/11")
+	minh.press(checking, "Xác nhận").expect(http.StatusOK, "25/11", "Ngày hẹn ban đầu là", "23/11")
 
 	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 14)))
 	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is overdue").expectNone("is being processed")
@@ -48,7 +48,7 @@ func TestApplicantSeesOnlyDueDateThatTheyWereGivenAfterLateAcceptance(t *testing
 	if got := f.read(receipt.Number).OriginalDue.LastDay.String(); got != "2026-11-18" {
 		t.Fatalf("the office's original due date is %s, want 2026-11-18", got)
 	}
-	f.visit("").scan(receipt).expect(http.StatusOK, "23/11").expectNone("18/11", "Ngày hẹn trước là")
+	f.visit("").scan(receipt).expect(http.StatusOK, "23/11").expectNone("18/11", "Ngày hẹn ban đầu là")
 }
 
 func TestLateCaseWithStoppedTimerShowsOriginalDueDate(t *testing.T) {
@@ -56,10 +56,10 @@ func TestLateCaseWithStoppedTimerShowsOriginalDueDate(t *testing.T) {
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "stops: [collect,", "stops: [sign, collect,", 1)})
 	receipt := f.receive("Đỗ Minh")
 	f.transition(receipt.Number, "an", "submit", nil)
-	f.visit("").scan(receipt).expect(http.StatusOK).expectNone("Ngày hẹn trước là")
+	f.visit("").scan(receipt).expect(http.StatusOK).expectNone("Ngày hẹn ban đầu là")
 
 	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	f.visit("").scan(receipt).expect(http.StatusOK, "Ngày hẹn trước là", "23/11")
+	f.visit("").scan(receipt).expect(http.StatusOK, "Ngày hẹn ban đầu là", "23/11")
 }
 
 func TestCasePageShowsDelayApologyWithNewPromisedDate(t *testing.T) {
@@ -74,7 +74,7 @@ func TestCasePageShowsDelayApologyWithNewPromisedDate(t *testing.T) {
 	f.transition(receipt.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-26"})
 	shown = minh.scan(receipt).expect(http.StatusOK, "26/11").expectNone("27/11")
 	minh.click(shown, "Phiếu xin lỗi").expect(http.StatusOK, "26/11/2026").expectNone("27/11")
-	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026", "được thay bằng", "26/11/2026").expectNone("27/11")
+	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026", "Ngày hẹn hiện nay", "26/11/2026").expectNone("27/11")
 }
 
 func TestCasePageShowsFeeAmountAndPaymentDeadlineButOffersNoOnlineAction(t *testing.T) {

@@ -215,6 +215,12 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 			return owed
 		}
 
+		// A transfer may have moved the date. The applicant was not there to be handed this district's receipt.
+		hasNewDate := !current.Due.IsZero() && !current.Due.Equal(deref(progress.OriginalDue))
+		if presented.File.CameByTransfer() && hasNewDate && isDateReliable(progress) {
+			return difference{topic: view.TopicNewDate}
+		}
+
 		// Otherwise, treat the applicant's printed receipt as the last message. If there is no receipt, there is
 		// nothing to correct.
 		onReceipt, hasReceipt := statusOnReceipt(presented)

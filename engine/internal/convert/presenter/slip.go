@@ -94,6 +94,8 @@ func (c *Case) dueNow(kind view.SlipKind, e *history.Entry) string {
 		return c.slipDue(c.History.Calendar, c.AwaitedBy())
 	case kind == view.SlipSupplement, kind == view.SlipRefusal, kind == view.SlipStop:
 		return ""
+	case current == c.File && c.File.Ended() && !c.File.IsTransferred() && c.History.Decided().IsZero():
+		return c.tr("none, because the case is closed")
 	case isPaused, isStoppedForDocuments:
 		return c.tr("not set yet, because the time limit is paused")
 	}

@@ -1,6 +1,7 @@
 package presenter
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -51,7 +52,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 	}
 	binding := c.History.BindingDue()
 	row.Due = dueDay(binding)
-	if promised := c.File.Due().Told; promised.After(binding) && dueDay(promised) != row.Due {
+	if promised := cmp.Or(c.Successor, c.File).Due().Told; promised.After(binding) && dueDay(promised) != row.Due {
 		row.NewDue = dueDay(promised)
 	}
 
@@ -68,6 +69,9 @@ func (c *Case) LogbookRow() view.SlipCase {
 		row.Notes = []string{c.tr("Refused")}
 	}
 
+	if c.File.CameByTransfer() {
+		row.Notes = append(row.Notes, c.tr("Came by transfer; first received on %s", day(c.firstReceived())))
+	}
 	if stated := c.History.StatedReceipts(); len(stated) > 0 {
 		row.Notes = append(row.Notes, c.tr("Date of receipt: %s", c.whoStated(stated[len(stated)-1].Entry)))
 	}

@@ -2,12 +2,15 @@ package facts
 
 import (
 	"maps"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view/outbound"
 )
 
-const replacedBy = "Ngày hẹn trên đã được thay bằng "
+const replacedBy = "Ngày hẹn hiện nay, thay cho ngày trên "
 
 func (p *province) paper(number, kind string) string {
 	p.t.Helper()
@@ -29,7 +32,7 @@ func TestReprintedReceiptKeepsItsDateAndAddsTheDateThatReplacedIt(t *testing.T) 
 	says(t, p.paper(longer, "receipt"), first, replacedBy+"17 giờ 00, thứ ba ngày 10/03/2026")
 
 	p.do(plain, "ron", "request_supplement", input{"lacks": []string{"application"}, "reason": "Not signed"})
-	says(t, p.paper(plain, "receipt"), first, replacedBy+"ngày sẽ báo sau")
+	says(t, p.paper(plain, "receipt"), first, replacedBy+"sẽ báo sau")
 
 	p.do(longer, "nga", "apologise", input{"promised": "2026-03-12", "reason": "It is still missing"})
 	says(t, p.paper(longer, "notice"), "10/03/2026", replacedBy+"17 giờ 00, thứ năm ngày 12/03/2026")
@@ -45,7 +48,7 @@ func TestReprintedReceiptFollowsASuspension(t *testing.T) {
 
 	p.at("04/03 09:00")
 	p.do(number, "anh", "suspend", input{"reason": "The complainant is in hospital"})
-	says(t, receipt(), replacedBy+"ngày sẽ báo sau")
+	says(t, receipt(), replacedBy+"sẽ báo sau")
 	p.at("16/03 09:00")
 	p.do(number, "anh", engine.Resume, nil)
 	says(t, receipt(), replacedBy+"thứ hai ngày 13/04/2026")
@@ -56,11 +59,23 @@ func TestPapersOfATransferredCaseGiveTheDateOfTheReceivingWard(t *testing.T) {
 	p := newProvince(t, nil)
 	number := p.accepted("household-business")
 	p.at("03/03 15:00")
-	p.transfer(number)
+	moved := p.transfer(number)
+	p.at("03/03 15:30")
 
 	const friday = "17 giờ 00, thứ sáu ngày 06/03/2026"
 	says(t, p.paper(number, "transfer_notice"), "Xuân Hương", "05/03/2026", "Hẹn trả kết quả "+friday)
 	says(t, p.paper(number, "receipt"), "05/03/2026", replacedBy+friday)
+	says(t, p.page(hoanKiem, "gam", "/register?on=2026-03-02"), "05/03/2026 Hẹn lại: 06/03/2026")
+	says(t, p.page(xuanHuong, "binh", "/register?on=2026-03-03"), "tiếp nhận lần đầu ngày 02/03/2026")
+	says(t, p.lookUpPage(moved), "service centre (Xuan Huong ward)")
+
+	p.lastMessage()
+	isNews := func(n outbound.Notification) bool {
+		return strings.Contains(n.Text, "Xuân Hương") && strings.Contains(n.Subject, "06/03")
+	}
+	if !slices.ContainsFunc(p.mail, isNews) {
+		t.Errorf("no message gives the new ward and date: %+v", p.mail)
+	}
 }
 
 func TestLogbookNamesTheWardThatDecides(t *testing.T) {

@@ -97,14 +97,8 @@ func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (
 		}
 	}
 
-	if subject.File.IsTransferred() {
-		application, err := c.ApplicationAt(ctx, key)
-		if err != nil {
-			return slip, false, err
-		}
-		if current := application.Current(); !current.IsTransferred() {
-			subject.Successor = current.Case
-		}
+	if err := c.addSuccessor(ctx, subject); err != nil {
+		return slip, false, err
 	}
 
 	if query.Kind == view.SlipTransfer && subject.File.IsTransferred() {
@@ -126,6 +120,21 @@ func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (
 		slip.Code = receipt.Code
 	}
 	return slip, true, nil
+}
+
+// addSuccessor sets subject.Successor, if subject was transferred and the application's current case can be read.
+func (c reader) addSuccessor(ctx context.Context, subject *presenter.Case) error {
+	if !subject.File.IsTransferred() {
+		return nil
+	}
+	application, err := c.ApplicationAt(ctx, record.CaseKey(subject.File.District, subject.File.ID))
+	if err != nil {
+		return err
+	}
+	if current := application.Current(); !current.IsTransferred() {
+		subject.Successor = current.Case
+	}
+	return nil
 }
 
 // addRoot sets subject.Root to the top-level ancestor of a child case. The applicant holds the receipt for that
@@ -229,6 +238,9 @@ func logbookSlip(ctx context.Context, scope snapshot.Scope, query *SlipQuery) (s
 			continue
 		}
 		if err := call.Read.AddJournal(ctx, item.Case); err != nil {
+			return slip, err
+		}
+		if err := call.addSuccessor(ctx, item.Case); err != nil {
 			return slip, err
 		}
 		row := item.Case.LogbookRow()
