@@ -45,7 +45,7 @@ func (c *Case) hasUpcomingDate(e *history.Entry) bool {
 func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	slip.Title = c.noticeTitle(e)
 	slip.Values = c.fields(c.enteredDates(e))
-	slip.Reason = c.noticeReason(e)
+	slip.Reason = cmp.Or(c.noticeReason(e), c.lapseReason(e))
 
 	// Hide the result's due date unless it was extended, because the applicant could mistake it for the day on which to
 	// come or to pay.
@@ -53,6 +53,16 @@ func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
 	if !slices.ContainsFunc(e.TimerChanges, extendsResult) {
 		slip.Due = ""
 	}
+}
+
+// lapseReason says why e closed the case, if the applicant let a wait run out. No officer gives a reason for that.
+func (c *Case) lapseReason(e *history.Entry) string {
+	if e.Outcome != procedure.Lapsed || e.Before.Wait != procedure.WaitsForApplicant || e.Deadline.Due.IsZero() {
+		return ""
+	}
+	due := c.slipTime(c.History.Calendar, e.Deadline.Due)
+	return c.tr("The case is closed, because the time allowed to you ended (%s)", due) +
+		textIf(len(e.Before.Lacks) > 0, "; "+c.lacking(e.Before.Lacks)) + "."
 }
 
 func (c *Case) noticeTitle(e *history.Entry) string {

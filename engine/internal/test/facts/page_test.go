@@ -26,6 +26,7 @@ func TestLapsedCaseIsCalledLapsedEverywhere(t *testing.T) {
 	p.at("02/04 09:00") // the 30 days ended at midnight
 
 	says(t, p.page(hoanKiem, "gam", "/reception?case="+number), "Lapsed on 02/04/2026", "!Resolved on")
+	says(t, p.paper(number, "notice"), "Hồ sơ đã đóng", "01/04/2026", "thiếu: ")
 	says(t, p.paper(number, "receipt"), replacedBy+"không còn, vì hồ sơ đã đóng")
 	says(t, p.page(hoanKiem, "gam", "/cases/"+number),
 		"automatic: Never corrected", "notification of the end of the case", "!of the result", "!early")

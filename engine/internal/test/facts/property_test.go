@@ -35,6 +35,7 @@ type walk struct {
 	*province
 	r     *rapid.T
 	cases []string // the application's cases, of which the last is current
+	pays  bool     // whether the applicant pays when a form asks for the fee
 }
 
 func newWalk(r *rapid.T) *walk {
@@ -94,7 +95,7 @@ func (w *walk) fill(option view.Option) input {
 	given := input{}
 	for _, field := range option.Form {
 		switch {
-		case field.Name == procedure.FeePaid:
+		case field.Name == procedure.FeePaid && w.pays:
 			given[field.Name] = 50000
 		case !field.Required:
 		case field.Name == engine.KeyDistrict:
@@ -282,6 +283,7 @@ func (all statements) disagreements() (found []string) {
 func TestAllSurfacesAgree(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		w := newWalk(r)
+		w.pays = true
 		for range 12 {
 			w.wait()
 			w.act(isWork)
@@ -335,6 +337,7 @@ func (p *province) everyFact(cases []string) map[string]any {
 	}
 }
 
+// Nobody pays in these walks, because a reopening deliberately leaves money in the books.
 func TestAnUndoUndoes(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		w := newWalk(r)
