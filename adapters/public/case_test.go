@@ -108,7 +108,7 @@ func TestCasePageHidesFeeAfterFullPaymentRefusalOrWithdrawal(t *testing.T) {
 	pay(inFull.Number, 75000)
 	pay(inPart.Number, 5000)
 	f.visit("").scan(inFull).expect(http.StatusOK).expectNone("75.000")
-	f.visit("").scan(inPart).expect(http.StatusOK, "75.000")
+	f.visit("").scan(inPart).expect(http.StatusOK, "70.000") // what is still owed
 }
 
 func TestCasePageListsFeeNoticeButAsksForNoActionAfterPayment(t *testing.T) {

@@ -342,10 +342,10 @@ var acts = []attack{
   granted: {`)
 		o.open(march(9, 9), "Mai first")
 		o.open(march(9, 10), "Mai twice")
-		o.do(march(10, 9), "Mai first", "an", "grant")
-		o.open(march(11, 8), "Mai anew")
+		o.do(march(9, 11), "Mai first", "an", "grant")
+		o.open(march(11, 8), "Mai anew") // a double would have come by the end of the 10th
 		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
-		if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "was resolved before") {
+		if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "was resolved more than one working day before") {
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
 		o.correct(march(11, 9), "Mai twice", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
