@@ -50,6 +50,10 @@ func (c *Case) applyEndInPlace(e *journal.Entry) {
 // IsDuplicate reports whether the case was voided because it duplicates another case.
 func (c *Case) IsDuplicate() bool { return c.Fold.isDuplicate }
 
+// HasIssuedResult reports whether a transition has issued the result or a file, even if that was later withdrawn for a
+// reissue. Such a case can be voided only as a duplicate.
+func (c *Case) HasIssuedResult() bool { return c.Fold.HasResult }
+
 // VoidedAt returns when the void of the case took effect, or zero if the case is not voided.
 func (c *Case) VoidedAt() time.Time { return c.Fold.voidedAt }
 

@@ -20,7 +20,7 @@ func (h *History) AdmitsDuplicate(arrived time.Time) bool {
 	if h.Resolved.IsZero() || !h.Resolved.Before(arrived) {
 		return true
 	}
-	return h.Case.Fold.HasResult && !h.Resolved.Before(casefile.WorkingDayBefore(h.Calendar, arrived))
+	return h.Case.HasIssuedResult() && !h.Resolved.Before(casefile.WorkingDayBefore(h.Calendar, arrived))
 }
 
 // cancelResult is called when the case is voided. It cancels the result, and whatever the ending issued, so that the
@@ -37,7 +37,7 @@ func (h *History) cancelResult() {
 // WasFinishedBeforeVoid reports whether a voided case had issued a result or had ended, even if it was reopened before
 // the void. A transfer that was undone does not count.
 func (h *History) WasFinishedBeforeVoid() bool {
-	return h.Case.Fold.HasResult || slices.ContainsFunc(h.Entries, func(e Entry) bool {
+	return h.Case.HasIssuedResult() || slices.ContainsFunc(h.Entries, func(e Entry) bool {
 		undoesEnding := e.Kind == journal.Reopened || e.Kind == journal.Voided
 		return undoesEnding && e.Before.Ended() && !e.Before.IsTransferred()
 	})
