@@ -19,12 +19,13 @@ var kindDeclarations = []struct{ sort, folder, pattern string }{
 	{"record", "engine/domain/organisation", `\w +Kind = "(.+?)"`},
 	{"record", "engine/domain/configlog", `\wKind += "(.+?)"`},
 	{"item", "engine/internal/storage/kv", `= declare\("(.+?)"`},
-	{"item", "engine/store", `DeferredChildKind = "(.+?)"`},
+	{"item", "engine/store", `(?:DeferredChild|Claim)Kind = "(.+?)"`},
 }
 
 // absentKinds are the kinds that no fixture has, each with the reason.
 var absentKinds = map[string]string{
 	"item damage":      "only the audit copy of a damaged store has it",
+	"item held-file":   "it is held only until a restored database is approved",
 	"item probe":       "it is deleted at once",
 	"item publication": "only 0.8.0 wrote it, and nothing reads it",
 	"item setup-lease": "it is held only while the first district is created",
