@@ -92,7 +92,7 @@ func TestCounterOpensNothingUntilTheFeeIsValid(t *testing.T) {
 	act := newEmptyWard(t)
 	for _, fee := range []string{"20,000", "20k", "-5"} {
 		page := act.post("em", "/reception", signedCopyForm("a", "value.signed_by", "Bách", "number.fee_paid", fee))
-		act.expect(page, http.StatusUnprocessableEntity, "Chưa mở hồ sơ", `value="`+fee+`"`, `aria-invalid="true"`, `value="Khách a"`)
+		act.expect(page, http.StatusUnprocessableEntity, "Chưa tiếp nhận hồ sơ", `value="`+fee+`"`, `aria-invalid="true"`, `value="Khách a"`)
 	}
 	list, err := act.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
 	act.check(err)
