@@ -63,7 +63,8 @@ func (r *listedRow) joined(column int) (text string, err error) {
 		}
 		values = append(values, value)
 		if column == feeColumn && wholeAmount().MatchString(value) {
-			value = i18n.Number(value).VI + " đồng" //i18n:keep vocabulary
+			//i18n:keep vocabulary
+			value = i18n.Number(value).VI + " đồng"
 		}
 		labelled = append(labelled, i18n.Capitalise(strings.TrimSpace(part.charge+" "+part.channel))+": "+value)
 	}

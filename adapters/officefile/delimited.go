@@ -186,7 +186,8 @@ func (t *TextReader) cutCell(text string) (cell, rest string, ok bool) {
 // cutQuoted splits text around its first quotation mark that is not doubled.
 func cutQuoted(text string) (inner, after string, found bool) {
 	for after = text; ; after = after[1:] {
-		if _, after, found = strings.Cut(after, `"`); !found {
+		_, after, found = strings.Cut(after, `"`)
+		if !found {
 			return "", "", false
 		}
 		if !strings.HasPrefix(after, `"`) {

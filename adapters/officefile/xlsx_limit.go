@@ -57,7 +57,8 @@ func checkWorkbook(parts []*zip.File) error {
 		if index < 0 || index >= len(survey.lengths) {
 			return ErrDamaged
 		}
-		if total += survey.lengths[index]; total > maxUnzip {
+		total += survey.lengths[index]
+		if total > maxUnzip {
 			return ErrLarge
 		}
 	}

@@ -122,7 +122,8 @@ type limitedReader struct {
 
 func (l *limitedReader) Read(p []byte) (int, error) {
 	n, err := l.r.Read(p)
-	if l.n += int64(n); l.n > l.total {
+	l.n += int64(n)
+	if l.n > l.total {
 		return 0, l.tooLong
 	}
 	return n, err

@@ -81,7 +81,8 @@ var formatByExtension = map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV,
 // sniff guesses the format of a log from its first bytes: "<" means XES, "{" means OCEL, and anything else a table.
 func sniff(head []byte) Format {
 	text, _ := io.ReadAll(i18n.NewReader(bytes.NewReader(head))) // head may end within a character
-	switch text = bytes.TrimSpace(text); {
+	text = bytes.TrimSpace(text)
+	switch {
 	case bytes.HasPrefix(text, []byte("<")):
 		return XES
 	case bytes.HasPrefix(text, []byte("{")):

@@ -232,7 +232,8 @@ func (m *Marked) recognise(ctx context.Context, marks []string) error {
 		if err != nil || has {
 			return err
 		}
-		if lacking++; lacking == sampledFiles {
+		lacking++
+		if lacking == sampledFiles {
 			break
 		}
 	}
