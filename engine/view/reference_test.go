@@ -195,6 +195,11 @@ var notInJSON = map[string]string{
 	"LinkedCase.DistrictTitle": "district, and the response of Client.Districts",
 	"OriginalDue.Message":      "it is a wording of due and status",
 	"Postponement.Message":     "it is a wording of its other fields and of the entry",
+
+	"CaseDetail.HasReceipt":       "what the entries of history have issued",
+	"CaseDetail.NeedsReplacement": "the correction in the entry of the void",
+	"CaseDetail.Supervision":      "the entries of history, and findings",
+	"Option.Named":                "concerned, in the same response",
 }
 
 func TestEveryCaseDetailFieldIsIncludedInJSONUnlessExplicitlyExempt(t *testing.T) {
