@@ -96,7 +96,7 @@ func TestOverviewTellsAnOutageFromBackdatingAndFromLateAcceptance(t *testing.T) 
 		t.Errorf("the province praises %s, want only the ward without a statement, a late acceptance or a finding", got)
 	}
 
-	for name, want := range map[string]string{"tidy": "[desk office]", "outage": "[]", "drawer": "[office]", "sleepy": "[office]"} {
+	for name, want := range map[string]string{"tidy": "[desk office]", "outage": "[desk]", "drawer": "[office]", "sleepy": "[office]"} {
 		own := overviewIn(c, name, "2026-03")
 		if got := fmt.Sprint(slices.Sorted(slices.Values(own.Praised))); got != want {
 			t.Errorf("%s praises the units %s, want %s", name, got, want)
