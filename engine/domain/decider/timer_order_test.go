@@ -357,7 +357,7 @@ func (o *office) noteOutcome(f *fact, path []fact, entries []journal.Entry) []fa
 	}
 	// So is a void that cancels a refusal. The work is then owed again, as after a reopening.
 	isRefused := slices.ContainsFunc(o.journal, func(e journal.Entry) bool { return slices.Contains(e.Issued, procedure.Refusal) })
-	isReplaceable := !c.Ended() && checkVoid(c).IsZero()
+	isReplaceable := !c.Ended() && !c.Fold.HasResult && checkVoid(c).IsZero() // a result allows only a duplicate
 	if isReplaceable && !isRefused && len(c.Children) == 0 && !c.Suspended() && !c.Supplied && !slices.ContainsFunc(path, isAct) {
 		f.pathToHere = path
 	}
