@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
@@ -118,5 +117,3 @@ func (d *District) Money(digits string) string {
 func (d *District) amount(value int64) view.Amount {
 	return view.Amount{Value: value, Text: casefile.AmountText(value, d.Calendar().Zone()).In(d.Lang)}
 }
-
-func (d *District) dayOf(t time.Time) string { return d.Calendar().Zone().Format(t, "{date}") }
