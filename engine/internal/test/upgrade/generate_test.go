@@ -123,6 +123,7 @@ units:
     officers:
       oanh: {name: Phan Thị Oanh, roles: [reception, inspector]}
       phuc: {name: Đinh Văn Phúc, roles: [officer]}
+      quang: {name: Tạ Văn Quang, roles: [auditor]}
 roles:
   administrator: [leaders]
   signer: [leaders]
@@ -270,6 +271,9 @@ func (g generator) fill() {
 	get(admin.For(operator).LoadDistricts(g.ctx, []source.File{{Name: "ward.yaml", Text: []byte(ward)}}, admin.LoadOptions{}))
 	g.wait(time.Minute)
 
+	// The approval does not name this webhook, and so suspends it.
+	get(webhook.For(operator.InDistrict("list-ward")).Add(g.ctx, webhook.Endpoint{URL: unreachableURL}))
+	g.wait(time.Minute)
 	get(backup.BeginEpoch(g.ctx, g.eng, "list-ward"))
 	g.wait(time.Minute)
 	get(admin.For(operator).Approve(g.ctx, ""))
@@ -323,6 +327,8 @@ func (g generator) fill() {
 		Input: map[string]any{"officer": "phuc", "reason": "A second inspector"},
 	}))
 	g.do("confidential", "oanh", engine.Exclude, values{"officer": "binh", "reason": "A relative of the accused"})
+	g.do("confidential", "oanh", engine.Exclude, values{"officer": "huong", "reason": "She may be involved"})
+	g.do("confidential", "quang", engine.LiftExclusion, values{"officer": "huong", "reason": "She is not"})
 	g.openCase("objection", "an", engine.Opening{Procedure: "market-stall"}, nil)
 	g.do("flagged", "binh", engine.Claim, nil)
 	g.foundTown()
