@@ -52,9 +52,9 @@ type EarlierSessions struct {
 	Sessions []Sessions `json:"sessions"` // the weekly office hours
 }
 
-// sessionsAt returns the weekly office hours that are in force on a date: the matching item of d.Earlier, or else
+// SessionsAt returns the weekly office hours that are in force on a date: the matching item of d.Earlier, or else
 // d.Sessions.
-func (d *Data) sessionsAt(date Date) []Sessions {
+func (d *Data) SessionsAt(date Date) []Sessions {
 	for _, earlier := range d.Earlier {
 		if date <= earlier.Until {
 			return earlier.Sessions

@@ -42,7 +42,7 @@ func (c *Calendar) buildIndex() error {
 		if len(worked) > 0 && worked[0].Date == date {
 			weekday = worked[0].For.Weekday() // a day worked in exchange has the hours of the weekday that it replaces
 		}
-		sessions := hoursOn(c.data.sessionsAt(date), date, weekday)
+		sessions := hoursOn(c.data.SessionsAt(date), date, weekday)
 		if len(closures) > 0 && closures[0].Date == date {
 			sessions = closures[0].remaining(sessions)
 		}

@@ -105,7 +105,7 @@ func FollowHours(member, before, after calendar.Data) []calendar.EarlierSessions
 		return after.Earlier
 	}
 	day := after.From
-	for day <= after.To && sameSessions(hoursOn(before, day), hoursOn(after, day)) {
+	for day <= after.To && sameSessions(before.SessionsAt(day), after.SessionsAt(day)) {
 		day++
 	}
 	if day > after.To {
@@ -114,18 +114,8 @@ func FollowHours(member, before, after calendar.Data) []calendar.EarlierSessions
 
 	isReplaced := func(hours calendar.EarlierSessions) bool { return hours.Until >= day-1 }
 	own := slices.DeleteFunc(slices.Clone(member.Earlier), isReplaced)
-	own = append(own, calendar.EarlierSessions{Until: day - 1, Sessions: hoursOn(member, day-1)})
+	own = append(own, calendar.EarlierSessions{Until: day - 1, Sessions: member.SessionsAt(day - 1)})
 
 	isPast := func(hours calendar.EarlierSessions) bool { return hours.Until < day }
 	return append(own, slices.DeleteFunc(slices.Clone(after.Earlier), isPast)...)
-}
-
-// hoursOn returns the regular weekly office hours that apply on the given day. It ignores holidays.
-func hoursOn(data calendar.Data, day calendar.Date) []calendar.Sessions {
-	for _, earlier := range data.Earlier {
-		if day <= earlier.Until {
-			return earlier.Sessions
-		}
-	}
-	return data.Sessions
 }
