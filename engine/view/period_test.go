@@ -36,7 +36,7 @@ func FuzzPeriod(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		p := view.Period(text)
 		first, last, ok := p.Dates()
-		if p.IsWeekly() {
+		if ok && strings.Contains(text, "W") {
 			if first.Weekday() != time.Monday || int(last-first+1) != 7*len(p.Weeks()) || !strings.HasSuffix(text, string(view.WeekOf(last))) {
 				t.Errorf("%q is from %s to %s", text, first, last)
 			}

@@ -41,14 +41,6 @@ func WeeksUntil(d calendar.Date, n int) Period {
 	return WeekOf(d-calendar.Date(daysInWeek*(n-1))) + weekRangeSeparator + WeekOf(d)
 }
 
-// IsWeekly reports whether the period is a well-formed week or range of weeks.
-//
-// IsWeekly serves motcua's own pages, and may change in any release.
-func (p Period) IsWeekly() bool {
-	_, _, ok := p.weekDates()
-	return ok
-}
-
 // Weeks returns the ISO weeks that overlap p, the earliest first. For example, "2026-11" gives the weeks from
 // "2026-W44" to "2026-W49". Weeks returns nil if p is malformed.
 //

@@ -27,9 +27,8 @@ type Supervision struct {
 	Reminders []PastReminder
 	// Explanations holds the officers' explanations by entry.
 	Explanations map[int64]Explanation
-	// DisputingUnits lists the ids of the units that keep forwarding the case to each other, and Deciders those of the
-	// heads who must decide between them.
-	DisputingUnits, Deciders []string
+	// Deciders lists the ids of the heads who must decide between units that keep forwarding the case to each other.
+	Deciders []string
 	// Decision is the entry in which a head ended such a dispute, for as long as the case stays where they put it.
 	Decision int64
 }

@@ -99,8 +99,7 @@ func (b *builder) findDisputes(ctx context.Context, work *workload, district str
 		if err := b.read.AddJournal(ctx, own); err != nil {
 			return err
 		}
-		_, heads := own.Dispute()
-		work.decides[own.File.ID] = slices.Contains(heads, b.query.Mine)
+		work.decides[own.File.ID] = slices.Contains(own.Deciders(), b.query.Mine)
 	}
 	return nil
 }

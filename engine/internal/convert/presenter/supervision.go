@@ -16,8 +16,8 @@ func (c *Case) addSupervision(doc *view.CaseDetail) {
 	supervision := view.Supervision{
 		Explanations: map[int64]view.Explanation{},
 		Decision:     finding.StandingDecision(c.History, found),
+		Deciders:     c.Deciders(),
 	}
-	supervision.DisputingUnits, supervision.Deciders = c.Dispute()
 	for _, reminder := range c.History.PastReminders() {
 		supervision.Reminders = append(supervision.Reminders, view.PastReminder(reminder))
 	}
@@ -36,18 +36,15 @@ func (c *Case) addSupervision(doc *view.CaseDetail) {
 	}
 }
 
-// Dispute returns the ids of the units that keep forwarding the case to each other, and of the heads who must decide
-// between them. Both are nil if there is no such dispute. c.History must be loaded.
-func (c *Case) Dispute() (units, heads []string) {
-	found := c.Found()
-	for i := range found {
-		if f := &found[i]; f.IsOpenDispute() {
-			units = append(units, f.UnitsToDecideBetween()...)
-			heads = append(heads, c.recipientsOf(f)...)
+// Deciders returns the ids of the heads who must decide between units that keep forwarding the case to each other, or
+// nil if there is no such dispute. c.History must be loaded.
+func (c *Case) Deciders() (heads []string) {
+	for _, f := range c.Found() {
+		if f.IsOpenDispute() {
+			heads = append(heads, c.recipientsOf(&f)...)
 		}
 	}
-	slices.Sort(units)
-	return slices.Compact(units), heads
+	return heads
 }
 
 // findingsAskedBy returns the findings of the case that questions stand for, without their answers.
