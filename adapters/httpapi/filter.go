@@ -38,7 +38,7 @@ func describeFilters(op *huma.Operation) {
 	}
 }
 
-// checkFilters refuses, with advice, a boolean filter that is not true, and the ambiguous filter "overdue".
+// checkFilters refuses, with advice, a boolean filter that is not true.
 func (c *call) checkFilters() error {
 	filters := booleanFilters(c.operation)
 	if filters == nil {
@@ -46,12 +46,6 @@ func (c *call) checkFilters() error {
 	}
 
 	query := c.r.URL.Query()
-	if query.Has("overdue") {
-		return c.invalid("query.overdue",
-			"there is no filter %s; use %s for the cases past the applicant's due date, or %s to include those that are late only in their step",
-			"overdue", "result_overdue", "any_overdue")
-	}
-
 	for _, name := range filters {
 		isTrue, _ := strconv.ParseBool(query.Get(name)) // an empty or malformed value is refused too
 		if isTrue || !query.Has(name) {

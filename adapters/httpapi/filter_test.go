@@ -34,8 +34,7 @@ func TestBooleanFiltersAcceptOnlyTrue(t *testing.T) {
 
 func TestOverdueFilterMustSayWhichDeadlineItMeans(t *testing.T) {
 	w := newFixture(t)
-	w.wantAdvice(t, "/cases?overdue=true", "result_overdue")
-	w.wantAdvice(t, "/mine?overdue=true", "any_overdue")
+	w.wantAdvice(t, "/cases?overdue=true", "unknown field or parameter")
 
 	w.open(t)
 	check(t, w.Advance(t.Context(), monday.AddDate(0, 0, 7))) // the first step has two working days

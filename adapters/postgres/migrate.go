@@ -17,6 +17,7 @@ import (
 	"github.com/pressly/goose/v3/lock"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/store"
 )
 
 //go:embed migration/*.sql
@@ -64,10 +65,8 @@ func isUpToDate(ctx context.Context, config Config, db *sqlx.DB) (bool, error) {
 		return false, err
 	}
 
-	if applied.Steps > 0 { // before the first migration, the schema has no edition
-		if err := sqlstore.CheckEdition(editionOf(applied.Comment)); err != nil {
-			return false, err
-		}
+	if applied.Steps > 0 && editionOf(applied.Comment) != sqlstore.Edition { // the first migration records the edition
+		return false, store.ErrEdition
 	}
 	if err := config.migrations.CheckHistory(ctx, applied.Steps, db.SelectContext); err != nil {
 		return false, err

@@ -124,7 +124,7 @@ func TestOpenRejectsIncompatibleSchemaWithErrEditionAndWritesNothing(t *testing.
 			c.Mode = mode
 			c.Virtual = true
 			err := try(c)
-			if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use motcua "+store.LastIncompatibleRelease) {
+			if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use that release") {
 				t.Errorf("mode %d, URL %q: %v, want ErrEdition with the release to use", mode, c.URL, err)
 			}
 		}

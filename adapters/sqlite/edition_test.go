@@ -60,7 +60,7 @@ func TestDatabaseOfIncompatibleOldReleaseIsRefusedAndLeftUnchanged(t *testing.T)
 			before := listing(t, filepath.Dir(path))
 			for _, mode := range []Mode{Existing, Create, ReadOnly} {
 				_, err := Open(ctx, Config{Path: path, Mode: mode, Virtual: true})
-				if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use motcua "+store.LastIncompatibleRelease) {
+				if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use that release") {
 					t.Errorf("mode %d: %v, want ErrEdition with the release to use", mode, err)
 				}
 				if after := listing(t, filepath.Dir(path)); !slices.Equal(before, after) {

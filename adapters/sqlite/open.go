@@ -293,8 +293,8 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 	if head.application != applicationID && !isUnclaimed {
 		return false, store.ErrForeign
 	}
-	if err := head.checkEdition(); err != nil {
-		return false, err
+	if !isUnclaimed && head.edition != sqlstore.Edition && head.edition != sharedEdition {
+		return false, store.ErrEdition
 	}
 
 	if !slices.Contains(tables, versionTable) { // no migration has been committed, so all are pending

@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // digests returns the SHA-256 of each file below a folder, and "" for each folder.
@@ -80,8 +79,7 @@ func TestCommandsRejectIncompatibleDatabaseWithoutModifyingIt(t *testing.T) {
 	} {
 		for lang, want := range map[string]string{"en": "an incompatible release", "vi": "không tương thích"} {
 			status, errs := runLine(line + " --lang " + lang)
-			namesRelease := strings.Contains(errs, "motcua "+store.LastIncompatibleRelease)
-			if status != cli.StatusFailed || !strings.Contains(errs, want) || !namesRelease {
+			if status != cli.StatusFailed || !strings.Contains(errs, want) {
 				t.Errorf("%s: exit %d: %s", line, status, errs)
 			}
 		}
@@ -125,7 +123,7 @@ func TestDataOfIncompatibleReleaseIsNeverOverwritten(t *testing.T) {
 		"audit export --out old/proof.json":                       "is a proof from another release",
 		"audit export --out old/ward.seal":                        "is a checkpoint",
 		"audit prove 0001 --out old/proof.json":                   "is a proof from another release",
-		"district load phuong-hoan-kiem --db old/new.db":          "put the new database in another folder",
+		"district load phuong-hoan-kiem --db old/new.db":          "put the database in another folder",
 	} {
 		status, _, errs := runEnglish("", strings.Fields(line)...)
 		if status != cli.StatusBadInput || !strings.Contains(errs, want) {

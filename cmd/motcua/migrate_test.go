@@ -50,8 +50,8 @@ func TestMigrateSaysWhetherItUpgradedTheDatabase(t *testing.T) {
 	wantOutput(t, 0, `"upgraded": true`, "migrate", "--json", "--db", frozenDatabase(t, released))
 }
 
-func TestCommandsRefuseDataOfRelease060AndNameReleaseThatReadsIt(t *testing.T) {
-	const want = "It was not changed; open it with motcua 0.8.0"
+func TestCommandsRefuseDataOfRelease060AndSayWhatReadsIt(t *testing.T) {
+	const want = "was not changed; open it with the release that wrote it"
 	db := frozenDatabase(t, "refused/motcua.db.gz")
 	wantOutput(t, 3, want, "migrate", "--db", db)
 	wantOutput(t, 3, want, "audit", "replay", "--db", db)

@@ -45,9 +45,9 @@ var (
 	ErrMissing = errors.New("no database")
 	// ErrForeign means that the database belongs to another program.
 	ErrForeign = errors.New("not a database of this program")
-	// ErrEdition means that a motcua database has a schema or data that no migration can convert. Nothing was written.
-	// It wraps ErrForeign. See [EditionError].
-	ErrEdition = fmt.Errorf("%w: written by an incompatible release", ErrForeign)
+	// ErrEdition means that a motcua database has a schema or data from before release 0.7.0, which no migration can
+	// convert. Nothing was written. It wraps ErrForeign.
+	ErrEdition = fmt.Errorf("%w: written by an incompatible release; use that release, or create a new database", ErrForeign)
 	// ErrNewer means that a newer release of motcua has migrated the database, so this release may not write to it.
 	ErrNewer = errors.New("the database is from a newer motcua")
 	// ErrOlder means that the database needs a schema migration that could not be applied, for example because the
@@ -62,37 +62,6 @@ func IsStoreError(err error) bool {
 		ErrUnavailable, ErrCorrupt, ErrMissing, ErrForeign, ErrNewer, ErrOlder,
 	}, func(known error) bool { return errors.Is(err, known) })
 }
-
-// LastIncompatibleRelease is the last release of motcua that used the old storage format. This program refuses the
-// databases, backups and proofs of that release and of earlier releases. Error messages name the release, because it
-// can still read all of them.
-const LastIncompatibleRelease = "0.3.0"
-
-// EditionError is returned when a SQL store opens a database that an incompatible release has written to. Either the
-// database has another edition (generation) of the schema, or it holds data that this release can no longer replay.
-// EditionError wraps [ErrEdition].
-type EditionError struct {
-	// Found is the schema edition of the database, or 0 if the database records no edition. Wanted is the edition that
-	// this program needs. They are equal if only the data is too old.
-	Found, Wanted int64
-	// Release is a release of this program that can open the database, or "" if no such release is known.
-	Release string
-}
-
-func (e *EditionError) Error() string {
-	release := "the release that wrote it"
-	if e.Release != "" {
-		release = "motcua " + e.Release
-	}
-	if e.Found == e.Wanted {
-		return fmt.Sprintf("the database holds data from before motcua 0.7.0; use %s, or create a new database", release)
-	}
-	return fmt.Sprintf("the database is from an incompatible release (schema edition %d, not %d); use %s, or create a new database",
-		e.Found, e.Wanted, release)
-}
-
-// Unwrap returns [ErrEdition], which in turn wraps [ErrForeign].
-func (e *EditionError) Unwrap() error { return ErrEdition }
 
 // PastError is returned by [ConfigLogs.Append] for a record that is dated before an earlier record or a journal entry
 // of the district. Such a record could change decisions that have already been made. PastError matches [ErrPast].

@@ -12,27 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A schema edition is a generation of the database schema. Each store's first migration records the edition in the
-// database. Migrations upgrade a database within its edition, but never convert it to another edition.
-const (
-	// edition is the current schema edition. Do not raise it, because all existing databases would then be refused.
-	edition = 16
-	// lastIncompatibleEdition is the schema edition of [store.LastIncompatibleRelease] and of the releases before it.
-	lastIncompatibleEdition = 12
-)
-
-// CheckEdition returns a [*store.EditionError] if this program cannot use or upgrade a database's schema. Stores call
-// it when they open a database, and pass the schema edition that the database has recorded. An edition is a generation
-// of the schema; migrations cannot convert one edition into another.
-func CheckEdition(found int64) error {
-	switch found {
-	case edition:
-		return nil
-	case lastIncompatibleEdition:
-		return &store.EditionError{Found: found, Wanted: edition, Release: store.LastIncompatibleRelease}
-	}
-	return &store.EditionError{Found: found, Wanted: edition}
-}
+// Edition is the generation of the database schema. Each store's first migration records it in the database. No
+// migration converts one edition to another, so do not raise it: all existing databases would be refused.
+const Edition = 16
 
 // Migrations holds a store's schema migrations, which are the files migration/*.sql, numbered from 1. A database's
 // version is the number of migrations that have been applied to it. A released migration must never change.
@@ -87,7 +69,7 @@ func (m Migrations) CheckReadable(applied int64) error {
 // records such a version when it is created.
 var unsupportedIndicators = regexp.MustCompile(`#(8f1ddeb4ef68|e5fced70071c|e12306324682)`)
 
-// CheckHistory returns a [*store.EditionError] if a database holds data of releases 0.4.0 to 0.6.0, which this release
+// CheckHistory returns [store.ErrEdition] if a database holds data of releases 0.4.0 to 0.6.0, which this release
 // cannot read. The schema does not show that, because a later release may have migrated it. Stores call CheckHistory
 // before they migrate a database, because afterwards no release could use it.
 //
@@ -97,7 +79,6 @@ func (m Migrations) CheckHistory(ctx context.Context, applied int64, selectAll Q
 	if applied == 0 || applied >= m.Count() {
 		return nil
 	}
-	refusal := &store.EditionError{Found: edition, Wanted: edition, Release: journal.LastReleaseForUnsupported}
 
 	// Rules editions never decrease within a district's log, so its first entry has the oldest.
 	var entries [][]byte
@@ -105,7 +86,7 @@ func (m Migrations) CheckHistory(ctx context.Context, applied int64, selectAll Q
 		return err
 	}
 	if slices.ContainsFunc(entries, journal.IsUnsupported) {
-		return refusal
+		return store.ErrEdition
 	}
 
 	// An old release may have configured a district that got its first case only later, or has none yet.
@@ -114,7 +95,7 @@ func (m Migrations) CheckHistory(ctx context.Context, applied int64, selectAll Q
 		return err
 	}
 	if slices.ContainsFunc(records, unsupportedIndicators.Match) {
-		return refusal
+		return store.ErrEdition
 	}
 	return nil
 }

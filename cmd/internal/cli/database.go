@@ -196,9 +196,6 @@ func unsafeServerError(e *postgres.SettingsError) error {
 // known. Passwords are removed from the message.
 func openError(db string, mode OpenMode, err error) error {
 	name := Redact(db)
-	if edition, ok := errors.AsType[*store.EditionError](err); ok {
-		return incompatibleError(name, edition)
-	}
 	if invalid, ok := errors.AsType[*postgres.URLError](err); ok {
 		return BadInput("cannot use the URL %q: %v", name, i18n.ErrorText(invalid.Reason))
 	}
@@ -225,6 +222,9 @@ func openError(db string, mode OpenMode, err error) error {
 		return BadInput("%q was written by a newer version of motcua; upgrade the program", name)
 	case errors.Is(err, store.ErrOlder):
 		return BadInput("%q was written by an older version of motcua; upgrade it with motcua migrate (on PostgreSQL, with the owner's URL)", name)
+	case errors.Is(err, store.ErrEdition):
+		message := i18n.T("%q was written by an incompatible release of motcua, and was not changed; open it with the release that wrote it, or create a new database in another folder", name)
+		return &ExitError{Status: StatusFailed, Message: message, Cause: err}
 	case errors.Is(err, store.ErrForeign):
 		return Failed(RedactError(db, err), "%q is not a motcua database", name)
 	case errors.Is(err, postgres.ErrNotGranted):
@@ -235,20 +235,6 @@ func openError(db string, mode OpenMode, err error) error {
 			`the PostgreSQL user in %q lacks privileges; ask a database administrator to run "create role motcua_app nologin" (once), and then to grant motcua_app to that user`, name)
 	}
 	return Failed(RedactError(db, err), "cannot open database %q", name)
-}
-
-// incompatibleError returns the error for a database or backup whose schema or data this release cannot read or
-// upgrade. The message names the release that can open it, if that is known.
-func incompatibleError(name string, cause *store.EditionError) error {
-	release := i18n.T("the release that wrote it")
-	if cause.Release != "" {
-		release = i18n.Verbatim("motcua " + cause.Release)
-	}
-	message := i18n.T("%q was written by an incompatible release of motcua, and was not changed; open it with %v, or create a new database in another folder", name, release)
-	if cause.Found == cause.Wanted {
-		message = i18n.T("%q holds data from before motcua 0.7.0, which this release cannot read. It was not changed; open it with %v, or create a new database", name, release)
-	}
-	return &ExitError{Status: StatusFailed, Message: message, Cause: cause}
 }
 
 // sqlState returns the PostgreSQL error code (SQLSTATE) in err, or "" if there is none.

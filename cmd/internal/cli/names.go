@@ -125,13 +125,13 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 }
 
 // nearNames returns the known names that the user may have meant to type. A name qualifies if it has a similar
-// spelling, has the same letters in another order, or starts with the typed text (of at least three bytes). The prefix,
-// such as "--", is prepended to each result.
+// spelling, has the same letters in another order, starts with the typed text (of at least three bytes), or has that
+// text as its last word. The prefix, such as "--", is prepended to each result.
 func nearNames(prefix, typed string, known []string) (near []string) {
 	letters := slices.Sorted(slices.Values([]rune(typed)))
 	for _, name := range known {
 		isShuffled := slices.Equal(letters, slices.Sorted(slices.Values([]rune(name))))
-		isAbbreviated := len(typed) > 2 && strings.HasPrefix(name, typed)
+		isAbbreviated := len(typed) > 2 && (strings.HasPrefix(name, typed) || strings.HasSuffix(name, "-"+typed))
 		if isShuffled || isAbbreviated || i18n.IsNear(typed, name) {
 			near = append(near, prefix+name)
 		}

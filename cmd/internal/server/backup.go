@@ -71,23 +71,10 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 		return cli.BadInput("the database is missing or empty; check --db. %v", rescued.Advice(db))
 	}
 
-	hasIncompatible := false
-	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, err error) bool {
-		if errors.Is(err, store.ErrEdition) { // a restore would refuse this backup, so do not recommend it
-			hasIncompatible = true
-			return false
-		}
-		if err != nil { // a file that cannot be read may have data
-			return true
-		}
-		return backup.HasData // a backup of an empty database does not indicate a loss
-	})
-
-	switch {
-	case command != "":
+	// A file that cannot be read may have data. A backup of an empty database does not indicate a loss.
+	mayHaveData := func(backup cli.BackupFile, err error) bool { return err != nil || backup.HasData }
+	if command := restoreCommand(ctx, folder, db, mayHaveData); command != "" {
 		return cli.BadInput("the database is missing or empty, but %q has backups. Check --db, or restore the newest one:\n  %s\nIf you do want a new set-up, put the database in another folder, or move those backups away first.", folder, command)
-	case hasIncompatible:
-		return cli.BadInput("%q has backups of an incompatible release of motcua; put the new database in another folder, so that they stay as they are", folder)
 	}
 	return nil
 }

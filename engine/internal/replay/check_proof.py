@@ -153,7 +153,7 @@ if __name__ == "__main__":
         with open(sys.argv[1], encoding="utf-8") as file:
             proof = json.load(file)
         if proof.get("format") == "motcua-proof-1":
-            print("NOT CHECKED: an incompatible release of motcua wrote this proof; use the check_proof.py of motcua 0.3.0")
+            print("NOT CHECKED: an incompatible release of motcua wrote this proof; use that release's check_proof.py")
             sys.exit(2)
         print("\n".join(check_proof(proof)))
     except Exception as error:  # whatever a malformed file provokes, it is not a proof

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/gowebpki/jcs"
 
@@ -18,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/lib/merkle"
 	"github.com/motcua/motcua/engine/internal/storage/record"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -38,10 +38,7 @@ var errMalformedProof = i18n.NewError("the file has a field that is unknown, mis
 
 var errNoProof = i18n.NewError("the file is not a motcua proof; prove a case to get one, or check a database with a replay")
 
-// incompatibleFormat is the format name in proofs written by [store.LastIncompatibleRelease] and earlier releases. This
-// program could misread their entries, so it reports that it cannot check such a proof, instead of calling it valid or
-// invalid.
-const incompatibleFormat = "motcua-proof-1"
+var errOldProof = i18n.NewError("the proof was written by an incompatible release of motcua, and was not checked; verify it with the release that wrote it")
 
 // Verify checks a proof that a case's journal is covered by a checkpoint. The file holds an [auditview.CaseProof] as
 // JSON. The checks are specified in cmd/motcua/docs/reference/proofs.md.
@@ -85,32 +82,17 @@ func rejectedProof(why error) Verified {
 // checkFormat returns an error unless file is JSON whose "format" field names the current format of proofs. It also
 // returns an error if this release cannot read the proof's entries.
 func checkFormat(file []byte) error {
-	var head struct{ Format string }
-	if err := json.Unmarshal(file, &head); err != nil {
-		return errNoProof
-	}
-
-	switch head.Format {
-	case auditview.ProofFormat:
-		return checkEdition(file)
-	case incompatibleFormat:
-		return incompatibleProof(store.LastIncompatibleRelease)
-	}
-	return errNoProof
-}
-
-// checkEdition returns an error if the proof's first entry, which has the oldest rules edition, is no longer supported.
-func checkEdition(file []byte) error {
 	var proof auditview.CaseProof
 	_ = json.Unmarshal(file, &proof) // the verifier reports a malformed proof
-	if len(proof.Entries) > 0 && journal.IsUnsupported(proof.Entries[0].Bytes) {
-		return incompatibleProof(journal.LastReleaseForUnsupported)
+
+	isOld := len(proof.Entries) > 0 && journal.IsUnsupported(proof.Entries[0].Bytes) // the first has the oldest edition
+	switch {
+	case !strings.HasPrefix(proof.Format, "motcua-proof-"):
+		return errNoProof
+	case proof.Format != auditview.ProofFormat, isOld: // this release could misread it, so give no verdict
+		return errOldProof
 	}
 	return nil
-}
-
-func incompatibleProof(release string) error {
-	return i18n.NewError("the proof was written by an incompatible release of motcua, and was not checked; verify it with motcua %s", release)
 }
 
 // checkWitness checks that an independent auditor has saved the proof's checkpoint. It takes the auditor's checkpoints,

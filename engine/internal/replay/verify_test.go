@@ -28,7 +28,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view/auditview"
 )
 
@@ -146,10 +145,10 @@ func inOlderFormat(t testing.TB, p auditview.CaseProof) []byte {
 	return marshal(t, p)
 }
 
-func TestVerifyProofOfOlderFormatGivesNoVerdictAndNamesReleaseToUse(t *testing.T) {
+func TestVerifyProofOfOlderFormatGivesNoVerdictAndSaysWhatToUse(t *testing.T) {
 	w, doc := proved(t)
 	v, err := audit.VerifyProof(inOlderFormat(t, doc), w.checkpoints)
-	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "motcua "+store.LastIncompatibleRelease) {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "the release that wrote it") {
 		t.Errorf("got %v, want ErrInvalid with the release to use", err)
 	}
 	if v.OK || !v.Message.IsZero() {

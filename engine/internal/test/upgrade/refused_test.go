@@ -71,7 +71,7 @@ func (b backend) wantRefused(t *testing.T, address string) {
 		_, reading = sqlite.Open(t.Context(), sqlite.Config{Path: address, Mode: sqlite.ReadOnly})
 	}
 	for _, err := range []error{writing, reading} {
-		if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use motcua 0.8.0") {
+		if !errors.Is(err, store.ErrEdition) || !strings.Contains(err.Error(), "use that release") {
 			t.Errorf("Open = %v, want ErrEdition with the release to use", err)
 		}
 	}
@@ -106,7 +106,7 @@ func TestBackupAndAuditCopyFromBefore070AreRefusedUntouched(t *testing.T) {
 
 func TestProofFromBefore070GetsNoVerdict(t *testing.T) {
 	verdict, err := audit.VerifyProof(get(os.ReadFile(unpacked(t, refused, proofName))), nil)
-	if err == nil || !strings.Contains(err.Error(), "verify it with motcua 0.8.0") {
+	if err == nil || !strings.Contains(err.Error(), "verify it with the release that wrote it") {
 		t.Errorf("VerifyProof = %+v, %v; want an error with the release to use", verdict, err)
 	}
 }
