@@ -12,7 +12,7 @@ import (
 // commandOf converts a request's form into an engine command. The key parameter is the Idempotency-Key header, or "".
 func commandOf(form *wire.Form, event, key string) engine.Command {
 	return engine.Command{
-		ID: key, Event: event, For: form.For, Input: form.Input, Finding: form.Finding,
+		ID: key, Event: event, For: form.For, Input: form.Input, Clear: form.Clear, Finding: form.Finding,
 		Exclude: form.Exclude, Namesakes: form.Namesakes,
 	}
 }

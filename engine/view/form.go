@@ -87,11 +87,14 @@ type FormField struct {
 	// # For motcua's own pages; these fields may change in any release
 	//
 	// Current is the value that the case already has, in the format that commands accept, so that a form can show it
-	// instead of asking again. It is set only in the form of a transition, and only if the caller may read the value.
+	// instead of asking again. It is set only if the caller may read the value. In the form of a correction, it is set
+	// only if the value can be removed.
 	Current string
 	// IsReturned reports whether the field is a document that the officer may have corrected since the case was sent
-	// back. Help then names any file that is still attached.
+	// back. Leaving it out means that it is unchanged. Help names any file that is still attached.
 	IsReturned bool
+	// IsDeadline reports whether the field is a date or a time by which something must happen.
+	IsDeadline bool
 }
 
 // Choice is one of the values that a form field accepts, with its label.

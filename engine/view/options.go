@@ -81,6 +81,9 @@ type Option struct {
 	//
 	// Named repeats the named officers of Options.Concerned, for an existing case.
 	Named []Choice `json:"-"`
+	// PendingWarning is set if the transition would stamp the decision or hand it over while the correction of a value
+	// or a document awaits confirmation. It describes that correction.
+	PendingWarning string `json:"-"`
 }
 
 // Options lists the commands that can be offered for an existing case, or for opening a new case.

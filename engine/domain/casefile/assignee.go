@@ -29,7 +29,8 @@ func (f *FoldState) LastUnit(role string) string {
 // forgetDisowningUnit clears the last unit of the assignee's role if transition e says that the case is somebody
 // else's; see [procedure.Competent]. Call it before c.Assignee is updated from e.
 func (c *Case) forgetDisowningUnit(e *journal.Entry) {
-	if !e.Rules.AvoidsDisowningUnit() || journal.FindFieldValue(e.Data, procedure.Competent) == nil {
+	competent := journal.FindFieldValue(e.Data, procedure.Competent)
+	if !e.Rules.AvoidsDisowningUnit() || competent == nil || competent.IsRemoval() {
 		return
 	}
 	isOfAssignee := func(last RoleUnit) bool { return last.Role == c.Assignee.Role }

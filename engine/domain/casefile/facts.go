@@ -40,12 +40,18 @@ func (f *Facts) Value(field string) procedure.Value {
 // FieldValue returns the value of a field, or nil if it is not set. It looks first in the journal entry that is about
 // to be written (f.Draft), and then in the case.
 func (f *Facts) FieldValue(field string) *journal.FieldValue {
+	var given *journal.FieldValue
 	if f.Draft != nil {
-		if d := journal.FindFieldValue(f.Draft.Data, field); d != nil {
-			return d
-		}
+		given = journal.FindFieldValue(f.Draft.Data, field)
 	}
-	return journal.FindFieldValue(f.Case.Data, field)
+
+	switch {
+	case given == nil:
+		return journal.FindFieldValue(f.Case.Data, field)
+	case given.IsRemoval():
+		return nil
+	}
+	return given
 }
 
 // Document returns the named document, or nil if there is none. It looks first in the journal entry that is about to be

@@ -22,6 +22,15 @@ func Upsert[T any](list []T, name string, item T, nameOf func(*T) string) []T {
 	return append(list, item)
 }
 
+// withValue returns list with value in place of the field's earlier value, or without the field if value is a removal.
+// The list may be modified in place.
+func withValue(list []journal.FieldValue, value journal.FieldValue) []journal.FieldValue {
+	if value.IsRemoval() {
+		return slices.DeleteFunc(list, func(old journal.FieldValue) bool { return old.Name == value.Name })
+	}
+	return Upsert(list, value.Name, value, NameOfFieldValue)
+}
+
 // NameOfFieldValue returns d.Name. Pass it to [Upsert] as nameOf.
 func NameOfFieldValue(d *journal.FieldValue) string { return d.Name }
 

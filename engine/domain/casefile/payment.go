@@ -48,7 +48,8 @@ func (c *Case) HasPaymentInEnding() bool {
 func (c *Case) ChangesPayer(m *procedure.Machine, values []journal.FieldValue) bool {
 	return c.TotalPaid() > 0 && slices.ContainsFunc(values, func(value journal.FieldValue) bool {
 		isContact := procedure.HasNeed(m.Open.Contact, value.Name)
-		return !value.Commitment.IsZero() && procedure.HasNeed(m.Open.Needs, value.Name) && !isContact
+		isPersonal := !value.Commitment.IsZero() || (value.IsRemoval() && m.Field(value.Name).Personal)
+		return isPersonal && procedure.HasNeed(m.Open.Needs, value.Name) && !isContact
 	})
 }
 

@@ -263,6 +263,13 @@ func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *C
 			entry.Data = append(entry.Data, fieldValue)
 		}
 	}
+	// The office began with copies of this case's values, so one that does not come back has been removed.
+	for _, sent := range request.SentData {
+		isRemoved := transition.AcceptsInput(sent.Name) && journal.FindFieldValue(end.Data, sent.Name) == nil
+		if isRemoved && d.rules().RemovesValues() {
+			entry.Data = casefile.Upsert(entry.Data, sent.Name, journal.FieldValue{Name: sent.Name}, casefile.NameOfFieldValue)
+		}
+	}
 	for _, document := range end.Documents {
 		if transition.AcceptsInput(document.Name) {
 			entry.Documents = append(entry.Documents, document)

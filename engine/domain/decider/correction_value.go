@@ -184,6 +184,9 @@ func (d *decider) correct(draft *journal.Entry) error {
 	if err := d.checkPaymentTime(draft); err != nil {
 		return err
 	}
+	if err := d.checkRemovals(draft.Data...); err != nil { // the case may have come to need a value since the request
+		return err
+	}
 	// Refuse a value that is unchanged. The case has only salted hashes of personal values and documents, so a personal
 	// value is compared by its hash, and documents are not compared.
 	for i := range draft.Data {

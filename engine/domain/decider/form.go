@@ -47,6 +47,11 @@ type Field struct {
 	// NeedsFile reports whether the document must be uploaded as a file rather than received on paper, because the
 	// transition issues it or the applicant will download it.
 	NeedsFile bool
+	// Stands reports whether the field is a document that the transition requires, but that may be left out because the
+	// office submitted it before the case was sent back.
+	Stands bool
+	// IsRemovable is set on the form of a correction, and reports whether it may remove the field's value.
+	IsRemovable bool
 	// Granted is set on a form that corrects a timer's extension, and is the extension that would be replaced. It is
 	// zero for any other field.
 	Granted calendar.Limit
@@ -397,9 +402,9 @@ func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 		field := d.needField(option.Transition, need, now)
 		if !procedure.HasNeed(option.Needs, need.Name) {
 			option.Fields = append(option.Fields, field)
-		} else if field.Need == Required { // a branch may require an input that is optional for its transition
+		} else if field.Need == Required || field.Stands { // a branch may require what is optional for its transition
 			listed := slices.IndexFunc(option.Fields, func(f Field) bool { return f.Name == need.Name })
-			option.Fields[listed].Need = Required
+			option.Fields[listed] = field
 		}
 	}
 
@@ -556,8 +561,10 @@ func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []st
 func (d *env) needField(trans *procedure.Transition, need procedure.Need, now time.Time) Field {
 	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
 	// A required document can become optional if the case already has it; see mayOmitDocument.
-	if need.Optional || d.mayOmitDocument(need.Name) {
+	field.Stands = !need.Optional && d.stands(need.Name)
+	if need.Optional || field.Stands || d.mayOmitDocument(need.Name) {
 		field.Need = Optional
+		field.Filled = field.Filled || d.removes(need.Name)
 	}
 
 	declared := d.m.Field(need.Name)
@@ -587,6 +594,7 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 		// checkInput. A date promised in an apology for a delay must also be after the current due date.
 		onlyFuture := trans != nil && needsFutureDates(trans) && !declared.Personal
 		d.describeValue(&field, declared, onlyFuture, now)
+		field.IsRemovable = d.cmd.Event == journal.EventCorrect && d.isRemovable(declared)
 		if onlyFuture && isOnlyForApology(trans, need.Name) {
 			d.boundPromise(&field, now)
 		}

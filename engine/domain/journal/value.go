@@ -24,6 +24,8 @@ type Input struct {
 	// FieldError, if not zero, says why Text cannot be used although it may have the right type. The command is then
 	// refused.
 	FieldError i18n.Text
+	// IsRemoval reports that the command removes the field's value. Text and Commitment are then empty.
+	IsRemoval bool
 }
 
 // Commitment is a salted hash that the journal stores in place of a personal value or a document. The data itself is
@@ -34,7 +36,7 @@ type Commitment [32]byte
 func (c Commitment) IsZero() bool { return c == Commitment{} }
 
 // FieldValue is the value of one of a case's fields, as the journal stores it. Exactly one of Value and Commitment is
-// set.
+// set, unless an entry removes the value; see [FieldValue.IsRemoval].
 type FieldValue struct {
 	// Name is the name of the field.
 	Name string
@@ -45,10 +47,13 @@ type FieldValue struct {
 	Commitment Commitment
 }
 
+// IsRemoval reports whether d has only a name. In an entry, such an element removes the field's value from the case.
+func (d *FieldValue) IsRemoval() bool { return d.Value.Type == "" && d.Commitment.IsZero() }
+
 // Input converts the value back to the text form used in commands. For a field with personal data, the result has only
 // the field's name and a salted hash, because the journal does not hold the value itself.
 func (d *FieldValue) Input() Input {
-	in := Input{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment}
+	in := Input{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment, IsRemoval: d.IsRemoval()}
 	switch d.Value.Type {
 	case procedure.Integer, procedure.Money:
 		in.Text = strconv.FormatInt(d.Value.Int, 10)

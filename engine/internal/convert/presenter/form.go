@@ -32,6 +32,10 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 		if option.Transition != nil {
 			field.Current = c.reusableValue(&fields[i], option.Transition)
 		}
+		if fields[i].IsRemovable {
+			field.Current, _ = c.textOfFieldValue(journal.FindFieldValue(c.File.Data, field.Name))
+		}
+		field.IsDeadline = field.Format != "" && (journal.ManagesRequest(option.Event) || c.Machine.IsDeadline(field.Name))
 		// If the form asks for a reason, tell the user whether the applicant will read it. This does not apply to
 		// built-in commands, which have no Transition.
 		if field.Name == procedure.NeedReason && option.Transition != nil {
@@ -48,7 +52,7 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
 		}
 		if fields[i].IsDocument() {
-			field.IsReturned = c.isReturned(option.Transition, field.Name)
+			field.IsReturned = c.isReturned(option.Transition, &fields[i])
 			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, &field))
 		}
 

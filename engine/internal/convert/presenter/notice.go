@@ -3,6 +3,8 @@ package presenter
 import (
 	"cmp"
 
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
@@ -18,9 +20,36 @@ func (c *Case) Notice(e *journal.Entry) *string {
 			return new(c.tr("Nothing changes until %s confirms the correction", heads))
 		}
 	case journal.Opened:
-		return c.withReceiptNotice(c.openingNotice())
+		return c.withDateNotice(c.withReceiptNotice(c.openingNotice()), e)
 	}
-	return nil
+
+	var notice *string
+	if c.File.Pending.ChangesContent() && (e.IssuesDecision() || (e.IsTransition() && e.Outcome != "")) {
+		notice = new(c.tr("A correction is still waiting for %s to confirm it, so the paper may be wrong",
+			cmp.Or(c.confirmers(e.At), c.tr("a head"))))
+	}
+	return c.withDateNotice(notice, e)
+}
+
+// withDateNotice adds a sentence to notice, which may be nil, for each date in e that is probably mistyped. Pages ask
+// before they send such a date, but the command line and programs cannot be asked.
+func (c *Case) withDateNotice(notice *string, e *journal.Entry) *string {
+	cal := c.Calendar()
+	for _, value := range e.Data {
+		date, isDate := calendar.ParseDate(value.Value.Text)
+		if !isDate || value.Value.Type != procedure.Date {
+			continue
+		}
+
+		kind := timetext.AnyDate
+		if c.Machine.IsDeadline(value.Name) {
+			kind = timetext.Deadline
+		}
+		if doubt := kind.Doubt(date, cal.DateOf(e.At), cal.Zone()); !doubt.IsZero() {
+			notice = extendNotice(notice, c.tr("Check “%s”: %s", c.title(c.Labels.Data, value.Name), doubt))
+		}
+	}
+	return notice
 }
 
 // openingNotice returns a warning for the officer who has just opened the case, or nil if there is none. It warns in

@@ -28,24 +28,27 @@ func IsSupplement(m *procedure.Machine, file *casefile.Case, transition *procedu
 	return isOfApplication || isByApplicant(transition) || slices.Contains(file.Lacks, document)
 }
 
-// isReturned reports whether transition submits the named document anew, in a step to which the case was sent back. The
-// document must be the draft of the result, which is often on paper, or one that the case already has. transition is
-// nil for a built-in command.
-func (c *Case) isReturned(transition *procedure.Transition, document string) bool {
-	isDoneAgain := c.File.Path.Loops > 0 && casefile.CountOf(c.File.StateCounts, c.File.State) > 1 && c.File.Wait == ""
-	if !isDoneAgain || transition == nil || IsSupplement(c.Machine, c.File, transition, document) {
+// isReturned reports whether transition may submit document unchanged, in a step to which the case was sent back. The
+// document must be the draft of the result, which is often on paper, or a required one that the office submitted
+// before. transition is nil for a built-in command.
+func (c *Case) isReturned(transition *procedure.Transition, document *decider.Field) bool {
+	if document.Need == decider.Required {
 		return false
 	}
-	if slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool { return b.SendsBack }) {
-		return false
+	if document.Stands {
+		return true
 	}
 
-	isFiled := journal.FindDocument(c.File.Documents, document) != nil
-	return document == procedure.Draft || (isFiled && document != procedure.Signed)
+	isDoneAgain := c.File.Path.Loops > 0 && casefile.CountOf(c.File.StateCounts, c.File.State) > 1 && c.File.Wait == ""
+	if !isDoneAgain || transition == nil || document.Name != procedure.Draft {
+		return false
+	}
+	sendsBack := slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+	return !sendsBack && !IsSupplement(c.Machine, c.File, transition, document.Name)
 }
 
 // earlierFilesHelp returns help text for the upload field of a document that already has files. The text says whether
-// new files are added to those files or replace them. After a return, it names the files.
+// new files are added to those files or replace them. In a step that is done again, it names the files.
 //
 // The result is "" if the document has no files, or if there is nothing to explain.
 func (c *Case) earlierFilesHelp(option *decider.Option, field *view.FormField) string {
@@ -57,18 +60,17 @@ func (c *Case) earlierFilesHelp(option *decider.Option, field *view.FormField) s
 	switch files := len(filed.Files.List()); {
 	case IsSupplement(c.Machine, c.File, option.Transition, field.Name):
 		return c.tr("New files are added to those sent earlier.")
-	case field.IsReturned && field.NeedsFile:
-		return c.stillAttached(filed)
 	case field.IsReturned:
-		return c.stillAttached(filed) + " " +
-			c.tr("Attach the corrected version, or say that it was corrected on paper. Otherwise it counts as unchanged.")
+		return c.stillAttached(filed)
 	case files > 1:
 		return c.tr("New files replace all %d earlier ones.", files)
+	case option.Transition != nil && !field.Required && casefile.CountOf(c.File.StateCounts, c.File.State) > 1:
+		return c.stillAttached(filed)
 	}
 	return ""
 }
 
-// stillAttached returns a sentence that names the files of a returned document, if the caller may read their names.
+// stillAttached returns a sentence that names the files of a document, if the caller may read their names.
 func (c *Case) stillAttached(document *journal.Document) string {
 	// Ignore the error, because a list that was erased or is not loaded simply has no names.
 	files, _, _ := record.DecodeFiles(record.Find(c.Private, document.Commitment))

@@ -63,7 +63,7 @@ func typedValue(fieldType procedure.Type, text string) any {
 // the journal, so it is looked up in c.Private. isKnown is false if it is not there.
 func (c *Case) textOfFieldValue(fieldValue *journal.FieldValue) (text string, isKnown bool) {
 	if fieldValue.Commitment.IsZero() {
-		return fieldValue.Input().Text, true
+		return fieldValue.Input().Text, !fieldValue.IsRemoval()
 	}
 	value := c.PrivateValue(fieldValue.Name, fieldValue.Commitment)
 	return string(value), value != nil

@@ -34,7 +34,7 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 	for i := range data {
 		name := data[i].Name
 		field := m.Field(name)
-		if field == nil || !IsSearchable(*field) {
+		if field == nil || !IsSearchable(*field) || data[i].IsRemoval() {
 			continue
 		}
 

@@ -86,5 +86,5 @@ func (s *submission) isForOneCase() bool {
 			return true
 		}
 	}
-	return s.cmd.Finding != "" || s.cmd.IfMatch != "" || s.cmd.InTx != nil
+	return len(s.cmd.Clear) > 0 || s.cmd.Finding != "" || s.cmd.IfMatch != "" || s.cmd.InTx != nil
 }

@@ -21,6 +21,7 @@ type Command struct {
 	For       string
 	IfMatch   string
 	Input     map[string]any
+	Clear     []string
 	Localised bool
 	Finding   string
 	Exclude   []string

@@ -173,6 +173,39 @@ func (c *inputConverter) addBuiltin(key string, value input.Value) {
 	}
 }
 
+// addRemovals adds an input to c.out for each field that Command.Clear names.
+func (c *inputConverter) addRemovals() {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(c.cmd.Clear))) {
+		_, isGiven := c.input[name]
+		switch {
+		case isGiven:
+			c.addFieldErrorOf(name, i18n.T("either give a new value or remove the old one, not both"))
+		case name == procedure.NeedReason || c.machine.Document(name) != nil:
+			c.addFieldErrorOf(name, i18n.T("only the value of a field can be removed"))
+		default: // the decider refuses an unknown name
+			c.out.Inputs = append(c.out.Inputs, journal.Input{Name: name, IsRemoval: true})
+		}
+	}
+}
+
+// staleDueDays is how long ago a due date must have passed for checkDueDates to take it for a mistyped year.
+const staleDueDays = 90
+
+// checkDueDates rejects a due date that passed long ago. Its timer would expire at once, and no correction clears that
+// expiry. A case that is entered late, with its time of receipt, may have such a date. Call checkDueDates after adding
+// all the input.
+func (c *inputConverter) checkDueDates(cal *calendar.Calendar) {
+	if c.cmd.Event == journal.EventCorrect || (c.opening != nil && c.opening.Received != "") {
+		return
+	}
+	for _, in := range c.out.Inputs {
+		date, isDate := calendar.ParseDate(in.Text)
+		if isDate && date < cal.DateOf(c.now)-staleDueDays && c.machine.IsDueDate(in.Name) {
+			c.addFieldErrorOf(in.Name, i18n.T("%s passed long ago; check the year", c.zone.FormatDate(date)))
+		}
+	}
+}
+
 // checkAnswerDate rejects a date that gives a unit too little time for its opinion. Call it after adding all the input.
 func (c *inputConverter) checkAnswerDate(cal *calendar.Calendar) {
 	request := c.out.Request

@@ -69,11 +69,15 @@ func Options(ctx context.Context, scope snapshot.Scope, ref string, cmd Command)
 }
 
 // asksForKnownPersonalValue reports whether the transition named event takes a personal value that the case already has.
-// The names of a document's files count as such a value.
+// The names of a document's files count as such a value. So do the values of a correction, whether event makes it or
+// it is pending.
 func asksForKnownPersonalValue(subject *presenter.Case, event string) bool {
 	transition := subject.Machine.State(subject.File.State).Transition(event)
 	if transition == nil {
-		return false
+		return event == journal.EventCorrect
+	}
+	if subject.File.Pending.ChangesContent() {
+		return true
 	}
 
 	isAskedValue := func(v journal.FieldValue) bool { return !v.Commitment.IsZero() && transition.AcceptsInput(v.Name) }

@@ -377,7 +377,9 @@ func (s *submission) prepare(
 			return nil, err
 		}
 	}
+	converter.addRemovals()
 	converter.checkAnswerDate(cal)
+	converter.checkDueDates(cal)
 
 	// Compute the digest last, because it needs the salts of all the private values.
 	cmd.Digest, _ = s.digest(s.private)

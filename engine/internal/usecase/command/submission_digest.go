@@ -64,6 +64,9 @@ func (s *submission) contentHash() [32]byte {
 	for _, officer := range slices.Sorted(slices.Values(cmd.Exclude)) {
 		out.Item(11, officer)
 	}
+	for _, field := range slices.Sorted(slices.Values(cmd.Clear)) {
+		out.Item(12, field)
+	}
 	return sha256.Sum256(out.Bytes())
 }
 
