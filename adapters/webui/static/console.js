@@ -278,6 +278,11 @@ for (const label of document.querySelectorAll(".attach")) {
   label.addEventListener("change", (e) => (words.textContent = [...e.target.files].map((f) => f.name).join(", ") || prompt));
 }
 
+// Choosing a file for a returned document also says that it was corrected. Without the script, the user says so.
+for (const input of document.querySelectorAll(".returned [type=file]")) {
+  input.addEventListener("change", () => input.files.length && input.parentElement.querySelector("[value=file]").click());
+}
+
 // Lint while the user types, and move the cursor to a diagnostic when it is clicked. Without the script, a
 // button runs the linter, and the line numbers show the place.
 let lintTimer;

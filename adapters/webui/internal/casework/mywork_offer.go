@@ -42,7 +42,7 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 }
 
 // isBulkEvent reports whether an action can be applied to several cases with one click. Claiming, releasing and the
-// assignee's own transitions qualify, if they need no input. So does confirming when finished work was done on paper.
+// assignee's own transitions qualify, if they need no input. So does confirming when work was done on paper.
 //
 // Two kinds of transition are excluded, because the user must consider each case:
 //

@@ -77,7 +77,7 @@ func Adopt(req *ui.Request) error {
 		return err
 	}
 	adoption.Withdraw = page.Withdraws
-	adoption.On = page.On.Date()
+	adoption.On = page.On.AnyDate()
 
 	status := http.StatusOK
 	err = RollOut(req, &page.RolloutPart, &form, adoption)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,21 +25,27 @@ type Inputs struct {
 	Language i18n.Lang
 	Posted   url.Values // the submitted values, or nil if the form is only being shown
 	All      []*Input
+
+	req *ui.Request
 }
 
 // NewInputs returns a form with no inputs yet. If the request is a POST, it parses the submitted values into Posted.
 func NewInputs(req *ui.Request) (Inputs, error) {
 	if req.R.Method != http.MethodPost {
-		return Inputs{Language: req.Lang}, nil
+		return Inputs{Language: req.Lang, req: req}, nil
 	}
 	err := Parse(req)
-	return Inputs{Language: req.Lang, Posted: req.R.PostForm}, err
+	return Inputs{Language: req.Lang, Posted: req.R.PostForm, req: req}, err
 }
 
-// Check returns an [errs.ErrInvalid] error if any input has a Problem. Call it after reading all the inputs.
+// Check returns an [errs.ErrInvalid] error if any input has a Problem or an open Question. Call it after reading all
+// the inputs.
 func (f *Inputs) Check() error {
 	if slices.ContainsFunc(f.All, func(in *Input) bool { return in.Problem != "" }) {
 		return ui.BadRequest(nil, "nothing is recorded yet: complete the marked fields")
+	}
+	if slices.ContainsFunc(f.All, func(in *Input) bool { return in.Question.isOpen() }) {
+		return ErrUnanswered
 	}
 	return nil
 }
@@ -59,6 +66,7 @@ type Input struct {
 	Was        string
 	IsRequired bool
 	Problem    string
+	Question   *Question // nil unless the input holds a date that is probably mistyped
 
 	Form *Inputs
 }
@@ -203,9 +211,18 @@ func (in *Input) Required() *Input {
 	return in
 }
 
-// Date parses the input's value as a date, such as "28/12/2026" or "2026-12-28". It returns 0 if the value is empty or
-// invalid, and marks an invalid value as an error.
+// Date is [Input.AnyDate] for a day in the last month or the coming months, such as a day off. If the user has entered
+// any other day, Date sets in.Question.
 func (in *Input) Date() calendar.Date {
+	if in.Value() != in.Was {
+		in.Question = askAboutDate(in.Form.req, timetext.NearDate, in.Name, in.Value(), in.Form.Posted)
+	}
+	return in.AnyDate()
+}
+
+// AnyDate parses the input's value as a date, such as "28/12/2026" or "2026-12-28". It returns 0 if the value is empty
+// or invalid, and marks an invalid value as an error.
+func (in *Input) AnyDate() calendar.Date {
 	d, ok := calendar.ParseTypedDate(in.Value())
 	if !ok && in.Value() != "" {
 		in.Refuse("Write the date like 28/12/2026.")
