@@ -116,3 +116,36 @@ func TestHomeAndDistrictPagesPassAccessibilityChecks(t *testing.T) {
 	b.inspect("districts", "/public")
 	b.inspect("district", "/public/districts/"+starterWard+"?q=khai")
 }
+
+func TestAddedPhotoStaysInViewAndBackAfterSendingSendsNothing(t *testing.T) {
+	f := newFixture(t)
+	b := f.browse("hoa")
+	b.Scripts(true)
+	photo := filepath.Join(t.TempDir(), "trang-1.pdf")
+	f.check(os.WriteFile(photo, []byte(pdf), 0o600))
+
+	b.Resize(390, 700)
+	b.Open(b.site + permitOffer + "/apply?lang=vi")
+	b.Type("Họ tên chủ nhà", "Mai Thị Hoa")
+	b.Type("Số tầng", "2")
+	b.Click("Thay mái")
+	b.Upload("Đơn đề nghị", photo)
+	b.Submit("Thêm ảnh trang khác")
+	const isInView = `(box => box.top >= 0 && box.bottom <= innerHeight)(document.querySelector(".kept").getBoundingClientRect())`
+	if b.Eval(isInView) != "true" {
+		t.Error("the photo that was added is out of view")
+	}
+	b.Inspect("public-photo-added")
+
+	b.Submit("Xem lại")
+	b.Submit("Nộp hồ sơ")
+	sent := b.Eval("location.pathname")
+
+	// Without the page's script, the browser would show its own page that asks to send the form again.
+	b.Back()
+	b.Expect("Xem lại trước khi gửi", "trang-1.pdf")
+	b.Submit("Nộp hồ sơ")
+	if again := b.Eval("location.pathname"); again != sent {
+		t.Errorf("sending again leads to %s, want the same case, %s", again, sent)
+	}
+}

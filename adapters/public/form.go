@@ -33,7 +33,7 @@ type control struct {
 	Values  []string // the raw values; for a document, references to the files uploaded so far
 	Shown   []string // Values, formatted for display
 	Problem string
-	AddURL  string // posting here stores the chosen files, and redisplays the form at this control
+	AddURL  string // posting here redisplays the form at this control's label, above its files
 }
 
 // ID returns the id attribute of the control's HTML element.
@@ -60,7 +60,7 @@ func (req *request) newForm(fields view.Form, address string, given *answers) *f
 
 	for _, field := range fields {
 		input := newControl(field)
-		input.AddURL = address + "#" + input.ID()
+		input.AddURL = address + "#" + input.ID() + "-files"
 		input.Values = given.values[input.Input]
 		for _, value := range input.Values {
 			input.Shown = append(input.Shown, req.show(&input, value))

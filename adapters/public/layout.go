@@ -18,10 +18,13 @@ var (
 	templateFiles embed.FS
 	//go:embed style.css
 	ownStyle string
+	//go:embed form.js
+	formScript string
 )
 
 var templates = web.NewTemplates(templateFiles, template.FuncMap{
 	"styleURL":    styleURL,
+	"scriptURL":   scriptURL,
 	"districtURL": districtURL,
 	"offerURL":    offerURL,
 	"caseURL":     caseURL,
@@ -29,17 +32,24 @@ var templates = web.NewTemplates(templateFiles, template.FuncMap{
 
 func styleSheet() string { return web.Style + slip.Style + ownStyle }
 
-// styleURL returns the URL of the style sheet. The URL contains a hash of the content, so browsers can cache it for
-// ever.
-var styleURL = sync.OnceValue(func() string {
-	sum := sha256.Sum256([]byte(styleSheet()))
-	return fmt.Sprintf("/public/style.%x.css", sum[:6])
-})
+var (
+	styleURL  = sync.OnceValue(func() string { return assetURL("style", "css", styleSheet()) })
+	scriptURL = sync.OnceValue(func() string { return assetURL("form", "js", formScript) })
+)
 
-func serveStyle(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Type", "text/css; charset=utf-8")
-	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
-	_, _ = io.WriteString(w, styleSheet()) // a failed write means that the client has gone
+// assetURL returns the URL of a style sheet or a script. It contains a hash of content, so browsers can cache it for
+// ever.
+func assetURL(name, extension, content string) string {
+	sum := sha256.Sum256([]byte(content))
+	return fmt.Sprintf("/public/%s.%x.%s", name, sum[:6], extension)
+}
+
+func serveAsset(mediaType, content string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", mediaType+"; charset=utf-8")
+		w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+		_, _ = io.WriteString(w, content) // a failed write means that the client has gone
+	}
 }
 
 // layout is the template data for the header and footer that all pages share.

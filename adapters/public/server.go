@@ -46,7 +46,8 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	s := &server{Config: config, engine: eng}
 
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+styleURL(), serveStyle)
+	mux.HandleFunc("GET "+styleURL(), serveAsset("text/css", styleSheet()))
+	mux.HandleFunc("GET "+scriptURL(), serveAsset("text/javascript", formScript))
 	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
 
 	mux.Handle("GET /public", s.handle((*request).showHome))

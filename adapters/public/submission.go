@@ -35,6 +35,8 @@ type submissionPage struct {
 	Back    link
 	Button  string
 	Form    *form
+	// IsPosted is set in the response to a POST; see form.js.
+	IsPosted bool
 }
 
 // fillIn handles one request in the sequence by which an applicant fills in a form, checks the answers and sends them.
@@ -170,6 +172,7 @@ func (req *request) renderSubmission(status int, name string, task *submission, 
 		Button:  task.button,
 		Form:    req.newForm(task.fields, req.r.URL.EscapedPath(), given),
 	}
+	page.IsPosted = req.r.Method == http.MethodPost
 	if len(page.Form.Problems) > 0 { // a screen reader announces the title first
 		page.Title = req.tr("Not sent yet: %s", task.title)
 	}

@@ -157,6 +157,12 @@ func (b *Browser) Open(address string) {
 	run(b, chromedp.Navigate(address))
 }
 
+// Back presses the browser's Back button, and waits for the previous page to load.
+func (b *Browser) Back() {
+	b.t.Helper()
+	b.navigate(chromedp.Evaluate[chromedp.Void]("history.back()"))
+}
+
 // Eval evaluates a JavaScript expression in the page, and returns its value as a string. If the value is a promise,
 // Eval waits for its result.
 func (b *Browser) Eval(expression string) string {
