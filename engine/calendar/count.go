@@ -114,6 +114,7 @@ const maxCount = 1 << 37
 // reminders pass false.
 func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
 	units = min(units, maxCount)
+	from = limit.Start(from)
 	start := c.local(from)
 
 	// Minutes are counted from the exact start time.
@@ -131,19 +132,21 @@ func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Paus
 		return result{}, err
 	}
 
+	pauses = c.withLeftOut(limit.NotCounting, Date(base), pauses)
 	var end result
 	switch limit.Unit {
 	case Day:
-		end, err = c.countDates(limit.Ending, base, base+units, pauses, isDue)
+		end, err = c.countDates(limit, base, base+units, pauses, isDue)
 	case Month:
-		end, err = c.countDates(limit.Ending, base, addMonths(base, units), pauses, isDue)
+		end, err = c.countDates(limit, base, addMonths(base, units), pauses, isDue)
 	default: // WorkingDay or SameDay
 		end, err = c.countOpenDays(limit.Ending, base, units, pauses)
 	}
 	if err != nil {
 		return result{}, err
 	}
-	end.provisional = end.provisional || isBaseProvisional
+	awaitsHolidays := limit.NotCounting.HasHolidays() && !end.never && c.anyProvisional(base+1, dayOf(end.at-1))
+	end.provisional = end.provisional || isBaseProvisional || awaitsHolidays
 	return end, nil
 }
 
@@ -239,7 +242,7 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 //
 // Set isDue to compute a due date, which may move from a closed day to the next open day. Pass false for a warning or
 // reminder, which may fall on a closed day.
-func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause, isDue bool) (result, error) {
+func (c *Calendar) countDates(limit Limit, base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
 		if firstPaused > target { // the limit is used up before this pause and the later ones
@@ -261,12 +264,17 @@ func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause,
 		return endOfTarget, nil
 	}
 
+	// A fixed start can be so old that the limit ran out before the calendar begins. It must still count as expired.
+	if limit.From != 0 && target < c.first {
+		return endOfTarget, nil
+	}
+
 	// The calendar has data for only a range of dates. Reject a due date outside that range, because it is unknown
 	// whether the office is closed then.
 	if !c.covers(target) {
 		return result{}, c.rangeError()
 	}
-	if !c.rollsForward(ending) {
+	if !c.rollsForward(limit.Ending) {
 		return endOfTarget, nil
 	}
 	return c.rollForward(target, pauses)
@@ -423,7 +431,7 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	}
 
 	if l.Unit.isDuration() {
-		return c.atPercentOfDuration(l, percent, start, pauses)
+		return c.atPercentOfDuration(l, percent, l.Start(start), pauses)
 	}
 
 	// N times percent may not fit in 64 bits.

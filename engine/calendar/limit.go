@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -26,6 +27,25 @@ type Limit struct {
 	Unit   Unit   `json:"Unit"`
 	Ending Ending `json:"Ending,omitzero"`
 	CutOff int    `json:"Cut"`
+	// NotCounting lists the days that a limit in days, working days or months leaves out.
+	NotCounting LeftOut `json:"NotCounting,omitzero"`
+	// From, unless it is 0, replaces the start from which the limit is counted; see [Limit.CountedFrom].
+	From int64 `json:"From,omitzero"`
+}
+
+// CountedFrom returns l with a fixed start, such as the date of a letter. The limit is then counted as if its timer had
+// started at that time, whichever start is passed to the calendar.
+func (l Limit) CountedFrom(start time.Time) Limit {
+	l.From = cmp.Or(start.UnixMicro(), 1) // 0 would mean no fixed start
+	return l
+}
+
+// Start returns the time from which l is counted if its timer starts at the time started.
+func (l Limit) Start(started time.Time) time.Time {
+	if l.From == 0 {
+		return started
+	}
+	return time.UnixMicro(l.From).UTC()
 }
 
 // Ending overrides the calendar's rules for when a limit expires. It is for procedures whose law has its own rules.
@@ -202,6 +222,8 @@ func (l Limit) Check() error {
 		return inputError("the number in a time limit must be a whole number of at least 1")
 	case l.CutOff != 0 && l.Unit.isDuration():
 		return inputError("a time limit in hours or minutes cannot have a cut-off time")
+	case l.NotCounting != "" && (l.Unit.isDuration() || l.Unit == SameDay):
+		return inputError("only a time limit in days, weeks, months or years can leave days out")
 	case l.CutOff < CutOffMidnight || l.CutOff >= minutesPerDay:
 		return inputError("the cut-off must be from 00:00 to 23:59")
 	}
@@ -227,10 +249,14 @@ func (l Limit) String() string {
 // Text formats the limit for display. Unlike [Limit.String], it is translated, and uses hours or years where they give
 // a whole number: 120 minutes is shown as "2 hours".
 func (l Limit) Text() i18n.Text {
+	text := l.lengthText()
 	if l.CutOff != 0 {
-		return i18n.T("%s, cut-off %s", l.lengthText(), l.cutOffText())
+		text = i18n.T("%s, cut-off %s", text, l.cutOffText())
 	}
-	return l.lengthText()
+	if l.NotCounting != "" {
+		text = i18n.T("%s (not counting %s)", text, l.NotCounting.Text())
+	}
+	return text
 }
 
 // lengthText formats the limit for display without its cut-off, as in "3 working days".

@@ -89,7 +89,7 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 		return nil, err
 	}
 
-	question.Start = Truncate(question.Start)
+	question.Start = Truncate(limit.Start(question.Start))
 	pauses, err := checkPauses(question)
 	if err != nil {
 		return nil, err
@@ -166,6 +166,9 @@ type Proof struct {
 
 	// Start is the time from which the limit counts.
 	Start time.Time `json:"start"`
+	// CountsBack reports whether the limit is counted back from Start, as in "10 days before the hearing". The steps
+	// then begin with the latest date. It is omitted if false.
+	CountsBack bool `json:"counts_back,omitempty"`
 	// Due is the last time that is not late. It is null if the due time is not known yet, because the timer is still
 	// paused.
 	Due *time.Time `json:"due"`
@@ -231,11 +234,12 @@ type Gross struct {
 
 // Values of Step.Kind, which says how a range of dates was treated when a due date was computed.
 const (
-	StepCounted = "counted" // dates or hours that count towards the limit
-	StepRest    = "rest"    // weekly days off, such as Sundays
-	StepClosed  = "closed"  // public holidays and other closures
-	StepPaused  = "paused"  // dates that do not count because the timer was paused
-	StepOnward  = "onward"  // dates added to move the due date from a day off to the next working day
+	StepCounted = "counted"  // dates or hours that count towards the limit
+	StepRest    = "rest"     // weekly days off, such as Sundays
+	StepClosed  = "closed"   // public holidays and other closures
+	StepPaused  = "paused"   // dates that do not count because the timer was paused
+	StepLeftOut = "left_out" // dates that the limit does not count, such as the days around Christmas
+	StepOnward  = "onward"   // dates added to move the due date from a day off to the next working day
 )
 
 // Step is one line in the explanation of a due date. It covers consecutive dates that were treated in the same way,
@@ -308,6 +312,7 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 
 	for i, run := range runs {
 		walk := walk{calendar: c, limit: question.Limit, run: run}
+		walk.leftOut = c.withLeftOut(question.Limit.NotCounting, c.DateOf(run.start), nil)
 		runProof := walk.proof()
 
 		// If pauses restart the count, run i either reaches its limit or is ended by pause i.
@@ -343,13 +348,13 @@ func (c *Calendar) counting(limit Limit) i18n.Text {
 // source cites the Vietnamese law that says how the limit is counted. It returns the zero Text if the calendar is not
 // in Viet Nam's time zone.
 //
-// It also returns the zero Text if the count departs from that law. That is so if a due date may stay on a day off, or
-// if working days end at midnight instead of at closing time.
+// It also returns the zero Text if the count departs from that law. That is so if a due date may stay on a day off,
+// if working days end at midnight instead of at closing time, or if days are left out.
 func (c *Calendar) source(limit Limit) i18n.Text {
 	u := limit.Unit
 	staysOnDayOff := !c.rollsForward(limit.Ending) && (u == Day || u == Month)
 	outlastsClosing := limit.Ending.AtMidnight && u.Kind() == OpenDays
-	if !c.zone.IsVietnam() || staysOnDayOff || outlastsClosing {
+	if !c.zone.IsVietnam() || staysOnDayOff || outlastsClosing || limit.NotCounting != "" {
 		return i18n.Text{}
 	}
 	return u.info().source

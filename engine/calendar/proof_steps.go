@@ -1,6 +1,7 @@
 package calendar
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ type walk struct {
 	calendar   *Calendar
 	limit      Limit
 	run        run
+	leftOut    []Pause // the days that the limit leaves out; see Calendar.withLeftOut
 	steps      []Step
 	soFar      int64 // the number of days counted so far
 	pastPauses int   // the number of pauses that ended before the current date
@@ -157,9 +159,12 @@ func (w *walk) dateStep(date, need int64) Step {
 	// For a limit in calendar days or months, a date counts if the timer is running at 24:00. For working days and
 	// "same day", only a working day counts, and the timer must be running when that day ends.
 	if w.limit.Unit.Kind() != OpenDays {
-		if w.isPaused((date + 1) * day) {
+		switch {
+		case w.isPaused((date + 1) * day):
 			step.Kind = StepPaused
-		} else {
+		case w.isLeftOut(date):
+			w.explainLeftOut(&step)
+		default:
 			w.countDay(&step)
 		}
 		return step
@@ -171,6 +176,8 @@ func (w *walk) dateStep(date, need int64) Step {
 		w.explainClosed(&step)
 	case w.isPaused(w.calendar.endOf(date, w.limit.Ending)):
 		step.Kind = StepPaused
+	case w.isLeftOut(date):
+		w.explainLeftOut(&step)
 	default:
 		w.countDay(&step)
 		for _, session := range sessions {
@@ -179,6 +186,20 @@ func (w *walk) dateStep(date, need int64) Step {
 		w.explainHours(&step)
 	}
 	return step
+}
+
+// isLeftOut reports whether the limit leaves out the date, which is in days since 1970.
+func (w *walk) isLeftOut(date int64) bool {
+	end := w.calendar.Midnight(Date(date) + 1)
+	return slices.ContainsFunc(w.leftOut, func(p Pause) bool { return p.From.Before(end) && p.To.After(end) })
+}
+
+// explainLeftOut marks step as a date that the limit leaves out, and names the holiday if that is the reason.
+func (w *walk) explainLeftOut(step *Step) {
+	step.Kind = StepLeftOut
+	if closure, ok := w.calendar.closureOn(step.From); ok && len(closure.Hours) == 0 && w.limit.NotCounting.HasHolidays() {
+		step.Title = closure.Title
+	}
 }
 
 // countDay records that a date counts towards the time limit. It increments the running total of days, and marks the

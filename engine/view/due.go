@@ -9,7 +9,7 @@ import (
 // CaseDues lists the due dates of a case, earliest first, and explains how each was counted.
 type CaseDues struct {
 	Case
-	Dues []CaseDue `json:"dues"`  // the active timers and, for a resolved or ended case, the stopped case timers
+	Dues []CaseDue `json:"dues"`  // the active timers and periods and, for a resolved or ended case, the stopped ones
 	AsOf AsOf      `json:"as_of"` // the time and the log positions that the response reflects
 }
 
@@ -23,13 +23,15 @@ type CaseDue struct {
 	// Proof shows how the date was counted, day by day. If it is null, Explanation or Until says why.
 	Proof *calendar.Proof `json:"proof"`
 	// Explanation says why there is no Proof, for example because the procedure gives the limit only in words, or
-	// because the calendar ends too soon. Otherwise it is null.
+	// because the calendar ends too soon. It also names the date from which a limit is counted, if that is not the
+	// timer's start. Otherwise it is null.
 	Explanation *string `json:"words"`
 	// Published is a note that compares a step's published time limit with its actual limit in this case. It is in the
 	// reader's language. It is present if the step's limit is a share of the case's total time, or if earlier visits to
 	// the step have used some of that limit.
 	Published *string `json:"published,omitempty"`
-	// Until is the name of the case's field that holds the due date, or null if the date does not come from a field.
+	// Until is the name of the case's field that holds the due date, or the date from which the limit is counted back.
+	// It is null if there is no such field.
 	Until *string `json:"until"`
 	// Changes lists the entries that affected the due date since the timer last started, oldest first.
 	Changes []DueChange `json:"changes"`

@@ -617,7 +617,7 @@ func (p *process) postponesDue(trans *procedure.Transition) bool {
 
 	for _, timer := range p.Timers {
 		for _, guarded := range timer.Within.Limits {
-			dateField := guarded.Limit.Until
+			dateField := guarded.Limit.Field()
 			isDateField := func(need procedure.Need) bool { return need.Name == dateField }
 			if dateField != "" && slices.ContainsFunc(trans.Needs, isDateField) {
 				return true

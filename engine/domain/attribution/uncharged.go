@@ -34,6 +34,10 @@ type Uncharged struct {
 	Waited time.Duration
 	Waits  []*Span
 
+	// Before is the working time that passed before the missed timer started, if its limit is counted from an earlier date
+	// or had already run out.
+	Before time.Duration
+
 	// The remaining fields are set only if the ones before them do not account for all the uncharged time.
 	//
 	// Awaited is the time spent waiting for Prescribed, the requests that the procedure itself makes.
@@ -106,7 +110,9 @@ func (a *Breakdown) Uncharged() Uncharged {
 	rows := slices.DeleteFunc(slices.Clone(a.Rows), func(row *Row) bool { return !a.CountsTowardsLateness(row) })
 	facts, explained := a.unchargedIn(rows)
 	a.addWaits(&facts)
-	explained += facts.Waited
+	first := &a.Missed[0]
+	facts.Before = running(a.history.Calendar, calendar.Earliest(first.From, first.Due), first.Started, nil)
+	explained += facts.Waited + facts.Before
 
 	i := slices.IndexFunc(a.Shares, func(share Share) bool { return share.Party.Kind == ProcedureParty })
 	isExplained := func() bool { return i < 0 || (explained > 0 && explained >= a.Shares[i].Time) }
@@ -115,8 +121,7 @@ func (a *Breakdown) Uncharged() Uncharged {
 		explained += facts.Awaited
 	}
 	if !isExplained() {
-		limit := a.Missed[0]
-		facts.Limit = running(a.history.Calendar, limit.Started, limit.Due, limit.Pauses)
+		facts.Limit = running(a.history.Calendar, first.Started, first.Due, first.Pauses)
 	}
 	return facts
 }

@@ -98,6 +98,9 @@ func (c *Case) IsInternalDue(timer string, due time.Time) bool {
 
 	inner := &c.Timers[i]
 	at := cmp.Or(due, inner.Started) // a paused timer has no due date
+	if inner.Limit.IsDated() {       // its date may have passed before any timer started
+		at = calendar.Later(at, inner.FirstStarted)
+	}
 	if !inner.Active {
 		at = calendar.Earliest(at, inner.Stopped.Add(-calendar.Tick))
 	}

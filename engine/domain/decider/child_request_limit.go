@@ -24,7 +24,9 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 		return err
 	}
 
-	start := draft.At    // the child is opened at this time, even if draft is backdated
+	// The child is opened at draft.At, even if draft is backdated.
+	opening := journal.Entry{Kind: journal.Opened, At: draft.At, Actor: journal.Parent, Rules: draft.Rules}
+	start := opening.StartOf(limit.Limit, d.cal)
 	if limit.IsShare() { // a fraction of this case's total time, so convert it to working minutes here
 		limit = d.limitOfShare(limit, d.draftTimer(draft, d.m.TotalName()), start)
 	}
@@ -38,9 +40,9 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 		return err
 	}
 
-	// The limit runs until the date in a field, which the child may not have, so convert it to a duration. A date that
+	// The limit depends on a date, which the child may not have, so convert it to a duration. A date that
 	// is not set or is beyond the calendar cannot be converted, and Due then stays zero.
-	if limit.Until != "" && !due.IsZero() {
+	if limit.IsDated() && !due.IsZero() {
 		limit, err = d.limitUpTo(start, due)
 		if err != nil {
 			return err

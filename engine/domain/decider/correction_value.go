@@ -233,7 +233,10 @@ func (d *decider) correct(draft *journal.Entry) error {
 			return err
 		}
 	}
-	return d.emit(draft)
+	if err := d.emit(draft); err != nil {
+		return err
+	}
+	return d.retractRevived(draft.TimerChanges)
 }
 
 // checkWaitStays refuses a correction e that would shorten the time that the applicant was given to respond. This can
@@ -248,7 +251,7 @@ func (d *env) checkWaitStays(e *journal.Entry) error {
 		if !transition.Automatic() {
 			continue
 		}
-		date := journal.FindFieldValue(e.Data, transition.After.Limit.Until)
+		date := journal.FindFieldValue(e.Data, transition.After.Limit.Field())
 		if date != nil && d.mayBringDateForward(date) {
 			return d.refuse(casefile.CodeTimer, textWaitShrinks, date.Name)
 		}
@@ -297,12 +300,13 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	// The case may have changed since the timer started, so even the old values may now select another limit. Switch
 	// only if the correction itself changes the selection, and the timer does not have that limit already.
 	choosesOtherLimit := newIndex != oldIndex && newIndex != timer.LimitIndex
-	correctsUntilDate := journal.FindFieldValue(entry.Data, timer.Limit.Until) != nil
-	if !choosesOtherLimit && !correctsUntilDate {
+	correctsDate := journal.FindFieldValue(entry.Data, timer.Limit.Field()) != nil
+	if !choosesOtherLimit && !correctsDate {
 		return nil
 	}
 
 	var base sla.Limit
+	timer.Limit = d.withStartDate(timer.Limit)
 	if choosesOtherLimit {
 		if !timer.Balance.IsZero() {
 			limit = d.counter().LeftOf(limit, timer.Balance)
@@ -313,6 +317,9 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 			return err
 		}
 		timer.LimitIndex = newIndex
+	}
+	if err := d.checkStartDate(timer.Limit); err != nil {
+		return err
 	}
 	return d.addCorrectedLimit(entry, timer, base, oldDue)
 }
@@ -403,7 +410,7 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 	isApplicantsWait := timer.Name == sla.StepTimer && d.c.Wait == procedure.WaitsForApplicant
 	wouldHideLateness := timer.Expired && (calendar.IsLater(newDue, oldDue) || calendar.IsLater(newDue, dueInForce))
 	wouldShortenWait := isApplicantsWait && (calendar.IsLater(oldDue, newDue) || calendar.IsLater(dueInForce, newDue))
-	if wouldHideLateness || wouldShortenWait {
+	if (wouldHideLateness && !d.mayRunAgain(timer)) || wouldShortenWait {
 		return nil
 	}
 
@@ -428,6 +435,7 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 	if !isPausedBeforeDate {
 		change.Due = dates.Due
 	}
+	change.DueAhead = d.mayRunAgain(timer) && calendar.IsLater(change.Due, entry.At)
 
 	entry.TimerChanges = append(entry.TimerChanges, change)
 	return nil

@@ -199,7 +199,7 @@ func (d *decider) migrateTimers(e *journal.Entry, oldVersion *procedure.Machine,
 			e.Migration.NewWarnings = append(e.Migration.NewWarnings, timer.Name)
 		}
 	}
-	return nil
+	return d.followExpiries(e) // now, so that the caller's checks see the dates that follow
 }
 
 // warnings returns the warnings that the procedure declares for the named timer. For sla.StepTimer, these are the
@@ -242,6 +242,10 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 		return sla.Change{}, err
 	}
 
+	if newBase.Since == timer.Limit.Since { // the field may hold a date that the timer was not allowed to take
+		newBase.From = timer.Limit.From
+	}
+
 	change := kept
 	change.LimitIndex = index
 	change.BaseLimit = newBase
@@ -251,8 +255,10 @@ func (d *decider) migrateLimit(timer *sla.Timer, old *env) (sla.Change, error) {
 	}
 
 	// Carry the extensions over: the new limit is newBase + (timer.Limit - oldBase). This needs durations, not limits
-	// that run until a date. If the timer was extended, the units must also match.
-	isCountable := newBase.Unit != 0 && oldBase.Until == ""
+	// that run until a date, and both must count the same days from the same start. If the timer was extended, the units
+	// must also match.
+	countsAlike := newBase.Since == oldBase.Since && newBase.NotCounting == oldBase.NotCounting
+	isCountable := newBase.Unit != 0 && oldBase.Until == "" && countsAlike
 	isExtended := timer.Limit != oldBase
 	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
 		return sla.Change{}, d.refuseMigration("timer", textOtherKindOfLimit(d.timerTitle(timer.Name)))

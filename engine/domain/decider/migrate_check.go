@@ -546,7 +546,7 @@ func textNotInForce(version int) i18n.Text {
 }
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {
-	return i18n.T("the new version expresses the time limit “%s” differently (for example, in another unit of time), so its due date cannot be recalculated", title)
+	return i18n.T("the new version expresses the time limit “%s” differently (for example, in another unit of time, or from another date), so its due date cannot be recalculated", title)
 }
 
 func textNewDuePassed(title i18n.Text) i18n.Text {

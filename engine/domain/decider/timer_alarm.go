@@ -348,7 +348,8 @@ func (d *decider) afterLimit(trans *procedure.Transition) (time.Time, error) {
 		return time.Time{}, nil
 	}
 
-	due, err := d.counter().LimitDue(trans.After.Limit, d.c.StepTimer.Started, d.c.StepTimer.Pauses)
+	limit := d.withStartDate(trans.After.Limit)
+	due, err := d.counter().LimitDue(limit, d.stepStartFor(limit), d.c.StepTimer.Pauses)
 	if err != nil {
 		return time.Time{}, err
 	}

@@ -12,19 +12,18 @@ import (
 
 // counter returns a calculator of due dates that uses the decision's calendar and the case's field values.
 func (d *decider) counter() sla.Counter {
-	return sla.Counter{Calendar: d.cal, Fields: d, WarnsAtClose: !d.c.Fold.Rules.WarnsInTheMorning()}
-}
-
-// FieldDue implements [sla.Fields]. It returns the deadline given by the case's date field, or the zero time if the
-// field is not set.
-func (d *decider) FieldDue(field string, ending calendar.Ending) (time.Time, error) {
-	return d.valueDue(d.facts.Value(field), ending)
+	return sla.Counter{
+		Calendar:            d.cal,
+		Fields:              d,
+		WarnsAtClose:        !d.c.Fold.Rules.WarnsInTheMorning(),
+		PostponesPassedDate: !d.rules().KeepsPassedDates(),
+	}
 }
 
 // terms returns the limit with which t started, which gives its original due date. The result is zero if t runs until
 // a given date. The state's name is used only if t times a single step.
 func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
-	if t.Limit.Until != "" {
+	if t.Limit.IgnoresStart() {
 		return sla.Terms{}
 	}
 	return sla.Terms{First: declaredLimit(d.budgetIn(state, t.Name), t, t.FirstLimit, t.FirstLimitIndex)}
@@ -67,7 +66,9 @@ func (d *env) budgetIn(state, timer string) *procedure.Budget {
 
 // baseLimit returns the current limit of t without its extensions, or the zero Limit if t has no limit.
 func (d *env) baseLimit(t *sla.Timer) sla.Limit {
-	return declaredLimit(d.budget(t.Name), t, t.BaseLimit, t.LimitIndex)
+	base := declaredLimit(d.budget(t.Name), t, t.BaseLimit, t.LimitIndex)
+	base.From = t.Limit.From
+	return base
 }
 
 // firstLimit returns the limit with which t first started, before any correction or extension, or the zero Limit if t
@@ -111,10 +112,10 @@ func (d *decider) chooseLimit(budget *procedure.Budget) (index int, limit sla.Li
 			return 0, sla.Limit{}, d.refuseFailedGuard(err)
 		}
 		if applies {
-			return i, guarded.Limit, nil
+			return i, d.withStartDate(guarded.Limit), nil
 		}
 	}
-	return last, budget.Limits[last].Limit, nil
+	return last, d.withStartDate(budget.Limits[last].Limit), nil
 }
 
 // LimitText formats l in the syntax of procedure files, such as "5 working days" or "until hearing_date". It returns ""
@@ -122,9 +123,7 @@ func (d *decider) chooseLimit(budget *procedure.Budget) (index int, limit sla.Li
 // working days".
 func LimitText(l sla.Limit) string {
 	switch {
-	case l.Until != "":
-		return "until " + l.Until
-	case l.Unit == 0:
+	case l.Unit == 0 && l.Until == "":
 		return ""
 	case l.Unit == calendar.SameDay && l.N > 1:
 		return l.String() + " + " + strconv.FormatInt(l.N-1, 10) + " working days"

@@ -179,7 +179,7 @@ func (d *decider) extendStep(draft *journal.Entry, way route) error {
 	}
 	// Do not extend a wait, in which the office has no work to do. A step that has no limit, or is due on a fixed date,
 	// has no duration to extend.
-	isTimedWork := d.m.State(d.c.State).Works() && d.c.StepTimer.Limit.Unit != 0
+	isTimedWork := d.m.State(d.c.State).Works() && d.c.StepTimer.Limit.IsLength()
 	if !isTimedWork {
 		return nil
 	}
@@ -291,7 +291,7 @@ func (d *decider) stepLimit(
 	}
 	// An extension gives the office time to work, so it does not lengthen a wait. A step that has no limit, or is due
 	// on a fixed date, has no duration to lengthen.
-	if !to.Works() || declared.Unit == 0 {
+	if !to.Works() || !declared.IsLength() {
 		return declared, nil
 	}
 

@@ -166,7 +166,8 @@ func (d *env) endedLimitDue(t *sla.Timer) (time.Time, error) {
 // The due date is postponed only if the corrected calendar, d.cal, closes the office on that day (Civil Code 2015 art.
 // 148(5)). The calculation starts from t.Due, and not from the field's current value.
 func (d *env) passedDateDue(t *sla.Timer) (time.Time, error) {
-	if t.Due.IsZero() || d.c.Value(t.Limit.Until).Type != procedure.Date {
+	endsOnDate := t.Limit.NextDay() != 0 || d.c.Value(t.Limit.Until).Type == procedure.Date
+	if t.Due.IsZero() || !endsOnDate || t.Limit.Lead.N != 0 { // a date that is counted back never moves off a day off
 		return t.Due, nil
 	}
 

@@ -205,9 +205,10 @@ func TestChangingDateFieldMovesStepDueDate(t *testing.T) {
 	if u := e.TimerChanges[0]; u.Kind != sla.Move || !u.OldDue.Equal(at("2026-03-10 17:00")) || w.c.Visits != 2 {
 		t.Errorf("after postpone: timer change %+v, %d visits; want a move from 2026-03-10 17:00, 2 visits", u, w.c.Visits)
 	}
-	w.do(t, "2026-03-05 08:00", "han postpone reason=x inspect_on=2026-03-02")
-	w.due(t, "visit", "2026-03-05 08:00")
-	w.sweep(t, "2026-03-05 08:01")
+	e = w.do(t, "2026-03-05 08:00", "han postpone reason=x inspect_on=2026-03-02")
+	if due := e.TimerChanges[0].Due; !due.Equal(at("2026-03-02 17:00")) {
+		t.Errorf("after a date in the past: due %v, want that date", due)
+	}
 	if w.c.State != "check" || w.kinds(2) != "expired moved" {
 		t.Errorf("%s after %s", w.c.State, w.kinds(3))
 	}

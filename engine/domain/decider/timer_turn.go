@@ -41,7 +41,7 @@ func (d *decider) followTurn(e *journal.Entry) error {
 // due on a fixed date, ends by itself, or has the only timer of a request, whose date the asking office has set.
 func (d *env) hasTurns() bool {
 	state := d.m.State(d.c.State)
-	isTimedWork := state.Works() && d.c.Wait == "" && d.c.StepTimer.Limit.Unit != 0
+	isTimedWork := state.Works() && d.c.Wait == "" && d.c.StepTimer.Limit.IsLength()
 	return isTimedWork && d.c.IsStepTimer(sla.StepTimer) && !endsByItself(state)
 }
 

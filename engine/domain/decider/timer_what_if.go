@@ -64,6 +64,7 @@ func WhatIf(
 	p Assumptions, calendars casefile.Calendars, c *casefile.Case, entries []journal.Entry, now time.Time,
 ) ([]WhatIfRun, error) {
 	counter := whatIfCounter{decider: decider{env: env{m: p.Machine, c: new(casefile.Case)}}, Assumptions: p}
+	counter.calendars = calendars
 	if err := counter.readJournal(entries); err != nil {
 		return nil, err
 	}
@@ -134,6 +135,12 @@ func (w *whatIfCounter) readJournal(entries []journal.Entry) error {
 	}
 
 	for i := range entries {
+		if w.m != nil { // a limit of that version may count from a date, which has a time only in a calendar
+			w.cal = cmp.Or(w.calendars.Calendar(entries[i].Calendar), w.cal)
+			if w.cal == nil {
+				return errCalendar
+			}
+		}
 		if err := w.step(&entries[i]); err != nil {
 			return err
 		}
@@ -478,6 +485,8 @@ func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *
 	case sla.Correct:
 		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
+	case sla.Move:
+		run.recorded.From, run.tried = change.Limit.From, w.withStartDateIn(e, run.tried)
 	case sla.Migrate:
 		run.replaced = append(run.replaced, replacedLimit{run.recorded, e})
 		run.recorded = change.BaseLimit

@@ -55,7 +55,7 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	}
 
 	if limit.Until != "" {
-		due, err := w.valueDue(run.date, limit.Ending)
+		due, err := w.dateDue(limit, run.date)
 		if err != nil {
 			return err
 		}

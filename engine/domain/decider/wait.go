@@ -118,15 +118,22 @@ func (d *env) checkWait(e *journal.Entry, way route) error {
 
 	// The period may run until a date in one of the case's fields. There is nothing more to check unless e sets that
 	// field and the case stays in the waiting state.
-	date := journal.FindFieldValue(e.Data, d.c.StepTimer.Limit.Until)
+	date := journal.FindFieldValue(e.Data, d.c.StepTimer.Limit.Field())
 	leavesWait := way.to != nil && way.to.Name != d.c.State
 	if date == nil || leavesWait {
 		return nil
 	}
 
+	if limit := d.c.StepTimer.Limit; limit.Since != "" {
+		if d.startDate(date.Value).Before(limit.Start(time.Time{})) {
+			return d.refuse(casefile.CodeTimer, textWaitShortened, date.Name)
+		}
+		return nil
+	}
+
 	// Refuse a date that is earlier than the current end, or in the past. The second test is needed because a date
 	// before the start of the calendar gives a zero due time, which IsLater treats as the latest.
-	due, err := d.valueDue(date.Value, calendar.Ending{})
+	due, err := d.dateDue(d.c.StepTimer.Limit, date.Value)
 	if err != nil {
 		return err
 	}

@@ -168,7 +168,7 @@ func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
 	}
 
 	limit := lastTimer(c).Limit
-	if limit.Until != "" { // a fixed date has no length to count from now
+	if limit.IsDated() { // a fixed date has no length to count from now
 		return allowed
 	}
 	return s.cal.Between(s.now, s.dueAfter(limit.Limit, s.now))

@@ -3,6 +3,7 @@ package journal
 import (
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
 )
 
@@ -96,3 +97,25 @@ const WaitSuspended = "suspended"
 // WaitParent is the value of [Gap.Wait] for the time in which a child case was closed because its parent had ended by
 // mistake.
 const WaitParent = "parent"
+
+// StartOf returns the time from which limit counts if e starts it. That is when e takes effect, unless e follows from an
+// expiry at 24:00. Such an entry is dated just after midnight, but the day that has ended is the start day of what
+// follows. A limit in days then counts from the last instant of that day, and any other limit from midnight.
+//
+// For example, a wait ends on Tuesday at 24:00. The 3 working days of the next step are Wednesday, Thursday and Friday.
+func (e *Entry) StartOf(limit calendar.Limit, cal *calendar.Calendar) time.Time {
+	at := e.EffectiveAt()
+	isConsequence := !IsPerson(e.Actor) && (e.IsTransition() || e.Kind == Opened)
+	if !isConsequence || !e.Rules.CountsFromExpiredDay() {
+		return at
+	}
+
+	midnight := at.Add(-calendar.Tick)
+	switch {
+	case !midnight.Equal(cal.Midnight(cal.DateOf(at))):
+		return at
+	case limit.Unit == calendar.SameDay || limit.Unit == calendar.Minute || limit.Unit == calendar.WorkingMinute:
+		return midnight
+	}
+	return midnight.Add(-calendar.Tick)
+}

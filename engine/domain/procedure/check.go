@@ -36,7 +36,7 @@ var (
 	wantSlug        = i18n.T("values in lower-case letters").String()
 	wantStatus      = i18n.T("a national status code from 1 to 10").String()
 	wantShare       = i18n.T("a share such as “40 of 80 working hours”, whose first number is above zero and no greater than the second").String()
-	wantOwnLimit    = i18n.T("a limit such as “5 working days”, because the procedure has no total to share; a total needs exactly one timer under “timers” that sets a due date, with a limit that does not use “until”").String()
+	wantOwnLimit    = i18n.T("a limit such as “5 working days”, because the procedure has no total to share; a total needs exactly one timer under “timers” that sets a due date, with a limit that does not use “until”, “from” or “before”").String()
 	wantOpener      = i18n.T("the name of a role, “applicant” or “parent”").String()
 )
 

@@ -390,10 +390,10 @@ func (u *usedNames) addTransition(transition *Transition) {
 	u.addNeeds(transition.Needs)
 
 	if transition.After != nil {
-		u.facts = append(u.facts, transition.After.Limit.Until)
+		u.facts = append(u.facts, transition.After.Limit.Field())
 	}
 	if transition.Suspends != nil {
-		u.facts = append(u.facts, transition.Suspends.Limit.Until)
+		u.facts = append(u.facts, transition.Suspends.Limit.Field())
 	}
 
 	for _, branch := range transition.Branches {
@@ -405,7 +405,7 @@ func (u *usedNames) addTransition(transition *Transition) {
 func (u *usedNames) addBudget(budget Budget) {
 	for _, guarded := range budget.Limits {
 		u.addGuard(guarded.When)
-		u.facts = append(u.facts, guarded.Limit.Until)
+		u.facts = append(u.facts, guarded.Limit.Field())
 	}
 }
 

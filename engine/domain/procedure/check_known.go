@@ -274,8 +274,8 @@ type knownCheck struct {
 // transition's conditions and dates, and the time limits of the timers that the transition starts. known lists the
 // fields and documents that are sure to have a value beforehand.
 func (kc knownCheck) checkTransition(transition *Transition, known nameSet) {
-	if transition.After != nil && transition.After.Limit.Until != "" {
-		kc.require(transition.path+".after", known, transition.After.Limit.Until)
+	if transition.After != nil && transition.After.Limit.Field() != "" {
+		kc.require(transition.path+".after", known, transition.After.Limit.Field())
 	}
 
 	// The guard can also read the required inputs of the transition itself.
@@ -284,8 +284,8 @@ func (kc knownCheck) checkTransition(transition *Transition, known nameSet) {
 
 	// The rest is evaluated only if the guard is true, so fields that the guard tests with has() are known.
 	known = known.with(ensuredBy(transition.When)...)
-	if transition.Suspends != nil && transition.Suspends.Limit.Until != "" {
-		kc.require(transition.path+".suspends", known, transition.Suspends.Limit.Until)
+	if transition.Suspends != nil && transition.Suspends.Limit.Field() != "" {
+		kc.require(transition.path+".suspends", known, transition.Suspends.Limit.Field())
 	}
 	for _, timer := range kc.c.m.Timers {
 		if timer.isStartedBy(transition) {
@@ -304,8 +304,8 @@ func (kc knownCheck) checkBudget(path string, budget Budget, known nameSet) {
 	for i, guarded := range budget.Limits {
 		at := itemPath(path, i, len(budget.Limits))
 		kc.checkGuard(at+".when", guarded.When, known)
-		if guarded.Limit.Until != "" {
-			kc.require(at, known.with(ensuredBy(guarded.When)...), guarded.Limit.Until)
+		if guarded.Limit.Field() != "" {
+			kc.require(at, known.with(ensuredBy(guarded.When)...), guarded.Limit.Field())
 		}
 	}
 }

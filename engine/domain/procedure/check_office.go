@@ -125,7 +125,7 @@ func (c *compiler) checkOfficeSteps(path string, steps []OfficeStepDef) {
 // conditions.
 func (c *compiler) checkStepLimits(path string, step OfficeStepDef, conditions []string) {
 	within := step.Within
-	if within.hasUntil() || within.As != "" || !within.Reason.IsZero() {
+	if within.isDated() || within.As != "" || !within.Reason.IsZero() {
 		c.addError("C04", path, "within", wantStepLimit)
 		return
 	}

@@ -79,6 +79,9 @@ func (c *compiler) checkOpenState(path string, state *StateDef) {
 	}
 
 	c.checkBudget(path+".within", state.Within, c.checkLimitOrShare)
+	if state.At != "" && state.Within.NotCounting != "" {
+		c.addError("C80", path+".not_counting")
+	}
 	c.checkWarnings(path+".warn_at", state.WarnAt, state.Within)
 	c.checkSet(path+".forward_to", state.ForwardTo, c.checkRoleName)
 	c.checkOffice(path, state)

@@ -411,7 +411,7 @@ func (ps *pathSearch) compatibleLimits(limits []GuardedLimit) []sla.Limit {
 // bestText formats the longest path that the search found, as in "check → sign", for a warning that the path takes too
 // long. A state that waits until a date has no fixed length, so the text notes that its time was not counted.
 func (ps *pathSearch) bestText() string {
-	isUntil := func(l GuardedLimit) bool { return l.Limit.Until != "" }
+	isUntil := func(l GuardedLimit) bool { return l.Limit.IgnoresStart() }
 
 	var steps []i18n.Text
 	for _, s := range ps.best {
@@ -479,6 +479,9 @@ func convertsExactly(from, to calendar.Unit) bool {
 // limit whose condition is true applies to a case, and the last limit is the default. So the last limit must have no
 // condition, and every other limit must have one (error C15).
 func (c *compiler) checkBudget(path string, budget BudgetDef, checkItem func(path string, limit sla.Limit)) {
+	if budget.NotCounting != "" && !budget.Reason.IsZero() {
+		c.addError("C80", notCountingPath(path))
+	}
 	if budget.As != "" {
 		return // the limits were copied from the timer or state that As names, and are checked there
 	}
@@ -492,33 +495,13 @@ func (c *compiler) checkBudget(path string, budget BudgetDef, checkItem func(pat
 	for i, item := range budget.Limits {
 		at := itemPath(path, i, count)
 		checkItem(at, item.Limit)
+		c.checkNotCounting(path, budget.NotCounting, item.Limit)
 
 		isUnguarded := item.When == ""
 		isLast := i == count-1
 		if isUnguarded != isLast {
 			c.addError("C15", at)
 		}
-	}
-}
-
-// checkLimit validates one time limit, which must be either a duration such as "5 working days", or "until FIELD". The
-// field must be a date or instant, and must not hold personal data. A share of the overall deadline, such as "rest of
-// the total", is rejected.
-func (c *compiler) checkLimit(path string, limit sla.Limit) {
-	if limit.Until == "" {
-		if limit.Check() != nil || limit.IsShare() {
-			c.addError("C04", path, limit.String(), wantLimit)
-		}
-		return
-	}
-
-	field := c.resolveField(path, limit.Until)
-	switch {
-	case field == nil: // resolveField has reported it
-	case field.Type != Date && field.Type != Instant:
-		c.addError("C04", path, limit.Until, wantDateField)
-	case field.Personal:
-		c.addError("C20", path, limit.Until)
 	}
 }
 
@@ -554,7 +537,7 @@ func (c *compiler) checkShare(path string, share sla.Limit) {
 // added to or subtracted from another limit. For example, an end date and "same day" are not amounts. Nor is a limit
 // that depends on a cut-off time of day.
 func isAmount(l sla.Limit) bool {
-	isValidCount := l.Until == "" && !l.IsShare() && l.Check() == nil
+	isValidCount := !l.IsDated() && !l.IsShare() && l.Check() == nil
 	return isValidCount && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
@@ -618,6 +601,9 @@ func (c *compiler) checkTimers() {
 		if timer.Ending != (calendar.Ending{}) && !slices.ContainsFunc(timer.Within.Limits, c.endsWithDate) {
 			c.addError("C73", path+".within")
 		}
+		if timer.Ending.RollsForward && !slices.ContainsFunc(timer.Within.Limits, countsForward) {
+			c.addError("C73 before", path+".roll_forward")
+		}
 
 		c.checkSet(path+".starts", timer.Starts, c.checkStart)
 		c.checkSet(path+".restarts", timer.Restarts, c.checkRestart)
@@ -627,9 +613,10 @@ func (c *compiler) checkTimers() {
 
 			// A timer must not pause while the office works, because that would hide the office's own time. A timer
 			// that runs until a date cannot pause at all, because a pause would not move the date.
-			state := c.def.State(name)
-			doesNotWait := state != nil && !state.waits()
-			if timer.Within.hasUntil() || doesNotWait {
+			switch state := c.def.State(name); {
+			case timer.Within.hasUntil():
+				c.addError("C25 until", path+".paused_in")
+			case state != nil && !state.waits():
 				c.addError("C25", at, name)
 			}
 		})
@@ -658,10 +645,10 @@ func (c *compiler) checkTimers() {
 // endsWithDate reports whether limit l is due on a whole day, such as "5 working days" or "until" a date field. It
 // returns false if l is due at an exact time, such as "4 hours" or "until" an instant field.
 func (c *compiler) endsWithDate(l LimitDef) bool {
-	if field := c.def.field(l.Limit.Until); field != nil {
+	if field := c.def.field(l.Limit.Until); field != nil && countsForward(l) {
 		return field.Type == Date
 	}
-	return l.Limit.Unit != calendar.Minute && l.Limit.Unit != calendar.WorkingMinute
+	return !isInHours(l.Limit)
 }
 
 // checkStart validates one name in a timer's "starts" key. The name must be a declared state or event (error C03).

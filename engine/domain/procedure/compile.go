@@ -403,8 +403,11 @@ func (c *compiler) buildBudget(path string, def BudgetDef) Budget {
 	for i, item := range def.Limits {
 		guard := c.buildGuard(itemPath(path, i, len(def.Limits))+".when", item.When)
 		limit := GuardedLimit{When: guard, Limit: normaliseLimit(item.Limit)}
-		if field := c.m.Field(item.Limit.Until); field != nil {
-			limit.UntilTitle = field.Title
+		limit.Limit.NotCounting = def.NotCounting
+		limit.AnchorTitle = c.m.AnchorTitle(item.Limit)
+		if timer := c.def.timer(item.Limit.ExpiryOf()); timer != nil { // c.m may not have the timer yet
+			limit.AnchorTitle = timer.Title
+			c.m.countsBackFromExpiry = true
 		}
 		budget.Limits = append(budget.Limits, limit)
 	}

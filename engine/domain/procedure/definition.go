@@ -95,6 +95,8 @@ type BudgetDef struct {
 	Reason i18n.Text
 	// As holds the name of another state whose limits are copied into Limits, such as "review" for "within: as review".
 	As string
+	// NotCounting is the key "not_counting" beside "within", which applies to each of the limits.
+	NotCounting calendar.LeftOut
 }
 
 // Within returns a time budget with a single, unconditional limit of n units. For example, Within(5,
@@ -260,10 +262,10 @@ func (d *Definition) deadlines() []TimerDef {
 }
 
 // HasTotal reports whether the procedure has a total time of which a state can get a share, such as "rest of the
-// total". That needs exactly one timer that sets a deadline, and its limit must be a duration and not an end date.
+// total". That needs exactly one timer that sets a deadline, and its limit must be a duration that depends on no date.
 func (d *Definition) HasTotal() bool {
 	deadlines := d.deadlines()
-	return len(deadlines) == 1 && !deadlines[0].Within.hasUntil()
+	return len(deadlines) == 1 && !deadlines[0].Within.isDated()
 }
 
 func (d *Definition) timer(name string) *TimerDef {
@@ -277,7 +279,12 @@ func (d *Definition) field(name string) *Field {
 // isSet reports whether the file has a "within" key for this budget.
 func (a BudgetDef) isSet() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() || a.As != "" }
 
-// hasUntil reports whether any of the limits has the form "until FIELD", and so ends at the date or time in a field.
+// isDated reports whether any of the limits ends on a date or is counted from one.
+func (a BudgetDef) isDated() bool {
+	return slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit.IsDated() })
+}
+
+// hasUntil reports whether any of the limits ends on a date, as "until hearing" and "10 days before hearing" do.
 func (a BudgetDef) hasUntil() bool {
 	return slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit.Until != "" })
 }

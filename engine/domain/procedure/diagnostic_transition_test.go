@@ -224,7 +224,7 @@ C04 timers.whole.within [within] [a limit such as “5 working days”]`},
 			d.Timers[1].PausedIn = []string{"supplement"}
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "promised"})
 			d.field("promised").By = ByApplicant
-		}, `C25 timers.whole.paused_in [supplement]`},
+		}, `C25 timers.whole.paused_in`},
 		{"it runs where nothing is limited", func(d *Definition) { d.Timers[0].Stops = nil }, `C37 states.collect.within [legal] [collect]`},
 		{"it ends while the office works on without any", func(d *Definition) {
 			d.Timers = d.Timers[:1]

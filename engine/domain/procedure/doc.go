@@ -65,7 +65,9 @@
 //	trigger   = limit | "expiry" | {"expiry_of": TIMER} | "all_children" | "any_child" | "supplied"
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
 //	guarded   = limit with "when": CEL and, from its timer, "due_at": "midnight" and "roll_forward": true
-//	limit     = {"cut": "HH:MM", "n": INT, "of": INT, "unit": UNIT} | {"until": FIELD} | {"rest": true}
+//	limit     = {"cut": "HH:MM", "from": FIELD, "n": INT, "not_counting": [DAYS], "of": INT, "unit": UNIT}
+//	          | {"before": {"n": INT, "unit": UNIT}, "until": FIELD | "next D MONTH" | "expiry of TIMER"} | {"rest": true}
+//	DAYS      = "holidays" | "D MONTH" | "D MONTH to D MONTH"
 //	BOUND     = NUMBER | "YYYY-MM-DD" | "today"
 //	OFFICE    = ROLE | FIELD
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"

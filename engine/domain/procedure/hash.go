@@ -279,7 +279,11 @@ func limitForm(l sla.Limit) object {
 // the limit is. limitForm adds the rules for when exactly the limit expires (l.Ending).
 func lengthForm(l sla.Limit) object {
 	if l.Until != "" {
-		return object{"until": l.Until}
+		form := object{"until": l.Until}
+		if l.Lead.N != 0 {
+			form["before"] = object{"n": l.Lead.N, "unit": l.Lead.Unit.String()}
+		}
+		return form
 	}
 	if l.IsRest {
 		return object{"rest": true}
@@ -287,6 +291,8 @@ func lengthForm(l sla.Limit) object {
 
 	form := object{"n": l.N, "unit": l.Unit.String()}
 	form.set("of", l.Of)
+	form.set("from", l.Since)
+	form.set("not_counting", l.NotCounting.Items())
 	if l.CutOff != 0 {
 		minutes := max(l.CutOff, 0) // calendar.CutOffMidnight is negative
 		form["cut"] = fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)

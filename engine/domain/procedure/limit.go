@@ -3,6 +3,7 @@ package procedure
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -13,7 +14,7 @@ import (
 // compare equal and give the same hash. For example, N is always 1 in a "same day" limit.
 func normaliseLimit(l sla.Limit) sla.Limit {
 	if l.Until != "" {
-		return sla.Limit{Until: l.Until}
+		return sla.Limit{Until: l.Until, Lead: l.Lead}
 	}
 	if l.Unit == calendar.SameDay {
 		l.N = 1
@@ -33,9 +34,44 @@ type Budget struct {
 
 // GuardedLimit is a time limit with a condition. The limit applies if When is nil or evaluates to true.
 type GuardedLimit struct {
-	When       *Guard
-	Limit      sla.Limit
-	UntilTitle i18n.Text // the title of the field that Limit.Until names
+	When        *Guard
+	Limit       sla.Limit
+	AnchorTitle i18n.Text // the title of the field or timer whose date Limit depends on, if any
+}
+
+// Text describes the limit for display, without its condition. It shows a field or timer by its title.
+func (l GuardedLimit) Text() i18n.Text {
+	if l.AnchorTitle.IsZero() {
+		return l.Limit.Text()
+	}
+	return l.Limit.TextWith(i18n.T("“%s”", l.AnchorTitle))
+}
+
+// LimitText describes a limit that a case of m has, like [GuardedLimit.Text].
+func (m *Machine) LimitText(limit sla.Limit) i18n.Text {
+	return GuardedLimit{Limit: limit, AnchorTitle: m.AnchorTitle(limit)}.Text()
+}
+
+// AnchorTitle returns the title of the field or timer whose date limit depends on, or the zero Text if there is none.
+func (m *Machine) AnchorTitle(limit sla.Limit) i18n.Text {
+	if field := m.Field(limit.Field()); field != nil {
+		return field.Title
+	}
+	if timer := m.Timer(limit.ExpiryOf()); timer != nil {
+		return timer.Title
+	}
+	return i18n.Text{}
+}
+
+// CountsBackFromExpiry reports whether a timer or state of m has a limit such as "5 days before expiry of legal".
+func (m *Machine) CountsBackFromExpiry() bool { return m.countsBackFromExpiry }
+
+// EndOfDay returns 24:00 on the date in v, or the time itself if v is an instant. It is zero for any other value.
+func (v Value) EndOfDay(cal *calendar.Calendar) time.Time {
+	if date, isDate := calendar.ParseDate(v.Text); isDate && v.Type == Date {
+		return cal.Midnight(date + 1)
+	}
+	return v.Time
 }
 
 // Text describes the time budget for display, as in "15 working days if kind is shop; otherwise: 10 working days". If
@@ -52,12 +88,7 @@ func (a Budget) Text() i18n.Text {
 
 	text := a.Reason
 	for i, guarded := range limits {
-		item := guarded.Limit.Text()
-		// For a limit that ends at a date in a field, Limit.Text would show the field's name. Show its title instead.
-		if !guarded.UntilTitle.IsZero() {
-			item = i18n.T("until “%s”", guarded.UntilTitle)
-		}
-
+		item := guarded.Text()
 		switch {
 		case guarded.When != nil:
 			item = i18n.T("%s if %s", item, guarded.When.Text())
@@ -75,9 +106,9 @@ func (a Budget) Text() i18n.Text {
 }
 
 // reads reports whether the time budget depends on the named field. That is so if a limit's condition mentions the
-// field, or if a limit ends at the date that the field holds.
+// field, or if a limit depends on the date that the field holds.
 func (a Budget) reads(field string) bool {
-	readsField := func(l GuardedLimit) bool { return l.When.Reads(field) || l.Limit.Until == field }
+	readsField := func(l GuardedLimit) bool { return l.When.Reads(field) || l.Limit.Field() == field }
 	return slices.ContainsFunc(a.Limits, readsField)
 }
 
@@ -139,6 +170,9 @@ func (t *Trigger) Text() i18n.Text {
 		return i18n.T("when all requested documents have been supplied")
 	}
 
+	if t.Limit.IsDated() && t.Limit != (sla.Limit{Until: t.Limit.Field()}) {
+		return i18n.T("on expiry of %s", t.Limit.Text())
+	}
 	if t.Limit.Until != "" {
 		return i18n.T("when %s has passed", t.Limit.Until)
 	}

@@ -65,8 +65,10 @@ type Machine struct {
 
 	internal bool // see [Machine.IsInternal]
 	states   map[string]*State
-	fsms     *fsmPool
-	advisory *Machine // the generated procedure for advisory opinions, or nil if cases cannot ask for them
+
+	countsBackFromExpiry bool
+	fsms                 *fsmPool
+	advisory             *Machine // the generated procedure for advisory opinions, or nil if cases cannot ask for them
 
 	// These maps are keyed by role. They say whether the role stands for another office ([Definition.IsOffice]), and
 	// whether a district may leave it without a unit ([Definition.MayBeUnbound]).
@@ -390,8 +392,8 @@ func (m *Transition) reads(field string) bool {
 // lastsUntil reports whether the named field holds a date that the transition waits for. That is either the date on
 // which the transition happens automatically, or the date on which its suspension of the case ends.
 func (m *Transition) lastsUntil(field string) bool {
-	triggerReads := m.After != nil && m.After.Limit.Until == field
-	suspensionReads := m.Suspends != nil && m.Suspends.Limit.Until == field
+	triggerReads := m.After != nil && m.After.Limit.Field() == field
+	suspensionReads := m.Suspends != nil && m.Suspends.Limit.Field() == field
 	return triggerReads || suspensionReads
 }
 

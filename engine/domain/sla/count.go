@@ -18,15 +18,17 @@ type Counter struct {
 	// WarnsAtClose makes a warning that is whole days before a due date come at closing time instead of in the morning,
 	// as older editions of the rules did.
 	WarnsAtClose bool
+	// PostponesPassedDate makes a limit whose date has passed when it starts due at that start, as older editions of the
+	// rules did.
+	PostponesPassedDate bool
 }
 
 // Fields looks up the dates that are stored in a case's fields. A [Counter] needs them for a time limit that lasts
 // until such a date, as in "until hearing_date".
 type Fields interface {
-	// FieldDue converts the date in the named field to a deadline: the last moment that is still on time. It returns
-	// the zero time if the field is not set. The [calendar.Ending] says whether the day ends at midnight or at closing
-	// time, and whether a date on a day off must move to the next working day.
-	FieldDue(field string, ending calendar.Ending) (time.Time, error)
+	// FieldDue returns the last moment that is on time for a limit that ends on or before the date in a field, or before
+	// another timer's due date. It returns the zero time if that date is not known.
+	FieldDue(limit Limit) (time.Time, error)
 }
 
 // Terms holds what a [Counter] needs, in addition to a [Timer], to compute the timer's original due date.
@@ -135,14 +137,14 @@ func (c Counter) WithDates(t *Timer, change Change, at time.Time) (Change, error
 // Dates does not modify t.
 //
 // If t's limit is a fixed date ([Limit.Until]), there is nothing to count. The timer's pauses and the Terms are then
-// ignored: the result's First is t.FirstDue.
+// ignored: the result's First is t.FirstDue. That does not apply to a day of the year, which depends on the start.
 func (c Counter) Dates(t *Timer, terms Terms) (Dates, error) {
 	due, err := c.Due(t)
 	if err != nil {
 		return Dates{}, err
 	}
 	dates := Dates{First: t.FirstDue, Due: due}
-	if t.Limit.Until != "" {
+	if t.Limit.IgnoresStart() {
 		return dates, nil
 	}
 
@@ -162,15 +164,17 @@ func (c Counter) Due(t *Timer) (time.Time, error) {
 }
 
 // LimitDue returns the last moment at which the given time limit is still met. It counts from the start time and skips
-// the pauses. If limit.Until is set, it names a field of the case that supplies the due date instead.
+// the pauses. If limit.Until is set, it says where to find the due date instead.
 //
 // The result is the zero time if the limit is zero or if the due date is not known yet. The date is unknown if a pause
 // has not ended, if the named field has no value, or if the date is beyond the end of the calendar.
 func (c Counter) LimitDue(limit Limit, start time.Time, pauses []calendar.Pause) (time.Time, error) {
+	if day := limit.NextDay(); day != 0 { // as in other limits, the start day does not count
+		return c.DateDue(day.OnOrAfter(c.Calendar.DateOf(start)+1), limit.Ending)
+	}
 	if limit.Until != "" {
-		due, err := c.Fields.FieldDue(limit.Until, limit.Ending)
-		// A limit cannot be due before it starts. If the field holds an earlier date, use the start time.
-		if !due.IsZero() && due.Before(start) {
+		due, err := c.Fields.FieldDue(limit)
+		if c.PostponesPassedDate && !due.IsZero() && due.Before(start) {
 			due = start
 		}
 		return due, err
@@ -194,6 +198,15 @@ func (c Counter) DateDue(date calendar.Date, ending calendar.Ending) (time.Time,
 	return ignoreRange(c.Calendar.EndOf(date, ending))
 }
 
+// DueBefore returns the due date of a limit that has a Lead, counted back from anchor. The result is zero if anchor is,
+// or if the calendar does not cover the working time to be counted.
+func (c Counter) DueBefore(limit Limit, anchor time.Time) (time.Time, error) {
+	if anchor.IsZero() {
+		return time.Time{}, nil
+	}
+	return ignoreRange(c.Calendar.DueBefore(limit.LeadLimit(), anchor))
+}
+
 // untilDue returns the due date of a timer whose limit ends on a fixed date (Limit.Until), after a change such as
 // pausing or resuming at the given time.
 //
@@ -208,7 +221,12 @@ func (c Counter) untilDue(t *Timer, at time.Time) (time.Time, error) {
 	case t.Paused():
 		return time.Time{}, nil
 	}
-	return c.LimitDue(t.Limit, at, nil)
+
+	due, err := c.LimitDue(t.Limit, t.Started, nil)
+	if !due.IsZero() && due.Before(at) {
+		due = at
+	}
+	return due, err
 }
 
 // splitLimit converts l to the two arguments of [calendar.Calendar.AtCount]: a valid limit, and a count of its units,

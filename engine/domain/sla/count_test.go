@@ -30,7 +30,7 @@ func TestStartSetsTheDueDate(t *testing.T) {
 		{"same day, before the cut-off", "Fri 6 14:59 start same day cut-off 15:00", "Fri 6 17:00"},
 		{"same day, at the cut-off", "Fri 6 15:00 start same day cut-off 15:00", "Mon 9 17:00"},
 		{"a date in a field", "Mon 2 10:00 start until hearing", "Wed 4 17:00"},
-		{"a date that has passed is due at once", "Fri 6 10:00 start until hearing", "Fri 6 10:00"},
+		{"a date that has passed keeps its day", "Fri 6 10:00 start until hearing", "Wed 4 17:00"},
 		{"a field without a date", "Mon 2 10:00 start until unset", ""},
 		{"no limit", "Mon 2 10:00 start", ""},
 		{"beyond the end of the calendar", "Mon 2 10:00 start 1 year", ""},

@@ -1,7 +1,9 @@
 package sla
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -15,14 +17,74 @@ import (
 // share to working minutes before starting a timer.
 type Limit struct {
 	calendar.Limit
-	// Until is the name of the case's field that holds the date on which the limit ends; see [Fields].
+	// Until says on which date the limit ends. It is the name of the case's field that holds the date, a day of the year
+	// as in "next 31 March", or another timer's due date as in "expiry of legal"; see [Fields].
 	Until string
+	// Lead, if set, makes the limit end that long before the date in Until, as in "10 days before hearing".
+	Lead Lead
+	// Since is the name of the case's field that holds the date from which the amount of time is counted, as in "12
+	// weeks from announced". A timer's limit also has that date, in From, so that later values of the field cannot
+	// change a limit that has ended.
+	Since string
 	// Of is set if the limit is a share. For "8 of 40 working hours", N is the 8 hours and Of is the 40 hours, both in
 	// minutes. If a case allows fewer working minutes than Of, the share shrinks in proportion. If Of is 0, the limit
 	// never shrinks.
 	Of int64
 	// IsRest means that the step has no time of its own, and gets the working time that remains of the case's total.
 	IsRest bool
+}
+
+// Lead is the amount of time by which a [Limit] ends before a date.
+type Lead struct {
+	N    int64
+	Unit calendar.Unit
+}
+
+// These prefixes mark the values of Limit.Until that are not the name of a field. A name has no spaces.
+const (
+	UntilNext     = "next "
+	UntilExpiryOf = "expiry of "
+)
+
+// IsDated reports whether l ends on a date or is counted from one, so that it has no fixed length from its timer's
+// start.
+func (l Limit) IsDated() bool { return l.Until != "" || l.Since != "" }
+
+// IsLength reports whether l is an amount of time that is counted from its timer's start.
+func (l Limit) IsLength() bool { return l.Unit != 0 && l.Since == "" }
+
+// Field returns the name of the field whose date l depends on, or "" if there is none.
+func (l Limit) Field() string {
+	if l.NextDay() != 0 || l.ExpiryOf() != "" {
+		return ""
+	}
+	return cmp.Or(l.Until, l.Since)
+}
+
+// ExpiryOf returns the name of the timer from whose due date l is counted back, or "" if there is none.
+func (l Limit) ExpiryOf() string {
+	if timer, ok := strings.CutPrefix(l.Until, UntilExpiryOf); ok {
+		return timer
+	}
+	return ""
+}
+
+// NextDay returns the day of the year in a limit such as "until next 31 March", or 0 for any other limit.
+func (l Limit) NextDay() calendar.MonthDay {
+	text, ok := strings.CutPrefix(l.Until, UntilNext)
+	if !ok {
+		return 0
+	}
+	day, _ := calendar.ParseDayOfYear(text)
+	return day
+}
+
+// IgnoresStart reports whether l ends on a date that does not depend on when its timer starts.
+func (l Limit) IgnoresStart() bool { return l.Until != "" && l.NextDay() == 0 }
+
+// LeadLimit returns l.Lead with the ending of l, for [calendar.Calendar.DueBefore].
+func (l Limit) LeadLimit() calendar.Limit {
+	return calendar.Limit{N: l.Lead.N, Unit: l.Lead.Unit, Ending: l.Ending}
 }
 
 // officeDay is the length of a working day in minutes, as assumed by the official tables of step times.
@@ -34,10 +96,14 @@ func (l Limit) IsShare() bool { return l.Of != 0 || l.IsRest }
 
 // OfficeMinutes converts l to working minutes without a calendar, in the way that official tables of step times do:
 // every day counts as 8 hours, and a month as 30 days. For example, 2 working days and 2 calendar days are both 960
-// minutes. The result is 0 if Until or IsRest is set.
+// minutes. The result is 0 if l is dated, or if IsRest is set.
 //
 // Published procedures depend on this conversion, so it must never change.
 func (l Limit) OfficeMinutes() int64 {
+	if l.IsDated() {
+		return 0
+	}
+
 	count := min(l.N, 1<<30) // capped, so that the products fit in 64 bits
 	switch l.Unit {
 	case calendar.WorkingMinute:
@@ -67,8 +133,12 @@ func (l Limit) PublishedMinutes(total Limit) int64 {
 // String formats the limit in the syntax of procedure files, such as "5 working days" or "8 of 40 working hours".
 func (l Limit) String() string {
 	switch {
+	case l.Lead.N != 0:
+		return l.LeadLimit().String() + " before " + l.Until
 	case l.Until != "":
 		return "until " + l.Until
+	case l.Since != "":
+		return l.Limit.String() + " from " + l.Since
 	case l.IsRest:
 		return l.Text().EN
 	case l.Of != 0 && l.N%60 == 0 && l.Of%60 == 0:
@@ -85,14 +155,29 @@ func (l Limit) String() string {
 func (l Limit) Text() i18n.Text {
 	endsInHalfDay := l.Unit == calendar.WorkingMinute && l.N > officeDay && l.N%officeDay == officeDay/2
 	switch {
-	case l.Until != "":
-		return i18n.T("until %s", l.Until)
+	case l.IsDated():
+		return l.TextWith(i18n.Verbatim(cmp.Or(l.Field(), l.ExpiryOf())))
 	case l.IsRest:
 		return i18n.T("rest of the total")
 	case l.Of == 0 && endsInHalfDay:
 		return i18n.T("%d.5 working days (%d hours)", l.N/officeDay, l.N/60)
 	}
 	return l.Limit.Text()
+}
+
+// TextWith is like [Limit.Text] for a dated limit, but shows anchor in place of the name of the limit's field or timer.
+func (l Limit) TextWith(anchor i18n.Text) i18n.Text {
+	switch {
+	case l.NextDay() != 0:
+		return i18n.T("until the next %s", l.NextDay().Text())
+	case l.ExpiryOf() != "":
+		return i18n.T("time_limit::%s before %s expires", l.LeadLimit().Text(), anchor)
+	case l.Lead.N != 0:
+		return i18n.T("time_limit::%s before %s", l.LeadLimit().Text(), anchor)
+	case l.Since != "":
+		return i18n.T("time_limit::%s from %s", l.Limit.Text(), anchor)
+	}
+	return i18n.T("until %s", anchor)
 }
 
 // unitLengths gives each unit an approximate length, so that limits with different units can be compared. A working day

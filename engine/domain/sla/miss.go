@@ -13,6 +13,8 @@ type Miss struct {
 	// The limit was counted from Started to Stopped, except during Pauses. Stopped is after Due.
 	Started, Due, Stopped time.Time
 	Pauses                []calendar.Pause
+	// From is the stated date from which the limit was counted in place of Started, or zero.
+	From time.Time
 }
 
 // Missed returns the limits of t that had run out by the given time (usually now), oldest first. It checks the current
@@ -26,7 +28,8 @@ func (t *Timer) Missed(until time.Time) (missed []Miss) {
 		stopped := calendar.Earliest(limit.Stopped, until)
 		// Due is zero, and so cannot be missed, if the timer is paused with time left or has no limit.
 		if !limit.Due.IsZero() && stopped.After(limit.Due) {
-			missed = append(missed, Miss{t.Name, limit.Run, limit.Started, limit.Due, stopped, limit.Pauses})
+			from := limit.Limit.Start(time.Time{})
+			missed = append(missed, Miss{t.Name, limit.Run, limit.Started, limit.Due, stopped, limit.Pauses, from})
 		}
 	}
 

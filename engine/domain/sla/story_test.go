@@ -29,8 +29,8 @@ type fieldDates map[string]time.Time
 
 var errNoSuchField = errors.New("no such field")
 
-func (f fieldDates) FieldDue(field string, _ calendar.Ending) (time.Time, error) {
-	due, ok := f[field]
+func (f fieldDates) FieldDue(limit sla.Limit) (time.Time, error) {
+	due, ok := f[limit.Until]
 	if !ok {
 		return time.Time{}, errNoSuchField
 	}

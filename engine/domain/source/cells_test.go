@@ -2,6 +2,8 @@ package source_test
 
 import (
 	"bytes"
+	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -92,5 +94,21 @@ func TestReadCellsReturnsNilAndWriteCellsChangesNothingIfYAMLHasDuplicateKey(t *
 	}
 	if !bytes.Equal(source.WriteCells(text, map[string]string{"fee": "1"}), text) {
 		t.Error("a file with a repeated key was rewritten")
+	}
+}
+
+func TestWriteCellsKeepsDatedLimitsAndLeftOutDays(t *testing.T) {
+	text, err := os.ReadFile("../decider/testdata/procedure/objection.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	values := cellValues(text, i18n.VI)
+	values["timers.public.within"] = "28 ngày"
+
+	written := source.WriteCells(text, values)
+	_, got, _ := source.Procedure("objection.yaml", written, nil)
+	_, want, _ := source.Procedure("objection.yaml", bytes.Replace(text, []byte("21 days"), []byte("28 days"), 1), nil)
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("more than the edited limit has changed:\n%s", written)
 	}
 }

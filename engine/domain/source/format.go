@@ -273,6 +273,7 @@ func formatTimer(k procedure.TimerDef) (f form) {
 	f.set("title", phrase(k.Title))
 	f.set("basis", listOf(k.Basis, inQuotes))
 	f.set("within", formatBudget(k.Within))
+	f.set("not_counting", listOf(k.Within.NotCounting.Items(), scalar))
 	if k.Ending.AtMidnight {
 		f.set("due_at", "midnight")
 	}
@@ -302,6 +303,7 @@ func formatState(state procedure.StateDef) (f form) {
 	f.set("agency", phrase(state.Agency))
 	f.set("task", scalar(state.Task))
 	f.set("within", formatBudget(state.Within))
+	f.set("not_counting", listOf(state.Within.NotCounting.Items(), scalar))
 	f.set("warn_at", listOf(state.WarnAt, formatWarning))
 	f.set("forward_to", set(state.ForwardTo))
 
@@ -459,7 +461,7 @@ func formatReason(t i18n.Text) string { return scalar(t.VI + " | " + t.EN) }
 // formatLimit formats a time limit as a YAML value. A duration in minutes is written in hours where possible, so 120
 // minutes becomes "2 hours".
 func formatLimit(l sla.Limit) string {
-	if l.Until != "" || l.CutOff != 0 || l.IsShare() {
+	if l.IsDated() || l.CutOff != 0 || l.IsShare() {
 		return scalar(l.String())
 	}
 	return l.Limit.Text().EN

@@ -93,6 +93,7 @@ func FuzzProcedure(f *testing.F) {
 		f.Add(readFile(f, p))
 	}
 	f.Add(readFile(f, "../../../procedures/testdata/base.yaml"))
+	f.Add(readFile(f, "../decider/testdata/procedure/objection.yaml"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, d, diags := Procedure("x.yaml", b, lookup)
 		if d == nil || (m == nil) != (diags.ErrorCount() > 0) {

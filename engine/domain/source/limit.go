@@ -104,14 +104,13 @@ func (r *reader) listedLimit(n *node, path string) (sla.Limit, bool) {
 	return r.limit(n, path, wantLimit)
 }
 
-// limit parses a time limit such as "5 working days", or "until FIELD" for a date that is stored in the case. If the
+// limit parses a time limit such as "5 working days", or one that depends on a date; see parseDatedLimit. If the
 // value is invalid, limit records an error and returns false. The want parameter describes the valid values for that
 // error message.
 func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 	if n.kind == textNode {
-		field, isUntil := strings.CutPrefix(n.text, "until ")
-		if isUntil && field != "" && len(field) <= maxName {
-			return sla.Limit{Until: field}, true
+		if limit, ok := parseDatedLimit(n.text); ok {
+			return limit, true
 		}
 		if limit, ok := parseLimit(n.text); ok {
 			return sla.Limit{Limit: limit}, true
@@ -120,6 +119,45 @@ func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 
 	r.expectedLimit(n, path, want)
 	return sla.Limit{}, false
+}
+
+//i18n:keep vocabulary
+var anchoredLimit = regexp.MustCompile(`^(.+?) (from|từ|before|trước) ((?:expiry of )?\S+)$`)
+
+// parseDatedLimit parses a limit that depends on a date: "until FIELD", "until next 31 March", "12 weeks from FIELD", "10
+// days before FIELD" or "5 days before expiry of TIMER". It returns false for any other text.
+//
+//i18n:keep vocabulary
+func parseDatedLimit(s string) (sla.Limit, bool) {
+	if date, isUntil := strings.CutPrefix(s, "until "); isUntil {
+		limit := sla.Limit{Until: date}
+		isField := date != "" && len(date) <= maxName && !strings.HasPrefix(date, sla.UntilNext) && limit.ExpiryOf() == ""
+		return limit, isField || limit.NextDay() != 0
+	}
+
+	match := anchoredLimit.FindStringSubmatch(s)
+	if match == nil || len(strings.TrimPrefix(match[3], sla.UntilExpiryOf)) > maxName {
+		return sla.Limit{}, false
+	}
+	amount, isAmount := parseLimit(match[1])
+	if match[2] == "from" || match[2] == "từ" {
+		return sla.Limit{Limit: amount, Since: match[3]}, isAmount && !strings.HasPrefix(match[3], sla.UntilExpiryOf)
+	}
+	return sla.Limit{Until: match[3], Lead: sla.Lead{N: amount.N, Unit: amount.Unit}}, isAmount && amount.CutOff == 0
+}
+
+var wantLeftOut = i18n.T("“holidays”, or days that every year has, such as “25 December” or “24 December to 1 January”").String()
+
+// leftOut parses the key "not_counting", which is one item of a [calendar.LeftOut] or a list of them.
+func (r *reader) leftOut(n *node, path string) (days calendar.LeftOut) {
+	r.oneOrList(n, path, func(item *node, at string) {
+		var ok bool
+		days, ok = days.With(item.text)
+		if !ok {
+			r.expected(item, at, wantLeftOut)
+		}
+	})
+	return days
 }
 
 // parseLimit is like [calendar.ParseLimit], but returns false instead of an error.
@@ -150,17 +188,18 @@ func parseShare(s string) (sla.Limit, bool) {
 // resolveShared resolves "within: as NAME" in the states of a procedure. Each such state gets the time limits of the
 // timer or state with that name. If the name is unknown, the state gets no limits, and the compiler reports that later.
 func resolveShared(d *procedure.Definition) {
-	limitsOf := map[string][]procedure.LimitDef{}
+	budgetOf := map[string]procedure.BudgetDef{}
 	for _, timer := range d.Timers {
-		limitsOf[timer.Name] = timer.Within.Limits
+		budgetOf[timer.Name] = timer.Within
 	}
 	for _, state := range d.States {
-		limitsOf[state.Name] = state.Within.Limits
+		budgetOf[state.Name] = state.Within
 	}
 
 	for i := range d.States {
 		if within := &d.States[i].Within; within.As != "" {
-			within.Limits = limitsOf[within.As]
+			within.Limits = budgetOf[within.As].Limits
+			within.NotCounting = cmp.Or(within.NotCounting, budgetOf[within.As].NotCounting)
 		}
 	}
 }
@@ -265,6 +304,8 @@ func limitHint(n *node) i18n.Text {
 		return i18n.T("the unit is missing; write it like “%s working days”", n.text)
 	case strings.Contains(s, "\u00a0"):
 		return hintNoBreak
+	case strings.HasPrefix(s, "until next "):
+		return i18n.T("give a day that every year has, as in “until next 31 March”")
 	case grouped.MatchString(s):
 		return i18n.T("a number with three digits after the point is ambiguous, because the point could separate thousands; leave the point out, or give the limit in hours")
 	case fraction.MatchString(s):

@@ -227,7 +227,11 @@ func date(d *calendar.Date) decoder { return textValue(d, wantDate) }
 func guard(s *string) decoder { return with(s, (*reader).guard) }
 
 func budget(a *procedure.BudgetDef, want string) decoder {
-	return decodeFunc(func(r *reader, n *node, path string) { *a = r.budget(n, path, want) })
+	return decodeFunc(func(r *reader, n *node, path string) {
+		notCounting := a.NotCounting // that key may come first
+		*a = r.budget(n, path, want)
+		a.NotCounting = notCounting
+	})
 }
 
 // language decodes the key "language", which gives the version of the file format, not a human language. It accepts

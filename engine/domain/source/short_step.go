@@ -130,7 +130,7 @@ func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) pr
 
 	// The test above handles only Vietnamese, so turn English hours and minutes into working time here. A limit such as
 	// "1.5 days" also parses as minutes, but must stay in calendar time.
-	isInMinutes := len(time.Limits) == 1 && time.Limits[0].Limit.Unit == calendar.Minute
+	isInMinutes := len(time.Limits) == 1 && time.Limits[0].Limit.Unit == calendar.Minute && !time.Limits[0].Limit.IsDated()
 	if isInMinutes && !daysOrWeeks.MatchString(n.text) {
 		time.Limits[0].Limit.Unit = calendar.WorkingMinute
 	}

@@ -203,8 +203,8 @@ func budgetForApplicants(budget procedure.Budget) i18n.Text {
 // guardedLimitForApplicants formats one time limit for applicants, such as "5 working days". It leaves out the guard
 // under which the limit applies.
 func guardedLimitForApplicants(guarded procedure.GuardedLimit) i18n.Text {
-	if !guarded.UntilTitle.IsZero() { // the limit is not a duration, but a date or time held in a field
-		return i18n.T("until “%s”", guarded.UntilTitle)
+	if guarded.Limit.IsDated() {
+		return guarded.Text()
 	}
 	return limitForApplicants(guarded.Limit)
 }

@@ -85,6 +85,9 @@ func (c *Case) causes(e *journal.Entry, change *sla.Change, t *sla.Timer) []stri
 		// Explain an extension or its correction even if the due date is unchanged, as for a paused timer that has no
 		// due date.
 		why = c.moveCause(e, change)
+		if t.Limit.ExpiryOf() != "" {
+			why = c.tr("follows “%s”", c.Machine.AnchorTitle(t.Limit))
+		}
 	}
 
 	if why == "" {
@@ -164,7 +167,9 @@ func (c *Case) startCause(e *journal.Entry, change *sla.Change) string {
 	if e.Kind == journal.Supplied {
 		start = e.Effective
 	}
-	if start.IsZero() { // the timer counts from the entry itself, which needs no explanation
+	// No explanation is needed if the timer counts from the entry itself, or from the date in a field.
+	followsMidnight := !start.Equal(e.EffectiveAt()) && start.Equal(e.StartOf(change.Limit.Limit, c.Calendar()))
+	if start.IsZero() || followsMidnight || change.Limit.Since != "" {
 		return ""
 	}
 

@@ -181,7 +181,7 @@ func (c *Case) movedDues(e *journal.Entry) []string {
 		if !change.Due.Equal(change.OldDue) {
 			dues = append(dues, c.DueChangeText(title, change.OldDue, change.Due))
 		} else if change.Limit != old.Limit {
-			dues = append(dues, i18n.T("%s: %s → %s", title, old.Limit.Text(), change.Limit.Text()).In(c.Lang))
+			dues = append(dues, i18n.T("%s: %s → %s", title, c.Machine.LimitText(old.Limit), c.Machine.LimitText(change.Limit)).In(c.Lang))
 		}
 	}
 	return dues

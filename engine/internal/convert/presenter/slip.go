@@ -201,8 +201,9 @@ func (c *Case) contact() (address, phone, resultBy string) {
 }
 
 // limitOf returns the text of the time limit behind a due date, such as "5 working days", or "" if there is no date.
-func (d *District) limitOf(due casefile.ResultDue) string {
-	return textIf(!due.Told.IsZero(), limitForApplicants(due.Limit).In(d.Lang))
+func (c *Case) limitOf(due casefile.ResultDue) string {
+	limit := procedure.GuardedLimit{Limit: due.Limit, AnchorTitle: c.Machine.AnchorTitle(due.Limit)}
+	return textIf(!due.Told.IsZero(), guardedLimitForApplicants(limit).In(c.Lang))
 }
 
 // limitForApplicants formats a time limit for applicants. If the limit has a cut-off (a time of day, in minutes after
