@@ -42,6 +42,9 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 	if warning := check.Warning(); !warning.IsZero() {
 		x.note("%v", warning)
 	}
+	for _, warning := range check.Misdirected {
+		x.note("%v", warning)
+	}
 	x.checkOverrides(std, check.Overrides)
 	x.checkNotSuperseded(std, &check)
 	return nil

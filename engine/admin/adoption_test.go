@@ -167,6 +167,20 @@ func TestDistrictFileCannotAdoptVersionWithoutItsChildProcedure(t *testing.T) {
 	}
 }
 
+func TestAdoptionWarnsOfChildCaseThatWouldGoToAnotherUnit(t *testing.T) {
+	p := virtualProvince(t)
+	p.publish(decided("part", 1, "1/QĐ", "by: desk,", "by: parent,"))
+	p.publish(decided("whole", 1, "2/QĐ",
+		"duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part, at: boss}},",
+		"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:"))
+	p.Load(edited(commune("a"), "[letter]", "[letter, part]", "boss: desk", "boss: board",
+		"units:\n", "units:\n  board: {title: Ban | Board, officers: {cam: [boss]}}\n"))
+
+	doc, err := admin.For(p.InDistrict("a")).Adopt(t.Context(), admin.Adoption{Procedure: "whole", Version: 1})
+	Must(t, err)
+	wantText(t, render.Text(doc, i18n.EN), "meant for the unit “board”, but would go to “desk”")
+}
+
 func TestAdoptedProcedureVersionAppliesOnlyToNewCasesAndStaysAfterDistrictFileReload(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")

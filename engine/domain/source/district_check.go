@@ -82,6 +82,7 @@ func (d DistrictFile) Check(
 		}
 	}
 
+	check.checkRequests(procedures)
 	check.checkForeignUnits("roles", d.Roles, inForce)
 	for _, entry := range d.Procedures {
 		check.checkForeignUnits(pathOf(&entry)+".roles", entry.Roles, inForce)

@@ -42,6 +42,8 @@ type DraftCheck struct {
 	Arrivals  []Arrival
 	Problems  []Problem
 	Overrides []Override
+	// Misdirected holds warnings of child cases that would go to another unit than their parent names.
+	Misdirected []i18n.Text
 
 	service *Service
 	// ward is a hypothetical local district that has only what the province prescribes. It stands in for all the
@@ -110,7 +112,28 @@ func (c *DraftCheck) Run(ctx context.Context, svc *Service, now time.Time) (err 
 			return err
 		}
 	}
+	c.addMisdirected(ctx)
 	return c.checkParents(ctx, published)
+}
+
+// addMisdirected checks each of c.Arrivals with [source.MisdirectedRequests], and sets c.Misdirected.
+func (c *DraftCheck) addMisdirected(ctx context.Context) {
+	last := slices.MaxFunc(c.instants, time.Time.Compare)
+	for _, arrival := range c.Arrivals {
+		find := func(name string) *procedure.Machine {
+			version := c.After.VersionFor(arrival.District, name, last)
+			if version == 0 {
+				return nil
+			}
+			child, _ := c.version(ctx, name, version) // checkParents reports a child that cannot be read
+			return child.Machine
+		}
+		for _, warning := range source.MisdirectedRequests(arrival.District.Timeline.Latest(), arrival.Machine, find) {
+			if !slices.ContainsFunc(c.Misdirected, warning.Equal) {
+				c.Misdirected = append(c.Misdirected, warning)
+			}
+		}
+	}
 }
 
 // Runs reports whether a district would run the given procedure version, now or later, if the proposed change were
