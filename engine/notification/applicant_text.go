@@ -4,6 +4,8 @@ import (
 	"net/url"
 
 	"github.com/motcua/motcua/engine/domain/decider"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/outbound"
@@ -36,6 +38,11 @@ About your case %s (%s):
 		body.Line("%s", body.Tr("Your application was transferred to %s.", a.Summary().DistrictTitle))
 	}
 
+	notice, isReminder := a.nudge()
+	if !notice.IsZero() {
+		body.Line("%s.", body.Tr("Notice: %s", notice))
+	}
+
 	body.Line("%s", a.Message())
 	switch {
 	case a.owed.topic == view.TopicSupplement:
@@ -54,6 +61,8 @@ About your case %s (%s):
 	// collect it.
 	if a.owed.replaces == view.TopicResult {
 		subject += body.Tr(" (correction)")
+	} else if isReminder {
+		subject = body.Tr("Reminder: %s", subject)
 	}
 	return outbound.Notification{
 		ReplyTo:  a.progress.Desk.Email,
@@ -62,6 +71,20 @@ About your case %s (%s):
 		Subject:  oneLine(subject),
 		Text:     body.String(),
 	}
+}
+
+// nudge describes the warning or notice that the message passes on. notice is the title of a notice, and otherwise
+// zero. isReminder is true if the engine, and not an officer, gave the warning or notice.
+func (a *applicant) nudge() (notice i18n.Text, isReminder bool) {
+	if !a.owed.nudges {
+		return i18n.Text{}, false
+	}
+
+	e := a.FirstWaiting().History.LastNudge()
+	if e.Issues(procedure.Notice) {
+		notice = deref(e.Machine.Event(e.Event)).Title
+	}
+	return notice, e.Actor == journal.Engine
 }
 
 // summary returns the end of the subject line of the applicant's notification. For example, it returns "has a result
@@ -78,7 +101,7 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	case topic == view.TopicStatus:
 		return p.Tr("is being processed")
 
-	case topic == view.TopicSupplement && a.status.Due.IsZero(): // the applicant has no deadline
+	case topic == view.TopicSupplement && !a.status.Due.After(a.Now): // the applicant has no deadline, or has missed it
 		return a.need(p)
 	case topic == view.TopicSupplement:
 		return a.need(p) + p.Tr(" by ") + a.DueInWords(a.status.Due)

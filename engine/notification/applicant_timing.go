@@ -45,7 +45,7 @@ func postponeUntilFinalAndOpen(d *presenter.Case, cal *calendar.Calendar, now ti
 
 // isEarlierWait reports whether the message that is owed would announce a wait whose start the subscription has already
 // passed in silence, and delivery changes nothing for the applicant. Such a wait began before an upgrade, or before
-// notifications were configured. An officer's note or a timer's warning must not announce it days later.
+// notifications were configured. An officer's note must not announce it days later, but a reminder does.
 func (a *applicant) isEarlierWait(delivery subscription.Delivery) bool {
 	announcesWait := a.owed == difference{topic: view.TopicSupplement} && a.notified.Topic != view.TopicSupplement
 	if !announcesWait {

@@ -24,7 +24,7 @@
 //     round in a loop come first. A finding is listed again only if its indicator changes. A case that has missed its
 //     due date without causing a finding is listed once.
 //   - An officer is told immediately when a head sends a reminder, when a case is sent back, and when a time limit is
-//     about to expire.
+//     about to expire. The same goes for a reminder that the procedure sets for after the due date.
 //
 // # Notifications to applicants
 //
@@ -35,7 +35,8 @@
 // working hours too.
 //
 // Applicants thus hear whenever the case starts to wait for them, has a new due date or has a result, and hear again if
-// any of these stops being true. There are three special cases:
+// any of these stops being true. While the case waits for them, they also get its warnings and notices; of several that
+// are unsent, only the latest. There are three special cases:
 //
 //   - When the applicant's address is corrected, the current status is sent to the new address.
 //   - When a case is withdrawn or voided, or its result is collected, the applicant is notified only if an earlier

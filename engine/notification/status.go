@@ -33,6 +33,9 @@ type status struct {
 	// Ending is "" while the case is open. Afterwards it is the name of the final state, or "(voided)" or
 	// "(transferred)".
 	Ending string `json:",omitempty"`
+	// Nudge is the sequence number of the latest warning or notice in the current wait for the applicant, or 0. Like Seq,
+	// it may refer to the journal of Part. Earlier ones are not recorded, so an outage leaves one message to send.
+	Nudge int64 `json:",omitempty"`
 }
 
 // These are the values of status.Ending for a voided and for a transferred case. The parentheses ensure that they
@@ -96,7 +99,12 @@ func (s status) follows(notified status, d *presenter.Case, progress *presenter.
 	isCollected := notified.Ending == "" && s.isCollected(d)
 	isSameEntry := s.Seq == notified.Seq && s.Part == notified.Part
 	hasNoNewEnding := s.Ending == notified.Ending || isCollected
-	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate
+	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate && !s.nudges(notified)
+}
+
+// nudges reports whether s has a warning or a notice that the status notified lacked.
+func (s status) nudges(notified status) bool {
+	return s.Nudge > 0 && (s.Nudge != notified.Nudge || s.Part != notified.Part)
 }
 
 // cancelsAppointment reports whether a pause has taken away the date for the result that the applicant was last given,
@@ -170,6 +178,8 @@ type difference struct {
 	cancels time.Time
 	// revokes reports that the office has taken back its request for documents.
 	revokes bool
+	// nudges reports that the message passes on a warning or a notice; see status.Nudge.
+	nudges bool
 }
 
 // differenceTo decides which message would bring an applicant up to date, by comparing the last message with the case's
@@ -179,7 +189,7 @@ type difference struct {
 // If the applicant's contact details have changed, the case's personal data must be loaded, so that the old and new
 // addresses can be compared.
 func (i *informed) differenceTo(current status, presented *presenter.Case, progress *presenter.Progress) difference {
-	owed := difference{topic: current.Topic}
+	owed := difference{topic: current.Topic, nudges: current.nudges(i.Status)}
 	// The promised date may no longer be the one printed on the applicant's receipt. Announce it as a new date, because
 	// a plain status would not say that the printed date is wrong.
 	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {

@@ -11,6 +11,9 @@ type CaseDues struct {
 	Case
 	Dues []CaseDue `json:"dues"`  // the active timers and periods and, for a resolved or ended case, the stopped ones
 	AsOf AsOf      `json:"as_of"` // the time and the log positions that the response reflects
+	// NextReminder is when the next warning or timed reminder comes if nobody acts. It is omitted if there is none
+	// before the case leaves its step.
+	NextReminder *time.Time `json:"next_reminder,omitempty"`
 }
 
 // CaseDue describes one time limit of a case, and explains how its due date was counted.

@@ -163,6 +163,8 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 			return d.Event == transition.Event
 		})
 		switch {
+		case transition.Repeats():
+			c.notes = append(c.notes, g.tr("%s: %s", transition.Title, transition.After.Text()))
 		// Write a note instead of an arrow if the transition stays in the state. Do the same if it only ends the case
 		// and is shared by many states, such as a withdrawal, because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):

@@ -37,7 +37,7 @@ type LastTransition struct {
 // still be undone. It also does nothing once the case has ended, so the snapshot for reopening the case is kept.
 func (c *Case) recordLastTransition(e *journal.Entry) {
 	isPassingOfTime := e.Kind == journal.Warned || e.Kind == journal.Expired || e.Kind == journal.Flagged
-	if isPassingOfTime || c.Ended() {
+	if isPassingOfTime || e.IsTimedReminder() || c.Ended() {
 		return
 	}
 	if last := &c.Fold.LastTransition; last.IsRequest && keepsRequestRevocable(e) {

@@ -105,18 +105,22 @@ func (f *FoldState) pruneDeadlines(c *Case) {
 // does not repeat it. The index parameter is the warning's position in the procedure's list of warnings.
 //
 // There are two results, because the due date can change. The first is true if the warning was given for t's current
-// due date. The second is true if it was given for any due date since t last started. A date that the office promised
-// in an apology is not a due date, and does not count for the second result.
-func (f *FoldState) HasWarned(t *sla.Timer, index int) (forDue, inRun bool) {
+// due date. The second is when it was last given for any due date since t last started, or zero. A date that the office
+// promised in an apology is not a due date, and does not count for the second result.
+func (f *FoldState) HasWarned(t *sla.Timer, index int) (forDue bool, last time.Time) {
 	for i := range f.Deadlines {
 		passed := &f.Deadlines[i]
 		isWarningOfRun := passed.Kind == journal.Warned && passed.Timer == t.Name && passed.Run == t.Run
-		if isWarningOfRun && passed.WarningIndex == index {
-			inRun = inRun || passed.Class != journal.PromiseAhead
-			forDue = forDue || passed.Due.Equal(t.Due)
+		if !isWarningOfRun || passed.WarningIndex != index {
+			continue
+		}
+
+		forDue = forDue || passed.Due.Equal(t.Due)
+		if passed.Class != journal.PromiseAhead {
+			last = passed.At
 		}
 	}
-	return forDue, inRun
+	return forDue, last
 }
 
 // HasOwnExpiry reports whether the journal records the expiry of t's current time limit. The expiry of an earlier

@@ -351,7 +351,7 @@ func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool)
 	// Check only the first transition. If it is allowed, so is whatever the engine does after it.
 	for i := entriesBefore; i < len(d.out.Entries); i++ {
 		fired := &d.out.Entries[i]
-		if !fired.IsTransition() { // an expiry or a warning, for example, leaves the case in the restored step
+		if !fired.IsTransition() || fired.IsTimedReminder() { // these leave the case in the restored step
 			continue
 		}
 		// Skip the entries in which the engine consults another office, or moves the case back to await the answer. No

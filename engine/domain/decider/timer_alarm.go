@@ -20,6 +20,7 @@ const (
 	rankExpiry
 	rankResume
 	rankTransition
+	rankReminder // a transition that only reminds, which is needless if another leaves the state at the same instant
 	rankWarning
 )
 
@@ -121,6 +122,11 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	if err := d.offerTransitionAlarms(&first, state); err != nil {
 		return alarm{}, err
 	}
+	if withWarnings {
+		if err := d.offerReminders(&first, state); err != nil {
+			return alarm{}, err
+		}
+	}
 	return first, nil
 }
 
@@ -144,7 +150,7 @@ func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Wa
 		warnings = nil
 	}
 
-	given := func(index int) (forDue, inRun bool) { return d.c.Fold.HasWarned(t, index) }
+	given := func(index int) (forDue bool, last time.Time) { return d.c.Fold.HasWarned(t, index) }
 	next, err := d.counter().NextAlarm(t, warnings, given, d.c.Fold.NotBefore)
 	if err != nil {
 		return err
@@ -181,7 +187,7 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	d.offerAnswer(first, state)
 
 	for _, trans := range state.Transitions {
-		if !trans.Automatic() {
+		if !trans.Automatic() || d.onlyReminds(trans) {
 			continue
 		}
 

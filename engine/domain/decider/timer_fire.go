@@ -73,7 +73,7 @@ func (d *decider) fire(a *alarm) error {
 		return d.endWait(d.draftAlarm(a, journal.Supplied))
 	case rankResume:
 		return d.resume(d.draftAlarm(a, journal.Resumed))
-	case rankTransition:
+	case rankTransition, rankReminder:
 		return d.takeAutomatic(a)
 	}
 	return d.recordDeadline(a)
@@ -97,10 +97,7 @@ func (d *decider) recordDeadline(a *alarm) error {
 	case a.rank == rankWarning:
 		e.Kind = journal.Warned
 		e.Deadline.WarningIndex = a.warningIndex
-		e.Deadline.Class = journal.AdvanceWarning
-		if a.isReminder {
-			e.Deadline.Class = journal.Reminder
-		}
+		e.Deadline.Class = d.classOfWarning(a)
 	case a.timer.Name == sla.StepTimer && d.c.Wait != "":
 		// The step was a wait for somebody else or for a date, so the assignee is not late. This applies only to the
 		// step timer: a declared deadline that expires during a wait still makes the case overdue.
@@ -258,6 +255,9 @@ func (d *decider) skipTransition(a *alarm, reason journal.NotTakenReason) error 
 // what triggered it: the parent case, a child case, or a timer's expiry.
 func (d *env) describeTrigger(e *journal.Entry, a *alarm) {
 	e.Event = a.transition.Event
+	if a.rank == rankReminder {
+		e.Deadline.Class = journal.Reminder
+	}
 	if a.byParent {
 		e.Actor = journal.Parent
 	}

@@ -30,9 +30,9 @@ func (d *decider) offerPromiseAlarm(first *alarm) error {
 	promise.Expired = slices.ContainsFunc(fold.Deadlines, func(passed casefile.PassedDeadline) bool {
 		return passed.Class == journal.PromiseBroken && passed.Due.Equal(promised)
 	})
-	given := func(index int) (forDue, inRun bool) {
+	given := func(index int) (forDue bool, last time.Time) {
 		forDue, _ = fold.HasWarned(&promise, index)
-		return forDue, false
+		return forDue, time.Time{}
 	}
 
 	next, err := d.counter().NextAlarm(&promise, promiseWarnings(d.m.Timer(timer.Name)), given, fold.NotBefore)

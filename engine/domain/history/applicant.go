@@ -31,13 +31,29 @@ func (h *History) WaitBegan() int64 {
 }
 
 // Request returns the entry that last asked the applicant for documents or sent them a notice. It returns nil if the
-// case has changed state since.
+// case has changed state since. A timed reminder does not count, because it only repeats the request.
 func (h *History) Request() *Entry {
-	asks := func(e *Entry) bool { return e.AsksForDocuments() || e.Issues(procedure.Notice) }
+	asks := func(e *Entry) bool {
+		return e.AsksForDocuments() || (e.Issues(procedure.Notice) && !e.IsTimedReminder())
+	}
 	if e := h.last(func(e *Entry) bool { return asks(e) || e.Kind.ChangesState() }); e != nil && asks(e) {
 		return e
 	}
 	return nil
+}
+
+// LastNudge returns the latest warning or notice that the applicant has been given since [History.WaitBegan]. It
+// returns nil if there is none, or if the case is not waiting for the applicant.
+func (h *History) LastNudge() *Entry {
+	began := h.WaitBegan()
+	if began == 0 {
+		return nil
+	}
+	return h.last(func(e *Entry) bool {
+		isWarning := e.Kind == journal.Warned && e.Deadline.Class == journal.ApplicantReminder && !e.Refuted
+		isNotice := e.Issues(procedure.Notice) && e.Rules.SendsReminders()
+		return e.Seq > began && (isWarning || isNotice)
+	})
 }
 
 // FirstRequest returns the sequence number of the first request for documents that the applicant has seen, even if it
@@ -74,13 +90,13 @@ func (h *History) Apology() *Entry {
 
 // LastChange returns the latest entry that may have changed what the applicant sees or is asked to do, or else the
 // opening. It is used to detect that an applicant is acting on an outdated page. Internal entries, such as notes,
-// assignments and timer warnings, are skipped.
+// assignments, timer warnings and timed reminders, are skipped.
 func (h *History) LastChange() *journal.Entry {
 	return h.lastRecord(func(e *journal.Entry) bool {
 		switch e.Kind {
 		case journal.Opened, journal.Moved, journal.Stayed, journal.Supplied, journal.HandedBack,
 			journal.TakenBack, journal.Corrected, journal.Reopened, journal.Migrated:
-			return true
+			return !e.IsTimedReminder()
 		}
 		return false
 	})

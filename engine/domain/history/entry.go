@@ -140,9 +140,9 @@ func (h *History) classify(entry *Entry) {
 		entry.Route = Relieved
 	case journal.Stayed:
 		// A transition within a state is progress even without new data, unless it changes a timer. Granting more time
-		// is not in itself progress.
+		// is not in itself progress, and nor is a reminder.
 		hasFacts = hasFacts || byApplicant || len(entry.Data) > 0
-		entry.IsProgress = len(entry.TimerChanges) == 0
+		entry.IsProgress = len(entry.TimerChanges) == 0 && !entry.IsTimedReminder()
 	case journal.Moved:
 		// A case that bounces between units must not seem to advance. So if any branch of this transition sends the
 		// case back, neither new values nor a new state count as progress. New values may merely say what is wrong, and

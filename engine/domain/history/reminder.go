@@ -2,8 +2,10 @@ package history
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
 )
 
@@ -33,4 +35,27 @@ func (h *History) PastReminders() (past []Reminder) {
 		past = append(past, reminder)
 	}
 	return past
+}
+
+// NextReminder returns when the case will next get a warning or a timed reminder, if nobody acts. It returns zero if
+// there is none before the case leaves its current state.
+func (h *History) NextReminder() time.Time {
+	c := h.Case
+	for at := h.Wake(); !at.IsZero(); {
+		var decision decider.Decision
+		if err := decider.DecideIn(h.Machine, h.ConfigLog, h.ConfigLog.Organisation(), c, nil, at, &decision); err != nil {
+			break // FireTimers reports the error when its time comes
+		}
+
+		for i := range decision.Entries {
+			switch e := &decision.Entries[i]; {
+			case e.Kind == journal.Warned, e.Kind == journal.Stayed && e.IsTimedReminder():
+				return at
+			case e.Kind.ChangesState():
+				return time.Time{}
+			}
+		}
+		c, at = decision.After(), decision.Wake
+	}
+	return time.Time{}
 }

@@ -16,7 +16,8 @@ type DeadlineEvent struct {
 	Run   int
 	// Due is the deadline that passed. In a Warned entry, it is the due date that the warning is about.
 	Due time.Time
-	// WarningIndex is the index of the warning in the list that the procedure declares.
+	// WarningIndex is the index of the warning in the list that the procedure declares. For the default reminder of an
+	// applicant, it is the length of that list.
 	WarningIndex int
 	// Class says what an Expired or Warned entry means, for example that the office is late or only that a wait is
 	// over. Reason is set in a NotTaken entry, and says why an automatic transition could not be made.
@@ -33,17 +34,26 @@ const (
 	// Overdue means that the office has missed a due date. The entry names the assignee at that time.
 	Overdue DeadlineClass = "overdue"
 	// WaitOver means that the time limit of a wait has passed, or that of a timer which only measures a period. Nobody
-	// is late.
+	// is late. In a Warned entry, it means that the case is still waiting.
 	WaitOver DeadlineClass = "wait_over"
 	// AdvanceWarning is a warning before the due date.
 	AdvanceWarning DeadlineClass = "ahead"
-	// Reminder is a warning after the due date. Each reminder is given once for each due date in force.
+	// Reminder is a warning after the due date. Unless it repeats, it is given once for each due date in force. The
+	// class also marks a transition that only reminds; see [Entry.IsTimedReminder].
 	Reminder DeadlineClass = "reminder"
+	// ApplicantReminder is a warning, before or after the due date, of the time by which the applicant must act.
+	ApplicantReminder DeadlineClass = "applicant"
 	// PromiseAhead is a warning before the new date that was promised in an apology for lateness.
 	PromiseAhead DeadlineClass = "promise_ahead"
 	// PromiseBroken means that the date promised in an apology has passed. Lateness is still counted from the due date.
 	PromiseBroken DeadlineClass = "promise_broken"
 )
+
+// IsTimedReminder reports whether the entry makes or skips a transition that only reminds; see
+// [procedure.Machine.OnlyReminds]. Like a warning, such an entry records the passing of time, and is nobody's work.
+func (e *Entry) IsTimedReminder() bool {
+	return (e.Kind == Stayed || e.Kind == NotTaken) && e.Deadline.Class == Reminder
+}
 
 // NotTakenReason says why an automatic transition could not be made when it fell due.
 type NotTakenReason string

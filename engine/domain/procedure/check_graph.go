@@ -33,6 +33,7 @@ func (c *compiler) checkGraph() {
 	c.checkUsed()
 	c.checkDependencies()
 	c.checkLaw()
+	c.checkSilentFaults(g)
 }
 
 // checkReachable reports error C08 for each state that no case can reach.

@@ -153,9 +153,9 @@ func (c *compiler) checkWrittenChild(path string, child *ChildDef) {
 	if child.At != "" { // At is optional, because the child's procedure can determine which unit gets the child
 		c.checkRoleName(path+".at", child.At)
 	}
-	// Reject "within" (the time to answer) and "silence" (what happens without an answer). These keys are only for a
-	// generated child that asks another office for an opinion.
-	if child.Within.isSet() || child.Silence != "" {
+	// Reject "within" (the time to answer), "warn_at" and "silence" (what happens without an answer). These keys are only
+	// for a generated child that asks another office for an opinion.
+	if child.Within.isSet() || len(child.WarnAt) > 0 || child.Silence != "" {
 		c.addError("C34 written", path)
 	}
 

@@ -562,11 +562,11 @@ func (c *compiler) checkWarnings(path string, warnings []sla.Warning, budget Bud
 		// A percentage needs limits of a fixed length, which rules out months, "same day" and end dates.
 		case warning.Percent != 0:
 			isInRange := 1 <= warning.Percent && warning.Percent <= 100
-			hasLimitToo := warning.Limit != calendar.Limit{}
+			hasLimitToo := warning.Limit != calendar.Limit{} || warning.Repeats
 			if !isInRange || hasLimitToo || !allowsPercent(budget.Limits) {
 				c.addError("C04", at, "warn_at", wantPercent)
 			}
-		case !isAmount(sla.Limit{Limit: warning.Limit}):
+		case !isAmount(sla.Limit{Limit: warning.Limit}), warning.Repeats && !warning.After:
 			c.addError("C04", at, "warn_at", wantAmount)
 		}
 	}

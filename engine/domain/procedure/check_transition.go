@@ -200,7 +200,13 @@ func (c *compiler) checkTrigger(path string, transition *TransitionDef) {
 		return
 	}
 
+	atMost := transition.AtMost
 	switch trigger.Kind {
+	case TriggerEvery:
+		atMost = 0 // the key is allowed here, and ends the repeats
+		if !isAmount(trigger.Limit) {
+			c.addError("C04", path+".after", "after", wantAmount)
+		}
 	case TriggerLimit:
 		c.checkLimit(path+".after", trigger.Limit)
 	case TriggerExpiryOf:
@@ -208,7 +214,7 @@ func (c *compiler) checkTrigger(path string, transition *TransitionDef) {
 	}
 
 	hasKeysOfPerson := len(transition.By)+len(transition.NotBy)+len(transition.Needs)+
-		len(transition.Extends)+transition.AtMost > 0
+		len(transition.Extends)+atMost > 0
 	needsPerson := func(b BranchDef) bool { return len(b.Needs) > 0 || !b.Refuse.IsZero() }
 	if hasKeysOfPerson || transition.sendsBack() || slices.ContainsFunc(transition.Choose, needsPerson) {
 		c.addError("C14", path)
@@ -261,6 +267,9 @@ func (c *compiler) checkTransitionInState(def *StateDef, state *State, transitio
 
 	if transition.triggeredBy(TriggerExpiry) && len(state.Within.Limits) == 0 {
 		c.addError("C16", transition.path)
+	}
+	if transition.Repeats() && !c.m.OnlyReminds(transition) {
+		c.addError("C90", transition.path)
 	}
 	c.checkExtensions(def, transition)
 	c.checkGrounds(transition)

@@ -299,6 +299,7 @@ func (c *compiler) buildChild(path string, def ChildDef) Child {
 		At:        def.At,
 		IsAtField: c.def.isAtField(def.At),
 		Within:    c.buildBudget(path+".within", def.Within),
+		WarnAt:    sortedWarnings(def.WarnAt),
 		Silence:   def.Silence,
 		When:      c.buildGuard(path+".when", def.When),
 		With:      sortedPairs(def.With),

@@ -142,8 +142,9 @@ type ChildDef struct {
 	Name      string
 	Procedure string // "" if the child asks another office for an opinion
 	At        string
-	Within    BudgetDef // the time limit of an opinion
-	Silence   string    // "agrees" if an opinion that is not given in time counts as agreement
+	Within    BudgetDef     // the time limit of an opinion
+	WarnAt    []sla.Warning // when to warn the office that is asked for an opinion
+	Silence   string        // "agrees" if an opinion that is not given in time counts as agreement
 	When      string
 	With      []Pair // values copied from the parent to the child when the child opens
 	Returns   []Pair // fields copied from the child to the parent when the child ends

@@ -57,13 +57,13 @@
 //	step      = {"decides": true, "name": NAME, "needs": [NAME or NAME"?"], "owner": ROLE, "within": [guarded]}
 //	child     = {"at": ROLE, "procedure": NAME, "returns": {OWN: FIELD}, "when": CEL, "with": {NAME: OWN}}
 //	          | {"at": OFFICE, "follows": "opinion-1", "procedure": PARENT"--"NAME, "silence": "agrees", "when": CEL,
-//	             "with": {NAME: OWN}, "within": limit | [guarded]}
+//	             "warn_at": [warning], "with": {NAME: OWN}, "within": limit | [guarded]}
 //	move      = {"after": trigger, "at_most": INT, "branches": [branch], "by": [WHO], "extends": {TIMER: limit},
 //	             "issues": [SLIP], "needs": [NAME or NAME"?"], "not_by": [EVENT], "suspends": limit | true,
 //	             "take_back": false, "when": CEL}
 //	branch    = {"issues": [SLIP], "needs": [NAME or NAME"?"], "refuse": true, "sends_back": true, "to": STATE, "when": CEL}
-//	trigger   = limit | "expiry" | {"expiry_of": TIMER} | "all_children" | "any_child" | "supplied"
-//	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
+//	trigger   = limit | {"every": limit} | "expiry" | {"expiry_of": TIMER} | "all_children" | "any_child" | "supplied"
+//	warning   = {"before": limit} | {"after": limit, "repeats": true} | {"percent": INT}
 //	guarded   = limit with "when": CEL and, from its timer, "due_at": "midnight" and "roll_forward": true
 //	limit     = {"cut": "HH:MM", "from": FIELD, "n": INT, "not_counting": [DAYS], "of": INT, "unit": UNIT}
 //	          | {"before": {"n": INT, "unit": UNIT}, "until": FIELD | "next D MONTH" | "expiry of TIMER"} | {"rest": true}
@@ -77,8 +77,8 @@
 //   - A "by" that names only the assignee is omitted. So are the "branches" of a transition that simply stays in its
 //     state, and the default file types and size under "files".
 //   - If a suspension or a refusal is given as a text, its value is true.
-//   - Sets are sorted by name. Warnings are sorted by kind (before, after, percent), then unit, then number. Branches,
-//     steps and guarded limits keep the order of the file.
+//   - Sets are sorted by name. Warnings are sorted by kind (before, after, repeating, percent), then unit, then number.
+//     Branches, steps and guarded limits keep the order of the file.
 //   - A week is written as 7 days, a year as 12 months, and an hour as 60 minutes.
 //   - A NUMBER is a string, without trailing zeros in its fraction.
 //   - A guard is its source text, trimmed and normalised to Unicode NFC.

@@ -176,6 +176,7 @@ func (c Child) form() object {
 		"procedure": c.Procedure,
 		"at":        c.At,
 		"silence":   c.Silence,
+		"warn_at":   mapSlice(c.WarnAt, warningForm),
 		"when":      c.When.source(),
 		"with":      objectOf(c.With, member),
 		"returns":   objectOf(c.Returns, member),
@@ -259,6 +260,8 @@ func (t *Trigger) form() any {
 		return "any_child"
 	case TriggerSupplied:
 		return "supplied"
+	case TriggerEvery:
+		return object{"every": limitForm(t.Limit)}
 	default:
 		return limitForm(t.Limit)
 	}
@@ -308,14 +311,16 @@ func (l GuardedLimit) form() object {
 
 func warningForm(w sla.Warning) object {
 	limit := sla.Limit{Limit: w.Limit}
+	form := compact(object{"repeats": w.Repeats})
 	switch {
 	case w.Percent != 0:
-		return object{"percent": w.Percent}
+		form["percent"] = w.Percent
 	case w.After:
-		return object{"after": limitForm(limit)}
+		form["after"] = limitForm(limit)
 	default:
-		return object{"before": limitForm(limit)}
+		form["before"] = limitForm(limit)
 	}
+	return form
 }
 
 func (n Need) form() string {

@@ -113,10 +113,13 @@ func (a Budget) reads(field string) bool {
 }
 
 // sortedWarnings returns a sorted copy of a timer's warnings, without duplicates. Warnings before the due date come
-// first, then warnings after the due date, then warnings at a percentage of the limit.
+// first, then those after the due date, then those that repeat, then those at a percentage of the limit.
 func sortedWarnings(warnings []sla.Warning) []sla.Warning {
 	afterDue := func(w sla.Warning) int {
-		if w.After {
+		switch {
+		case w.Repeats:
+			return 2
+		case w.After:
 			return 1
 		}
 		return 0
@@ -145,12 +148,13 @@ const (
 	TriggerAllChildren                    // the last open child case has ended
 	TriggerAnyChild                       // any child case has ended
 	TriggerSupplied                       // the last requested document has arrived
+	TriggerEvery                          // a given time has passed once more since the case entered the state
 )
 
 // Trigger says when the engine makes an automatic transition. It is the value of the "after" key in a procedure file.
 type Trigger struct {
 	Kind  TriggerKind
-	Limit sla.Limit // how long to wait, for TriggerLimit
+	Limit sla.Limit // how long to wait, for TriggerLimit and TriggerEvery
 	Timer string    // the timer's name, for TriggerExpiryOf
 }
 
@@ -168,6 +172,8 @@ func (t *Trigger) Text() i18n.Text {
 		return i18n.T("when any child case has ended")
 	case TriggerSupplied:
 		return i18n.T("when all requested documents have been supplied")
+	case TriggerEvery:
+		return i18n.T("every %s", t.Limit.Text())
 	}
 
 	if t.Limit.IsDated() && t.Limit != (sla.Limit{Until: t.Limit.Field()}) {

@@ -145,7 +145,9 @@ type Child struct {
 	Within    Budget // the time limit of a request; for a series of steps, the state's limit
 	Silence   string // "agrees" if an opinion that is not given in time counts as agreement
 	When      *Guard
-	With      []Pair // the documents and fields that the parent passes to the child, sorted by To
+	// WarnAt says when to warn the office that is asked for an opinion. If it is empty, the default applies.
+	WarnAt []sla.Warning
+	With   []Pair // the documents and fields that the parent passes to the child, sorted by To
 	// Returns lists the fields that are copied back to the parent, sorted by To. A series of steps also returns
 	// documents.
 	Returns []Pair

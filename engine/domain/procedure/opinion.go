@@ -159,6 +159,7 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 		openTitle:   i18n.Text{VI: "Đề nghị cho ý kiến", EN: "Ask for an opinion"},
 		recallTitle: i18n.Text{VI: "Không cần ý kiến nữa", EN: "No longer needed"},
 		within:      within,
+		warnAt:      child.WarnAt,
 		roles:       []Named{role},
 		documents:   []Document{{Name: answer, Title: i18n.Text{VI: "Văn bản trả lời", EN: "Written opinion"}}},
 		with:        child.With,
@@ -190,6 +191,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		c.addError("C04", path+".within", "within", wantLimit)
 	}
 	c.checkBudget(path+".within", child.Within, c.checkLimit)
+	c.checkWarnings(path+".warn_at", child.WarnAt, child.Within)
 	if child.Silence != "" {
 		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
 	}
@@ -213,7 +215,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 }
 
 // isSameRequest reports whether two declarations of a child case ask the same office for its opinion, with the same
-// time limits, the same rule for a missing answer, and the same data. Their When conditions may differ.
+// time limits and warnings, the same rule for a missing answer, and the same data. Their When conditions may differ.
 //
 // Several states may declare an opinion under one name. The compiler generates only one procedure per name, so those
 // declarations must match.
@@ -223,6 +225,7 @@ func (o *ChildDef) isSameRequest(other *ChildDef) bool {
 	}
 	return o.At == other.At &&
 		o.Silence == other.Silence &&
+		slices.Equal(sortedWarnings(o.WarnAt), sortedWarnings(other.WarnAt)) &&
 		slices.EqualFunc(o.Within.Limits, other.Within.Limits, isSameLimit) &&
 		slices.Equal(sortedPairs(o.With), sortedPairs(other.With))
 }

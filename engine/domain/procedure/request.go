@@ -97,14 +97,15 @@ func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) 
 // requestParts is the input to [Definition.deriveRequest], which generates the procedure for a request. A request is a
 // child case in which another office does work for a parent case.
 type requestParts struct {
-	name        string     // the request's name within the parent's procedure
-	title       i18n.Text  // the title of the generated procedure
-	openTitle   i18n.Text  // the title of the transition that opens the request
-	recallTitle i18n.Text  // the title of the transition by which the parent cancels the request
-	within      sla.Limit  // the timer's placeholder limit; see nominalLimit
-	roles       []Named    // the roles that own the steps
-	documents   []Document // the request's own documents, besides any from the parent
-	with        []Pair     // the fields and documents that the parent passes to the request
+	name        string        // the request's name within the parent's procedure
+	title       i18n.Text     // the title of the generated procedure
+	openTitle   i18n.Text     // the title of the transition that opens the request
+	recallTitle i18n.Text     // the title of the transition by which the parent cancels the request
+	within      sla.Limit     // the timer's placeholder limit; see nominalLimit
+	warnAt      []sla.Warning // the timer's warnings, or nil for the default
+	roles       []Named       // the roles that own the steps
+	documents   []Document    // the request's own documents, besides any from the parent
+	with        []Pair        // the fields and documents that the parent passes to the request
 	// the non-final states, starting with the initial state; addRecall adds the cancelling transition
 	steps []StateDef
 	ends  []StateDef // the final states; addRecall adds one more for a cancelled request
@@ -141,7 +142,7 @@ func (d *Definition) deriveRequest(parts requestParts) *Definition {
 	}
 
 	request.addRecall(parts.recallTitle)
-	request.addAnswerTimer(parts.within)
+	request.addAnswerTimer(parts.within, parts.warnAt)
 
 	// The statuses are codes for Viet Nam's national portal. Add them only if the parent uses them too.
 	if slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 }) {
@@ -194,18 +195,20 @@ func (d *Definition) addRecall(title i18n.Text) {
 }
 
 // addAnswerTimer sets the only timer of d, the procedure of a request to another office. The timer limits how long the
-// office may take to answer. Where the limit allows it, the timer warns when 75% of the time has passed.
+// office may take to answer. If warnAt is empty, the timer warns when 75% of the time has passed, where the limit
+// allows it.
 //
 //i18n:keep stored
-func (d *Definition) addAnswerTimer(within sla.Limit) {
+func (d *Definition) addAnswerTimer(within sla.Limit, warnAt []sla.Warning) {
 	timer := TimerDef{
 		Name:   freeName("answer", d.hasState),
 		Title:  i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"},
 		Basis:  d.Legal.Basis,
 		Within: BudgetDef{Limits: []LimitDef{{Limit: within}}},
+		WarnAt: warnAt,
 	}
 	// A limit such as "same day" or "1 month" does not support percentages, so it gets no warning.
-	if allowsPercent(timer.Within.Limits) {
+	if len(warnAt) == 0 && allowsPercent(timer.Within.Limits) {
 		timer.WarnAt = []sla.Warning{{Percent: 75}}
 	}
 	d.Timers = []TimerDef{timer}

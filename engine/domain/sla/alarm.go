@@ -12,6 +12,7 @@ type Warning struct {
 	Percent int            // 1 to 100, or 0 to use Limit instead
 	Limit   calendar.Limit // how long before or after the due date
 	After   bool           // true for a reminder after the due date
+	Repeats bool           // the reminder comes after each multiple of Limit, up to MaxRepeats times; needs After
 }
 
 // AlarmKind is the type of an [Alarm]. Alarms that fall at the same instant fire in the order of their kinds.
@@ -33,9 +34,9 @@ type Alarm struct {
 }
 
 // Given is a callback that tells [Counter.NextAlarm] whether the warning with the given index has already been issued.
-// forDue is true if it was issued for the timer's current due date. inRun is true if it was issued at any time since
-// the timer last started, even for a due date that has since changed.
-type Given func(warning int) (forDue, inRun bool)
+// forDue is true if it was issued for the timer's current due date. last is when it was last issued since the timer
+// last started, even for a due date that has since changed, or zero if it was not.
+type Given func(warning int) (forDue bool, last time.Time)
 
 // NextAlarm returns the next thing that will happen to an active timer if nobody acts. That may be the passing of its
 // due date, or one of the warnings. The result has the kind NoAlarm if nothing is pending.
@@ -63,19 +64,19 @@ func (c Counter) NextAlarm(t *Timer, warnings []Warning, given Given, notBefore 
 	}
 
 	for i := range warnings {
-		givenForDue, givenInRun := given(i)
-		if givenForDue {
+		givenForDue, last := given(i)
+		if givenForDue && !warnings[i].Repeats {
 			continue
 		}
-		at, err := c.warningAt(t, &warnings[i])
+		at, err := c.warningAt(t, &warnings[i], last)
 		if err != nil {
 			return Alarm{}, err
 		}
 
 		// A change of the due date can put a warning's time in the past. Issue such a warning immediately, unless it
 		// has already been issued since the timer started.
-		isRepeat := givenInRun && at.Before(notBefore)
-		if at.IsZero() || isRepeat {
+		isStale := !last.IsZero() && at.Before(notBefore) && !warnings[i].Repeats
+		if at.IsZero() || isStale {
 			continue
 		}
 		if warnings[i].isDaysBefore(t) && !c.WarnsAtClose {
@@ -104,16 +105,19 @@ func (c Counter) openingBefore(closing time.Time) time.Time {
 }
 
 // warningAt returns the time at which to issue warning w for timer t, or zero if w does not apply. A warning before the
-// due date applies only until t has expired, and a reminder after the due date applies only from then on.
+// due date applies only until t has expired, and a reminder after the due date applies only from then on. last is as
+// in [Given].
 //
 // The result is moved into office hours: a warning moves back to the previous closing time, and a reminder moves
 // forward to the next opening time.
-func (c Counter) warningAt(t *Timer, w *Warning) (time.Time, error) {
-	if w.After != t.Expired {
+func (c Counter) warningAt(t *Timer, w *Warning, last time.Time) (time.Time, error) {
+	switch {
+	case w.After != t.Expired:
 		return time.Time{}, nil
-	}
-	if w.After {
-		return c.reminderAt(t, w)
+	case w.Repeats:
+		return nextRepeat(w.Limit, last, func(delay calendar.Limit) (time.Time, error) { return c.reminderAt(t, delay) })
+	case w.After:
+		return c.reminderAt(t, w.Limit)
 	}
 
 	at, err := c.advanceWarningAt(t, w)
@@ -126,15 +130,15 @@ func (c Counter) warningAt(t *Timer, w *Warning) (time.Time, error) {
 	return c.Calendar.LastOpen(at), nil
 }
 
-// reminderAt returns the time at which to send a reminder that a timer is overdue. The reminder falls w.Limit after the
+// reminderAt returns the time at which to send a reminder that a timer is overdue. The reminder falls delay after the
 // due date, not counting pauses. If the office is closed then, it moves to the next opening time. The result is zero if
 // the timer has no due date or the time cannot be calculated yet.
-func (c Counter) reminderAt(t *Timer, w *Warning) (time.Time, error) {
+func (c Counter) reminderAt(t *Timer, delay calendar.Limit) (time.Time, error) {
 	if t.Due.IsZero() {
 		return time.Time{}, nil
 	}
 
-	at, err := ignoreRange(c.Calendar.AfterDue(w.Limit, t.Due, PausesAfter(t.Pauses, t.Due)))
+	at, err := ignoreRange(c.Calendar.AfterDue(delay, t.Due, PausesAfter(t.Pauses, t.Due)))
 	if err != nil {
 		return time.Time{}, err
 	}

@@ -30,7 +30,7 @@ func warnings(texts ...string) (list []sla.Warning) {
 // alarms returns all the alarms of timer, if nobody acts on the case but each alarm is handled.
 func alarms(timer *sla.Timer, list []sla.Warning, notBefore string) (all []sla.Alarm) {
 	isGiven := map[int]bool{}
-	given := func(i int) (forDue, inRun bool) { return isGiven[i], isGiven[i] }
+	given := func(i int) (forDue bool, last time.Time) { return isGiven[i], lastGiven(isGiven[i]) }
 
 	for range len(list) + 2 { // one more than can be pending, so that a repeated alarm shows
 		alarm := must(counter.NextAlarm(timer, list, given, at(notBefore)))
@@ -45,6 +45,14 @@ func alarms(timer *sla.Timer, list []sla.Warning, notBefore string) (all []sla.A
 		all = append(all, alarm)
 	}
 	return all
+}
+
+// lastGiven returns a time before all the stories if a warning was given, and otherwise zero.
+func lastGiven(wasGiven bool) time.Time {
+	if wasGiven {
+		return at("Mon 2 08:00")
+	}
+	return time.Time{}
 }
 
 func expiry(when string) sla.Alarm { return sla.Alarm{Kind: sla.Expiry, At: at(when)} }
@@ -134,7 +142,7 @@ func TestWarningIsRepeatedForANewDueDateOnlyIfItsTimeIsStillAhead(t *testing.T) 
 		{"given for an earlier date", "Tue 3 10:00", false, true, warn(0, "Tue 3 10:00")},
 		{"given for an earlier date, and its time has passed", "Tue 3 10:00+", false, true, expiry("Wed 4 10:00+")},
 	} {
-		given := func(int) (forDue, inRun bool) { return tt.forDue, tt.inRun }
+		given := func(int) (forDue bool, last time.Time) { return tt.forDue, lastGiven(tt.inRun) }
 		got := must(counter.NextAlarm(play(t, twoDays), warnings("50%"), given, at(tt.now)))
 		checkEqual(t, tt.name+": NextAlarm()", got, tt.want)
 	}
@@ -157,7 +165,7 @@ func TestMorningWarningComesAtOnceIfItsDayHasBegun(t *testing.T) {
 		{"again, for a date that was changed that day", "Fri 6 14:00", counter, true, warn(0, "Fri 6 14:00")},
 		{"under older rules", "Fri 6 10:00", closing, false, warn(0, "Fri 6 17:00")},
 	} {
-		given := func(int) (forDue, inRun bool) { return false, tt.inRun }
+		given := func(int) (forDue bool, last time.Time) { return false, lastGiven(tt.inRun) }
 		got := must(tt.counter.NextAlarm(play(t, threeDays), warnings("1 day before"), given, at(tt.now)))
 		checkEqual(t, tt.name+": NextAlarm()", got, tt.want)
 	}

@@ -336,6 +336,7 @@ func formatChild(child procedure.ChildDef) (f form) {
 	f.set("procedure", scalar(child.Procedure))
 	f.set("at", scalar(child.At))
 	f.set("within", formatBudget(child.Within))
+	f.set("warn_at", listOf(child.WarnAt, formatWarning))
 	f.set("silence", scalar(child.Silence))
 	f.set("when", scalar(child.When))
 	f.set("with", formatPairs(child.With))
@@ -432,6 +433,8 @@ func formatTrigger(t *procedure.Trigger) string {
 		return "any child"
 	case procedure.TriggerSupplied:
 		return "supplied"
+	case procedure.TriggerEvery:
+		return "every " + formatLimit(t.Limit)
 	}
 	return formatLimit(t.Limit)
 }
@@ -471,6 +474,8 @@ func formatWarning(w sla.Warning) string {
 	switch {
 	case w.Percent != 0:
 		return strconv.Itoa(w.Percent) + "%"
+	case w.Repeats:
+		return "every " + w.Limit.Text().EN + " after"
 	case w.After:
 		return w.Limit.Text().EN + " after"
 	}

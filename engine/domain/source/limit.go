@@ -236,8 +236,9 @@ func (r *reader) warnings(n *node, path string) (list []sla.Warning) {
 	return list
 }
 
-// parseWarning parses the time at which to warn about a deadline, such as "50%", "3 days before" or "1 day after". It
-// also accepts the Vietnamese words "trước" (before) and "sau" (after). It returns false if s is invalid.
+// parseWarning parses the time at which to warn about a deadline, such as "50%", "3 days before", "1 day after" or
+// "every 3 days after". It also accepts the Vietnamese words "trước" (before) and "sau" (after). It returns false if s
+// is invalid.
 func parseWarning(s string) (sla.Warning, bool) {
 	digits, isPercentage := strings.CutSuffix(s, "%")
 	if isPercentage && isDecimal(digits) && len(digits) <= 3 {
@@ -248,9 +249,29 @@ func parseWarning(s string) (sla.Warning, bool) {
 	//i18n:keep vocabulary
 	meansAfter := map[string]bool{"before": false, "trước": false, "after": true, "sau": true}
 	lastSpace := strings.LastIndexByte(s, ' ')
-	limit, isLimit := parseLimit(s[:max(lastSpace, 0)])
+	amount := s[:max(lastSpace, 0)]
 	after, isKnownWord := meansAfter[s[lastSpace+1:]]
+	if period, isPeriod := parsePeriod(amount); isPeriod {
+		return sla.Warning{Limit: period, After: true, Repeats: true}, after
+	}
+
+	limit, isLimit := parseLimit(amount)
 	return sla.Warning{Limit: limit, After: after}, isLimit && isKnownWord
+}
+
+// parsePeriod parses the period of a reminder that repeats, such as "every 7 days", "every week" or, in Vietnamese,
+// "mỗi 7 ngày". It returns false for any other text.
+//
+//i18n:keep vocabulary
+func parsePeriod(s string) (calendar.Limit, bool) {
+	word, amount, _ := strings.Cut(s, " ")
+	if word != "every" && word != "mỗi" {
+		return calendar.Limit{}, false
+	}
+	if period, ok := parseLimit(amount); ok {
+		return period, true
+	}
+	return parseLimit("1 " + amount)
 }
 
 // expectedLimit records an error because n is not a valid time limit, and adds a hint if the mistake is a common one.

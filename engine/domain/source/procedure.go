@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -448,6 +449,7 @@ func childKeys(c *procedure.ChildDef, name string) mapping {
 		key("procedure", word(&c.Procedure)),
 		key("at", word(&c.At)),
 		key("within", budget(&c.Within, wantLimit)),
+		key("warn_at", with(&c.WarnAt, (*reader).warnings)),
 		key("silence", word(&c.Silence)),
 		key("when", guard(&c.When)),
 		key("with", with(&c.With, (*reader).pairs)),
@@ -573,7 +575,10 @@ func (r *reader) suspension(n *node, path string) *procedure.Suspension {
 func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 	if n.kind == textNode {
 		timer, namesTimer := strings.CutPrefix(n.text, "expiry of ")
+		period, isPeriod := parsePeriod(n.text)
 		switch {
+		case isPeriod:
+			return &procedure.Trigger{Kind: procedure.TriggerEvery, Limit: sla.Limit{Limit: period}}
 		case n.text == "expiry":
 			return &procedure.Trigger{Kind: procedure.TriggerExpiry}
 		case n.text == "all children":

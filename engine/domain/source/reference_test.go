@@ -52,7 +52,9 @@ func TestLanguageReferenceListsExactlyTheKeysThatParserAccepts(t *testing.T) {
 
 // For each check, the reference gives a change to a valid file. That change must trigger the check.
 func TestEachMistakeShownInLanguageReferenceTriggersItsDocumentedDiagnostic(t *testing.T) {
-	lookup := lookupIn(shipped(t))
+	files := shipped(t)
+	files["survey"] = []byte(surveyProcedure)
+	lookup := lookupIn(files)
 	permit := example(t, "The long form")
 	change := regexp.MustCompile("`([^`]*)` → `([^`]*)`(?: and a new line `([^`]*)`)?")
 	for _, item := range strings.Split(reference(t, "The checks"), "\n- ")[1:] {

@@ -263,6 +263,8 @@ func (c *Case) withDeadline(message string, waiting *Case) string {
 	switch {
 	case due.IsZero():
 		return message
+	case waiting.File.StepTimer.Expired:
+		return message + " " + c.tr("This was due by %s.", c.DueInWords(due))
 	case len(waiting.File.Lacks) > 0:
 		message += " " + c.tr("Please supply what is missing by %s.", c.DueInWords(due))
 	default:

@@ -43,6 +43,10 @@ func Deadlines(ctx context.Context, scope snapshot.Scope, ref, timer string) (do
 		return doc, errs.New(errs.ErrNotFound, "timer “%s” has never run in this case", timer).About(errs.NounTimer)
 	}
 
+	if next := described.History.NextReminder(); !next.IsZero() {
+		doc.NextReminder = &next
+	}
+
 	doc.AsOf, err = call.Read.AsOf(ctx, doc.District)
 	return doc, err
 }

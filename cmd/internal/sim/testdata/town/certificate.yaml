@@ -30,7 +30,7 @@ states:
     within: 2 working days
     opens:
       fire: {at: brigade, when: data.floors > 2, within: 1 working day, silence: agrees, with: {floors: floors}}
-      water: {at: waterworks, within: 1 working day, silence: agrees, with: {owner: owner}}
+      water: {at: waterworks, within: 1 working day, warn_at: 2 working hours before, silence: agrees, with: {owner: owner}}
     transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: at_ward}
       halt: {title: Tạm dừng | Halt, needs: [reason], at_most: 2, suspends: 2 working days}

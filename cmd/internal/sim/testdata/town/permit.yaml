@@ -19,7 +19,7 @@ timers:
     within: [{when: data.floors > 2, within: 10 working days}, $DAYS working days]
     paused_in: [lacking]
     stops: [collect]
-    warn_at: [1 working day before]
+    warn_at: [1 working day before, every 5 working days after]
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner, floors, form$PAPERS], issues: receipt, to: examine}
 everywhere:
   withdraw: {title: Rút | Withdraw, by: [applicant, desk], except: [collect], to: withdrawn}
@@ -44,6 +44,7 @@ states:
     within: 2 days
     transitions:
       bring: {title: Nộp bổ sung | Bring papers, by: [applicant, desk], needs: ["form?", "plan?"]}
+      nudge: {title: Nhắc bổ sung | Remind, after: every 20 hours, issues: notice}
       supplied: {title: Đã bổ sung | Supplied, to: examine}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
   $SIGN:
