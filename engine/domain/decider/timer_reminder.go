@@ -55,7 +55,11 @@ func (d *decider) nextReminder(trans *procedure.Transition) (time.Time, error) {
 	if trans.AtMost > 0 && casefile.CountOf(d.c.EventCounts, trans.Event) >= int64(trans.AtMost) {
 		return time.Time{}, nil
 	}
-	return d.counter().NextRepeat(trans.After.Limit, d.c.StepBegan(), d.c.StepPauses(), d.c.Fold.LastTried(trans.Event))
+
+	period := trans.After.Limit
+	arrival := journal.Entry{Kind: journal.Moved, At: d.c.StepBegan(), Rules: d.rules()}
+	start := arrival.StartOf(period.Limit, d.cal)
+	return d.counter().NextRepeat(period, start, d.c.StepPauses(), d.c.Fold.LastTried(trans.Event))
 }
 
 // remindsInTime reports whether the procedure itself reminds the applicant in state, by a warning before the due date

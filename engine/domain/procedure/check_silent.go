@@ -75,9 +75,9 @@ func comesTooLate(state *State, timed, rival *Transition) bool {
 	return false
 }
 
-// isLonger reports whether a and b are amounts of the same unit, and a is the greater.
+// isLonger reports whether a and b are amounts that count the same units, and a is the greater.
 func isLonger(a, b sla.Limit) bool {
-	return isAmount(a) && isAmount(b) && a.Unit == b.Unit && a.N > b.N
+	return isAmount(a) && isAmount(b) && a.Unit == b.Unit && a.NotCounting == b.NotCounting && a.N > b.N
 }
 
 // checkIdleWarnings reports warning C94 for each item under warn_at that can never be given.
