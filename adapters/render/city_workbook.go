@@ -183,6 +183,11 @@ func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 		heading = append(heading, column.title.In(p.Lang))
 	}
 
+	hasTransfers := slices.ContainsFunc(cases, func(c report.CaseRow) bool { return c.FirstReceived != 0 })
+	if hasTransfers {
+		heading = append(heading, p.Tr("First received, before the transfer"))
+	}
+
 	rows := [][]any{heading}
 	for i := range cases {
 		c := &cases[i]
@@ -195,6 +200,9 @@ func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 				mark = 1
 			}
 			row = append(row, mark)
+		}
+		if hasTransfers {
+			row = append(row, c.FirstReceived)
 		}
 		rows = append(rows, row)
 	}

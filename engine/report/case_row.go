@@ -22,6 +22,8 @@ type CaseRow struct {
 	// Each date is 0 if the event has not happened or its date is unknown. Due is the legal due date, which an apology
 	// does not move. For a late case it is the first date that was missed, even if the limit was extended or restarted.
 	Received, Due, Decided, HandedOver calendar.Date
+	// FirstReceived is when another district first received the application, or 0 unless the case came by transfer.
+	FirstReceived calendar.Date
 
 	finding.Flow
 	IsOnline  bool // the applicant or a program opened the case; false for a case that came by transfer
@@ -52,6 +54,9 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		Decided:    date(own.History.Decided()),
 		HandedOver: date(own.History.HandedOver()),
 		IsOnline:   (opener == journal.Applicant || opener == journal.Program) && !own.File.CameByTransfer(),
+	}
+	if own.File.CameByTransfer() {
+		row.FirstReceived = date(own.File.Origin.Received)
 	}
 	// A timer can stop while the applicant supplies what is missing. Its date then no longer binds the office.
 	result := summary.Result

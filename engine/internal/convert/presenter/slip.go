@@ -47,6 +47,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 	case view.SlipReceipt:
 		receipt := hist.ReceiptOf(entry)
 		due, received = receipt.Due, receipt.Received
+		slip.FirstReceived = c.receivedBefore(received)
 		slip.Limit = c.limitOf(due)
 		slip.Documents = mapSlice(receipt.Documents, c.DocumentTitle)
 		slip.Fee = cmp.Or(c.Root, c).Fee()
@@ -116,6 +117,13 @@ func (c *Case) newSlip(form view.SlipForm, issued time.Time) view.Slip {
 // firstReceived returns when the application was first received. For a transferred case, that was in another district.
 func (c *Case) firstReceived() time.Time {
 	return calendar.Earliest(c.File.Origin.Received, c.File.CountsFrom())
+}
+
+// receivedBefore formats when a transferred application was first received, for a slip that gives a later time of
+// receipt. Otherwise it returns "".
+func (c *Case) receivedBefore(received time.Time) string {
+	first := c.firstReceived()
+	return textIf(c.File.CameByTransfer() && first.Before(received), c.slipTime(c.History.Calendar, first))
 }
 
 // addIssuer sets the issuing office and the signer of a slip that entry e issued. The office is the unit that had the

@@ -16,6 +16,7 @@ func (c *Case) controlSheet(form view.SlipForm) view.Slip {
 	slip := c.newSlip(form, hist.Until)
 	slip.Limit = c.limitOf(c.File.Due())
 	slip.Received = c.slipTime(hist.Calendar, c.File.CountsFrom())
+	slip.FirstReceived = c.receivedBefore(c.File.CountsFrom())
 	slip.Due = c.slipDue(hist.Calendar, c.File.Due().Told)
 	slip.Office = c.UnitTitleAt(c.History.ReceivingUnit(), c.File.Opened)
 	slip.Handovers = c.handovers()

@@ -234,12 +234,18 @@ func (p *province) lastMessage() outbound.Notification {
 // page returns the text of an officer's page in English. Prescribed forms are in Vietnamese all the same.
 func (p *province) page(district, officer, address string) string {
 	p.t.Helper()
+	return p.text(p.pages(district, officer), httptest.NewRequestWithContext(p.t.Context(), http.MethodGet, address, nil))
+}
+
+// pages returns the web pages at which an officer is signed in.
+func (p *province) pages(district, officer string) http.Handler {
+	p.t.Helper()
 	caller := func(context.Context) (view.Identity, bool) {
 		return view.Identity{District: district, Officer: officer}, true
 	}
 	pages, err := webui.New(p.Engine, webui.Config{Access: p.access, Caller: caller, IsInternal: true})
 	p.must(err)
-	return p.text(pages, httptest.NewRequestWithContext(p.t.Context(), http.MethodGet, address, nil))
+	return pages
 }
 
 // lookUpPage returns the text of the page that an applicant gets for the number and code on the receipt.
