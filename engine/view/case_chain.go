@@ -19,6 +19,9 @@ type LinkedCase struct {
 	Number string `json:"number"`
 	// DistrictTitle is the name of District.
 	DistrictTitle string `json:"-"`
+	// Due is set only in CaseDetail.TransferredTo. It is the due date that the applicant now has, formatted for display,
+	// or "" if there is none or it cannot be read. It serves motcua's own pages, and may change in any release.
+	Due string `json:"-"`
 }
 
 // EarlierCase is a predecessor of a case. It was transferred to another district, or it ended without a result and the
@@ -57,6 +60,9 @@ func (v *CaseDetail) Chain(lang i18n.Lang) (lines []ChainLine) {
 	}
 	if to := v.TransferredTo; to != nil {
 		add(i18n.T("Transferred to"), to.DistrictTitle, cmp.Or(to.Number, i18n.T("its number is not known yet").In(lang)))
+		if to.Due != "" {
+			add(i18n.T("Due date after the transfer"), to.Due)
+		}
 	}
 	return lines
 }

@@ -35,3 +35,14 @@ func TestReceivingWardGivesTheFirstReceiptOfATransferredApplication(t *testing.T
 	says(t, strings.Join(rows[0], "|"), "First received, before the transfer")
 	says(t, strings.Join(rows[1], "|"), "03/03/2026", "02/03/2026")
 }
+
+// The 3 working days start again with the transfer on Tuesday, and so end on Friday.
+func TestFirstWardsPageGivesTheDueDateOfItsNoticeOfTransfer(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.accepted("household-business")
+	p.at("03/03 10:00")
+	p.do(p.transfer(number), "an", "accept", nil)
+
+	says(t, p.paper(number, "transfer_notice"), "17 giờ 00, thứ sáu ngày 06/03/2026")
+	says(t, p.page(hoanKiem, "gam", "/cases/"+number), "Due date after the transfer 17:00 Friday 6 Mar")
+}

@@ -157,7 +157,7 @@ func (c reader) addOfficeDetail(
 	if err := c.hideStaffing(ctx, doc, described); err != nil {
 		return err
 	}
-	c.addChain(ctx, doc, described.File)
+	c.addChain(ctx, doc, described)
 	doc.Caveat = c.withEarlierPayment(ctx, doc.Caveat, described)
 	if erasure := described.History.LastErasure(); erasure != nil {
 		doc.CopiesAt = c.districtsWithCopies(ctx, described.File, erasure)

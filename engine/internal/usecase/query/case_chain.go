@@ -21,7 +21,8 @@ import (
 // the next one.
 //
 // It returns no error, because an outage in another district must not make this case unreadable.
-func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefile.Case) {
+func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) {
+	file := described.File
 	for _, earlier := range file.Predecessor.EarlierCases {
 		linked := c.linkTo(ctx, earlier.District)
 		linked.Number = earlier.Number
@@ -31,8 +32,14 @@ func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefi
 			Ended:      earlier.Ended,
 		})
 	}
-	if file.IsTransferred() {
-		doc.TransferredTo = new(c.linkToSuccessor(ctx, file))
+	if !file.IsTransferred() {
+		return
+	}
+
+	doc.TransferredTo = new(c.linkToSuccessor(ctx, file))
+	_ = c.addSuccessor(ctx, described) // without the successor, the date is merely left out
+	if successor := described.Successor; successor != nil && !successor.Due().Told.IsZero() {
+		doc.TransferredTo.Due = described.DueInWords(successor.Due().Told)
 	}
 }
 
