@@ -225,19 +225,20 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 			return owed
 		}
 
-		// A transfer may have moved the date. The applicant was not there to be handed this district's receipt.
-		hasNewDate := !current.Due.IsZero() && !current.Due.Equal(deref(progress.OriginalDue))
-		if presented.File.CameByTransfer() && hasNewDate && isDateReliable(progress) {
+		// An applicant was not there to be handed the receipt of a backdated case, or that of a district to which the
+		// case was transferred. A transfer is news only if it has moved the date.
+		isMoved := presented.File.CameByTransfer() && !current.Due.Equal(deref(progress.OriginalDue))
+		lacksDate := isMoved || presented.History.MissedReceipt()
+		if lacksDate && !current.Due.IsZero() && isDateReliable(progress) {
 			return difference{topic: view.TopicNewDate}
 		}
 
 		// Otherwise, treat the applicant's printed receipt as the last message. If there is no receipt, there is
 		// nothing to correct.
-		onReceipt, hasReceipt := statusOnReceipt(presented)
-		if !hasReceipt {
+		if len(presented.History.Receipts()) == 0 {
 			return difference{}
 		}
-		notified = onReceipt
+		notified = status{Topic: view.TopicStatus, Due: presented.History.DueOnReceipt()}
 	}
 
 	// If the last message announced a result, check whether that result still stands. The journal entry that it
@@ -275,17 +276,6 @@ func (i *informed) mayBeLostInRestore(d *presenter.Case) bool {
 	restoredAt := d.ConfigLog.LastRestore().At
 	wasOpen := d.File.Opened.Before(restoredAt) && !d.History.EndedBefore(restoredAt)
 	return wasOpen && i.At.Before(restoredAt) && contactOf(d.File) != "" && !d.Machine.Confidential
-}
-
-// statusOnReceipt returns the status that was printed on the applicant's first receipt: the case is in progress, and
-// its result is due on a certain date. Until a message has been sent, this is all that the applicant is assumed to
-// know. hasReceipt is false if no receipt was issued.
-func statusOnReceipt(d *presenter.Case) (_ status, hasReceipt bool) {
-	receipts := d.History.Receipts()
-	if len(receipts) == 0 {
-		return status{}, false
-	}
-	return status{Topic: view.TopicStatus, Due: d.History.CaseAfter(receipts[0].Seq).Due().Told}, true
 }
 
 // contactOf returns a hash of the field that holds the applicant's e-mail address or telephone number. Storing the hash

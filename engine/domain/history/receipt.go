@@ -52,10 +52,9 @@ func (h *History) ReceiptOf(e *Entry) Receipt {
 	return receipt
 }
 
-// ReplacedDue returns the date on the applicant's latest receipt, if the applicant is now told another date. Otherwise
-// it returns zero. The applicant of a backdated case had left before it was entered, and so never saw the date that was
-// counted from the entry.
-func (h *History) ReplacedDue() (printed time.Time) {
+// DueOnReceipt returns the date on the applicant's latest receipt, or zero if no receipt has one. The applicant of a
+// backdated case had left before it was entered, and so never saw the date that was counted from the entry.
+func (h *History) DueOnReceipt() (printed time.Time) {
 	for _, e := range h.Receipts() {
 		due := h.CaseAfter(e.Seq).Due().Told
 		if h.isBackdated(e) {
@@ -63,10 +62,23 @@ func (h *History) ReplacedDue() (printed time.Time) {
 		}
 		printed = cmp.Or(due, printed) // a receipt may be issued before any timer starts
 	}
+	return printed
+}
+
+// ReplacedDue returns [History.DueOnReceipt] if the applicant is now told another date. Otherwise it returns zero.
+func (h *History) ReplacedDue() time.Time {
+	printed := h.DueOnReceipt()
 	if printed.Equal(h.Case.Due().Told) {
 		return time.Time{}
 	}
 	return printed
+}
+
+// MissedReceipt reports whether the latest receipt was issued after the applicant had left, because the case was
+// entered late and then backdated.
+func (h *History) MissedReceipt() bool {
+	receipts := h.Receipts()
+	return len(receipts) > 0 && h.isBackdated(receipts[len(receipts)-1])
 }
 
 // BindingDue returns the date by which the case counts as on time or late: the first due date that it missed, or else

@@ -124,3 +124,63 @@ func TestMessageAboutABackdatedCaseGivesOnlyTheTrueDate(t *testing.T) {
 	message := p.lastMessage()
 	says(t, message.Subject+message.Text, "05/03", "!09/03", "!thay")
 }
+
+const borough = `language: 1
+district: borough
+title: Borough
+calendar: vietnam
+units:
+  desk: {title: Desk, head: dan, officers: {cleo: [one_stop], dan: [one_stop]}}
+  board: {title: Board, head: mia, officers: {mia: {name: Mia Moss, roles: [signer]}}}
+roles: {one_stop: desk, signer: board}
+procedures: {licence: {}}
+`
+
+const licence = `language: 1
+procedure: licence
+version: 1
+title: Licence
+legal: {basis: [Licensing Act]}
+roles: {one_stop: Desk, signer: Signer}
+timers: {decision: {title: Decision, basis: [Act], within: 10 working days, stops: [granted]}}
+open: {title: Receive, by: one_stop, issues: receipt, to: check}
+states:
+  check:
+    owner: one_stop
+    duty: Check
+    within: 2 working days
+    transitions:
+      submit: {title: Submit, to: announce}
+      suspend: {title: Suspend, needs: [reason], suspends: 20 days, issues: notice}
+  announce:
+    owner: signer
+    duty: Sign the announcement
+    within: 2 working days
+    transitions: {announce: {title: Public inspection begins, issues: notice, to: decide}}
+  decide:
+    owner: signer
+    duty: Decide
+    within: 2 working days
+    transitions: {grant: {title: Grant, issues: result, to: granted}}
+  granted: {title: Granted, outcome: done}
+`
+
+// newBorough returns a province that also has a borough, in which cleo receives applications for a licence.
+func newBorough(t *testing.T) *province {
+	p := newProvince(t, map[string]string{"licence": licence})
+	p.load(borough)
+	return p
+}
+
+// The application came on 2 March, so its 10 working days end on the 16th. Counted from its entry, they end on the 18th.
+func TestMessageNeverCancelsADateThatTheApplicantOfABackdatedCaseDidNotSee(t *testing.T) {
+	p := newBorough(t)
+	p.at("04/03 09:00")
+	number := p.openIn("borough", "licence", "cleo", input{"phone": "mot@home.example"})
+	p.do(number, "cleo", engine.ReceivedEarlier, input{engine.KeyStated: moment("02/03 09:00"), "reason": "Power cut"})
+	p.do(number, "dan", engine.Confirm, nil)
+	p.do(number, "cleo", "suspend", input{"reason": "A court must rule first"})
+	p.at("04/03 09:30")
+
+	says(t, p.lastMessage().Text, "16/03", "!18/03")
+}
