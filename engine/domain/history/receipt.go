@@ -116,6 +116,16 @@ func (e *Entry) promises() bool {
 	return slices.ContainsFunc(e.TimerChanges, func(change sla.Change) bool { return change.Kind == sla.Promise })
 }
 
+// ResultExtension returns the change by which e extended a time limit of the case, as opposed to that of a step, or nil.
+func (e *Entry) ResultExtension() *sla.Change {
+	for i := range e.TimerChanges {
+		if change := &e.TimerChanges[i]; change.Kind == sla.Extend && change.Timer != sla.StepTimer {
+			return change
+		}
+	}
+	return nil
+}
+
 // CorrectionsOf returns the later entries that correct what a paper issued by e says. Besides corrected values, these
 // are a later time of receipt, a new time for documents that had arrived by e, and the migration that such a time needs.
 func (h *History) CorrectionsOf(e *Entry) []*Entry {

@@ -70,16 +70,21 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 // signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee. Nghị
 // định 30/2020/NĐ-CP, art. 13 requires this title. The given entry records the signing.
 //
-// The result is the Vietnamese for "CHAIR" if the signer heads the topmost unit, and for "FOR THE CHAIR" otherwise. It
-// is "" outside Viet Nam, or if the step was not assigned to the signer role.
+// The result is "" if the step was not assigned to the signer role.
 func (c *Case) signerTitle(e *history.Entry) string {
-	if e.Before.Assignee.Role != procedure.RankSigner || !c.Calendar().Zone().IsVietnam() {
+	return textIf(e.Before.Assignee.Role == procedure.RankSigner, c.chairTitle(e, e.Before.Assignee.Unit))
+}
+
+// chairTitle returns the Vietnamese for "CHAIR" if the actor of e heads the topmost unit above unitID, and for "FOR THE
+// CHAIR" otherwise. It returns "" outside Viet Nam.
+func (c *Case) chairTitle(e *history.Entry, unitID string) string {
+	if !c.Calendar().Zone().IsVietnam() {
 		return ""
 	}
 
 	org := c.ConfigLog.Timeline.At(e.At)
 	chair := ""
-	for unit := org.Unit(e.Before.Assignee.Unit); unit != nil; unit = org.Unit(unit.Parent) {
+	for unit := org.Unit(unitID); unit != nil; unit = org.Unit(unit.Parent) {
 		chair = unit.Head
 	}
 

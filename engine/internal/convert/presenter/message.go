@@ -219,7 +219,11 @@ func (c *Case) revocationMessage() string {
 // if the application was not refused, or if the office is still working on the case.
 func (c *Case) remedyMessage() string {
 	isRefusedNow := c.IsRefused() && !c.History.Resolved.IsZero()
-	return textIf(isRefusedNow, c.tr("You may apply again, or complain about the refusal; the desk will tell you how."))
+	return textIf(isRefusedNow, c.remedy())
+}
+
+func (c *Case) remedy() string {
+	return c.tr("You may apply again, or complain about the refusal; the desk will tell you how.")
 }
 
 // LacksPostalAddress reports whether the case is open and its applicant has chosen to get the result by post, but has

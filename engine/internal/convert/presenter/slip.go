@@ -59,6 +59,7 @@ func (c *Case) Slip(kind view.SlipKind, seq int64) (slip view.Slip, ok bool) {
 		if signature := hist.SignatureOf(entry); signature != nil {
 			c.makeSignedRefusal(&slip, signature)
 		}
+		slip.Advice = textIf(!c.Machine.IsRequest(), c.remedy())
 	case view.SlipApology:
 		slip.Before = c.slipTime(hist.Calendar, entry.Before.Due().Told)
 		due.Told = hist.PromiseOf(entry)
@@ -130,7 +131,10 @@ func (c *Case) receivedBefore(received time.Time) string {
 // case at the time. The signer is that unit's head if slip.HeadSigns is set, and otherwise the officer who made the
 // entry.
 func (c *Case) addIssuer(slip *view.Slip, e *history.Entry) {
-	unitID := cmp.Or(e.Before.Assignee.Unit, c.History.ReceivingUnit())
+	c.addIssuingUnit(slip, e, cmp.Or(e.Before.Assignee.Unit, c.History.ReceivingUnit()))
+}
+
+func (c *Case) addIssuingUnit(slip *view.Slip, e *history.Entry, unitID string) {
 	slip.Office = c.UnitTitleAt(unitID, e.At)
 
 	unit := c.ConfigLog.Timeline.At(e.At).Unit(unitID)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/history"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/view"
@@ -39,22 +40,6 @@ func (c *Case) hasUpcomingDate(e *history.Entry) bool {
 	return false
 }
 
-// makeNotice fills in the printed form for a general notice, such as an invitation, that entry e issued to the
-// applicant. It sets the title, the reason and any dates that the officer entered. The form shows the result's due date
-// only if the entry extended that date.
-func (c *Case) makeNotice(slip *view.Slip, e *history.Entry) {
-	slip.Title = c.noticeTitle(e)
-	slip.Values = c.fields(c.enteredDates(e))
-	slip.Reason = cmp.Or(c.noticeReason(e), c.lapseReason(e))
-
-	// Hide the result's due date unless it was extended, because the applicant could mistake it for the day on which to
-	// come or to pay.
-	extendsResult := func(change sla.Change) bool { return change.Kind == sla.Extend && change.Timer != sla.StepTimer }
-	if !slices.ContainsFunc(e.TimerChanges, extendsResult) {
-		slip.Due = ""
-	}
-}
-
 // lapseReason says why e closed the case, if the applicant let a wait run out. No officer gives a reason for that.
 func (c *Case) lapseReason(e *history.Entry) string {
 	if e.Outcome != procedure.Lapsed || e.Before.Wait != procedure.WaitsForApplicant || e.Deadline.Due.IsZero() {
@@ -68,6 +53,9 @@ func (c *Case) lapseReason(e *history.Entry) string {
 func (c *Case) noticeTitle(e *history.Entry) string {
 	if e.OpensSuccessor() {
 		return c.tr("Notice: Application transferred to %s", c.Title())
+	}
+	if e.Outcome == procedure.Lapsed { // the title of such a transition, such as "Never supplied", is the office's shorthand
+		return c.tr("Notice: The case is closed")
 	}
 	return c.tr("Notice: %s", c.title(c.Labels.Events, e.Event))
 }
@@ -94,15 +82,14 @@ func (c *Case) enteredDates(e *history.Entry) map[string]string {
 }
 
 // noticeReason returns the reason to print on the notice that entry e issued to the applicant. The officer's reason is
-// printed only if the entry closes the application or asks the applicant for something.
-//
-// Otherwise the result is "", because the reason is internal. The reason for a suspension, for example, may name a
-// third party.
+// printed only if the entry closes, suspends or extends the application, or asks the applicant for something. Otherwise
+// the result is "", because the reason is internal.
 func (c *Case) noticeReason(e *history.Entry) string {
 	after := c.History.CaseAfter(e.Seq)
-	closes := e.Outcome != "" && c.File.Parent.Case == ""
+	delays := e.Rules.NoticesGiveReasons() && (e.Kind == journal.Suspended || e.ResultExtension() != nil)
+	isDecision := (e.Outcome != "" || delays) && c.File.Parent.Case == ""
 	asks := MayNeedApplicant(after) && stateAsksApplicant(e.Machine, after.State)
-	return textIf(closes || asks, c.reasonForApplicant(e))
+	return textIf(isDecision || asks, c.reasonForApplicant(e))
 }
 
 // stateAsksApplicant reports whether the named state waits for the applicant to do something other than collect the
@@ -116,9 +103,10 @@ func stateAsksApplicant(m *procedure.Machine, name string) bool {
 // applicant will read the reason; see [Case.noticeReason].
 //
 // It returns "" if the transition issues no notice or apology. It also returns "" if there may be no applicant to read
-// one, as for a confidential case or a child case.
+// one, as for a child case, or for a confidential case unless the transition delays it.
 func (c *Case) noticeReasonHelp(transition *procedure.Transition) string {
-	if c.Machine.Confidential || c.File.Parent.Case != "" || !c.File.Started() || isByApplicant(transition) {
+	delays := transition.Suspends != nil || slices.ContainsFunc(transition.Extends, isOfCaseTimer)
+	if (c.Machine.Confidential && !delays) || c.File.Parent.Case != "" || !c.File.Started() || isByApplicant(transition) {
 		return ""
 	}
 
@@ -131,7 +119,7 @@ func (c *Case) noticeReasonHelp(transition *procedure.Transition) string {
 
 		to := cmp.Or(branch.To, c.File.State)
 		closes := c.Machine.State(to).Outcome != ""
-		if closes || stateAsksApplicant(c.Machine, to) || slices.ContainsFunc(issued, alwaysStatesReason) {
+		if closes || delays || stateAsksApplicant(c.Machine, to) || slices.ContainsFunc(issued, alwaysStatesReason) {
 			return c.tr("The applicant will read this, word for word.")
 		}
 		help = c.tr("The applicant gets a notice with the title and the dates, but without this reason.")
@@ -142,3 +130,5 @@ func (c *Case) noticeReasonHelp(transition *procedure.Transition) string {
 func alwaysStatesReason(issued procedure.IssuedDocument) bool {
 	return issued == procedure.Refusal || issued == procedure.Apology || issued == procedure.SupplementRequest
 }
+
+func isOfCaseTimer(extension procedure.Extension) bool { return extension.Timer != sla.StepTimer }
