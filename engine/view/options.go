@@ -73,6 +73,8 @@ type Option struct {
 	IsSpent bool `json:"spent,omitempty"`
 	// IsApology reports whether the transition issues an apology for a delay, which promises the applicant a new date.
 	IsApology bool `json:"apology,omitempty"`
+	// Signs is the kind of slip that the transition issues over a signature, and of which a draft can be printed, or "".
+	Signs SlipKind `json:"-"`
 	// Findings is set for the command that gives an explanation, and lists the findings that the explanation would
 	// answer. Show them beside the form, and send their ids with the command.
 	Findings []Finding `json:"findings,omitempty"`

@@ -2,6 +2,7 @@ package casework
 
 import (
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"github.com/motcua/motcua/adapters/internal/slip"
@@ -18,6 +19,7 @@ type slipPage struct {
 	ui.Layout
 	slip.Sheet
 	CaseURL string
+	FormURL string // the form from which a draft was printed, or ""
 	// IsAtCounter reports that the applicant is waiting for the slip. The page then opens the print dialogue at once,
 	// and has a link for serving the next person.
 	IsAtCounter bool
@@ -47,7 +49,8 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 const atCounterParam = "at-counter"
 
 // ShowSlip serves a printable slip for a case. The URL path names the case and the kind of slip. The optional parameter
-// "entry" selects the journal entry that issued the slip; the default is the latest slip of that kind.
+// "entry" selects the journal entry that issued the slip; the default is the latest slip of that kind. The parameter
+// "draft" names a transition instead, and selects the draft of its slip, with what the user has saved in its form.
 func ShowSlip(req *ui.Request) error {
 	ref := req.R.PathValue("case")
 	kind := view.SlipKind(req.R.PathValue("slip"))
@@ -57,7 +60,15 @@ func ShowSlip(req *ui.Request) error {
 	}
 
 	seq, _ := strconv.ParseInt(req.R.URL.Query().Get("entry"), 10, 64)
-	filled, err := req.Client.Slip(req.Ctx(), engine.SlipQuery{Kind: kind, Case: ref, Entry: seq})
+	query := engine.SlipQuery{Kind: kind, Case: ref, Entry: seq, Event: req.R.URL.Query().Get("draft")}
+	var saved url.Values
+	if query.Event != "" {
+		saved, _ = forms.SavedDraft(req, ref, query.Event) // a reader who may not act on the case has no form
+		var typed engine.Command
+		forms.ReadFields(&typed, saved)
+		query.Input = typed.Input
+	}
+	filled, err := req.Client.Slip(req.Ctx(), query)
 	if err != nil {
 		return err
 	}
@@ -76,6 +87,9 @@ func ShowSlip(req *ui.Request) error {
 	// whether they are.
 	page.IsAtCounter = kind == view.SlipReceipt || req.R.URL.Query().Has(atCounterParam)
 
+	if saved != nil {
+		page.FormURL = ui.FormURL(ref, query.Event)
+	}
 	if kind == view.SlipReceipt {
 		if err := addReceiptActions(req, &page, ref); err != nil {
 			return err

@@ -35,6 +35,10 @@ func (c *Case) Ending() view.ResultSummary {
 		c.addHandOver(&doc)
 	}
 
+	if c.IsReadable {
+		doc.ToSign = c.PaperToSign()
+	}
+
 	draft := journal.FindDocument(c.File.Documents, procedure.Draft)
 	if draft != nil && c.IsReadable && c.History.HasDraft() {
 		for i := range draft.Files.List() {

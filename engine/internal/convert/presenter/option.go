@@ -127,6 +127,7 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 	needs := func(name string) bool {
 		return slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == name })
 	}
+	doc.Signs = signedSlipOf(transition)
 	doc.IsApology = slices.Contains(transition.Issues, procedure.Apology)
 
 	// The national portal counts a case as late after a second request for documents, so let the form warn that there

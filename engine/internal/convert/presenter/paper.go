@@ -1,6 +1,7 @@
 package presenter
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/motcua/motcua/engine/domain/history"
@@ -54,6 +55,29 @@ func (c *Case) Papers() []Paper {
 
 	// The sort is stable, so that the files of a document stay in their order.
 	slices.SortStableFunc(papers, func(a, b Paper) int { return int(b.Seq - a.Seq) })
+	return papers
+}
+
+// printablePapers returns what an officer can print for the applicant, newest first: [Case.Papers], and the notice of
+// a transfer to another district.
+func (c *Case) printablePapers() (papers []view.CasePaper) {
+	if !c.IsReadable {
+		return nil
+	}
+
+	if c.File.IsTransferred() {
+		transfer := c.History.Ending()
+		title := c.tr("Notice of transfer")
+		papers = append(papers, view.CasePaper{Title: title, Kind: view.SlipTransfer, Entry: transfer.Seq, At: transfer.At})
+	}
+	for _, issued := range c.Papers() {
+		paper := view.CasePaper{Title: issued.Title, Kind: view.SlipKind(issued.Slip), Entry: issued.Seq, At: issued.At}
+		if issued.IsFile() {
+			brought := c.History.EntryThatBrought(issued.Document)
+			paper.File = fmt.Sprintf("%s@%d", FileRef(issued.Document.Name, issued.Position-1), brought.Seq)
+		}
+		papers = append(papers, paper)
+	}
 	return papers
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/domain/history"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/apicall"
@@ -14,12 +15,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/storage/record"
+	"github.com/motcua/motcua/engine/internal/usecase/command"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // SlipQuery selects the printed form that [Slip] fills in. Kind is the kind of form. Case identifies the case, and
-// Entry is the journal entry that issued the form, or 0 for the latest.
+// Entry is the journal entry that issued the form, or 0 for the latest. Event and Input ask for a draft instead.
 //
 // The other fields apply only to the logbook, which lists the cases received in a period. From is the period's first
 // day, and Until is the day after its last. After and Limit select a page. OnlyFees omits the cases.
@@ -29,6 +31,8 @@ type SlipQuery struct {
 	Kind        view.SlipKind
 	Case        string
 	Entry       int64
+	Event       string
+	Input       map[string]any
 	From, Until calendar.Date
 	After       string
 	Limit       int
@@ -101,14 +105,9 @@ func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (
 		return slip, false, err
 	}
 
-	if query.Kind == view.SlipTransfer && subject.File.IsTransferred() {
-		slip = subject.TransferSlip(c.linkToSuccessor(ctx, subject.File))
-		ok = true
-	} else {
-		slip, ok = subject.Slip(query.Kind, query.Entry)
-	}
+	slip, ok, err = c.fillSlip(ctx, subject, query)
 	if !ok || !isForApplicant {
-		return slip, ok, nil
+		return slip, ok, err
 	}
 
 	receipt, err := c.receiptForCaller(ctx, cmp.Or(subject.Root, subject))
@@ -120,6 +119,28 @@ func (c reader) caseSlip(ctx context.Context, key store.Key, query *SlipQuery) (
 		slip.Code = receipt.Code
 	}
 	return slip, true, nil
+}
+
+// fillSlip returns the slip that query selects, which may be a draft.
+func (c reader) fillSlip(ctx context.Context, subject *presenter.Case, query *SlipQuery) (view.Slip, bool, error) {
+	if query.Kind == view.SlipTransfer && subject.File.IsTransferred() {
+		return subject.TransferSlip(c.linkToSuccessor(ctx, subject.File)), true, nil
+	}
+
+	event := query.Event
+	isOfKind := func(issued history.Paper) bool { return view.SlipKind(issued.Slip) == query.Kind }
+	if toSign := subject.PaperToSign(); toSign != nil && toSign.Kind == query.Kind && event == "" && query.Entry == 0 {
+		if !slices.ContainsFunc(subject.History.Slips(), isOfKind) {
+			event = toSign.Event
+		}
+	}
+	if event != "" && subject.IsReadable {
+		cmd := command.Command{Event: event, Input: query.Input, Localised: true}
+		return command.DraftSlip(ctx, c.Call, subject, query.Kind, cmd)
+	}
+
+	slip, ok := subject.Slip(query.Kind, query.Entry)
+	return slip, ok, nil
 }
 
 // addSuccessor sets subject.Successor, if subject was transferred and the application's current case can be read.
