@@ -90,11 +90,21 @@ type FormField struct {
 	// instead of asking again. It is set only if the caller may read the value. In the form of a correction, it is set
 	// only if the value can be removed.
 	Current string
+	// Extensions lists, shortest first, the amounts to offer in a transition's field for extending a time limit.
+	Extensions []ExtensionChoice
 	// IsReturned reports whether the field is a document that the officer may have corrected since the case was sent
 	// back. Leaving it out means that it is unchanged. Help names any file that is still attached.
 	IsReturned bool
 	// IsDeadline reports whether the field is a date or a time by which something must happen.
 	IsDeadline bool
+}
+
+// ExtensionChoice is an amount by which to extend a time limit. Its title also gives the resulting due date.
+//
+// ExtensionChoice serves motcua's own pages, and may change in any release.
+type ExtensionChoice struct {
+	Choice
+	Step string // the matching amount for the limit of the current step, or ""
 }
 
 // Choice is one of the values that a form field accepts, with its label.

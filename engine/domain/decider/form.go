@@ -55,6 +55,8 @@ type Field struct {
 	// Granted is set on a form that corrects a timer's extension, and is the extension that would be replaced. It is
 	// zero for any other field.
 	Granted calendar.Limit
+	// Extensions is set on a transition's field for extending a timer. It lists amounts to choose from, shortest first.
+	Extensions []Extension
 }
 
 // Key returns the key that identifies the field in a command's input and in a refusal. It is Name, with the prefix
@@ -361,7 +363,9 @@ func (d *env) officerField(title i18n.Text, officers []string) Field {
 func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) error {
 	trans := option.Transition
 	for i := range trans.Extends {
-		option.Fields = append(option.Fields, d.amountField(&trans.Extends[i]))
+		field := d.amountField(&trans.Extends[i])
+		field.Extensions = d.extensionsOf(trans, &trans.Extends[i])
+		option.Fields = append(option.Fields, field)
 	}
 
 	// The branch cannot be determined while the input is invalid, or lacks a field that a guard reads.

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/domain/sla"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/view"
@@ -162,7 +163,7 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		c.describeDocument(&field, asked.HasFileLimits)
 		field.NeedsFile = asked.NeedsFile
 	case strings.HasPrefix(field.Name, casefile.ExtendPrefix):
-		c.describeExtension(&field, asked.Granted)
+		c.describeExtension(&field, asked)
 	case field.Name == procedure.NeedReason:
 		field.IsLong = true
 		field.MaxLength = procedure.MaxLength
@@ -359,21 +360,22 @@ func FileTypeNames(document *procedure.Document) i18n.Text {
 	return i18n.T("%s or %s", strings.Join(names[:last], ", "), names[last])
 }
 
-// describeExtension adds hints to a form field in which an officer enters how much to extend a time limit. One hint
-// states the longest extension allowed (field.Max).
-//
-// If the form corrects an earlier extension, pass the length of that extension as granted, so that it is shown too.
-// Otherwise pass zero.
-func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) {
-	if granted != (calendar.Limit{}) {
-		field.Granted = granted.Text().In(c.Lang)
+// describeExtension completes a form field in which an officer says how much to extend a time limit. It states the
+// longest extension allowed (field.Max), the amounts to choose from, and any earlier extension that the form corrects.
+func (c *Case) describeExtension(field *view.FormField, asked *decider.Field) {
+	if asked.Granted != (calendar.Limit{}) {
+		field.Granted = asked.Granted.Text().In(c.Lang)
 	}
+	most, _ := calendar.ParseLimit(field.Max) // the engine formatted it, so it always parses
+	field.Limits = c.tr("At most %s.", most.Text())
 
-	// Show the untranslated maximum after its translation, as an example of the syntax that the officer must type.
-	most := field.Max
-	if c.Lang.Known() != i18n.EN {
-		limit, _ := calendar.ParseLimit(most) // the engine formatted it, so it always parses
-		most = limit.Text().In(c.Lang) + " (" + most + ")"
+	for _, extension := range asked.Extensions {
+		choice := view.ExtensionChoice{Step: decider.LimitText(sla.Limit{Limit: extension.Step})}
+		choice.Value = decider.LimitText(sla.Limit{Limit: extension.Amount})
+		choice.Title = extension.Amount.Text().In(c.Lang)
+		if !extension.Due.IsZero() {
+			choice.Title = c.tr("extension::%s, until %s", choice.Title, c.FormatDue(extension.Due))
+		}
+		field.Extensions = append(field.Extensions, choice)
 	}
-	field.Limits = c.tr("At most %s.", most)
 }

@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
+	"strings"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
+	"github.com/motcua/motcua/engine/internal/convert/input"
 	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -80,4 +84,20 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 		Names:  []string{timer},
 		Reason: reason,
 	})
+}
+
+// daysOf parses a bare number, such as "2", as days of the kind that the named timer counts: working days or calendar
+// days. It returns false for any other value, and for a timer that does not count days.
+func (c *inputConverter) daysOf(timer string, value input.Value) (calendar.Limit, bool) {
+	n, err := strconv.ParseInt(strings.TrimSpace(value.TextAs(procedure.Integer)), 10, 16)
+	extended := c.file.Timer(timer)
+	if err != nil || n < 1 || extended == nil {
+		return calendar.Limit{}, false
+	}
+
+	unit := extended.Limit.Unit
+	if unit == calendar.SameDay {
+		unit = calendar.WorkingDay
+	}
+	return calendar.Limit{N: n, Unit: unit}, unit == calendar.WorkingDay || unit == calendar.Day
 }

@@ -244,19 +244,22 @@ func (c *inputConverter) addStated(text string) (fieldErr i18n.Text) {
 	return i18n.Text{}
 }
 
-// addAmount parses how far to extend the named timer, and appends the result to c.out.Amounts. The value is a duration
-// or a new due date. In a correction it can also be "none" (or the Vietnamese "không"), which removes an extension.
+// addAmount parses how far to extend the named timer, and appends the result to c.out.Amounts. The value is a duration,
+// a number of days, or a new due date. In a correction it can also be "none" (or the Vietnamese "không"), which removes an extension.
 // addAmount returns an error message if the value is invalid, and otherwise the zero Text.
 //
 //i18n:keep vocabulary
 func (c *inputConverter) addAmount(timer string, value input.Value) (fieldErr i18n.Text) {
 	isNone := slices.Contains([]string{"none", "không"}, strings.ToLower(strings.TrimSpace(value.Text())))
 	until, isDate := c.dateOf(value)
+	days, isDays := c.daysOf(timer, value)
 
 	amount := decider.Amount{Timer: timer}
 	switch {
 	case isNone && c.cmd.Event == journal.EventCorrect:
 		// An amount with neither a date nor a limit removes the extension.
+	case isDays:
+		amount.Limit = days
 	case isDate:
 		amount.Until = until
 	default:
