@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/apicall"
 )
 
-// Client reads and changes officers' notification settings on behalf of one caller. Use [For] to create a Client.
+// Client reads and changes officers' notification settings and the front desk's calls, on behalf of one caller. Use
+// [For] to create a Client.
 //
 // A Client takes its caller, language, district and time from an [engine.Client], and every method checks that caller's
 // rights. A Client is immutable, cheap to create and safe for concurrent use.

@@ -43,6 +43,9 @@
 //     message said something else.
 //   - When an administrator approves a restored database, the status of each open case is sent once.
 //
+// If no message can reach an applicant, the front desk must ring instead. [Client.Calls] lists whom, and
+// [Client.RecordCall] counts a call as the message.
+//
 // # Security alerts
 //
 // An officer gets security alerts at any hour, and cannot turn them off. An alert is sent when this engine

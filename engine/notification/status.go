@@ -154,6 +154,8 @@ type informed struct {
 	Topic   view.Topic `json:",omitempty"`
 	Status  status     `json:",omitzero"`
 	Contact string     `json:",omitempty"`
+	// CalledBy is the ID of the officer who rang the applicant instead, or "".
+	CalledBy string `json:",omitempty"`
 	// RejectedAt is when a later notification was permanently rejected, or zero. RejectedContact is the hash of that
 	// notification's address.
 	RejectedAt      time.Time `json:",omitzero"`

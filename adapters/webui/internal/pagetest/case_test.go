@@ -272,8 +272,8 @@ func TestCounterPageListsApplicantsToPhoneAboutMissingDocumentsOrReadyResults(t 
 	p.expect(p.get("an", "/reception"), http.StatusOK, "Kết quả có từ 16/11, chưa đến nhận")
 	desk := p.get("an", "/reception?tab=supplements")
 	p.expect(desk, http.StatusOK, `<a href="tel:0900000417">0900 000 417`, "Còn thiếu: Bản vẽ",
-		`name="value.reason" value="Đã gọi cho người nộp"`)
-	desk = p.press("an", desk, lacking.Number, "note", url.Values{"value.reason": {"Đã gọi cho người nộp"}})
+		`name="do" value="applicant.called"`)
+	desk = p.press("an", desk, lacking.Number, "applicant.called", nil)
 	p.expect(desk, http.StatusOK, "16/11, Nguyễn Văn An: Đã gọi cho người nộp")
 }
 

@@ -49,3 +49,12 @@ func TestNoticeOfALapseIsACompleteLetter(t *testing.T) {
 	says(t, p.paper(number, "notice"), "Thông báo về việc đóng hồ sơ", "đóng hồ sơ nêu trên khi chưa có kết quả",
 		"đã hết thời hạn", "có quyền nộp lại hồ sơ", signature+"Trần Thị Diệp")
 }
+
+func TestNoticeOfAnOrdinaryStepKeepsTheReasonInternal(t *testing.T) {
+	p := newBorough(t)
+	number := p.openIn("borough", "licence", "cleo", nil)
+	p.do(number, "cleo", "submit", nil)
+	says(t, p.page("borough", "mia", "/cases/"+number+"?do=announce"), "but without this reason")
+	p.do(number, "mia", "announce", input{"reason": "A neighbour has complained"})
+	says(t, p.page("borough", "mia", "/cases/"+number+"/notice"), "public inspection begins", "!neighbour")
+}

@@ -156,7 +156,7 @@ states:
     owner: signer
     duty: Sign the announcement
     within: 2 working days
-    transitions: {announce: {title: Public inspection begins, issues: notice, to: decide}}
+    transitions: {announce: {title: Public inspection begins, needs: ["reason?"], issues: notice, to: decide}}
   decide:
     owner: signer
     duty: Decide
