@@ -14,7 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/apicall"
 	"github.com/motcua/motcua/engine/internal/convert/presenter"
 	"github.com/motcua/motcua/engine/internal/lib/cache"
+	"github.com/motcua/motcua/engine/internal/runtime/txn"
 	"github.com/motcua/motcua/engine/internal/storage/kv"
+	"github.com/motcua/motcua/engine/internal/storage/record"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -93,8 +95,8 @@ func (index *callIndex) findStale(ctx context.Context, s store.Store, log string
 	return nil
 }
 
-// build marks as stale each case that is open, or has changed recently enough for its end to be news. It finds them by
-// their summaries, and leaves index.position where those end.
+// build marks as stale each case with contact details that is open, or has changed recently enough for its end to be
+// news. It finds them by their summaries, and leaves index.position where those end.
 func (index *callIndex) build(ctx context.Context, s store.Store, log string, now time.Time) error {
 	heads, err := s.Districts(ctx, log)
 	if err != nil || len(heads) == 0 {
@@ -107,7 +109,9 @@ func (index *callIndex) build(ctx context.Context, s store.Store, log string, no
 			if err != nil {
 				return err
 			}
-			index.stale[summary.Case] = summary.Seq
+			if record.MayHaveContact(&summary) {
+				index.stale[summary.Case] = summary.Seq
+			}
 		}
 	}
 	index.position, index.isBuilt = heads[0].Summarised, true
@@ -117,32 +121,39 @@ func (index *callIndex) build(ctx context.Context, s store.Store, log string, no
 // examine brings the index up to date on a page of stale cases. A case that cannot be read is tried again later, so
 // that it does not hide the others.
 func (nf *notifier) examine(ctx context.Context, index *callIndex, page []store.Key, lang i18n.Lang) error {
+	stored, err := nf.Node.Cases.ReadCases(ctx, page)
+	if err != nil {
+		return err
+	}
+	var reachable []store.Key
+	for i, key := range page {
+		if stored[i].Err != nil || mayBeNotified(txn.StoredCase{Case: stored[i].Case, Machine: stored[i].Machine}) {
+			reachable = append(reachable, key)
+			continue
+		}
+		delete(index.watched, key.Case)
+		delete(index.stale, key.Case)
+	}
+
 	ctx, call, err := apicall.Begin(ctx, nf.Operator().In(lang), apicall.Query)
 	if err != nil {
 		return err
 	}
-	if err := call.LoadWithRelatives(ctx, page); err != nil {
+	if err := call.LoadWithRelatives(ctx, reachable); err != nil {
 		return err
 	}
-
-	for _, key := range page {
-		loaded, err := call.LoadCase(ctx, key)
-		// The query cannot see an entry that was written by an engine whose clock is ahead.
-		isBehind := err == nil && loaded.Case.Seq < index.stale[key.Case]
-		var owed *Call
-		isWatched := false
-		if err == nil && mayBeNotified(loaded) {
-			owed, isWatched, err = nf.callAbout(ctx, call, key)
-		}
+	for _, key := range reachable {
+		owed, isWatched, err := nf.callAbout(ctx, call, key)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-
 		delete(index.watched, key.Case)
 		if isWatched || err != nil {
 			index.watched[key.Case] = owed
 		}
-		if !isBehind {
+
+		// A query cannot see an entry that was written by an engine whose clock is ahead. Such a case stays stale.
+		if seen, err := call.LoadCase(ctx, key); err != nil || seen.Seq >= index.stale[key.Case] {
 			delete(index.stale, key.Case)
 		}
 	}

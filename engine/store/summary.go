@@ -57,7 +57,7 @@ type Summary struct {
 	AwaitsAnswerFrom string
 	// WorklistRow holds further data for lists: how to count and sort an open case in an officer's pending work or, for
 	// a confidential case, only who may read it, separated by spaces. For other cases it also says when fees were paid,
-	// which is all that it holds once the case has ended.
+	// and whether the applicant can be contacted, which is all that it holds once the case has ended.
 	WorklistRow string
 
 	// Figures are the statistics that the case adds to the [Totals] of one reporting period. CountsIn names that period

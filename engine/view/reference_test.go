@@ -196,10 +196,14 @@ var notInJSON = map[string]string{
 	"OriginalDue.Message":      "it is a wording of due and status",
 	"Postponement.Message":     "it is a wording of its other fields and of the entry",
 
-	"CaseDetail.HasReceipt":       "what the entries of history have issued",
+	"CaseDetail.Papers":           "what the entries of history have issued",
+	"Option.Signs":                "only the pages print drafts",
+	"LinkedCase.Due":              "due, in the notice of the transfer",
 	"CaseDetail.NeedsReplacement": "the correction in the entry of the void",
 	"CaseDetail.Supervision":      "the entries of history, and findings",
 	"Option.Named":                "concerned, in the same response",
+
+	"ApplicantNotification.NeedsCall": "sent and rejected",
 }
 
 func TestEveryCaseDetailFieldIsIncludedInJSONUnlessExplicitlyExempt(t *testing.T) {

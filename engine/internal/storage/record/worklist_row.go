@@ -37,8 +37,11 @@ type WorklistRow struct {
 	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
 
 	// Paid lists every time that a payment of the case has or once had, so that the book of fees need not load other
-	// cases. It is the only field that an ended case keeps.
+	// cases.
 	Paid []time.Time `json:"paid,omitempty"`
+	// HasContact reports that the applicant gave an address or a telephone number, and has not been handed a decision,
+	// so that the list of whom to ring need not load other cases. An ended case keeps only this field and Paid.
+	HasContact bool `json:"contact,omitzero"`
 }
 
 // WorklistRowOf decodes the [WorklistRow] in a case's summary. The row is used to count and sort pending cases without

@@ -139,3 +139,17 @@ func TestOnlyTheDeskOfTheCaseIsAskedToRing(t *testing.T) {
 		}
 	}
 }
+
+// The documents are due on 1 April, and the applicant is reminded before that.
+func TestReminderThatCannotBeSentMustBeRung(t *testing.T) {
+	p := newProvince(t, nil)
+	number := p.acceptedWith(mobile)
+	p.do(number, "ron", "request_supplement", input{"lacks": []string{"application"}, "reason": "Not signed"})
+	p.ring(number)
+	p.at("03/03 09:00")
+	says(t, p.counter(), "!To ring")
+
+	p.at("01/04 09:00")
+	says(t, p.counter(), "To ring 1", "needs more documents")
+	says(t, p.ring(number), "!To ring")
+}

@@ -332,7 +332,7 @@ func (p *province) everyFact(cases []string) map[string]any {
 
 	return map[string]any{
 		"statements": p.read(cases), "papers": papers, "state": c.State, "due": c.Result, "resolved": c.Resolved,
-		"values": c.Values, "result": c.ResultSummary, "lacks": p.row(number).Lacks, "has receipt": c.HasReceipt,
+		"values": c.Values, "result": c.ResultSummary, "lacks": p.row(number).Lacks, "printable": c.Papers,
 		"status": lookUp.Status, "message": lookUp.Message, "reason": lookUp.Reason, "issued": lookUp.Papers,
 	}
 }
