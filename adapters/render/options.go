@@ -48,6 +48,9 @@ func (p *Printer) writeOption(option *view.Option) {
 	for i := range option.Findings {
 		p.Line("  → %s", p.Tr("answers the finding: %s", option.Findings[i].Message))
 	}
+	for _, value := range option.Computed {
+		p.Line("  → %s: %s", value.Title, value.Value)
+	}
 	if option.Preview != nil {
 		p.writeEffects(option.Preview.Effects)
 	}

@@ -47,6 +47,9 @@ type Option struct {
 	//   - Confirming a pending correction.
 	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`
+	// Computed lists the new values that the transition would give to computed fields, such as the fee, with the input
+	// that is filled in so far.
+	Computed []Value `json:"computed,omitempty"`
 	// Access says who could read a confidential case after the command. It is included only for an officer's
 	// transition, forward, request or exclusion, and for a command that names an officer.
 	Access *AccessChange `json:"access,omitempty"`

@@ -175,13 +175,13 @@ const refresh = async (address, request) => {
 // After a search at the counter, select the query, so that typing replaces it.
 document.querySelector(".counter-search [autofocus]")?.select();
 
-// Update the due date at the counter whenever the form changes. Without the script, a button updates it.
+// Update the due date and the fee at the counter whenever the form changes. Without the script, a button updates them.
 const opening = document.querySelector("form.opening");
 opening?.addEventListener("change", async () => {
   const body = new URLSearchParams([...new FormData(opening)].filter(([, value]) => !(value instanceof File)));
   body.set("reload", "1");
   const updated = refresh(opening.action, { method: "POST", body }), request = pending;
-  if (!(await updated) && request === pending) document.getElementById("due").replaceChildren(); // the old date may be wrong now
+  if (!(await updated) && request === pending) opening.querySelectorAll("#due, #computed").forEach((part) => part.replaceChildren()); // they may be wrong now
 });
 
 // One click ticks all the required documents. Without the script, the clerk ticks them one by one.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/procedure"
 	"github.com/motcua/motcua/engine/domain/sla"
@@ -16,6 +17,7 @@ type Facts struct {
 	Draft   *journal.Entry // the entry being decided; nil if there is no input
 	To      string         // the destination state; "" if the state does not change
 	Instant time.Time      // timer expiries after this time are ignored
+	Zone    calendar.Zone  // the time zone in which days are counted
 	// ReadsOnlyCurrent matters when another office has objected, and has then been asked again. Guards normally still
 	// see the old objection. With this flag, they see only the latest request.
 	//

@@ -16,6 +16,9 @@ func (c *Case) applyMigration(e *journal.Entry) {
 	c.Version = migration.Version
 	c.RulesHash = migration.RulesHash
 	c.TextsHash = migration.TextsHash
+	if migration.KeepsFee {
+		c.keepFee()
+	}
 
 	// Forget the warnings already given for timers whose list of warnings has changed. A warning is identified by its
 	// index in that list, and the index may now refer to a different warning.

@@ -117,6 +117,7 @@ func (c *Case) applyReceipt(e *journal.Entry) {
 	if before := c.BeforeEnding(); before != nil {
 		before.correctTimersOfSnapshot(e)
 		before.Arrived = c.Arrived
+		before.ApplyData(e) // the values that are computed from the day of receipt
 		before.Fold.IsBacklog = c.Fold.IsBacklog
 		before.Fold.Supplies = c.Fold.Supplies
 		before.Fold.HasStaleExpiries = e.PostponesReceipt()

@@ -91,7 +91,7 @@ func (c *Case) brokeOriginalDueByTransfer() bool {
 // again.
 //
 // A fee that was recorded at the opening does not count, because a transfer copies it like any other value. Nor does a
-// correction of its amount. Call trackFee before e's values are applied.
+// correction of its amount, or a computed fee. Call trackFee before e's values are applied.
 func (c *Case) trackFee(e *journal.Entry) {
 	if e.Kind == journal.Opened {
 		return
@@ -103,7 +103,7 @@ func (c *Case) trackFee(e *journal.Entry) {
 		}
 
 		correctsAmount := e.Kind.IsCorrection() && isCharge(journal.FindFieldValue(c.Data, fieldValue.Name))
-		if isCharge(&fieldValue) && !correctsAmount {
+		if isCharge(&fieldValue) && !correctsAmount && !fieldValue.IsComputed() {
 			c.Fold.HasLaterFee = true
 		}
 	}

@@ -163,6 +163,7 @@ func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Chi
 		if fieldValue := d.facts.FieldValue(pair.From); fieldValue != nil {
 			renamed := *fieldValue
 			renamed.Name = pair.To
+			renamed.Source = "" // the other case has not computed the value
 			req.Data = append(req.Data, renamed)
 			continue
 		}
@@ -320,6 +321,8 @@ func (d *decider) childEnded(now time.Time) error {
 		return d.emit(entry)
 	}
 
+	d.computeDelivered(entry)
+
 	// A time limit may run until the date in a field that the child has just returned, so update such due dates.
 	if err := d.moveUntilDates(entry); err != nil {
 		return err
@@ -335,6 +338,7 @@ func appendRenamed(list, values []journal.FieldValue, pairs []procedure.Pair) []
 		if found := journal.FindFieldValue(values, pair.From); found != nil {
 			renamed := *found
 			renamed.Name = pair.To
+			renamed.Source = "" // the other case has not computed the value
 			list = casefile.Upsert(list, renamed.Name, renamed, casefile.NameOfFieldValue)
 		}
 	}

@@ -18,7 +18,8 @@ import (
 // a child case. The possible actions are to send a request, extend its due date, or recall it. An action is omitted if
 // there is no office or request to apply it to.
 func requestOptions(
-	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
+	m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *casefile.Case, cmd *Command,
+	now time.Time,
 ) (list []Option) {
 	// requests can be sent, extended or recalled only while the case is running
 	if !c.Started() || c.Ended() || c.Suspended() {
@@ -26,7 +27,7 @@ func requestOptions(
 	}
 
 	// Use a decider rather than an env, because guards must be evaluated to tell which requests may be recalled.
-	d := decider{env: env{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For}}}
+	d := decider{env: env{m: m, cal: cal, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For}}}
 	d.setView(now)
 	d.setFacts(nil, "", now)
 	onBehalfOf, isAllowed := d.findPrincipal(now, d.mayManageRequests)

@@ -136,6 +136,11 @@ type Command struct {
 	// Recipient says how the result can be sent to the applicant, so that the command can be checked against that. Nil
 	// skips the check. Recipient is derived from personal data, so it is always nil in a replay.
 	Recipient *Recipient
+	// Personal holds the texts of the case's personal values, keyed by their commitments, for the formulas that read
+	// them. It is nil in a replay, which takes the results of those formulas from Computed instead.
+	Personal map[journal.Commitment]string
+	// Computed holds the computed values of the entry that is being replayed.
+	Computed []journal.FieldValue
 	// IsFollowed means that a later case continues this case's application, so this case cannot be reopened.
 	IsFollowed bool
 	// HasLostReasons means that reasons were erased after the period for reopening the case had passed. The case then

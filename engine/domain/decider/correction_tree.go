@@ -144,5 +144,6 @@ func (d *decider) applyPassedCorrection(now time.Time) error {
 	e.Data = append(e.Data, data...)
 	e.Documents = append(e.Documents, documents...)
 	d.markUnchanged(e, d.cmd.Unchanged)
+	d.computeDelivered(e)
 	return d.emit(e)
 }

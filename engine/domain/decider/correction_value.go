@@ -191,7 +191,8 @@ func (d *decider) correct(draft *journal.Entry) error {
 	// value is compared by its hash, and documents are not compared.
 	for i := range draft.Data {
 		fieldValue := &draft.Data[i]
-		if old := journal.FindFieldValue(d.c.Data, fieldValue.Name); old != nil && old.Input() == fieldValue.Input() {
+		old := journal.FindFieldValue(d.c.Data, fieldValue.Name)
+		if old != nil && old.Input() == fieldValue.Input() && !fieldValue.IsComputed() {
 			return withArg(
 				d.refuse(casefile.CodeNeeds, textUnchanged(d.titleOf(fieldValue.Name)), fieldValue.Name),
 				"problem", "unchanged",

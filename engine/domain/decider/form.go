@@ -169,7 +169,7 @@ func (f *formBuilder) options(cmd *Command) []Option {
 		Options(f.m, f.org.At(f.now), f.c, f.now),
 		exhaustedOptions(f.m, f.c, cmd.Actor, f.now),
 		supervisionOptions(f.m, f.org, f.c, cmd, f.now),
-		requestOptions(f.m, f.org, f.c, cmd, f.now),
+		requestOptions(f.m, calendarOf(f.calendars, f.c, f.now), f.org, f.c, cmd, f.now),
 		correctionOptions(f.m, f.c),
 	)
 	options = slices.DeleteFunc(options, cmd.disables)
@@ -334,7 +334,7 @@ func (d *env) checkActorMayChoose(o *Option, now time.Time) error {
 // addNeedFields adds to o.Fields a form field for each input in o.Needs, except those that the actor may not fill in.
 func (d *env) addNeedFields(o *Option, now time.Time) {
 	for _, need := range o.Needs {
-		if d.mayFill(need.Name) {
+		if d.mayFill(need.Name) && !d.hidesComputed(o, need.Name) {
 			o.Fields = append(o.Fields, d.needField(o.Transition, need, now))
 		}
 	}
@@ -369,7 +369,7 @@ func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) erro
 	}
 
 	// The branch cannot be determined while the input is invalid, or lacks a field that a guard reads.
-	if err := d.checkInput(draft, trans); err != nil {
+	if err := d.previewInput(option, draft); err != nil {
 		d.addConditionalFields(option, draft.At)
 		return err
 	}
@@ -399,7 +399,7 @@ func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) erro
 // already added the inputs of the transition itself.
 func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 	for _, need := range currentNeeds(d.m, d.c, option.Transition, way.branch.Needs) {
-		if !d.mayFill(need.Name) {
+		if !d.mayFill(need.Name) || d.hidesComputed(option, need.Name) {
 			continue
 		}
 

@@ -48,7 +48,8 @@ func (d *env) checkRemovals(values ...journal.FieldValue) error {
 
 // isRemovable reports whether the case has a value for field that the command may remove.
 func (d *env) isRemovable(field *procedure.Field) bool {
-	return journal.FindFieldValue(d.c.Data, field.Name) != nil && d.whyIndispensable(field).IsZero()
+	value := journal.FindFieldValue(d.c.Data, field.Name)
+	return value != nil && value.Source == "" && d.whyIndispensable(field).IsZero()
 }
 
 // whyIndispensable returns why the command may not remove the value of field, or a zero text if it may.

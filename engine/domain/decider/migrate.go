@@ -25,6 +25,7 @@ import (
 //     still ahead, which lets the case do without them. The entry records the map and the waived steps.
 //   - A transition that is still ahead keeps its condition, unless the administrator waives that check for its step.
 //     The entry records such steps too.
+//   - The case keeps a fee that it already has, even if the new version would compute another.
 //   - An application does not become an internal task, which statistics would no longer count.
 //   - Lateness is neither hidden nor created. Every timer must start, pause and stop as before. A running timer is
 //     recalculated from its start, and keeps its original due date. An expired timer does not change. A step whose
@@ -182,6 +183,9 @@ func (d *decider) migrateTimers(e *journal.Entry, oldVersion *procedure.Machine,
 		RulesHash: d.m.RulesHash,
 		TextsHash: d.m.TextsHash,
 		By:        person,
+	}
+	if fee := d.m.Formula(procedure.FeeDue); fee != nil && !fee.Equal(oldVersion.Formula(procedure.FeeDue)) {
+		e.Migration.KeepsFee = journal.FindFieldValue(d.c.Data, procedure.FeeDue) != nil
 	}
 	d.setFacts(nil, "", e.At)
 

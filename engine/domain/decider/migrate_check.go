@@ -355,12 +355,12 @@ func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().Waive
 // case skip the old destination.
 func (d *env) keepsConditions(old, trans *procedure.Transition) bool {
 	// A transition that had no guard may gain one.
-	if old.When != nil && !isSameGuard(old.When, trans.When) {
+	if old.When != nil && !old.When.Equal(trans.When) {
 		return false
 	}
 
 	return slices.EqualFunc(old.Branches, trans.Branches, func(was, is procedure.Branch) bool {
-		if !isSameGuard(was.When, is.When) {
+		if !was.When.Equal(is.When) {
 			return false
 		}
 		if len(old.Branches) == 1 || was.To == is.To {
@@ -369,14 +369,6 @@ func (d *env) keepsConditions(old, trans *procedure.Transition) bool {
 		leadsToNewStep := is.To != "" && d.m.State(is.To) == nil
 		return leadsToNewStep || d.leadsToWaived(was)
 	})
-}
-
-// isSameGuard reports whether the guards a and b have the same source text, or are both nil.
-func isSameGuard(a, b *procedure.Guard) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	return a.Source == b.Source
 }
 
 // stillBars reports whether a separation-of-duties rule (not_by) survives the case's migration to a new procedure

@@ -41,6 +41,8 @@ type Option struct {
 	Fields []Field
 	// Refusal says why the action is not possible, or is nil. Only [Forms] sets it.
 	Refusal *casefile.Refusal
+	// Computed holds the new values that a transition would give to computed fields. Only [Forms] sets it.
+	Computed []journal.FieldValue
 	// Preview shows what a correction would change. [Forms] sets it once the correction's form is filled in, even if
 	// the reason is still missing. It is also set for [journal.EventConfirm].
 	Preview *Preview

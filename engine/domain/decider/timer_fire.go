@@ -1,6 +1,7 @@
 package decider
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -116,7 +117,10 @@ func (d *decider) recordDeadline(a *alarm) error {
 func (d *decider) takeAutomatic(trigger *alarm) error {
 	d.setView(calendar.Later(trigger.at, d.c.At)) // the time that draftAlarm gives the entry
 
-	input := d.inputOf(trigger)
+	input := cmp.Or(d.inputOf(trigger), &journal.Entry{})
+	if err := d.compute(input, atAutomaticTransition, trigger.at); err != nil {
+		return d.skipIfRefused(trigger, err)
+	}
 	way, err := d.chooseRoute(trigger.transition, input, trigger.at)
 	if err != nil {
 		return d.skipIfRefused(trigger, err)
@@ -149,12 +153,11 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	if e.IsSilence {
 		e.Child.Followed = d.c.Fold.Followed.Count
 	}
-	if input != nil { // another office chose the transition; copy the data from its answer
-		e.Reason = input.Reason
-		e.Data = append(e.Data, input.Data...)
-		e.Documents = append(e.Documents, input.Documents...)
-		d.markUnchanged(e, input.Unchanged)
-	}
+	// input holds the computed values and, if another office chose the transition, the data from its answer.
+	e.Reason = input.Reason
+	e.Data = append(e.Data, input.Data...)
+	e.Documents = append(e.Documents, input.Documents...)
+	d.markUnchanged(e, input.Unchanged)
 	if err := d.takeTransition(e, next); err != nil {
 		d.drop()
 		return d.skipIfRefused(trigger, err)

@@ -135,6 +135,9 @@ func (d *decider) resolveTransition(draft *journal.Entry, trans *procedure.Trans
 		return transitionPlan{}, joinRefusals(badInput, d.checkAddress(trans.Needs, trans.Contact))
 	}
 	d.recordClasses(draft)
+	if err := d.compute(draft, atTransition, draft.At); err != nil {
+		return transitionPlan{}, cmp.Or(badInput, err)
+	}
 
 	way, err := d.chooseRoute(trans, draft, draft.At)
 	if err != nil {
@@ -347,6 +350,9 @@ func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 // input, or nil. destination names the state being entered, or is "". The guards are evaluated at instant.
 func (d *decider) setFacts(e *journal.Entry, destination string, instant time.Time) {
 	d.facts = casefile.Facts{Case: d.c, Draft: e, To: destination, Instant: instant}
+	if d.cal != nil { // some checks of rights need no calendar
+		d.facts.Zone = d.cal.Zone()
+	}
 }
 
 // refuseFailedGuard returns the refusal for a transition whose guard failed to evaluate with err.

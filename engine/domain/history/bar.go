@@ -17,5 +17,6 @@ func (h *History) IsBarred() bool {
 		}
 	}
 	state := h.Machine.State(c.State) // nil only in a forged journal
-	return len(running) > 0 && state != nil && h.Machine.IsBarred(state, &casefile.Facts{Case: c, Instant: c.At}, running)
+	facts := &casefile.Facts{Case: c, Instant: c.At, Zone: h.Calendar.Zone()}
+	return len(running) > 0 && state != nil && h.Machine.IsBarred(state, facts, running)
 }

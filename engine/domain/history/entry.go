@@ -141,7 +141,7 @@ func (h *History) classify(entry *Entry) {
 	case journal.Stayed:
 		// A transition within a state is progress even without new data, unless it changes a timer. Granting more time
 		// is not in itself progress, and nor is a reminder.
-		hasFacts = hasFacts || byApplicant || len(entry.Data) > 0
+		hasFacts = hasFacts || byApplicant || entry.HasInputValues()
 		entry.IsProgress = len(entry.TimerChanges) == 0 && !entry.IsTimedReminder()
 	case journal.Moved:
 		// A case that bounces between units must not seem to advance. So if any branch of this transition sends the
@@ -157,7 +157,7 @@ func (h *History) classify(entry *Entry) {
 			entry.Route = SentBack
 			canReturn = true
 		}
-		bringsValues := !canReturn && len(entry.Data) > 0
+		bringsValues := !canReturn && entry.HasInputValues()
 		hasFacts = hasFacts || byApplicant || bringsValues
 		entry.IsProgress = !canReturn && !h.hasVisited(entry.To)
 	}

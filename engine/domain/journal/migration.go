@@ -35,6 +35,9 @@ type Migration struct {
 	// WaivedConditions lists, by their old names, the steps that the case had yet to complete, and in which the new
 	// version changes the condition of a transition.
 	WaivedConditions []string
+	// KeepsFee reports that the new version has another formula for the fee, and that the case keeps the amount which
+	// its applicant has been told.
+	KeepsFee bool
 }
 
 // StateMap says which states are renamed or dropped when a case migrates to another version of its procedure. It is

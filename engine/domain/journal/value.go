@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -45,6 +46,8 @@ type FieldValue struct {
 	// Commitment is the salted hash of a personal field's value. The value itself is stored outside the journal, so
 	// that it can be erased (law 8 in package engine).
 	Commitment Commitment
+	// Source says how a computed field got the value. It is "" for a value that was entered like any other.
+	Source Source `json:",omitempty"`
 }
 
 // IsRemoval reports whether d has only a name. In an entry, such an element removes the field's value from the case.
@@ -63,6 +66,24 @@ func (d *FieldValue) Input() Input {
 		in.Text = d.Value.Time.Format(time.RFC3339Nano)
 	}
 	return in
+}
+
+// Source says how a field with a formula got its value; see [procedure.Formula].
+type Source string
+
+// The values of Source.
+const (
+	Computed Source = "computed" // the formula gave the value
+	Replaced Source = "replaced" // an officer set the fee although the formula applied, and gave a reason
+	Kept     Source = "kept"     // the case had the fee before it migrated to a version with another formula
+)
+
+// IsComputed reports whether a formula gave the value, which is then nobody's input or work.
+func (d FieldValue) IsComputed() bool { return d.Source == Computed }
+
+// HasInputValues reports whether e has a value that was not computed.
+func (e *Entry) HasInputValues() bool {
+	return slices.ContainsFunc(e.Data, func(d FieldValue) bool { return !d.IsComputed() })
 }
 
 // Document is a document that a case has received, such as a birth certificate. It holds only salted hashes; the files

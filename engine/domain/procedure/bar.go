@@ -1,6 +1,10 @@
 package procedure
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
 
 // IsBarred reports whether the procedure forbids an officer to take a case on from state until a period expires, as
 // when a permit cannot be granted while the neighbours may object. That is so if no way towards the result is open
@@ -91,3 +95,5 @@ func (noFacts) Outcomes() []Outcome            { return nil }
 func (noFacts) Overdue(string) bool            { return false }
 func (noFacts) Expired(string) bool            { return false }
 func (noFacts) Classes() []string              { return nil }
+func (noFacts) Received() calendar.Date        { return 0 }
+func (noFacts) DaysOver(string) int64          { return 0 }

@@ -301,6 +301,10 @@ func (c *compiler) checkJoins(flow *graph) {
 // checked here: checkTimerSpans reports a timer that never starts.
 func (c *compiler) checkUsed() {
 	var used usedNames
+	for _, formula := range c.m.Formulas {
+		used.facts = append(used.facts, formula.Field.Name)
+		used.addGuard(formula.expression)
+	}
 	for _, timer := range c.m.Timers {
 		used.addBudget(timer.Within)
 	}

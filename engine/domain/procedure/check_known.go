@@ -357,7 +357,7 @@ func (kc knownCheck) checkGuard(path string, guard *Guard, known nameSet) {
 //
 // To help the author, the message shows a shortest route through the states on which the value is never supplied.
 func (kc knownCheck) require(path string, known nameSet, name string) {
-	if slices.Contains(known, name) {
+	if slices.Contains(kc.c.m.withComputed(known), name) {
 		return
 	}
 

@@ -146,7 +146,7 @@ func (c *compiler) checkStepGuards() {
 		for _, step := range state.Steps {
 			path := "states." + state.Name + ".steps." + step.Name + ".within"
 			for i, guarded := range step.Within.Limits {
-				if guarded.When.mentions("visits", "count", "children", "clocks", "outcomes") {
+				if guarded.When.mentions(historyVariables...) || guarded.When.mentions("received") {
 					c.addError("C04", itemPath(path, i, len(step.Within.Limits))+".when", "when", wantStepGuard)
 				}
 			}

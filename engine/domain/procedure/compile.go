@@ -63,6 +63,7 @@ func (c *compiler) compile() (*Machine, []Diagnostic) {
 	c.checkChildren()
 	c.checkOpinionGuards()
 	c.checkStepGuards()
+	c.checkFormulas()
 	if !slices.ContainsFunc(slices.Concat(c.diagnostics, c.readDiagnostics), Diagnostic.breaksGraph) {
 		c.checkGraph()
 	}
@@ -174,6 +175,7 @@ func (c *compiler) build() {
 		machine.Documents[i].ResultOf = sortedSet(machine.Documents[i].ResultOf)
 	}
 	c.m = machine // set it now, because the steps below look up its fields and events
+	c.buildFormulas()
 
 	for _, timer := range sortedByName(def.Timers, func(k TimerDef) string { return k.Name }) {
 		machine.Timers = append(machine.Timers, c.buildTimer(timer))

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"cel.dev/cel-go/common/ast"
+	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
 )
 
-// decimalPlaces is the maximum number of digits after the point in a Decimal value. Guards read a Decimal as a whole
-// number of millionths, so that comparisons are exact.
+// decimalPlaces is the maximum number of digits after the point in a Decimal value.
 const decimalPlaces = 6
 
 var decimalForm = regexp.MustCompile(`^(-?(?:0|[1-9]\d{0,8}))(?:\.(\d{1,6})0*)?$`)
@@ -50,71 +50,42 @@ func fromMillionths(n int64) string {
 	return strings.TrimSuffix(strings.TrimRight(padded, "0"), ".")
 }
 
-// isDecimal reports whether e reads a Decimal field.
+// decimalLiteral returns the number that the author wrote as the literal d, such as 0.1. CEL has parsed it as a float,
+// whose shortest form has the same digits, if there were at most 15.
+func decimalLiteral(d types.Double) *big.Rat {
+	exact, _ := new(big.Rat).SetString(strconv.FormatFloat(float64(d), 'f', -1, 64))
+	return exact
+}
+
+// convertLiteral replaces e, which is the literal d, with its exact number.
+func (gc *guardCheck) convertLiteral(e ast.Expr, d types.Double) {
+	number := numberOf(decimalLiteral(d))
+	if types.IsError(number) { // too large
+		gc.unsupported(fmt.Sprint(d))
+		return
+	}
+	e.SetKindCase(ast.NewExprFactory().NewLiteral(e.ID(), number))
+}
+
+// chooseDivision makes the division e exact, if it is part of a formula or has a decimal operand. In a condition,
+// dividing two whole numbers drops the remainder, as in CEL. Call it before the literals of e are converted.
+func (gc *guardCheck) chooseDivision(e ast.Expr) {
+	if gc.formula != nil || gc.isDecimal(e) {
+		e.SetKindCase(ast.NewExprFactory().NewCall(e.ID(), exactDivide, operands(e)...))
+	}
+}
+
+// isDecimal reports whether e is a Decimal field, a literal with a point, or a number calculated from one of those.
 func (gc *guardCheck) isDecimal(e ast.Expr) bool {
-	f := gc.fieldRead(e)
-	return f != nil && f.Type == Decimal
-}
-
-// checkDecimals validates a comparison such as "data.area > 1.5" in a condition, where area is a Decimal field. The
-// other operand must be a literal or another Decimal field. If the expression is anything else, checkDecimals returns
-// false, and the caller must check it.
-//
-// At run time a Decimal is an integer count of millionths, so checkDecimals rewrites the literal in that unit: 1.5
-// becomes 1500000. Other expressions are not converted, which is why a Decimal is allowed only in these comparisons.
-func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
-	args := operands(e)
-	decimalSide := slices.IndexFunc(args, gc.isDecimal)
-	if decimalSide < 0 || !slices.Contains(comparisons, operator(e)) {
+	switch operator(e) {
+	case "":
+		field := gc.fieldRead(e)
+		isLiteral := e.Kind() == ast.LiteralKind && e.AsLiteral().Type() == types.DoubleType
+		return isLiteral || (field != nil && field.Type == Decimal)
+	case operators.Conditional:
+		return slices.ContainsFunc(armsOf(e), gc.isDecimal)
+	case "size":
 		return false
 	}
-	other := args[1-decimalSide]
-	isLiteral := other.Kind() == ast.LiteralKind
-	// If the other operand is something else, such as an integer field or a sum, return false. The caller,
-	// guardCheck.walk, then reports the misuse of the Decimal.
-	if !isLiteral && !gc.isDecimal(other) {
-		return false
-	}
-
-	// A condition must not read personal data, because the journal stores only a hash of it. Check that here, because
-	// the caller will not visit the operands of this comparison.
-	for _, arg := range args {
-		if field := gc.fieldRead(arg); field != nil && field.Personal {
-			gc.addError("C20", field.Name)
-		}
-	}
-
-	if isLiteral {
-		gc.rewriteInMillionths(other, gc.fieldRead(args[decimalSide]))
-	}
-	return true
-}
-
-// rewriteInMillionths converts, in place, a CEL literal that a condition compares with a Decimal field. The field is
-// evaluated as an integer count of millionths, so 1.5 becomes 1500000. It records error C22 if the literal is not a
-// valid Decimal value.
-func (gc *guardCheck) rewriteInMillionths(literal ast.Expr, field *Field) {
-	// CEL has parsed a fractional literal as a float64. A Decimal has few enough digits that printing the float
-	// recovers them exactly.
-	written := fmt.Sprint(literal.AsLiteral().Value())
-	// Reject strings here, because "1.5" would parse as a number below.
-	if literal.AsLiteral().Type() == types.StringType {
-		gc.addError("C22", written, field.Name)
-		return
-	}
-
-	// Go through big.Rat, because a float may be printed with an exponent, which toMillionths cannot parse.
-	exact, isNumber := new(big.Rat).SetString(written)
-	if !isNumber { // such as true or null
-		gc.addError("C22", written, field.Name)
-		return
-	}
-	places, _ := exact.FloatPrec()
-	millionths, fits := toMillionths(exact.FloatString(places))
-	if !fits { // too many digits before or after the point
-		gc.addError("C22", written, field.Name)
-		return
-	}
-
-	literal.SetKindCase(ast.NewExprFactory().NewLiteral(literal.ID(), types.Int(millionths)))
+	return slices.ContainsFunc(operands(e), gc.isDecimal)
 }

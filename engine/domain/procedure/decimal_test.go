@@ -4,13 +4,12 @@ import "testing"
 
 // See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
 
-func TestDecimalIsComparedOnlyWithNumberOrDecimal(t *testing.T) {
-	const misuse = "C18 open.when [area can only be compared with a number or a decimal field]"
+func TestDecimalMixesOnlyWithNumbers(t *testing.T) {
 	for guard, want := range map[string]string{
 		"1.5 < data.area":        "",
 		"data.area > data.yard":  "",
-		"data.area + 1 > 2":      misuse,
-		"data.area > count.pass": misuse,
+		"data.area + 1 > 2":      "",
+		"data.area > count.pass": "",
 		"data.income > 1":        "C20 open.when [income]",
 		"data.area > '1.5'":      "C22 open.when [1.5] [area]",
 		"data.area == true":      "C22 open.when [true] [area]",

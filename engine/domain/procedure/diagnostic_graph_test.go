@@ -327,7 +327,7 @@ func TestCompileReportsInvalidGuards(t *testing.T) {
 		{"data.note + 'x' == 'y'", `C18 states.check.transitions.plan.choose.1.when [column 11: found no matching overload for '_+_' applied to '(string, string)']`},
 		{"data.note[0] == 'x'", `C18 states.check.transitions.plan.choose.1.when [[] is not part of the guard language]`},
 		{"b'x' == b'y'", `C18 states.check.transitions.plan.choose.1.when [bytes is not part of the guard language]`},
-		{"1.5 < 2.5", `C18 states.check.transitions.plan.choose.1.when [double is not part of the guard language]`},
+		{"1.5 < 2.5", ``},
 		{"1u == 1u", `C18 states.check.transitions.plan.choose.1.when [uint is not part of the guard language]`},
 		{"null == null", `C18 states.check.transitions.plan.choose.1.when [null_type is not part of the guard language]`},
 		{"{'a': 1} == {'a': 1}", `C18 states.check.transitions.plan.choose.1.when [{} is not part of the guard language]`},

@@ -45,8 +45,8 @@
 //	             "documents": [NAME], "files": {DOCUMENT: files}, "internal": true, "language": INT,
 //	             "loop_policy": {"at_most": INT}, "open": move, "procedure": NAME, "roles": [NAME],
 //	             "states": {NAME: state}, "version": INT}
-//	field     = {"by": WORD, "max": BOUND, "min": BOUND, "pattern": REGEXP, "personal": true, "search": true,
-//	             "type": TYPE, "values": [NAME]}
+//	field     = {"by": WORD, "computed": CEL, "max": BOUND, "min": BOUND, "pattern": REGEXP, "personal": true,
+//	             "search": true, "type": TYPE, "values": [NAME]}
 //	files     = {"accept": [WORD], "max_size": BYTES}
 //	timer     = {"deadline": false, "paused_in": [STATE], "restarts": [EVENT], "starts": [STATE or EVENT],
 //	             "stops": [STATE], "warn_at": [warning], "within": [guarded]}

@@ -34,6 +34,8 @@ type Field struct {
 	Personal bool
 	// Search lets users find cases by the field's value. The field must not be personal.
 	Search bool
+	// Computed, if not empty, is the source of the [Formula] that gives the field its value.
+	Computed string
 }
 
 // ValueTitle returns the display title for one of the values of an Enum field. If there is no title, it returns the

@@ -27,7 +27,7 @@ var fillers = []string{ByApplicant, ByOffice, ByParent}
 //   - [ByOffice], an officer or a program, which may set any field that is not reserved for the parent.
 //   - [ByApplicant], the applicant, who may set any field that is not reserved for the office or the parent.
 //
-// Applicants are never trusted to state the fee that is due or paid, or whether they applied online.
+// Applicants are never trusted to state the fee that is due or paid, a computed value, or whether they applied online.
 func (f *Field) MayFill(who string) bool {
 	switch who {
 	case ByParent:
@@ -38,7 +38,7 @@ func (f *Field) MayFill(who string) bool {
 
 	isOfOthers := f.By == ByOffice || f.By == ByParent
 	isFee := f.Name == FeeDue || f.Name == FeePaid
-	return !isOfOthers && !isFee && !f.IsOnline()
+	return !isOfOthers && !isFee && !f.IsOnline() && f.Computed == ""
 }
 
 // IsOnline reports whether f is the Boolean field "online". The engine sets that field when applicants open a case

@@ -15,6 +15,7 @@ import (
 	"cel.dev/cel-go/common/types"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -26,10 +27,11 @@ type Guard struct {
 	// Source is the expression from the procedure file, trimmed and normalised to Unicode NFC.
 	Source string
 
-	program cel.Program
-	expr    ast.Expr  // nil if Source did not compile
-	fields  []string  // the names of the fields that Source mentions
-	text    i18n.Text // the description in words, or empty if none could be generated
+	program  cel.Program
+	expr     ast.Expr  // nil if Source did not compile
+	fields   []string  // the names of the fields that Source mentions, and of the inputs of their formulas
+	formulas []string  // those formulas, each as NAME=SOURCE, sorted
+	text     i18n.Text // the description in words, or empty if none could be generated
 }
 
 // Facts provides the data of a case to a [Guard]. Every result must come from the case's own journal, so that an
@@ -37,7 +39,7 @@ type Guard struct {
 type Facts interface {
 	// Has reports whether the case has a value for the field, which may hold personal data.
 	Has(field string) bool
-	// Value returns the field's latest value. A guard never asks for a field that holds personal data.
+	// Value returns the field's latest value. Only a [Formula] may ask for a field that holds personal data.
 	Value(field string) Value
 	// Visits returns how often the case has entered the state, including the current visit.
 	Visits(state string) int64
@@ -57,6 +59,10 @@ type Facts interface {
 	Expired(timer string) bool
 	// Classes returns the sorted names of the district classes that apply to the case, such as "remote".
 	Classes() []string
+	// Received returns the local day on which the application was first received.
+	Received() calendar.Date
+	// DaysOver returns by how many days the timer's latest run has passed its due date, or 0.
+	DaysOver(timer string) int64
 }
 
 // GuardReason is the reason why a guard could not be evaluated.
@@ -121,9 +127,19 @@ func (g *Guard) evalError(err error) *GuardError {
 	}
 }
 
-// Reads reports whether the condition reads the named field or tests it with has(). It returns false for a nil guard.
+// Reads reports whether the condition reads the named field or tests it with has(), directly or through the
+// formula of a computed field. It returns false for a nil guard.
 func (g *Guard) Reads(field string) bool {
 	return g != nil && slices.Contains(g.fields, field)
+}
+
+// Equal reports whether g and other have the same source, and read computed fields with the same formulas. Either may
+// be nil.
+func (g *Guard) Equal(other *Guard) bool {
+	if g == nil || other == nil {
+		return g == other
+	}
+	return g.Source == other.Source && slices.Equal(g.formulas, other.formulas)
 }
 
 // mentions reports whether the condition uses any of the given CEL variables, such as "visits". It returns false if g
@@ -171,7 +187,8 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 
 	guard := &Guard{Source: source}
 	diagnosticsBefore := len(c.diagnostics)
-	c.compileGuard(path, guard)
+	c.compileGuard(&guardCheck{c: c, path: path}, guard)
+	c.addInputsOfFormulas(guard)
 
 	// Do not cache an invalid guard, so that its errors are reported at every place where it appears.
 	if len(c.diagnostics) == diagnosticsBefore {
@@ -180,12 +197,12 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 	return guard
 }
 
-// compileGuard parses and checks guard.Source, a condition in CEL, and fills in the other fields of guard. If the
-// source is invalid, it records errors at path and leaves guard unchanged.
-func (c *compiler) compileGuard(path string, guard *Guard) {
+// compileGuard parses and checks guard.Source, a condition or formula in CEL, and fills in the other fields of guard.
+// If the source is invalid, it records errors through check and leaves guard unchanged.
+func (c *compiler) compileGuard(check *guardCheck, guard *Guard) {
 	// The limit keeps guards readable. Check it first, so that CEL never parses a huge text.
 	if utf8.RuneCountInString(guard.Source) > maxGuardLength {
-		c.addError("C19", path)
+		check.addError("C19")
 		return
 	}
 	if c.guards.env == nil { // built on first use, because many procedures have no guards
@@ -195,12 +212,16 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	parsed, issues := c.guards.env.Parse(guard.Source)
 	if issues.Err() != nil {
 		// Report only the first syntax error, because the others may follow from it.
-		c.addError("C18", path, describeCELError(issues.Errors()[0]))
+		check.addError("C18", describeCELError(issues.Errors()[0]))
 		return
 	}
 
-	// walk must precede the type check, because it also rewrites decimal literals as integers.
-	check := &guardCheck{c: c, path: path}
+	// walk must precede the type check, because it also rewrites decimal literals.
+	wanted := cel.BoolType
+	if check.formula != nil {
+		wanted = celType(check.formula.Field.Type)
+		check.checkResult(parsed.NativeRep().Expr())
+	}
 	check.walk(parsed.NativeRep().Expr(), nil)
 	// Skip the type check, which could report the same mistakes again and less clearly.
 	if check.faulty {
@@ -210,23 +231,26 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	checked, issues := c.guards.env.Check(parsed)
 	if issues.Err() != nil {
 		for _, issue := range issues.Errors() {
-			c.addError("C18", path, describeCELError(issue))
+			check.addError("C18", describeCELError(issue))
 		}
 		return
 	}
-	if resultType := checked.OutputType(); resultType != cel.BoolType {
-		c.addError("C18", path, i18n.T("the result is %s, not bool", resultType.String()).String())
+	if resultType := checked.OutputType(); resultType != wanted {
+		check.addError("C18", i18n.T("the result is %s, not %s", resultType.String(), wanted.String()).String())
 		return
 	}
 
 	program, err := c.guards.env.Program(checked)
 	if err != nil {
-		c.addError("C18", path, err.Error())
+		check.addError("C18", err.Error())
 		return
 	}
 	guard.program = program
 	guard.expr = checked.NativeRep().Expr()
 	guard.fields = mentionedFields(guard.expr)
+	if check.formula != nil {
+		return
+	}
 
 	// A guard that cannot be described in words is still valid. Guard.Text then shows its source.
 	words := describer{guardEnv: c.guards}
@@ -321,6 +345,15 @@ func operands(e ast.Expr) []ast.Expr {
 		return call.Args()
 	}
 	return nil
+}
+
+// armsOf returns the expressions of which e yields one. For "a ? b : (c ? d : e)", those are b, d and e. If e is not a
+// conditional, the result is e itself.
+func armsOf(e ast.Expr) []ast.Expr {
+	if operator(e) != operators.Conditional {
+		return []ast.Expr{e}
+	}
+	return slices.Concat(armsOf(operands(e)[1]), armsOf(operands(e)[2]))
 }
 
 // mentionedFields returns the name of each field that the CEL expression e reads, as in data.area, or tests, as in

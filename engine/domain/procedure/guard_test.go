@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
+
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -53,6 +55,8 @@ func (f facts) Count(event string) int64  { return f.vector.Count[event] }
 func (f facts) Overdue(timer string) bool { return f.vector.Overdue[timer] }
 func (f facts) Expired(timer string) bool { return f.vector.Expired[timer] }
 func (f facts) Classes() []string         { return f.vector.Classes }
+func (f facts) Received() calendar.Date   { return calendar.DateOf(2026, 3, 4) }
+func (f facts) DaysOver(string) int64     { return 0 }
 func (f facts) Child(n string) (string, Outcome) {
 	c := f.Children[n]
 	return c.State, Outcome(c.Outcome)

@@ -39,6 +39,10 @@ var comparisonFormats = map[string]i18n.Msg{
 	operators.Greater: "%s is over %s", operators.GreaterEquals: "%s is at least %s",
 }
 
+var spanFormats = map[string]i18n.Msg{
+	"days": "the number of days from %s to %s", "years": "the number of full years from %s to %s",
+}
+
 // outcomeTexts holds the word for each outcome of a child case, for use in the description of a condition.
 var outcomeTexts = map[string]i18n.Text{
 	string(Done):        i18n.T("outcome::done"),
@@ -347,13 +351,20 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 // operand describes e, one side of a CEL comparison, in plain words. other is the opposite side, which decides how to
 // format a literal, for example as money.
 //
-// Only literals, fields and counters (such as count.sign) can be described. For anything else, operand sets d.failed.
+// Only literals, fields, counters (such as count.sign) and spans of dates can be described. For anything else, operand
+// sets d.failed.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	if e.Kind() == ast.LiteralKind {
 		return d.literal(e, other)
 	}
 	if isCount(e) {
 		return i18n.T("the number of %s", d.counted(e, i18n.T(" and ")))
+	}
+	if isIdent(e, "received") {
+		return i18n.T("the day of receipt")
+	}
+	if format, isSpan := spanFormats[operator(e)]; isSpan {
+		return i18n.T(format, d.operand(operands(e)[0], e), d.operand(operands(e)[1], e))
 	}
 	// CEL parses has(data.x) as a selection too, but has() does not read the value.
 	if field, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
@@ -374,17 +385,13 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 		return i18n.Verbatim(written)
 	}
 
-	field := d.def.field(name) // never nil, because the type check has rejected undeclared fields
-	number, isNumber := value.(int64)
+	field := d.def.field(name)              // never nil, because the type check has rejected undeclared fields
+	isNumber := ratOf(e.AsLiteral()) != nil // in has(data.area) == true, the literal is not a number
 	// Show an Enum value by its title, and show a Decimal or Money with the separators of the reader's language.
 	switch {
 	case field.Type == Enum:
 		return lowerFirst(field.ValueTitle(written))
-	case field.Type == Decimal && isNumber:
-		// A Decimal is compared in millionths, so convert the literal back for display. The literal need not be a
-		// number: in has(data.area) == true, it is a boolean.
-		return i18n.Number(fromMillionths(number))
-	case field.Type == Money:
+	case isNumber && (field.Type == Decimal || field.Type == Money):
 		return i18n.Number(written)
 	}
 	return i18n.Verbatim(written)

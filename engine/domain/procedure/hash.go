@@ -75,6 +75,7 @@ func (f Field) form() object {
 		"min":      boundForm(f.Min),
 		"max":      boundForm(f.Max),
 		"pattern":  f.Pattern,
+		"computed": f.Computed,
 	})
 }
 

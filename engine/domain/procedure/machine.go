@@ -41,6 +41,8 @@ type Machine struct {
 	Documents []Document
 	// Fields lists the data fields that the procedure declares. It omits the implicit [ContactFields].
 	Fields []Field
+	// Formulas lists the formulas of the computed fields. Each comes after the formulas whose fields it reads.
+	Formulas []*Formula
 	// Timers lists the timers that can span several states.
 	Timers []*Timer
 	// Events lists the names and titles of the transitions of all states.
@@ -343,7 +345,7 @@ func (m *Machine) HasPlace() bool {
 // Reads reports whether the value of the named field can affect how a case runs. Callers use it to decide whether
 // correcting the value needs approval. A field has an effect if:
 //
-//   - a condition or a time limit uses it;
+//   - a condition or a time limit uses it, or uses a field that is computed from it;
 //   - the procedure file explicitly passes it to a child case, and it is not personal data (which no rule may use);
 //   - it selects the district that gets a child case; or
 //   - it is the field [Place], and so decides which district classes (such as "remote") apply to the case.
@@ -351,7 +353,7 @@ func (m *Machine) Reads(field string) bool {
 	if field == Place && m.HasPlace() && len(m.Classes) > 0 {
 		return true
 	}
-	if m.Open.reads(field) || m.limitReads(field) {
+	if m.Open.reads(field) || m.limitReads(field) || m.feeds(field, m.Reads) {
 		return true
 	}
 

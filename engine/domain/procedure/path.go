@@ -101,6 +101,12 @@ func (m *Machine) Assumes(state string) []string {
 	}
 
 	known := newGraph(m).knownNames()[s]
+	// The next transition computes any other formula from its inputs.
+	for _, formula := range m.Formulas {
+		if formula.IsPersonal() && slices.Contains(m.withComputed(known), formula.Field.Name) {
+			known = known.with(formula.Field.Name)
+		}
+	}
 	names := slices.Sorted(slices.Values(known))
 	names = slices.DeleteFunc(names, func(name string) bool { return !m.Reads(name) && !m.passesToChild(name) })
 	return slices.Compact(names)

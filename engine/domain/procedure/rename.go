@@ -76,8 +76,10 @@ func (g *Guard) withStatesRenamed(rename func(string) string) *Guard {
 		return nil
 	}
 
-	source := visitsOfState.ReplaceAllStringFunc(g.Source, func(match string) string {
-		return "visits." + rename(strings.TrimPrefix(match, "visits."))
-	})
-	return &Guard{Source: source}
+	renameIn := func(source string) string {
+		return visitsOfState.ReplaceAllStringFunc(source, func(match string) string {
+			return "visits." + rename(strings.TrimPrefix(match, "visits."))
+		})
+	}
+	return &Guard{Source: renameIn(g.Source), formulas: mapSlice(g.formulas, renameIn)}
 }

@@ -162,6 +162,7 @@ func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 		passed.Name = pair.To
 		passed.By = "" // let the other office fill in any field that its steps need
 		passed.Search = false
+		passed.Computed = "" // the other office gets the result, and perhaps not the inputs
 		d.Data = append(d.Data, passed)
 	}
 	if doc := find(parent.Documents, func(doc Document) bool { return doc.Name == pair.From }); doc != nil {

@@ -115,7 +115,9 @@ func Amend(published, base, draft []byte, version int) Amendment {
 		merge.isBaseAssumed = true
 	}
 
+	fee := bothLanguages(file.get("fee"))
 	merge.mergeFile(file, former, next)
+	merge.lost = append(merge.lost, dropFeeFormula(file, fee)...)
 	putAmount(file, "version", strconv.Itoa(version))
 	return Amendment{
 		File:      []byte(notes.file(file)),
@@ -300,6 +302,7 @@ func keepOpening(long *node) *node {
 				needs = append(needs, need)
 			}
 		}
+		keepFormulas(kept, long.get(section))
 		short.putMap(section, kept)
 	}
 

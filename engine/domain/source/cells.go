@@ -18,6 +18,8 @@ type Cells struct {
 	Name, Title string
 	// Version and Fee hold the keys "version" and "fee". Decision and From hold "legal.decision" and "legal.from".
 	Version, Fee, Decision, From Cell
+	// HasFeeFormula reports whether the fee is computed. Changing Fee removes that formula.
+	HasFeeFormula bool
 	// Timers holds the time limits of the timers, and States holds the time limits of the states. Both are in file
 	// order.
 	Timers, States []LimitCell
@@ -77,6 +79,8 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 		From:     cell("legal.from", root.get("legal").get("from")),
 		Timers:   limitCells(root, "timers", lang),
 		States:   limitCells(root, "states", lang),
+
+		HasFeeFormula: feeFormula(root) != "",
 	}
 }
 

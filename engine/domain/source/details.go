@@ -44,13 +44,13 @@ func (d *Details) Apply(published []byte, version int) Amendment {
 	if d.Sector != "" {
 		putText(file, "sector", d.Sector)
 	}
-	if d.Fee != "" {
-		putFee(file, d.Fee)
-	}
 	var lost []i18n.Text
+	if d.Fee != "" {
+		lost = putFee(file, d.Fee)
+	}
 	if len(d.Documents) > 0 {
 		spellOutNeeds(file, published)
-		lost = d.putOpeningDocuments(file)
+		lost = append(lost, d.putOpeningDocuments(file)...)
 	}
 	if comparableContent(file) == before {
 		return Amendment{File: published}

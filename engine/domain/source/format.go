@@ -254,6 +254,7 @@ func formatField(field procedure.Field) (f form) {
 	f.set("min", formatBound(field.Min))
 	f.set("max", formatBound(field.Max))
 	f.set("pattern", scalar(field.Pattern))
+	f.set("computed", scalar(field.Computed))
 
 	f.set("title", phrase(field.Title))
 	f.set("help", phrase(field.Help))

@@ -13,8 +13,8 @@ var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 // procedure holds keys of a state, and is inserted into the example of the long form.
 func TestExamplesInLanguageReferenceHaveNoLintDiagnostics(t *testing.T) {
 	blocks := yamlBlock.FindAllStringSubmatch(string(readFile(t, referencePath)), -1)
-	if len(blocks) != 6 {
-		t.Fatalf("%d examples in the reference, want 6", len(blocks))
+	if len(blocks) != 7 {
+		t.Fatalf("%d examples in the reference, want 7", len(blocks))
 	}
 	for _, block := range blocks {
 		text := block[1]

@@ -84,7 +84,7 @@ func indexOfNamed(list []procedure.Named, name string) int {
 }
 
 // defaultOpeningNeeds returns the inputs for opening a case, for a procedure file that does not list them. The inputs
-// are all the documents and fields that no step asks for.
+// are all the documents and fields that no step asks for, except computed fields.
 //
 // All are required, except fields that the person who opens the case might be unable to fill in:
 //
@@ -102,7 +102,7 @@ func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 		// A field named "online" can stay required, because the engine fills it in for the applicant.
 		isBeyondApplicant := !field.MayFill(procedure.ByApplicant) && !field.IsOnline()
 		isOptional := field.By == procedure.ByParent || (s.online && isBeyondApplicant)
-		if !s.stepNeeds(field.Name) {
+		if !s.stepNeeds(field.Name) && field.Computed == "" {
 			needs = append(needs, procedure.Need{Name: field.Name, Optional: isOptional})
 		}
 	}

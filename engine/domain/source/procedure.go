@@ -360,6 +360,7 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 		key("min", with(&f.Min, (*reader).bound)),
 		key("max", with(&f.Max, (*reader).bound)),
 		key("pattern", with(&f.Pattern, (*reader).pattern)),
+		key("computed", guard(&f.Computed)),
 		key("title", text(&f.Title)),
 		key("help", text(&f.Help)),
 	}

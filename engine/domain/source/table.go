@@ -19,6 +19,8 @@ type Table struct {
 	// Total is the time limit for a whole case.
 	Total, Fee string
 	Online     bool
+	// HasFeeFormula reports whether the fee is computed. Changing Fee removes that formula.
+	HasFeeFormula bool
 	// Codes holds the codes under which the procedure is registered nationally.
 	Codes []string
 	// Basis lists the legal provisions, and Unverified lists the points that no lawyer has confirmed.
@@ -114,6 +116,7 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	table.Title = table.cell(root.get("title"))
 	table.Total = table.cell(root.get("within"))
 	table.Fee = table.cell(root.get("fee"))
+	table.HasFeeFormula = feeFormula(root) != ""
 
 	table.readSteps(root, commentsOf(root, r.lines))
 	table.readClasses(root)

@@ -103,12 +103,14 @@ func putAmount(n *node, key, cell string) {
 var groupedAmount = regexp.MustCompile(`^[1-9]\d{0,2}(?:(?:\.\d{3})+|(?:,\d{3})+|(?: \d{3})+)$`)
 
 // putFee sets the fee in root, the top of a procedure file. It stores "50.000" as the number 50000, because only a number
-// is printed with its currency.
-func putFee(root *node, cell string) {
+// is printed with its currency. A changed fee removes the fee's formula; putFee then returns a text that says so.
+func putFee(root *node, cell string) (lost []i18n.Text) {
+	before := bothLanguages(root.get("fee"))
 	if groupedAmount.MatchString(tidy(cell)) && !cellShows(cell, bothLanguages(root.get("fee"))) {
 		cell = strings.NewReplacer(".", "", ",", "", " ", "").Replace(tidy(cell))
 	}
 	putAmount(root, "fee", cell)
+	return dropFeeFormula(root, before)
 }
 
 // putLines sets key in the YAML map n to a list of the non-empty cells. It changes nothing if the current list differs
@@ -515,7 +517,8 @@ func putNeeds(root *node, all []string, changes map[string]string) {
 	opening := root.get("needs").texts()
 	for _, name := range all {
 		need, isChanged := changes[name]
-		if !isListed[name] && (isChanged || !hadOpeningList) {
+		isComputed := root.get("data").get(name).get("computed") != nil // and so not an input by default
+		if !isListed[name] && (isChanged || (!hadOpeningList && !isComputed)) {
 			opening = append(opening, cmp.Or(need, name))
 		}
 	}

@@ -597,6 +597,9 @@ var relativeFaults = []fault{
 		"an earlier case cannot be replayed", forged("good", 2, func(e *journal.Entry) { e.Seq = 7 }),
 		"good/2: " + unreadable,
 	},
+	{"a computed value is wrong", forged("house", 1, func(e *journal.Entry) { e.Data[0].Value.Int = 100 }), "house/1: …"},
+	{"a computed value is left out", forged("house", 1, func(e *journal.Entry) { e.Data = nil }), "house/1: …"},
+	{"a computed value claims to be typed", forged("house", 1, func(e *journal.Entry) { e.Data[0].Source = "" }), "house/1: …"},
 	{
 		"a transferred case is described wrongly",
 		forged("moved", 1, func(e *journal.Entry) { e.Opening.Predecessor.Outcome = "refused" }),

@@ -41,6 +41,7 @@ version: 1
 title: Đo đạc | Survey
 legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss}
+data: {fee_due: {type: money, title: Phí | Fee, computed: 500 * 3}}
 open: {title: Nộp | Submit, by: [desk], to: measure}
 states:
   measure:

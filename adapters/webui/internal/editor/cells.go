@@ -24,6 +24,7 @@ type cellForm struct {
 	Title                        string
 	Version, Fee, Decision, From *cellInput
 	Timers, States               []*cellInput
+	HasFeeFormula                bool
 }
 
 // cellInput is one input of a cellForm. It edits the value at Path in the procedure file. The HTML name is valuePrefix
@@ -74,6 +75,8 @@ func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, version
 		From:     &cellInput{Cell: cells.From, Label: req.Tr("In force from")},
 		Timers:   limitInputs(cells.Timers),
 		States:   limitInputs(cells.States),
+
+		HasFeeFormula: cells.HasFeeFormula,
 	}
 	for i := range page.Diagnostics {
 		diag := &page.Diagnostics[i]

@@ -85,7 +85,7 @@ var fieldsOfOneAction = []string{
 func (c *Case) reusableValue(asked *decider.Field, transition *procedure.Transition) string {
 	isTime := asked.Type == procedure.Date || asked.Type == procedure.Instant
 	setsNewDate := isTime && (c.Machine.Reads(asked.Name) || transition.MayIssue(procedure.Apology))
-	if asked.Declared == nil || setsNewDate || slices.Contains(fieldsOfOneAction, asked.Name) {
+	if asked.Declared == nil || setsNewDate || asked.Declared.Computed != "" || slices.Contains(fieldsOfOneAction, asked.Name) {
 		return ""
 	}
 

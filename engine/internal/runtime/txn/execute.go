@@ -42,6 +42,12 @@ func (cs *Cases) Execute(
 		if err := tx.MarkUnchanged(ctx, cmd, inherited); err != nil {
 			return Result{}, err
 		}
+		if cmd != nil {
+			cmd.Personal, err = cs.FormulaInputs(ctx, tx.Loaded.Machine, tx.Loaded.Case, inherited)
+			if err != nil {
+				return Result{}, err
+			}
+		}
 		tx.Decide(cmd)
 		done, err := tx.Commit(ctx, committedTo(tx.Result.Entry, inherited))
 		if err != nil {

@@ -179,6 +179,10 @@ func (x executor) decideAndCommit(
 		return false, err
 	}
 	cmd.Unchanged = slices.DeleteFunc(cmd.Unchanged, sub.supplementsOnPaper)
+	cmd.Personal, err = x.Node.Cases.FormulaInputs(limited, tx.Loaded.Machine, tx.Loaded.Case, nil)
+	if err != nil {
+		return false, err
+	}
 
 	cmd.AssignedOfficer = "" // clear the choice of an earlier attempt that lost to another writer
 	tx.Claim = sub.claim

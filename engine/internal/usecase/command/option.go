@@ -348,6 +348,9 @@ func (x executor) loadForms(ctx context.Context, sub *submission, subject *prese
 		return nil, err
 	}
 	subject.Recipient = sub.recipient
+	if err := x.findFormulaInputsForForm(ctx, sub, subject); err != nil {
+		return nil, err
+	}
 
 	// Findings are expensive to detect, so look for them only if a form will show them.
 	mayExplain := mayLookUp && sub.mayListFindings(subject)

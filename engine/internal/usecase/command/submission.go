@@ -86,6 +86,9 @@ type submission struct {
 	districtFieldErrors map[string]i18n.Text // by field name, why a chosen district is invalid
 	classes             []string             // the categories, such as "remote", of the district that the case concerns
 
+	// personal holds the personal values that formulas read, for a form; see [executor.findFormulaInputsForForm].
+	personal map[journal.Commitment]string
+
 	// similar holds the possible duplicates of a new case, including any that the sender may not read.
 	similar []txn.StoredCase
 	// hasOtherApplicant is true if a case that is to be voided as a duplicate names a different applicant from its
@@ -346,6 +349,7 @@ func (s *submission) prepare(
 		IsAfterOriginal:   s.isAfterOriginal,
 		HasPaidMore:       s.hasPaidMore,
 		Recipient:         s.recipient,
+		Personal:          s.personal,
 		IsInTransit:       s.isInTransit,
 		IsFollowed:        s.isFollowed,
 		HasLostReasons:    s.hasLostReasons,

@@ -11,6 +11,9 @@ data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   neighbour: {type: string, personal: true, title: Hộ liền kề | Neighbour}
   floors: {type: integer, by: applicant, search: true, title: Số tầng | Floors}
+  is_low: {type: boolean, title: Nhà một tầng | One floor, computed: data.floors < 2}
+  is_alone: {type: boolean, title: Không có hộ liền kề khác | No other neighbour, computed: "!has(data.neighbour) || data.neighbour == data.owner"}
+  fee_due: {type: money, title: Lệ phí | Fee, computed: "max(0, data.floors * 2500.5 - 100 * clocks.legal.days_over)"}
 loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
 timers:
   legal:
@@ -32,7 +35,7 @@ states:
     transitions:
       submit: {title: Trình ký | Submit, to: $SIGN}
       visit: {title: Đến xem | Visit, needs: [neighbour], at_most: 1}
-      waive: {title: Miễn phép | Waive, when: data.floors < 2, to: collect}
+      waive: {title: Miễn phép | Waive, when: data.is_low, to: collect}
       request: {title: Yêu cầu bổ sung | Request papers, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
       halt: {title: Tạm dừng | Halt, needs: [reason], at_most: 1, suspends: 2 working days}
       extend: {title: Gia hạn | Extend, needs: [reason], when: "!clocks.legal.overdue", at_most: 1, extends: {legal: 2 working days}, issues: notice}

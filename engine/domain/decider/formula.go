@@ -1,0 +1,249 @@
+package decider
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/domain/casefile"
+	"github.com/motcua/motcua/engine/domain/journal"
+	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// This file gives computed fields their values.
+//
+// A formula is evaluated at each transition, before the guards, and in any other entry that changes one of its inputs.
+// If the result has changed, it goes into the entry's Data, marked as [journal.Computed]. A replay leaves such values
+// out of the command, and so computes them again.
+//
+// A formula that reads personal data is evaluated only when a command changes one of its inputs, with the texts in
+// [Command.Personal]. If a text is missing because it was erased, the field keeps its value. A replay has none of the
+// texts, and takes the result from [Command.Computed].
+
+// occasion says what kind of entry the computed fields are being updated for.
+type occasion int
+
+const (
+	atTransition          occasion = iota // a command makes a transition
+	atAutomaticTransition                 // the engine makes a transition by itself
+	atCorrection                          // a command corrects values, or the time of receipt
+	atDelivery                            // a related case passes values on, which cannot be refused
+)
+
+// compute adds to e, the entry being built, the computed values that change as of instant. It returns a refusal if a
+// formula fails, or if e has a typed value for a field whose formula gives one.
+func (d *env) compute(e *journal.Entry, on occasion, instant time.Time) (refused error) {
+	if len(d.m.Formulas) == 0 {
+		return nil
+	}
+
+	// A confirmation starts with the values of its request, which may have been computed from other facts.
+	e.Data = slices.DeleteFunc(e.Data, journal.FieldValue.IsComputed)
+	facts := &casefile.Facts{Case: d.c, Draft: e, Instant: instant, Zone: d.cal.Zone()}
+	for _, formula := range d.m.Formulas {
+		refused = joinRefusals(refused, d.computeField(formula, facts, on))
+	}
+	return refused
+}
+
+// computeDelivered is compute for values from a related case. A formula that fails leaves its field as it is, and then
+// refuses the case's next transition.
+func (d *env) computeDelivered(e *journal.Entry) { _ = d.compute(e, atDelivery, e.At) }
+
+// computeField updates the field of formula in facts.Draft.
+func (d *env) computeField(formula *procedure.Formula, facts *casefile.Facts, on occasion) error {
+	e, name := facts.Draft, formula.Field.Name
+	given := journal.FindFieldValue(e.Data, name)
+	isDue := d.isDue(formula, e, on) && !(name == procedure.FeeDue && d.c.HasFixedFee())
+	if (given == nil && !isDue) || (given != nil && on == atDelivery) {
+		return nil
+	}
+	if formula.IsPersonal() && on == atAutomaticTransition { // a replay would not know the result
+		return nil
+	}
+
+	result, err := d.evaluate(formula, facts)
+	isTyped := given != nil && on != atAutomaticTransition && e.Actor != journal.Parent
+	switch {
+	case isTyped && result.IsRemoval() && err == nil:
+		// The formula lacks an input, so the field may be typed. A personal formula may merely have lost it by erasure.
+		if formula.IsPersonal() && d.c.IsComputed(name) {
+			return d.refuseTyped(formula.Field)
+		}
+	case isTyped && (!isDue || given.Value != result.Value):
+		return d.replaceFee(e, formula.Field, given)
+	case err != nil:
+		return err
+	case result.Name == "": // the field is frozen
+	case !result.IsRemoval():
+		d.putComputed(e, result, isDue)
+	case given == nil && d.c.IsComputed(name) && on != atAutomaticTransition: // the formula has lost an input
+		if err := d.checkRemovals(result); err != nil {
+			return err
+		}
+		d.putComputed(e, result, isDue)
+	}
+	return nil
+}
+
+// isDue reports whether the entry e calls for formula to be evaluated again.
+func (d *env) isDue(formula *procedure.Formula, e *journal.Entry, on occasion) bool {
+	isTransition := on == atTransition || on == atAutomaticTransition
+	return !d.c.Started() || (isTransition && !formula.IsPersonal()) ||
+		(e.Kind == journal.ReceivedEarlier && formula.ReadsReceipt()) ||
+		slices.ContainsFunc(e.Data, func(v journal.FieldValue) bool { return formula.Reads(v.Name) })
+}
+
+// putComputed replaces whatever e has for the field with result, but leaves result out if the case has it already or
+// if the field is not due to be computed.
+func (d *env) putComputed(e *journal.Entry, result journal.FieldValue, isDue bool) {
+	e.Data = slices.DeleteFunc(e.Data, func(v journal.FieldValue) bool { return v.Name == result.Name })
+	if isDue && !slices.Contains(d.c.Data, result) {
+		e.Data = casefile.Upsert(e.Data, result.Name, result, casefile.NameOfFieldValue)
+	}
+}
+
+// evaluate returns the result of formula, which is a removal if an input has no value. It returns the zero FieldValue if
+// the text of a personal input is not known, unless a replay supplies the result. Any error is a refusal.
+func (d *env) evaluate(formula *procedure.Formula, facts *casefile.Facts) (journal.FieldValue, error) {
+	field := formula.Field
+	result := journal.FieldValue{Name: field.Name, Source: journal.Computed}
+
+	inputs, isReadable := d.withPersonalInputs(formula, facts)
+	if !isReadable {
+		recorded := journal.FindFieldValue(d.cmd.Computed, field.Name)
+		if recorded == nil {
+			return journal.FieldValue{}, nil
+		}
+		result.Value, _ = field.Parse(recorded.Input().Text) // zero for a removal
+		return result, nil
+	}
+
+	value, err := formula.Eval(inputs)
+	if failure, ok := errors.AsType[*procedure.GuardError](err); ok {
+		if failure.Reason == procedure.UnknownFact {
+			return result, nil
+		}
+		return result, d.refuseFormula(formula, facts.Draft, formulaFailures[failure.Reason])
+	}
+
+	result.Value = value
+	if facts.Draft.Actor == journal.Parent { // see brokenLimit
+		return result, nil
+	}
+	if broken := d.checkLimits(field, result.Input().Text, facts.Instant); !broken.IsZero() {
+		return result, d.refuseFormula(formula, facts.Draft, i18n.T("its value %s", broken))
+	}
+	return result, nil
+}
+
+// personalFacts adds the values of some personal fields to the facts of a case.
+type personalFacts struct {
+	*casefile.Facts
+	personal map[string]procedure.Value
+}
+
+func (f personalFacts) Value(field string) procedure.Value {
+	if value, ok := f.personal[field]; ok {
+		return value
+	}
+	return f.Facts.Value(field)
+}
+
+// withPersonalInputs returns facts together with the personal values that formula reads. It reports false if the case
+// has such a value, but the command does not have its text.
+func (d *env) withPersonalInputs(formula *procedure.Formula, facts *casefile.Facts) (procedure.Facts, bool) {
+	if !formula.IsPersonal() {
+		return facts, true
+	}
+
+	inputs := personalFacts{facts, map[string]procedure.Value{}}
+	for _, name := range formula.PersonalInputs {
+		stored := facts.FieldValue(name)
+		if stored == nil {
+			continue
+		}
+		value, isValid := parseValue(d.m.Field(name), d.cmd.personalText(stored.Commitment))
+		if !isValid {
+			return nil, false
+		}
+		inputs.personal[name] = value
+	}
+	return inputs, true
+}
+
+// personalText returns the personal value for which commitment stands, or "" if cmd does not have it.
+func (cmd *Command) personalText(commitment journal.Commitment) string {
+	for i := range cmd.Inputs {
+		if in := &cmd.Inputs[i]; in.Commitment == commitment && in.Text != "" {
+			return in.Text
+		}
+	}
+	return cmd.Personal[commitment]
+}
+
+// replaceFee handles given, a value in e that somebody has typed although the field's formula applies. Only the fee can
+// be replaced, by an officer who gives a reason.
+func (d *env) replaceFee(e *journal.Entry, field *procedure.Field, given *journal.FieldValue) error {
+	hasReason := e.Correction != nil || !e.Reason.IsZero()
+	if field.Name != procedure.FeeDue || given.IsRemoval() || !journal.IsOfficer(e.Actor) || !hasReason {
+		return d.refuseTyped(field)
+	}
+	given.Source = journal.Replaced
+	return nil
+}
+
+// previewInput validates the input of a transition's form, copies it into draft, and sets option.Computed.
+func (d *env) previewInput(option *Option, draft *journal.Entry) error {
+	if err := d.checkInput(draft, option.Transition); err != nil || len(d.m.Formulas) == 0 {
+		return err
+	}
+
+	draft.Actor = d.cmd.Actor
+	d.recordClasses(draft)
+	err := d.compute(draft, atTransition, draft.At)
+	for _, value := range draft.Data {
+		if value.IsComputed() && !value.IsRemoval() {
+			option.Computed = append(option.Computed, value)
+		}
+	}
+	return err
+}
+
+// hidesComputed reports whether the form of o leaves out the named input, because its formula has given it a value.
+func (d *env) hidesComputed(o *Option, name string) bool {
+	mayReplace := name == procedure.FeeDue && procedure.HasNeed(o.Needs, procedure.NeedReason)
+	return d.m.Formula(name) != nil && d.c.IsComputed(name) && !mayReplace
+}
+
+func (d *env) refuseTyped(field *procedure.Field) error {
+	reason := i18n.T("“%s” is computed from the case's other values; leave it empty", field.Title)
+	if field.Name == procedure.FeeDue {
+		reason = i18n.T("“%s” is computed from the case's other values; leave it empty. To charge another amount, an officer must correct it and give a reason", field.Title)
+	}
+	return withFieldError(d.refuse(casefile.CodeNeeds, reason, field.Name), field.Name, casefile.Invalid)
+}
+
+var formulaFailures = map[procedure.GuardReason]i18n.Text{
+	procedure.DivisionByZero: i18n.T("its formula divides by zero"),
+	procedure.Overflow:       i18n.T("the number is too large"),
+}
+
+// refuseFormula returns the refusal for a formula that has failed in the entry e. It names the inputs that e gives or,
+// if there are none, those that the case has.
+func (d *env) refuseFormula(formula *procedure.Formula, e *journal.Entry, why i18n.Text) error {
+	for _, values := range [][]journal.FieldValue{e.Data, d.c.Data} {
+		var titles []i18n.Text
+		for _, value := range values {
+			if formula.Reads(value.Name) && !value.IsComputed() {
+				titles = append(titles, i18n.T("“%s”", d.titleOf(value.Name)))
+			}
+		}
+		if len(titles) > 0 {
+			why = i18n.T("%s; check %s", why, i18n.Join(titles, ", "))
+			break
+		}
+	}
+	return d.refuse(casefile.CodeGuardError, i18n.T("“%s” cannot be computed: %s", formula.Field.Title, why))
+}

@@ -1,0 +1,103 @@
+package procedure
+
+import (
+	"slices"
+
+	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/ref"
+)
+
+// Formula is the compiled form of [Field.Computed]. It is written in CEL like a [Guard], but gives the value of a
+// field, and its "/" never drops a remainder.
+//
+// A Formula is safe for concurrent use.
+type Formula struct {
+	// Field is the field that the formula computes.
+	Field *Field
+	// PersonalInputs names the personal fields whose values the formula itself reads.
+	PersonalInputs []string
+
+	expression *Guard
+}
+
+// Formula returns the formula of the named field, or nil if the field is not computed.
+func (m *Machine) Formula(field string) *Formula {
+	if i := slices.IndexFunc(m.Formulas, func(f *Formula) bool { return f.Field.Name == field }); i >= 0 {
+		return m.Formulas[i]
+	}
+	return nil
+}
+
+// IsPersonal reports whether the formula reads the value of a personal field. The journal then holds only the result,
+// so an audit cannot compute it again.
+func (f *Formula) IsPersonal() bool { return len(f.PersonalInputs) > 0 }
+
+// Reads reports whether the formula reads the named field or tests it with has(), directly or through another formula.
+func (f *Formula) Reads(field string) bool { return f.expression.Reads(field) }
+
+// ReadsReceipt reports whether the formula itself reads the day of receipt.
+func (f *Formula) ReadsReceipt() bool { return f.expression.mentions("received") }
+
+// Equal reports whether f and other compute a value in the same way. Either may be nil.
+func (f *Formula) Equal(other *Formula) bool {
+	if f == nil || other == nil {
+		return f == other
+	}
+	return f.expression.Equal(other.expression)
+}
+
+// Eval computes the field's value for the case that facts describes. A number is rounded once, half away from zero, to
+// the field's type: 2.5 becomes 3 for Money. The field's bounds are not checked.
+//
+// Any error is a [*GuardError]. Its Reason is UnknownFact if the formula needs a field that has no value.
+func (f *Formula) Eval(facts Facts) (Value, error) {
+	result, _, err := f.expression.program.Eval(&activation{facts})
+	if err != nil {
+		return Value{}, f.expression.evalError(err)
+	}
+
+	value, fits := f.Field.Parse(f.textOf(result))
+	if !fits {
+		return Value{}, &GuardError{Guard: f.expression.Source, Reason: Overflow}
+	}
+	return value, nil
+}
+
+// textOf converts a result of the formula to the text that [Field.Parse] takes.
+func (f *Formula) textOf(result ref.Val) string {
+	number := ratOf(result)
+	if number == nil {
+		text, _ := result.ConvertToType(types.StringType).Value().(string)
+		return text
+	}
+
+	places := 0
+	if f.Field.Type == Decimal {
+		places = decimalPlaces
+	}
+	if rounded := number.FloatString(places); rounded != "-0" {
+		return rounded
+	}
+	return "0"
+}
+
+// feeds reports whether the named field is an input of a computed field for which isUsed returns true.
+func (m *Machine) feeds(field string, isUsed func(computed string) bool) bool {
+	return slices.ContainsFunc(m.Formulas, func(f *Formula) bool { return f.Reads(field) && isUsed(f.Field.Name) })
+}
+
+// withComputed returns known together with the computed fields that are then certain to have a value too.
+func (m *Machine) withComputed(known nameSet) nameSet {
+	for _, formula := range m.Formulas {
+		hasInputs := true
+		if expr := formula.expression.expr; expr != nil { // an invalid formula has been reported already
+			visitReads(expr, known, func(name string, there nameSet) {
+				hasInputs = hasInputs && slices.Contains(there, name)
+			})
+		}
+		if hasInputs {
+			known = known.with(formula.Field.Name)
+		}
+	}
+	return known
+}

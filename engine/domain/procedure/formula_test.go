@@ -1,0 +1,204 @@
+package procedure
+
+import (
+	"errors"
+	"math/big"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
+)
+
+// See [licence] for the procedure that these tests change, and [reported] for the notation of diagnostics.
+
+// valuesOf describes a case that has only values, and was received on 4 March 2026.
+type valuesOf struct {
+	noFacts
+	m     *Machine
+	texts map[string]string
+}
+
+func (v valuesOf) Has(field string) bool   { return v.texts[field] != "" }
+func (v valuesOf) Received() calendar.Date { return calendar.DateOf(2026, time.March, 4) }
+
+func (v valuesOf) Value(field string) (value Value) {
+	if v.Has(field) {
+		value, _ = v.m.Field(field).Parse(v.texts[field])
+	}
+	return value
+}
+
+// withResult returns a licence with the inputs pages, area, born and day, and with the computed field result.
+func withResult(resultType Type, formula string) *licence {
+	l := newLicence()
+	l.declare("pages", Integer)
+	l.declare("area", Decimal)
+	l.declare("born", Date).Personal = true
+	result := l.declare("result", resultType)
+	result.Computed = formula
+	if resultType == Enum {
+		result.Values = []string{"small", "large"}
+	}
+	return l
+}
+
+// computed returns the result of m's formula as text, or the reason why it has none. inputs is like "pages=5 area=1.5".
+func computed(m *Machine, inputs string) string {
+	facts := valuesOf{m: m, texts: map[string]string{}}
+	for pair := range strings.FieldsSeq(inputs) {
+		name, text, _ := strings.Cut(pair, "=")
+		facts.texts[name] = text
+	}
+
+	value, err := m.Formula("result").Eval(facts)
+	if failure, ok := errors.AsType[*GuardError](err); ok {
+		return string(failure.Reason)
+	}
+	if value.Text != "" {
+		return value.Text
+	}
+	return strconv.FormatInt(value.Int, 10)
+}
+
+func TestFormulaIsExactAndRoundsOnce(t *testing.T) {
+	for _, tt := range []struct {
+		resultType            Type
+		formula, inputs, want string
+	}{
+		{Money, "data.area * 1500", "area=80.5", "120750"},
+		{Money, "data.pages / 2", "pages=5", "3"},
+		{Money, "-data.pages / 2", "pages=5", "-3"},
+		{Money, "-data.pages / 3", "pages=1", "0"},
+		{Money, "data.pages / 3 * 3", "pages=100", "100"},
+		{Money, "data.pages * 0.005", "pages=1234499", "6172"},
+		{Money, "data.pages > 2 ? 0.5 : data.area", "pages=3", "1"},
+		{Money, "ceil(data.area / 100) * 50", "area=200.01", "150"},
+		{Money, "floor(-data.area)", "area=2.5", "-3"},
+		{Money, "max(10, min(data.area, 20, data.pages))", "area=12.4 pages=13", "12"},
+		{Decimal, "0.1 + 0.2", "", "0.3"},
+		{Decimal, "2 / 3", "", "0.666667"},
+		{Decimal, "-1 / 30000000", "", "0"},
+		{Decimal, "data.area % 2", "area=-7.5", "-1.5"},
+		{Decimal, "floor(data.area * 100 + 0.5) / 100", "area=1.005", "1.01"},
+		{Boolean, "data.area * 2 == data.pages && 2.5 in [1, data.area]", "area=2.5 pages=5", "1"},
+		{Enum, "data.area >= 100 ? 'large' : 'small'", "area=99.999999", "small"},
+		{Date, "max(data.day, received)", "day=2026-03-05", "2026-03-05"},
+		{Integer, "days(data.day, received)", "day=2026-01-03", "60"},
+		{Integer, "days(received, data.day)", "day=2026-03-03", "-1"},
+		{Integer, "years(data.day, received)", "day=2008-03-05", "17"},
+		{Integer, "years(data.day, received)", "day=2008-03-04", "18"},
+		{Integer, "years(received, data.day)", "day=2008-03-05", "-17"},
+		{Integer, "years(data.day, '2026-02-27')", "day=2008-02-29", "17"},
+		{Integer, "years(data.day, '2026-02-28')", "day=2008-02-29", "18"},
+		{Integer, "years(data.day, '2028-02-28')", "day=2008-02-29", "19"},
+		{Money, "has(data.area) ? data.area : 7", "", "7"},
+		{Money, "data.pages * data.area", "pages=2", "unknown_fact"},
+		{Money, "1 / data.area", "area=0", "division_by_zero"},
+		{Money, "data.pages * 2", "pages=9223372036854775807", "overflow"},
+		{Money, "data.pages * 1.5", "pages=9223372036854775807", "overflow"},
+		{Decimal, "data.pages", "pages=1000000000", "overflow"},
+	} {
+		m, diags := withResult(tt.resultType, tt.formula).compile()
+		if m == nil {
+			t.Errorf("%s: %s", tt.formula, brief(diags))
+		} else if got := computed(m, tt.inputs); got != tt.want {
+			t.Errorf("%s with %q = %s, want %s", tt.formula, tt.inputs, got, tt.want)
+		}
+	}
+}
+
+func TestFormulaAgreesWithArithmeticInMillionths(t *testing.T) {
+	m, _ := withResult(Money, "data.area * data.pages / 7 + 0.25").compile()
+	rapid.Check(t, func(r *rapid.T) {
+		millionths := rapid.Int64Range(0, 999_999_999_999_999).Draw(r, "area")
+		pages := rapid.Int64Range(0, 1_000_000).Draw(r, "pages")
+
+		// Rounding adds a half and drops the rest: (area × pages + 7 × 0.75) / 7.
+		want := new(big.Int).Mul(big.NewInt(millionths), big.NewInt(pages))
+		want.Div(want.Add(want, big.NewInt(5_250_000)), big.NewInt(7_000_000))
+		inputs := "area=" + fromMillionths(millionths) + " pages=" + strconv.FormatInt(pages, 10)
+		if got := computed(m, inputs); got != want.String() {
+			r.Fatalf("%s gives %s, want %s", inputs, got, want)
+		}
+	})
+}
+
+func TestConditionDropsRemainderOnlyOfWholeNumbers(t *testing.T) {
+	for _, condition := range []string{
+		"data.pages / 2 == 3", "data.pages / 2.0 == 3.5", "data.area / 2 == 3.5", "(data.area > 1.5 ? 7 : 9) / 2 == 3",
+	} {
+		l := withResult(Money, "1")
+		l.Open.Needs, l.Open.When = needs("pages", "area"), condition
+		m, diags := l.compile()
+		if m == nil {
+			t.Fatalf("%s: %s", condition, brief(diags))
+		}
+		if holds, err := m.Open.When.Eval(valuesOf{m: m, texts: map[string]string{"pages": "7", "area": "7"}}); !holds {
+			t.Errorf("%s is false for 7 (error %v)", condition, err)
+		}
+	}
+}
+
+func TestLinterFindsFaultsOfFormulas(t *testing.T) {
+	unchanged := func(*licence) {}
+	for _, tt := range []struct {
+		resultType Type
+		formula    string
+		change     func(*licence)
+		want       string // the code and its variant, or "" for no error
+	}{
+		{String, "'a'", unchanged, "C84"},
+		{Money, "1", func(l *licence) { l.field("result").Personal = true }, "C84 key"},
+		{Money, "1", func(l *licence) { l.pass.Needs = needs("result") }, "C84 required"},
+		{Enum, "data.note", unchanged, "C84 enum"},
+		{Enum, "data.urgent ? 'large' : 'tiny'", unchanged, "C22"},
+		{Money, "data.pages > 1", unchanged, "C18 formula"},
+		{Integer, "days(data.note, received)", unchanged, "C18 formula"},
+		{Date, "data.note", unchanged, "C18 formula"},
+		{Integer, "days('2026-02-30', received)", unchanged, "C22"},
+		{Money, "data.result + 1", unchanged, "C85"},
+		{Money, "data.pages", func(l *licence) { l.field("pages").Computed = "data.result" }, "C85"},
+		{Integer, "years(data.born, received)", unchanged, "C86"},
+		{Date, "data.born", unchanged, "C86"},
+		{Boolean, "years(data.born, received) >= 18", unchanged, ""},
+		{Money, "has(data.born) ? 1 : 0", unchanged, ""},
+		{Boolean, "days(data.born, received) > clocks.legal.days_over", unchanged, "C86 history"},
+		{Boolean, "days(data.born, received) > data.pages", func(l *licence) { l.field("pages").Computed = "count.pass" }, "C86 history"},
+		{Money, "data.pages", func(l *licence) { l.pass.When = "data.result > 1" }, "C21"},
+		{Money, "data.pages", func(l *licence) { l.pass.When, l.pass.Needs = "data.result > 1", needs("pages") }, ""},
+		{Money, "data.pages", func(l *licence) { l.pass.When = "has(data.pages) && data.result > 1" }, ""},
+		{Boolean, "years(data.born, received) >= 80", func(l *licence) { // an applicant could choose the limit
+			l.Open.By, l.Open.Needs = []string{ByApplicant}, needs("born")
+			l.legal.Within.Limits = append(within("5 days").Limits, l.legal.Within.Limits...)
+			l.legal.Within.Limits[0].When = "data.result"
+		}, "C70"},
+	} {
+		l := withResult(tt.resultType, tt.formula)
+		tt.change(l)
+		_, diags := l.compile()
+
+		var got []string
+		for _, diag := range diags {
+			if !diag.Warning && diag.Code != "C09" { // a guard on the only way forward is beside the point
+				got = append(got, strings.TrimSpace(diag.Code+" "+diag.Cause))
+			}
+		}
+		if strings.Join(got, ", ") != tt.want {
+			t.Errorf("%s gives %s, want %q", tt.formula, brief(diags), tt.want)
+		}
+	}
+}
+
+func TestFormulaChangesRulesHash(t *testing.T) {
+	hashOf := func(formula string) string {
+		m, _ := withResult(Money, formula).compile()
+		return m.RulesHash
+	}
+	if one := hashOf("1"); one == hashOf("2") || one == hashOf("") || one != hashOf(" 1\n") {
+		t.Error("the rules hash must follow the formula, but not the space around it")
+	}
+}
