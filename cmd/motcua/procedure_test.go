@@ -112,7 +112,7 @@ func TestProcedureShowPrintsStatesTimersAndTransitions(t *testing.T) {
 		t.Fatalf("status %d, %s", status, errw)
 	}
 	for _, want := range []string{
-		"Certification of copies from the original\n", "certified-copy, version 4, code 2.000815", "UNVERIFIED: ",
+		"Certification of copies from the original\n", "certified-copy, version 5, code 2.000815", "UNVERIFIED: ",
 		"legal  Time limit for certification: same day, cut-off 15:00\n", "Assignee: Certifying signatory", "Waits for: the applicant",
 		"- sign  Sign → stamp (by: the assignee; not by the person who did: “Submit for signature”)",
 		"- uncollected  Never collected → lapsed (automatically on expiry)",
@@ -148,8 +148,8 @@ func TestProcedureShowPrintsStatesTimersAndTransitions(t *testing.T) {
 		}
 	}
 	must(t, json.Unmarshal([]byte(named), &got))
-	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 4 || got.Timers[0].Name != "legal" {
-		t.Errorf("procedure show = %+v; want certified-copy version 4, with both hashes and the legal timer first", got)
+	if len(got.RulesHash) != 64 || len(got.TextsHash) != 64 || got.Procedure != "certified-copy" || got.Version != 5 || got.Timers[0].Name != "legal" {
+		t.Errorf("procedure show = %+v; want certified-copy version 5, with both hashes and the legal timer first", got)
 	}
 	for _, s := range got.States {
 		open := s.Owner != "" && s.Duty != nil && s.Budget != nil && len(s.Transitions) > 0 && s.Transitions[0].Branches != nil

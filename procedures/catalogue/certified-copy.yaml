@@ -3,7 +3,7 @@
 # If the copy is signed while the applicant waits, the desk records who signed and hands it over in one action.
 language: 1
 procedure: certified-copy
-version: 4
+version: 5
 code: "2.000815"
 title: Chứng thực bản sao từ bản chính | Certification of copies from the original
 sector: Chứng thực | Certification
@@ -25,6 +25,13 @@ documents:
 data:
   requester: {type: string, personal: true, max: 100, title: Họ tên người yêu cầu | Name of the requester}
   copies: {type: integer, min: 1, title: Số bản sao | Number of copies}
+  pages: {type: integer, min: 1, title: Số trang của bản chính | Pages of the original,
+    help: "Nếu có nhiều bản chính, hãy để trống ô này và nhập tổng số phí. | For several originals, leave this empty and enter the total fee."}
+  fee_due:
+    type: money
+    min: 0
+    title: Phí phải nộp | Fee due
+    computed: "min(200000, data.pages <= 2 ? data.pages * 2000 : data.pages * 1000 + 2000) * data.copies"
   signed_by: {type: string, personal: true, by: office, max: 100, title: Người đã ký chứng thực | Certified by}
   result_number: {type: string, title: Số văn bản | Number of the document}
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
@@ -37,7 +44,7 @@ timers:
     within: same day cut-off 15:00
     starts: [compare]
     stops: [collect, collect_refusal]
-open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies], issues: receipt, to: compare}
+open: {title: Tiếp nhận | Receive, by: one_stop, needs: [original, copy, requester, copies, "pages?", "fee_due?"], issues: receipt, to: compare}
 everywhere:
   withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, one_stop], except: [stamp, collect, seal_refusal, collect_refusal], to: withdrawn}
 states:

@@ -16,5 +16,5 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 4
+    version: 5
     roles: {signer: [ubnd]}

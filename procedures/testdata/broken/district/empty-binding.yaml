@@ -16,5 +16,5 @@ roles:
   clerk: []
 procedures:
   certified-copy:
-    version: 4
+    version: 5
     roles: {signer: [ubnd]}

@@ -16,4 +16,4 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 4
+    version: 5

@@ -16,6 +16,6 @@ roles:
   clerk: [mot-cua]
 procedures:
   certified-copy:
-    version: 4
+    version: 5
     transitions: {}
     roles: {signer: [ubnd]}
