@@ -134,6 +134,9 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 	if c.Confirms {
 		parts = append(parts, p.Tr("a correction needs confirmation"))
 	}
+	if c.Reviews {
+		parts = append(parts, p.Tr("an explanation needs review"))
+	}
 	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == journal.Asked }) {
 		parts = append(parts, p.Tr("a head has asked for a new explanation"))
 	}

@@ -78,6 +78,14 @@ type Option struct {
 	IsApology bool `json:"apology,omitempty"`
 	// Signs is the kind of slip that the transition issues over a signature, and of which a draft can be printed, or "".
 	Signs SlipKind `json:"-"`
+	// IsOpinion reports whether the transition agrees or objects in a request for an opinion.
+	IsOpinion bool `json:"opinion,omitempty"`
+	// AsksAgain reports whether the transition can send a request again to an office whose objection stands. Use it to
+	// warn the user first.
+	AsksAgain bool `json:"asks_again,omitempty"`
+	// Refuses reports whether the transition can refuse the application, or leads only towards that. It is set only
+	// while another office's objection stands.
+	Refuses bool `json:"refuses,omitempty"`
 	// Findings is set for the command that gives an explanation, and lists the findings that the explanation would
 	// answer. Show them beside the form, and send their ids with the command.
 	Findings []Finding `json:"findings,omitempty"`

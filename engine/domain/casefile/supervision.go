@@ -151,6 +151,9 @@ func (f *FoldState) OpenAnswer(seq int64) *OpenAnswer {
 	return nil
 }
 
+// HasOpenAnswer reports whether any explanation awaits a unit head's review.
+func (c *Case) HasOpenAnswer() bool { return len(c.Fold.Answers) > 0 }
+
 // IsAsked reports whether a unit head has asked officer to explain the case, and officer has yet to do so.
 func (c *Case) IsAsked(officer string) bool {
 	return slices.ContainsFunc(c.Prompts, func(p Prompt) bool {

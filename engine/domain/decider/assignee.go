@@ -49,10 +49,14 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 		return d.askedAssignee(next, named)
 	}
 
-	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
+	bound := d.nextUnits(to.Owner)
 	named = d.view.CurrentUnit(named) // if the unit has been dissolved, use its successor
 	if next.choice.isAutomatic && !slices.Contains(bound, named) {
 		named = "" // a parent case may name a unit that does not have the role here
+	}
+	if named != "" && !slices.Contains(bound, named) && slices.Contains(d.c.UnitsFor(d.m, d.view, to.Owner), named) {
+		refusal := d.refuse(casefile.CodeNameTheUnit, textOwnHead, bound...)
+		return journal.Assignee{}, withFieldError(withArg(refusal, "role", to.Owner), casefile.UnitName, casefile.Invalid)
 	}
 	last := d.defaultUnit(to.Owner, bound)
 	// An applicant may not choose a different unit while the default unit still has the role that the next state
@@ -82,6 +86,20 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 		return assignee, nil
 	}
 	return assignee, d.checkSomebodyIsLeft(assignee, "")
+}
+
+// nextUnits returns the units to which a transition may give the case in role. Work that goes from a division's officer
+// to its head stays in the officer's unit, so that nobody can bypass their own head. That does not apply if nobody in
+// the unit has the head's role.
+func (d *env) nextUnits(role string) []string {
+	bound, own := d.c.UnitsFor(d.m, d.view, role), d.c.Assignee.Unit
+	rank, division := procedure.SplitRole(d.c.Assignee.Role)
+	isSubmitted := rank == procedure.RankOfficer && role == procedure.RankHead+"@"+division
+	hasOwnHead := isSubmitted && slices.Contains(bound, own) && len(d.view.OfficersInRole(own, role)) > 0
+	if hasOwnHead && d.rules().SubmitsToOwnHead() {
+		return []string{own}
+	}
+	return bound
 }
 
 // defaultUnit returns the unit that should get the case in the given role if the command names no unit. bound lists the
@@ -137,3 +155,5 @@ func (d *env) pickUnit(key string, bound []string, named, last, role string, cho
 	}
 	return "", withFieldError(refuse(textNameOne(title)), key, casefile.Missing)
 }
+
+var textOwnHead = i18n.T("your work goes to the head of your own unit; name no other unit, or forward the case first")

@@ -164,6 +164,35 @@ func (d *env) reviewable(onBehalfOf string) (seqs []int64) {
 	return slices.Compact(seqs) // Answers has one element for each person involved in an answer
 }
 
+// AwaitsReviewBy reports whether an explanation in c is waiting for officer to accept or return it. Any leader of the
+// case may do that, but it is the work of the nearest head over the explanation's author who is not involved, or of
+// that head's substitute.
+func AwaitsReviewBy(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, officer string, now time.Time) bool {
+	if !c.HasOpenAnswer() {
+		return false
+	}
+	d := env{m: m, org: org, c: c, cmd: &Command{Actor: officer}}
+	d.setView(now)
+	onBehalfOf, err := d.authoriseLeader(now)
+	if err != nil {
+		return false
+	}
+
+	return slices.ContainsFunc(d.reviewable(onBehalfOf), func(seq int64) bool {
+		var involved []string // the author comes first
+		for _, answer := range c.Fold.Answers {
+			if answer.Seq == seq {
+				involved = append(involved, answer.Person)
+			}
+		}
+		units := slices.DeleteFunc(d.heldUnits(), func(unit string) bool { return !d.view.IsMember(involved[0], unit) })
+		if len(units) == 0 { // the author has left those units
+			units = d.heldUnits()
+		}
+		return slices.Contains(d.view.HeadsOver(units, involved, now), officer)
+	})
+}
+
 // remind addresses a reminder to the heads who can end the case's loop, other than its sender. If there are none, as
 // for a case that is in no loop, the reminder goes to the assignee.
 func (d *decider) remind(e *journal.Entry) error {

@@ -181,4 +181,15 @@ func (d *env) objectionObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
+// withCondition returns needs, the inputs of trans, with an optional reason if an office agrees with trans. The office
+// can state its conditions there. The procedure of an opinion cannot declare that input, because its template is frozen.
+func (d *env) withCondition(trans *procedure.Transition, needs []procedure.Need) []procedure.Need {
+	if !d.m.IsAgreement(trans) || !d.rules().AgreesWithConditions() {
+		return needs
+	}
+	return slices.Concat([]procedure.Need{{Name: procedure.NeedReason, Optional: true}}, needs)
+}
+
+var labelCondition = i18n.T("Conditions or remarks")
+
 var textVoidObjection = i18n.T("the case cannot be voided, because another office has objected and a new case would lose that objection; refuse or withdraw this case instead, or ask that office to reopen its answer")

@@ -22,6 +22,9 @@ func (d *env) authoriseCorrection(now time.Time) (string, error) {
 	if d.cmd.Event == journal.EventReceivedEarlier && len(d.c.Fold.Supplies) == 0 { // see mayCorrectReceipt
 		why = textNotReceiver
 	}
+	if d.cmd.Event == journal.EventVoid && d.isAssignersTask() {
+		mayAsk, why = d.received, textAssignerVoids
+	}
 	return d.unlessAsker(d.requirePrincipal(now, mayAsk, why))
 }
 

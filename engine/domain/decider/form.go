@@ -270,7 +270,7 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	}
 
 	option.IsRepeat = mayOnlyRepeat(d.c, trans)
-	option.Needs = d.needsOfForm(trans, option.Needs)
+	option.Needs = d.withCondition(trans, d.needsOfForm(trans, option.Needs))
 	d.addNeedFields(option, now)
 	// An opening may also accept the applicant's contact details, which are not listed in Needs.
 	for _, need := range trans.Contact {
@@ -471,7 +471,7 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 	}
 
 	named := ""
-	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
+	bound := d.nextUnits(to.Owner)
 	usual := d.defaultUnit(to.Owner, bound)
 	hasDefault := slices.Contains(bound, usual)
 	// A head gives work to the head's own units. Moving it to somebody else's unit takes a forward, with its reason.
@@ -576,6 +576,9 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 	case need.Name == procedure.NeedReason:
 		field.kind = reasonField
 		field.Title = labelReason
+		if trans != nil && d.m.IsAgreement(trans) {
+			field.Title = labelCondition
+		}
 	case need.Name == procedure.NeedLacks:
 		field.kind = lacksField
 		field.Title = labelLacks

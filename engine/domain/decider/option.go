@@ -147,6 +147,9 @@ func appendBuiltins(
 	}
 	if obstacleToTransfer(m, org, c).IsZero() {
 		add(journal.EventTransfer)
+		if m.IsInternal() { // see authoriseTransfer
+			list[len(list)-1].By = []string{ByReceiver}
+		}
 	}
 	add(journal.EventNote)
 	return list

@@ -46,6 +46,16 @@ func OpenQuestions(h *History, found []Finding) (open []journal.Question) {
 	return open
 }
 
+// AcceptedAnswers returns the explanations in h that a head has accepted.
+func AcceptedAnswers(h *History) (accepted []*journal.Entry) {
+	for i := range h.Entries {
+		if e := &h.Entries[i]; e.Kind == journal.AnswerAccepted {
+			accepted = append(accepted, h.Entries[e.Answer-1].Entry)
+		}
+	}
+	return accepted
+}
+
 // OpenRequests returns the heads' requests for an explanation that officers have yet to answer. A finding alone is no
 // such request. find returns the case's findings, and is called only if the result depends on them.
 func OpenRequests(h *History, find func() []Finding) (open []casefile.Prompt) {

@@ -138,7 +138,7 @@ var messages = map[string]i18n.Text{
 	"C38 encoding":     i18n.T("the file is not in UTF-8"),
 	"C38 directive":    i18n.T("YAML directives are not supported"),
 	"C38 document":     i18n.T("a file may contain only one YAML document"),
-	"C40":              i18n.T("{0} version {1} is already published with different content; set version: {2}"),
+	"C40":              i18n.T("{0} version {1} is already published with different content; set version: {2}, or choose another name if this is a different procedure"),
 	"C41":              i18n.T("timer “{0}” stops in state “{1}”, where an office still works and no other timer runs; stop the timer in a later state"),
 	"C42":              i18n.T("the procedures in “{0}” each require another's result first, so an applicant with none of these documents can never get one (an error in the catalogue, not of an office); remove the document from one procedure, or name another procedure that issues it"),
 	"C43":              i18n.T("procedure “{0}” is not in this catalogue, so there is no way to check whether it requires this one's result first; correct the name, or put its file in the same folder"),

@@ -34,6 +34,11 @@ func (m *Machine) IsOpinion() bool {
 	return m.IsRequest() && agreed != nil && agreed.Final()
 }
 
+// IsAgreement reports whether m is an opinion, and trans is the transition with which the office says that it agrees.
+func (m *Machine) IsAgreement(trans *Transition) bool {
+	return m.IsOpinion() && trans.Branches[0].To == agreedState
+}
+
 // IsOpinion reports whether the child case asks another office to agree or object.
 func (c *Child) IsOpinion() bool { return c.IsRequest() && !c.IsSteps() }
 

@@ -51,6 +51,8 @@ type TableStep struct {
 	// Who is the title of the role that does the step, and Duty describes the work. Within is the time limit. Within
 	// can also be "as step 2" ("như bước 2") to share the limit of the second step, as numbered when the file was read.
 	Who, Within, Duty string
+	// Owner is the name of the role that Who stands for, such as "head@kinh_te". [Table.File] ignores this field.
+	Owner string
 	// Note holds the official description of who does the step, followed by the YAML comments above the step.
 	// [Table.File] ignores this field.
 	Note string
@@ -140,6 +142,7 @@ func (t *Table) readSteps(root *node, notes comments) {
 		row := TableStep{
 			Name:     step.key.text,
 			Who:      step.value.get("owner").String(),
+			Owner:    step.value.get("owner").String(),
 			Within:   t.cell(step.value.get("within")),
 			Duty:     t.cell(step.value.get("duty")),
 			Note:     step.value.get("written").String(),

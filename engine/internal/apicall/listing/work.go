@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/domain/casefile"
 	"github.com/motcua/motcua/engine/domain/decider"
 	"github.com/motcua/motcua/engine/domain/finding"
+	"github.com/motcua/motcua/engine/domain/journal"
 	"github.com/motcua/motcua/engine/domain/organisation"
 	"github.com/motcua/motcua/engine/internal/apicall/snapshot"
 	"github.com/motcua/motcua/engine/internal/convert/errmap"
@@ -106,12 +107,14 @@ func (b *builder) findDisputes(ctx context.Context, work *workload, district str
 
 // keepLoadedWork filters b.loaded, and removes the given district's cases unless they belong on the officer's worklist.
 //
-// Two tasks can put a case on the worklist whoever its assignee is: confirming a correction, and granting somebody
-// access to a confidential case. keepLoadedWork first records whether the officer has either task in each case.
+// Three tasks can put a case on the worklist whoever its assignee is: confirming a correction, reviewing an explanation,
+// and granting somebody access to a confidential case. keepLoadedWork first records which the officer has in each case.
 func (b *builder) keepLoadedWork(work *workload, district string) {
 	for _, item := range b.loaded {
 		own := item.Case
 		item.View.Confirms = work.confirms(own)
+		item.View.Reviews = !slices.Contains(b.Config.DisabledBuiltins, journal.EventAcceptAnswer) &&
+			decider.AwaitsReviewBy(own.Machine, own.ConfigLog.Timeline, own.File, b.query.Mine, b.At)
 		lacksReader := deref(item.View.Assignee).LacksReader
 		work.admits[own.File.ID] = lacksReader &&
 			decider.MayAdmit(own.Machine, own.ConfigLog.Timeline, own.File, b.query.Mine, b.At)
@@ -279,9 +282,9 @@ func (w *workload) includes(item *Item) bool {
 		listed.ForName = w.names.Label(w.people[owner])
 	}
 
-	// WhyAsked is the fallback if no other reason applies. It counts only if the officer owes an explanation or a
-	// confirmation.
-	return why != view.WhyAsked || listed.Asked || listed.Confirms
+	// WhyAsked is the fallback if no other reason applies. It counts only if the officer owes an explanation, a
+	// confirmation or a review.
+	return why != view.WhyAsked || listed.Asked || listed.Confirms || listed.Reviews
 }
 
 // noOwner is the result of ownerOf for a case that none of workload.people holds or may claim.

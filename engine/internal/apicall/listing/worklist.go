@@ -53,7 +53,7 @@ func newWorklistCase(item *Item, cal *calendar.Calendar, now time.Time) *view.Wo
 	c := item.View
 	return &view.WorklistCase{
 		ID: c.ID, Number: c.Number, Queue: c.Queue,
-		Why: *c.Why, Asked: c.Asked, Confirms: c.Confirms, For: c.For, ForName: c.ForName,
+		Why: *c.Why, Asked: c.Asked, Confirms: c.Confirms, Reviews: c.Reviews, For: c.For, ForName: c.ForName,
 		Urgency: c.Urgency(cal, now), Deadline: c.MostUrgentDue(), Since: item.Case.File.StepBegan(),
 	}
 }

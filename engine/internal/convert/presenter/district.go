@@ -274,10 +274,34 @@ func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 		}
 	}
 
+	ranks := map[string]int{}
+	for name := range titles {
+		ranks[name] = builtInTitle
+	}
 	for _, m := range runs {
 		for _, role := range m.Roles {
-			titles[role.Name] = role.Title.In(d.Lang)
+			if rank := titleRank(m, role); rank >= ranks[role.Name] {
+				titles[role.Name], ranks[role.Name] = role.Title.In(d.Lang), rank
+			}
 		}
 	}
 	return titles
+}
+
+// Procedures may give one role different titles. These constants rank the titles, from the worst name for the role in a
+// whole district to the best.
+const (
+	untranslatedTitle = iota // in Vietnamese only, such as the words of one step of an imported annex
+	builtInTitle
+	ownTitle
+)
+
+func titleRank(m *source.Summary, role procedure.Named) int {
+	switch {
+	case role.Title.EN == role.Title.VI && m.Title.HasVietnamese():
+		return untranslatedTitle
+	case role.Title.Equal(procedure.Keyword(role.Name)):
+		return builtInTitle
+	}
+	return ownTitle
 }

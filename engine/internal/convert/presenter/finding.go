@@ -36,13 +36,14 @@ func (c *Case) Found() []finding.Finding {
 // journalEntries must be the result of [Case.Journal].
 func (c *Case) Findings(journalEntries []view.Entry) []view.Finding {
 	found := c.Found()
-	answers := finding.AnswerEntries(c.History)
+	answers, accepted := finding.AnswerEntries(c.History), finding.AcceptedAnswers(c.History)
 	inJournal := func(e *journal.Entry) view.Entry { return journalEntries[e.Seq-1] }
 
 	docs := make([]view.Finding, len(found))
 	for i := range found {
 		docs[i] = c.foundAt(found, i)
 		docs[i].IsAnswered = finding.IsAnswered(found, i, answers)
+		docs[i].IsAccepted = finding.IsAnswered(found, i, accepted)
 		docs[i].Answers = mapSlice(finding.AnswersTo(found, i, answers), inJournal)
 	}
 	return docs

@@ -210,6 +210,9 @@ func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	return title
 }
 
+// longText is the smallest declared maximum length for which a text gets an input of several lines.
+const longText = 1000
+
 // describeValue sets the JSON type, help text and limits of a form field, based on field.ValueType. declared is the
 // procedure's declaration of the field, or nil for a value that the engine itself asks for.
 func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
@@ -241,6 +244,7 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 	// A declared text is limited by length and pattern. Any other value is limited by Min and Max, if they are set.
 	if field.ValueType == procedure.String && declared != nil {
 		field.MinLength, field.MaxLength = declared.Length()
+		field.IsLong = declared.Max != "" && field.MaxLength >= longText
 		field.Pattern = declared.AnchoredPattern()
 		field.Limits = c.lengthSentence(field)
 	} else {

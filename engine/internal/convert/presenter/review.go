@@ -12,6 +12,9 @@ type Review struct {
 	// Found lists the findings that arose in the period. If the period is the current one and the case is unresolved,
 	// Found also includes earlier findings.
 	Found []finding.Finding
+	// Explained and Accepted say, for each finding in Found, whether somebody has explained it, and whether a head has
+	// accepted that explanation.
+	Explained, Accepted []bool
 	// Open lists the findings in Found that need an explanation and have none. Unanswered counts them by kind of
 	// problem.
 	Open       []finding.Finding
@@ -32,7 +35,7 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 		return Review{}, err
 	}
 
-	answers := finding.AnswerEntries(c.History)
+	answers, accepted := finding.AnswerEntries(c.History), finding.AcceptedAnswers(c.History)
 	review.Unanswered = map[finding.Family]int{}
 
 	// An unresolved case (IsRemaining) still needs attention, so the report on the current period also lists its
@@ -47,7 +50,10 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 		}
 
 		review.Found = append(review.Found, f)
-		if !f.IsRoute() && !finding.IsAnswered(found, i, answers) {
+		isExplained := finding.IsAnswered(found, i, answers)
+		review.Explained = append(review.Explained, isExplained)
+		review.Accepted = append(review.Accepted, finding.IsAnswered(found, i, accepted))
+		if !f.IsRoute() && !isExplained {
 			review.Open = append(review.Open, f)
 			review.Unanswered[f.Family]++
 		}

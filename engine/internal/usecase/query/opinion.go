@@ -84,13 +84,17 @@ func putsQuestion(entry *journal.Entry) bool {
 	return entry.ByOfficer() && !entry.Reason.IsZero()
 }
 
-// addAnswer adds to doc, the description of child, the files of the other office's answer and any standing objection.
+// addAnswer adds to doc, the description of child, the files and conditions of the other office's answer, and any
+// standing objection.
 func (c reader) addAnswer(
 	ctx context.Context, doc *view.Child, parent *presenter.Case, child *casefile.Child,
 ) (err error) {
 	doc.AnswerFiles, err = c.answerFiles(ctx, parent, child)
 	if err != nil {
 		return err
+	}
+	if c.mayOpenAnswer(parent, child) {
+		parent.AddCondition(doc, child)
 	}
 	if !doc.ObjectionStands {
 		return nil
