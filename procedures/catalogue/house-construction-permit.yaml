@@ -3,7 +3,7 @@
 # Their 12 days exceed the permit's 7 working days, and no law pauses the timer meanwhile. Warning C35 is therefore expected.
 language: 1
 procedure: house-construction-permit
-version: 5
+version: 6
 code: "1.013225"
 title: Cấp giấy phép xây dựng nhà ở riêng lẻ | Construction permit for a single house
 sector: Hoạt động xây dựng | Construction
@@ -99,8 +99,8 @@ states:
     duty: "Kiểm tra thực địa, lập biên bản | Visit the site, write the record"
     within: 1 working day
     opens:
-      fire: {at: fire_police, within: 12 days, silence: agrees, when: data.floors > 6, with: {question: application, drawings: drawings}}
-      network: {at: infrastructure, within: 12 days, silence: agrees, when: data.near_infrastructure, with: {question: application, drawings: drawings}}
+      fire: {at: fire_police, within: 12 days, silence: agrees, when: data.floors > 6, with: {question: application, drawings: drawings, owner_name: owner_name, floors: floors, near_infrastructure: near_infrastructure}}
+      network: {at: infrastructure, within: 12 days, silence: agrees, when: data.near_infrastructure, with: {question: application, drawings: drawings, owner_name: owner_name, floors: floors, near_infrastructure: near_infrastructure}}
     transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       inspected: {title: Xong kiểm tra thực địa | Site inspected, needs: [site_record], to: consult}
