@@ -250,8 +250,11 @@ func firstWords(text string, n int) string {
 //
 // If text names no division, the part after "@" is the agency: "Giám đốc Sở Y tế" (director of the Department of
 // Health) gives "signer@so_y_te". That part is omitted if text identifies no agency, or names a commune's People's
-// Committee.
+// Committee. RoleOf also understands the usual English titles, such as "Head of the economic division".
 func RoleOf(text string) string {
+	if role := englishRoleOf(text); role != "" && rankOf(text) == "" {
+		return role
+	}
 	proposed := propose(text)
 	if proposed.at == "" || proposed.at == commune || strings.Contains(proposed.owner, "@") {
 		return proposed.owner
