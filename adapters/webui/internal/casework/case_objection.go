@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// objectionNote is another office's standing objection, as shown above the actions of a case.
+// objectionNote is another office's standing objection or condition, as shown above the actions of a case.
 type objectionNote struct {
 	Title string // who objected, and when
 	Words string // "" if the user cannot read the office's reason
@@ -26,6 +26,19 @@ func objectionNotes(req *ui.Request, c *view.CaseDetail) (notes []objectionNote)
 		}
 	}
 	return notes
+}
+
+// offerRefusal moves the buttons that refuse the application from the menu to the side of the main action, while another
+// office's objection stands. Call it after addTransitions.
+func offerRefusal(page *CasePage, c *view.CaseDetail) {
+	for i := range c.Next {
+		if !c.Next[i].Refuses {
+			continue
+		}
+		if button := page.takeButton(c.Next[i].Event); button != nil {
+			page.Transitions = append(page.Transitions, *button)
+		}
+	}
 }
 
 // objectionButton returns the link that a list shows in place of the next action, if another office has objected.

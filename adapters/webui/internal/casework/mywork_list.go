@@ -79,6 +79,7 @@ func readWork(req *ui.Request, outlined []*view.WorklistCase) (cases []*view.Lis
 		c.Why = &outlined[at].Why
 		c.Asked = outlined[at].Asked
 		c.Confirms = outlined[at].Confirms
+		c.Reviews = outlined[at].Reviews
 		c.For = outlined[at].For
 		c.ForName = outlined[at].ForName
 		cases[at] = c

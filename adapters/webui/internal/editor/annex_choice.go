@@ -42,16 +42,21 @@ const (
 	remoteTime   = annex.MeansTime + ":remote"
 )
 
+// communeDivisions returns the titles of a commune's usual divisions, by name.
+func communeDivisions(lang i18n.Lang) map[string]string {
+	return map[string]string{
+		"kinh_te":        ui.Tr(lang, "division::Economy"),
+		"van_hoa_xa_hoi": ui.Tr(lang, "division::Culture and society"),
+		"van_phong":      ui.Tr(lang, "division::Committee's office"),
+	}
+}
+
 func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *worksheetView {
 	v := &worksheetView{report: report, rows: report.Worksheet.Rows, lang: lang, focus: focus}
 	v.offices = map[string]string{annexCommune: v.tr("The commune")}
 	// Always offer a commune's usual divisions, because a document may only describe one, as in "the body in charge of
 	// land".
-	v.divisions = map[string]string{
-		"kinh_te":        v.tr("division::Economy"),
-		"van_hoa_xa_hoi": v.tr("division::Culture and society"),
-		"van_phong":      v.tr("division::Committee's office"),
-	}
+	v.divisions = communeDivisions(lang)
 
 	// Also offer the offices and divisions that the rows already name.
 	for i, row := range v.rows {

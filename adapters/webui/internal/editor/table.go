@@ -35,6 +35,7 @@ type editorTable struct {
 type stepRow struct {
 	source.TableStep
 	Number int
+	ReadAs string // says in words which rank and division will get the step, or is ""
 }
 
 const cellPrefix = "cell."
@@ -92,7 +93,7 @@ var fieldTypes = []struct {
 func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 	table := &editorTable{Table: cells, Invalid: map[string]bool{}}
 	for i, step := range cells.Steps {
-		table.Rows = append(table.Rows, stepRow{TableStep: step, Number: i + 1})
+		table.Rows = append(table.Rows, stepRow{TableStep: step, Number: i + 1, ReadAs: describeOwner(req, step.Owner)})
 		if step.Decides && cells.Decider != "" { // Decider is empty unless exactly one step decides
 			table.Decides = i + 1
 		}
@@ -137,6 +138,20 @@ func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 		table.Invalid[diag.Cell] = table.Invalid[diag.Cell] || !diag.Warning
 	}
 	page.Table = table
+}
+
+// describeOwner says who will get a step that the role called owner owns. The Who cell shows only the author's own
+// words, which the editor may have misread. The result is "" if the step has no owner.
+func describeOwner(req *ui.Request, owner string) string {
+	rank, _ := procedure.SplitRole(owner)
+	switch {
+	case owner == "":
+		return ""
+	case owner != annexDesk && !procedure.IsRank(rank):
+		return req.Tr("Goes to: a role of its own, which each district must give to its officers")
+	}
+	titles := worksheetView{lang: req.Lang, divisions: communeDivisions(req.Lang)}
+	return req.Tr("Goes to: %s", titles.roleTitle(owner))
 }
 
 // insertEmptyStep inserts an empty row after the step with the given number, counted from 1. If there is no such step,

@@ -89,13 +89,14 @@ func TestOfficerCanSendVerificationRequestToTwoOtherWardsInBrowser(t *testing.T)
 
 	visit(shippedNeighbour+":son", ".1?do=agree&", "question-first")
 	b.Expect(question, "Tạ Văn Nam")
-	b.Submit("Confirm")
+	b.Submit("Send the answer: Agree")
 
 	visit("xa-cat:tu", ".2?do=object&", "question-second")
 	b.Expect(question, "Tạ Văn Nam")
 	b.Type("Reason", "Đã kết hôn năm 2018")
+	b.Eval(`document.querySelector(".answers form").remove()`) // both answers have an input with the next label
 	b.Upload("Written opinion", writePage(t, "trich-luc.txt", "Số 12/2018"))
-	b.Submit("Confirm")
+	b.Submit("Send the answer: Object")
 
 	visit(shippedWard+":minh", "?", "question-answered")
 	b.Expect("Commune of a second former residence Xã Cát", "Xã Cát: Opinion", "the objection stands")

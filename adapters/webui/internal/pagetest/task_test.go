@@ -1,0 +1,94 @@
+package pagetest
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// assignTask has the chair of newEmptyWard fill in the form for a new task, and returns the task.
+func (act *fixture) assignTask(lead string) view.CaseDetail {
+	act.t.Helper()
+	page := act.get("anh", "/reception?procedure=assigned-task")
+	act.expect(page, http.StatusOK, "Giao đơn vị chủ trì", `name="lead" value="kinh-te"`, "Để Văn thư chọn")
+
+	form := sent(page, "value.subject")
+	form.Set("value.subject", "Nạo vét mương")
+	form.Set("value.due", "2026-12-18")
+	form.Set("paper.assignment", "on")
+	form.Set("lead", lead)
+	posted := act.post("anh", "/reception", form)
+	act.expect(posted, http.StatusSeeOther)
+
+	address, _, _ := strings.Cut(posted.Header().Get("Location"), "?")
+	task, err := act.in("phuong-hoan-kiem").Case(act.t.Context(), strings.TrimPrefix(address, "/cases/"))
+	act.check(err)
+	return task
+}
+
+func TestChairChoosesTheDivisionOfANewTaskOrLeavesThatToTheRegistry(t *testing.T) {
+	for lead, want := range map[string][2]string{"kinh-te": {"receive", "kinh-te"}, "": {"route", "van-phong"}} {
+		task := newEmptyWard(t).assignTask(lead)
+		if got := [2]string{task.State, task.Assignee.Unit}; got != want {
+			t.Errorf("with the lead %q, the state and unit are %q, want %q", lead, got, want)
+		}
+	}
+}
+
+func TestReportOfATaskGoesToTheOfficersOwnHeadAndMayBeText(t *testing.T) {
+	act := newEmptyWard(t)
+	number := act.assignTask("kinh-te").Number
+	act.mustDo(number, "phong", "take", nil)
+
+	_, err := act.in("phuong-hoan-kiem").Do(t.Context(), number, engine.Command{
+		Actor: "quynh", Event: "submit", Input: map[string]any{"report": engine.OnPaper, engine.KeyUnit: "do-thi"},
+	})
+	if err == nil || !strings.Contains(err.Error(), "head of your own unit") {
+		t.Errorf("a report to another unit's head: got %v, want a refusal", err)
+	}
+
+	form := act.get("quynh", "/cases/"+number+"?do=submit")
+	act.expect(form, http.StatusOK, `<textarea name="value.report_text"`, `name="document.report"`)
+	act.expectNone(form, `name="unit"`)
+	act.expect(act.press("quynh", form, number, "submit", nil), http.StatusUnprocessableEntity, "Báo cáo hoặc sản phẩm")
+
+	const report = "Đã nạo vét 300 m.\nCòn 50 m."
+	act.press("quynh", form, number, "submit", url.Values{"value.report_text": {report}})
+	act.expect(act.get("phong", "/cases/"+number), http.StatusOK, report, `value="approve"`)
+}
+
+func TestOnlyTheAssignerCanTransferATaskAndItsUnitCannotVoidIt(t *testing.T) {
+	act := newShippedProvince(t)
+	act.adoptShipped(provinceAdministrator, "assigned-task", nil)
+	ward := act.in(shippedWard)
+	opened, err := ward.OpenCase(t.Context(), engine.Opening{Procedure: "assigned-task", Command: engine.Command{
+		Actor: "anh", Input: map[string]any{"subject": "Khảo sát chợ", "due": "2026-12-30", "assignment": engine.OnPaper},
+	}})
+	act.check(err)
+	do := func(officer, event string, input map[string]any) error {
+		_, err := ward.Do(t.Context(), opened.Number, engine.Command{Actor: officer, Event: event, Input: input})
+		return err
+	}
+	act.check(do("kim", "place", map[string]any{engine.KeyUnit: "kinh-te"}))
+	act.check(do("phong", engine.Claim, nil))
+
+	transfer := map[string]any{"district": shippedNeighbour, engine.KeyReason: "Không thuộc xã"}
+	for name, err := range map[string]error{
+		"the head's transfer":  do("phong", engine.Transfer, transfer),
+		"the clerk's transfer": do("kim", engine.Transfer, transfer),
+		"the head's void":      do("phong", engine.Void, map[string]any{engine.KeyReason: "Không thuộc phòng"}),
+	} {
+		if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Detail.Code != errs.CodeNotYours {
+			t.Errorf("%s: got %v, want it refused as not theirs", name, err)
+		}
+	}
+	act.expectNone(act.get(shippedWard+":phong", "/cases/"+opened.Number), engine.Transfer)
+	act.expect(act.get(shippedWard+":anh", "/cases/"+opened.Number), http.StatusOK, "do="+engine.Transfer)
+	act.check(do("anh", engine.Transfer, transfer))
+}
