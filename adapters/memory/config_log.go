@@ -143,6 +143,25 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	})
 }
 
+// SwapItems implements [store.Swapper].
+func (s *Store) SwapItems(ctx context.Context, district string, swaps []store.Swap) ([]bool, error) {
+	if err := store.CheckSwaps(district, swaps); err != nil {
+		return nil, err
+	}
+
+	swapped := make([]bool, len(swaps))
+	err := s.write(ctx, func() error {
+		for i, swap := range swaps {
+			swapped[i] = bytes.Equal(s.items[district][itemKey{swap.Kind, swap.Name}], swap.Seen)
+			if swapped[i] {
+				s.putItems(district, []store.Item{swap.Item})
+			}
+		}
+		return nil
+	})
+	return swapped, err
+}
+
 // putItems writes or deletes items. The caller must hold the write lock.
 func (s *Store) putItems(district string, items []store.Item) {
 	if s.items[district] == nil {

@@ -643,6 +643,41 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
+-- Replaces each item that still has the value a_seen, and returns for each whether it did. An empty a_seen stands for no
+-- item, and a null a_value deletes the item.
+create or replace function motcua.swap(
+    a_district bigint, a_called text, a_seen bytea[], a_kind text[], a_name text[], a_value bytea[], a_schema integer
+) returns boolean[] language plpgsql volatile security definer
+set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off set lock_timeout = '2s' as $$
+declare
+    result boolean[] := '{}';
+    v_seen bytea;
+    v_kind text;
+    v_name text;
+    v_value bytea;
+begin
+    perform motcua.check_schema(a_schema);
+    for i in 1 .. cardinality(a_name) loop
+        v_seen := a_seen[i];
+        v_kind := a_kind[i];
+        v_name := a_name[i];
+        v_value := a_value[i];
+        if v_seen = '' then
+            insert into item (district_id, district, kind, name, value) values (a_district, a_called, v_kind, v_name, v_value)
+            on conflict do nothing;
+        elsif v_value is null then
+            delete from item n where n.district_id = a_district and n.kind = v_kind and n.name = v_name and n.value = v_seen;
+        else
+            update item n set value = v_value where n.district_id = a_district and n.kind = v_kind and n.name = v_name and n.value = v_seen;
+        end if;
+        result := result || found;
+    end loop;
+    return result;
+end
+$$;
+-- +goose StatementEnd
+
+-- +goose StatementBegin
 -- Stores the definitions of new versions. Returns false and stores none if a definition would change a stored version.
 create or replace function motcua.define(
     a_procedure text[], a_version text[], a_rules_hash bytea[], a_texts_hash bytea[], a_source bytea[],

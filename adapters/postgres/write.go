@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/lib/pq"
 	"github.com/lib/pq/oid"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -137,6 +138,22 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	args := append([]any{sqlstore.DistrictID(district), district}, itemArrays(items)...)
 	_, err := call[string](ctx, s, sqlPutItems, args...)
 	return err
+}
+
+// SwapItems implements [store.Swapper].
+func (s *Store) SwapItems(ctx context.Context, district string, swaps []store.Swap) ([]bool, error) {
+	if err := store.CheckSwaps(district, swaps); err != nil {
+		return nil, err
+	}
+
+	items := make([]store.Item, len(swaps))
+	seen := array{elem: oid.T_bytea}
+	for i, swap := range swaps {
+		items[i] = swap.Item
+		seen.blob(swap.Seen)
+	}
+	args := append([]any{sqlstore.DistrictID(district), district, seen.bytes()}, itemArrays(items)...)
+	return call[pq.BoolArray](ctx, s, sqlSwapItems, args...)
 }
 
 // itemArrays returns the kinds, names and values of items as three SQL arguments.

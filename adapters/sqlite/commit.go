@@ -108,7 +108,7 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 func (b *batch) claimAndWrite(change *store.Change, district *districtRow) (store.Outcome, error) {
 	claim := change.Claim
 	var current []byte // stays nil if nobody has claimed the name
-	if _, err := b.get(&current, sqlClaim, district.ID, claim.Name); err != nil {
+	if _, err := b.get(&current, sqlItemValue, district.ID, store.ClaimKind, claim.Name); err != nil {
 		return store.Outcome{}, err
 	}
 	if !bytes.Equal(current, claim.Seen) {

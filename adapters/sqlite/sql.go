@@ -69,7 +69,7 @@ const (
 	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and seq between ?3 and ?4 and name = ?5`
 
 	sqlPutItem   = `insert into item (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
-	sqlClaim     = `select value from item where district_id = ?1 and kind = '` + store.ClaimKind + `' and name = ?2`
+	sqlItemValue = `select value from item where district_id = ?1 and kind = ?2 and name = ?3`
 	sqlSetClaim  = sqlPutItem + ` on conflict do update set value = excluded.value`
 	sqlEraseItem = `delete from item where district_id = ?1 and kind = ?2 and name = ?3`
 

@@ -23,6 +23,7 @@ type Store interface {
 	Definitions
 	PrivateValues
 	Items
+	Swapper
 	Cursors
 	Summaries
 	Leases

@@ -33,6 +33,7 @@ var commitChecks = []Check{
 		same(t, "journal", journal(t, s, "d1", id(1)), asStored(&c, 1))
 	}},
 	{Name: "a claim conflicts unless its item is as it was seen", Run: checkClaim},
+	{Name: "a swap is made only if its item is as it was seen", Run: checkSwap},
 	{Name: "the row is replaced whole", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		a := change("d1", id(1), 0, 1, cmd(1))
@@ -401,6 +402,7 @@ var replayChecks = []Check{
 
 var raceChecks = []Check{
 	{Name: "of concurrent claims to one name, one wins", Run: raceClaim},
+	{Name: "of concurrent swaps of one item, one wins", Run: raceSwap},
 	{Name: "one command sent by several at once wins once and replays for the rest", Run: raceCommand},
 	{Name: "concurrent appends to a configuration log: one wins each position", Run: raceConfigLog},
 	{Name: "an order of all calls explains the results of concurrent callers, and the logs", Run: checkLinearizable},

@@ -347,6 +347,10 @@ func (s proxy) PutItems(ctx context.Context, district string, items []store.Item
 	return do(ctx, s.of(district), "PutItems", func() error { return s.inner.PutItems(ctx, district, items) })
 }
 
+func (s proxy) SwapItems(ctx context.Context, district string, swaps []store.Swap) ([]bool, error) {
+	return get(ctx, s.of(district), "SwapItems", func() ([]bool, error) { return s.inner.SwapItems(ctx, district, swaps) })
+}
+
 func (s proxy) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	return get(ctx, s.of(district), "Item", func() ([]byte, error) { return s.inner.Item(ctx, kind, district, name) })
 }

@@ -571,3 +571,8 @@ func (s *Overlay) Advance(context.Context, time.Time) error { return store.ErrRe
 
 // PutItems returns [store.ErrReadOnly].
 func (s *Overlay) PutItems(context.Context, string, []store.Item) error { return store.ErrReadOnly }
+
+// SwapItems returns [store.ErrReadOnly].
+func (s *Overlay) SwapItems(context.Context, string, []store.Swap) ([]bool, error) {
+	return nil, store.ErrReadOnly
+}

@@ -104,7 +104,7 @@ func stateOf(c *City) (ward, police string) {
 }
 
 // writes are the methods that change the store.
-var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutItems", "Summarise", "Lease", "SetSecret", "Advance"}
+var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutItems", "SwapItems", "Summarise", "Lease", "SetSecret", "Advance"}
 
 // faultsOf returns the faults to inject into a store call. Any call can fail or hang, and a write can do so before
 // or after it takes effect.
