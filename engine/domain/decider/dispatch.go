@@ -101,7 +101,8 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 	if err := d.checkMovable(trans, now); err != nil {
 		return nil, err
 	}
-	if trans.Automatic() {
+	givesUpTask := trans.IsFailure() && d.cmd.Actor == journal.Program
+	if trans.Automatic() && !givesUpTask {
 		return nil, d.refuse(casefile.CodeAutomatic, textAutomatic(trans))
 	}
 	return trans, nil

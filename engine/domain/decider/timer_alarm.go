@@ -187,7 +187,7 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	d.offerAnswer(first, state)
 
 	for _, trans := range state.Transitions {
-		if !trans.Automatic() || d.onlyReminds(trans) {
+		if !trans.Automatic() || d.onlyReminds(trans) || trans.IsFailure() {
 			continue
 		}
 

@@ -208,9 +208,8 @@ func (d *decider) resolveAssignee(draft *journal.Entry, way route, badInput erro
 // It returns a refusal if no unit can be chosen, or if the command names a unit that is not acceptable. Even then, all
 // fields of the plan except assignee are valid.
 func (d *decider) resolveUnit(draft *journal.Entry, way route) (next transitionPlan, err error) {
-	next = transitionPlan{
-		route: way, choice: unitChoice{children: d.cmd.Units, isAutomatic: d.cmd.Actor == journal.Parent},
-	}
+	isAutomatic := d.cmd.Actor == journal.Parent || way.transition.IsFailure()
+	next = transitionPlan{route: way, choice: unitChoice{children: d.cmd.Units, isAutomatic: isAutomatic}}
 	switch {
 	case way.to != nil:
 		next.departure = d.departureBy(draft.Actor, draft.For, way.transition.By)

@@ -95,7 +95,7 @@ func (c *compiler) whyNotAlwaysPossible(e edge) i18n.Text {
 	case transition.AtMost > 0:
 		return i18n.T("at_most limits how often it can be made")
 	// The parent case may never end, nor a child case. A timer may never expire, and the applicant may never come.
-	case isOnlyByParent, transition.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied):
+	case isOnlyByParent, transition.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied, TriggerFailure):
 		return i18n.T("it waits for something that may never happen")
 	case e.branch.SendsBack && c.m.LoopPolicy != nil:
 		return i18n.T("loop_policy may refuse it")

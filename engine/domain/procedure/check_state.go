@@ -46,7 +46,7 @@ func (c *compiler) checkFinalState(path string, state *StateDef) {
 	checkOneOf(c, path+".outcome", state.Outcome, outcomes)
 
 	hasWork := state.Owner != "" || !state.Duty.IsZero() || state.Within.isSet()
-	hasWait := state.waits() || state.Task != "" || !state.Agency.IsZero()
+	hasWait := state.waits() || state.Task != "" || state.Attempts != 0 || !state.Agency.IsZero()
 	hasLists := len(state.ForwardTo)+len(state.WarnAt)+len(state.Steps)+len(state.Opens)+len(state.Transitions) > 0
 	if hasWork || hasWait || hasLists {
 		c.addError("C06 final", path)

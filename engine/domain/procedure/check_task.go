@@ -21,7 +21,7 @@ func (c *compiler) checkTask(def *StateDef, state *State) {
 
 	hasProgramTransition := false
 	for _, transition := range state.Transitions {
-		if slices.Contains(transition.By, ByProgram) {
+		if slices.Contains(transition.By, ByProgram) && !transition.IsFailure() {
 			hasProgramTransition = true
 			c.checkProgramTransition(state, transition)
 		}
@@ -66,6 +66,40 @@ func (c *compiler) checkProgramTransition(state *State, transition *Transition) 
 	// If a program sent the case back, the loop would be blamed on the unit that owns the state.
 	if slices.ContainsFunc(transition.Branches, func(b Branch) bool { return b.Stays() || b.SendsBack }) {
 		c.addError("C48 transition", transition.path)
+	}
+}
+
+// checkFailure validates the keys with which a task gives up: "attempts", and a transition with "after: failure". Only
+// a task that a program performs can fail, and a limit on attempts needs such a transition (error C96). The transition
+// must be certain to take the case out of the state, because the task is not tried again (error C97).
+func (c *compiler) checkFailure(state *State) {
+	path := "states." + state.Name
+	if state.Final() || c.isUnreadable(path+".task") {
+		return
+	}
+
+	failure := state.FailureTransition()
+	mayFail := state.WaitsFor == WaitsForProgram
+	switch {
+	case state.Attempts < 0:
+		c.addError("C04", path+".attempts", "attempts", wantCount)
+	case state.Attempts > 0 && !mayFail:
+		c.addError("C96", path+".attempts", state.Name)
+	case state.Attempts > 0 && failure == nil:
+		c.addError("C96 attempts", path+".attempts")
+	}
+
+	mayStay := func(b Branch) bool { return b.To == "" }
+	for _, transition := range state.Transitions {
+		switch {
+		case !transition.IsFailure():
+		case !mayFail:
+			c.addError("C96", transition.path, state.Name)
+		case transition != failure:
+			c.addError("C97 second", transition.path, failure.Event)
+		case transition.When != nil || slices.ContainsFunc(transition.Branches, mayStay):
+			c.addError("C97", transition.path)
+		}
 	}
 }
 

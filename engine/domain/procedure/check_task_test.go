@@ -69,3 +69,27 @@ func TestUnreadableTaskIsNotReportedAsMissing(t *testing.T) {
 		{"an unreadable task", func(l *licence) { l.unreadable("states.sign.task") }, false},
 	})
 }
+
+func TestFailureNeedsProgramsTaskAndOneSureWayOut(t *testing.T) {
+	fail := func(l *licence, event string) *TransitionDef {
+		transition := l.on(l.sign, event, l.grant.To)
+		transition.After = &Trigger{Kind: TriggerFailure}
+		return transition
+	}
+	observe := func(l *licence) any {
+		l.sign.Task = "seal"
+		l.grant.By = append(l.grant.By, ByProgram)
+		return reported("C96", "C97")(l)
+	}
+	runLicence(t, observe, []licenceCase{
+		{"attempts and a way out", func(l *licence) { l.sign.Attempts = 5; fail(l, "failed") }, ""},
+		{"only a rejection ends the task", func(l *licence) { fail(l, "failed") }, ""},
+		{"no way out", func(l *licence) { l.sign.Attempts = 5 }, "C96 attempts states.sign.attempts"},
+		{"a payment", func(l *licence) {
+			l.sign.WaitsFor = WaitsForApplicant
+			fail(l, "failed")
+		}, "C96 states.sign.transitions.failed [sign]"},
+		{"a way out that stays", func(l *licence) { fail(l, "failed").To = "" }, "C97 states.sign.transitions.failed"},
+		{"two ways out", func(l *licence) { fail(l, "a"); fail(l, "b") }, "C97 second states.sign.transitions.b [a]"},
+	})
+}

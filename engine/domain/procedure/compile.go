@@ -263,6 +263,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 		WaitsFor:       def.WaitsFor,
 		Agency:         def.Agency,
 		Task:           def.Task,
+		Attempts:       def.Attempts,
 		ForwardTo:      sortedSet(def.ForwardTo),
 		WarnAt:         sortedWarnings(def.WarnAt),
 		Outcome:        def.Outcome,
@@ -291,6 +292,7 @@ func (c *compiler) buildState(def *StateDef) *State {
 
 	c.checkParentTransitions(state)
 	c.checkTask(def, state)
+	c.checkFailure(state)
 	return state
 }
 
@@ -367,6 +369,9 @@ func (c *compiler) buildTransition(path string, def *TransitionDef) *Transition 
 	}
 	if trigger := def.After; trigger != nil {
 		transition.After = &Trigger{Kind: trigger.Kind, Limit: normaliseLimit(trigger.Limit), Timer: trigger.Timer}
+	}
+	if transition.IsFailure() {
+		transition.By = []string{ByProgram}
 	}
 	if suspension := def.Suspends; suspension != nil {
 		transition.Suspends = &Suspension{Limit: normaliseLimit(suspension.Limit), Reason: suspension.Reason}

@@ -126,6 +126,7 @@ type StateDef struct {
 	WaitsFor    WaitsFor
 	Agency      i18n.Text
 	Task        string
+	Attempts    int
 	ForwardTo   []string
 	WarnAt      []sla.Warning
 	Opens       []ChildDef

@@ -76,6 +76,9 @@ func (t arc) label(m *Machine, lang i18n.Lang) []string {
 	if transition.Automatic() {
 		lines = append(lines, i18n.T("automatic %s", transition.After.Text()).In(lang))
 	}
+	if transition.IsFailure() && m.State(t.from).Attempts > 0 {
+		lines = append(lines, i18n.T("(at most %d {attempt|attempts})", m.State(t.from).Attempts).In(lang))
+	}
 	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}

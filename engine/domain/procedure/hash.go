@@ -147,6 +147,7 @@ func (s *State) form() object {
 		"within":     mapSlice(s.Within.Limits, GuardedLimit.form),
 		"waits_for":  s.WaitsFor,
 		"task":       s.Task,
+		"attempts":   s.Attempts,
 		"forward_to": s.ForwardTo,
 		"warn_at":    mapSlice(s.WarnAt, warningForm),
 		"opens":      objectOf(written, func(c Child) (string, any) { return c.Name, c.form() }),
@@ -263,6 +264,8 @@ func (t *Trigger) form() any {
 		return "supplied"
 	case TriggerEvery:
 		return object{"every": limitForm(t.Limit)}
+	case TriggerFailure:
+		return "failure"
 	default:
 		return limitForm(t.Limit)
 	}

@@ -149,6 +149,7 @@ const (
 	TriggerAnyChild                       // any child case has ended
 	TriggerSupplied                       // the last requested document has arrived
 	TriggerEvery                          // a given time has passed once more since the case entered the state
+	TriggerFailure                        // the state's task has used up its attempts, or was rejected
 )
 
 // Trigger says when the engine makes an automatic transition. It is the value of the "after" key in a procedure file.
@@ -174,6 +175,8 @@ func (t *Trigger) Text() i18n.Text {
 		return i18n.T("when all requested documents have been supplied")
 	case TriggerEvery:
 		return i18n.T("every %s", t.Limit.Text())
+	case TriggerFailure:
+		return i18n.T("when the task has failed")
 	}
 
 	if t.Limit.IsDated() && t.Limit != (sla.Limit{Until: t.Limit.Field()}) {

@@ -123,6 +123,7 @@ type State struct {
 	WaitsFor    WaitsFor  // what the case waits for, or "" if Owner works; WaitsForAgency if At is set
 	Agency      i18n.Text // the title of the outside office that the case waits for, if any
 	Task        string    // the name of a task that a program does in this state, or ""; see also IsPayment
+	Attempts    int       // how often Task is tried before it fails, or 0 for no limit
 	ForwardTo   []string  // the roles to which the assignee may forward the case
 	WarnAt      []sla.Warning
 	Opens       []Child       // the child cases to open on entry, including the request to the office in At
@@ -167,7 +168,7 @@ type Child struct {
 type Transition struct {
 	Event    string
 	Title    i18n.Text
-	By       []string // roles, ByAssignee, ByApplicant, ByParent or ByProgram; empty if automatic
+	By       []string // roles, ByAssignee, ByApplicant, ByParent or ByProgram; see also IsFailure
 	NotBy    []string // separation of duties: whoever performed one of these earlier events is barred
 	When     *Guard
 	Needs    []Need
@@ -474,6 +475,31 @@ func (s *State) Works() bool { return s.Outcome == "" && s.WaitsFor == "" }
 // IsPayment reports whether the case waits in this state for the applicant to pay. The waiting time counts as the
 // applicant's, but only an officer or the program that does the state's Task can confirm the payment.
 func (s *State) IsPayment() bool { return s.Task != "" && s.WaitsFor == WaitsForApplicant }
+
+// FailureTransition returns the transition that is made when the state's task fails for good, or nil if it has none.
+func (s *State) FailureTransition() *Transition {
+	if i := slices.IndexFunc(s.Transitions, (*Transition).IsFailure); i >= 0 {
+		return s.Transitions[i]
+	}
+	return nil
+}
+
+// IsFailureEvent reports whether a program's transition with this event always means that its task has failed.
+func (m *Machine) IsFailureEvent(event string) (isFailure bool) {
+	for _, state := range m.States {
+		if transition := state.Transition(event); transition != nil && slices.Contains(transition.By, ByProgram) {
+			if !transition.IsFailure() {
+				return false
+			}
+			isFailure = true
+		}
+	}
+	return isFailure
+}
+
+// IsFailure reports whether the transition has "after: failure". A task's attempts are not in the journal, so no alarm
+// fires such a transition. The engine sends it as a command of [ByProgram]. Other automatic transitions have no By.
+func (m *Transition) IsFailure() bool { return m.triggeredBy(TriggerFailure) }
 
 // Automatic reports whether the engine makes the transition itself, when the trigger in m.After occurs.
 func (m *Transition) Automatic() bool { return m.After != nil }

@@ -303,6 +303,7 @@ func formatState(state procedure.StateDef) (f form) {
 	f.set("waits_for", string(state.WaitsFor))
 	f.set("agency", phrase(state.Agency))
 	f.set("task", scalar(state.Task))
+	f.set("attempts", number(state.Attempts))
 	f.set("within", formatBudget(state.Within))
 	f.set("not_counting", listOf(state.Within.NotCounting.Items(), scalar))
 	f.set("warn_at", listOf(state.WarnAt, formatWarning))
@@ -436,6 +437,8 @@ func formatTrigger(t *procedure.Trigger) string {
 		return "supplied"
 	case procedure.TriggerEvery:
 		return "every " + formatLimit(t.Limit)
+	case procedure.TriggerFailure:
+		return "failure"
 	}
 	return formatLimit(t.Limit)
 }

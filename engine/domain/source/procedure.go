@@ -421,6 +421,7 @@ func stateKeys(s *procedure.StateDef, name string) mapping {
 		key("waits_for", word(&s.WaitsFor)),
 		key("agency", text(&s.Agency)),
 		key("task", word(&s.Task)),
+		key("attempts", positiveInt(&s.Attempts)),
 		key("within", budget(&s.Within, wantReason)),
 		key("not_counting", with(&s.Within.NotCounting, (*reader).leftOut)),
 		key("warn_at", with(&s.WarnAt, (*reader).warnings)),
@@ -588,6 +589,8 @@ func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 			return &procedure.Trigger{Kind: procedure.TriggerAnyChild}
 		case n.text == "supplied":
 			return &procedure.Trigger{Kind: procedure.TriggerSupplied}
+		case n.text == "failure":
+			return &procedure.Trigger{Kind: procedure.TriggerFailure}
 		case namesTimer && len(timer) <= maxName: // a longer name is reported as invalid below
 			return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Timer: timer}
 		}

@@ -36,7 +36,7 @@ var (
 	wantName      = i18n.T("a name of at most 64 characters").String()
 	wantItems     = i18n.T("at most 1000 items").String()
 	wantLimit     = i18n.T("a limit such as “5 working days”, “3 working hours”, “same day cut-off 15:00”, “until FIELD”").String()
-	wantTrigger   = i18n.T("a time limit, or one of “every 7 days”, “expiry”, “expiry of TIMER”, “all children”, “any child” and “supplied”").String()
+	wantTrigger   = i18n.T("a time limit, or one of “every 7 days”, “expiry”, “expiry of TIMER”, “all children”, “any child”, “supplied” and “failure”").String()
 	wantWarning   = i18n.T("“50%”, “3 days before”, “1 day after” or “every 3 days after”").String()
 	wantReason    = i18n.T("a limit such as “5 working days”, or a reason for having none, in both languages").String()
 	wantDate      = i18n.T("a date in quotes, such as \"2026-12-24\"").String()
