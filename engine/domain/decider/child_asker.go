@@ -52,9 +52,7 @@ func (d *env) checkNotAsker(onBehalfOf string) error {
 		return nil
 	}
 
-	// IsUnwitnessed means that the sender can name any actor, so an officer who asked could answer under a colleague's
-	// name.
-	if d.cmd.IsUnwitnessed {
+	if d.cmd.IsUnwitnessed && !d.rules().TrustsServicesWithOpinions() {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
 	}
 	return cmp.Or(d.refuseIfAsker(d.cmd.Actor), d.refuseIfAsker(onBehalfOf))

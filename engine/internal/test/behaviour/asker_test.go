@@ -177,6 +177,21 @@ func TestOfficerWhoRequestedOpinionCannotAnswerClaimOrForwardThatRequest(t *test
 	a.CheckAudit()
 }
 
+func TestServiceForOfficersCanAnswerOpinionExceptAsItsAsker(t *testing.T) {
+	a := newAsking(t, askingWard)
+	Must(t, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: "em"}))
+	request := a.request().ID
+	inbox := view.Service{Name: "inbox", Procedures: []string{"licence"}, ForOfficers: true}
+	agree := func(officer string) error {
+		return ErrOf(through(a.City, inbox, officer).Do(t.Context(), request, engine.Command{Event: "agree"}))
+	}
+	if err := agree("em"); RefusalCode(err) != "separation_of_duties" {
+		t.Errorf("the asker answers: %v", err)
+	}
+	Must(t, agree("chi"))
+	a.CheckAudit()
+}
+
 func TestOfficerOnWhoseBehalfOpinionWasRequestedCannotAnswerRequest(t *testing.T) {
 	a := newAsking(t, askingWard)
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: "em", For: "binh"}))
