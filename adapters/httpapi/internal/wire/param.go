@@ -27,8 +27,9 @@ type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
 }
 
-// RowParams holds the query parameters that add to each row of a list of cases.
+// RowParams holds the query parameters that add to a list of cases, or to each of its rows.
 type RowParams struct {
+	Total      bool `query:"total" doc:"Add total, the number of matching cases on all pages. For a count alone, also send limit=1"`
 	Applicants bool `query:"applicants" doc:"Add the applicant's name to each case whose personal values the caller may read. Each such read is recorded in the access log"`
 	Data       bool `query:"data" doc:"Add the values of each case's fields. Personal values are included only if the caller may read them, and each such read is recorded in the access log"`
 }

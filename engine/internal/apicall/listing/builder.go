@@ -44,6 +44,10 @@ type builder struct {
 	streams      []*summaryStream
 	worklist     *view.Worklist // if not nil, an officer's work is collected here instead of in streams
 
+	// countsSummaries makes the streams count cases instead of listing them; see [builder.countInStreams].
+	countsSummaries bool
+	counted         int
+
 	// units holds, by district, Query.Unit and the units under it. It is set only for ReportFilter.SubUnits.
 	units map[string][]string
 
@@ -87,6 +91,12 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	}
 	if err := b.collect(ctx, district); err != nil {
 		return err
+	}
+
+	if b.countsSummaries {
+		if err := b.countInStreams(ctx); err != nil {
+			return err
+		}
 	}
 
 	// The store cannot sort by urgency, only by due date. The two orders differ for cases that are past a deadline, so

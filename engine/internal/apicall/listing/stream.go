@@ -22,6 +22,8 @@ type summaryStream struct {
 	matches   func(*store.Summary) bool // the filters that the store cannot apply
 	positions []position                // the cases that have been read, but not yet merged into the list
 	more      bool                      // the store may have another page
+	// count, if not nil, is offered each included case. The stream yields only those for which it returns false.
+	count func(*store.Summary) bool
 }
 
 // includes reports whether the stream should yield the case with this summary. It applies the filters that the store
@@ -45,7 +47,7 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 		for i := range page {
 			key := page[i].PageKey(s.Order)
 			s.After = &key
-			if s.includes(&page[i]) {
+			if s.includes(&page[i]) && (s.count == nil || !s.count(&page[i])) {
 				s.positions = append(s.positions, position{at: key.At, log: s.District, id: key.Case.String()})
 			}
 		}
