@@ -30,7 +30,7 @@
 //     status 412 and lists the changes. A service that changes a case in its own name, and not for an officer, must
 //     send this header or gets status 428.
 //   - Accept: text/plain returns the text that the command line prints.
-//   - Accept-Language selects Vietnamese or English.
+//   - Accept-Language selects Vietnamese or English. Without it, see [Config.Language].
 //
 // # Changing the API
 //

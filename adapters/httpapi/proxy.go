@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // basePath matches the paths that [Config.PublicURL] may have. It allows only characters that never need escaping.
@@ -50,7 +51,7 @@ func (s *server) prepareRequest(r *http.Request) *http.Request {
 	if !s.isProxy(peer.Addr()) || !plainID().MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())
 	}
-	request := web.Request{ID: id, Base: s.base, IsSecure: s.isSecure(r), Language: s.Language}
+	request := web.Request{ID: id, Base: s.base, IsSecure: s.isSecure(r), Language: s.defaultLanguage}
 	r = r.WithContext(web.WithRequest(r.Context(), request))
 
 	if hasPeer {
@@ -129,5 +130,22 @@ func rebaseHeader(h http.Header, base string) {
 			c.Path = strings.TrimSuffix(base+c.Path, "/")
 			h["Set-Cookie"][i] = c.String()
 		}
+	}
+}
+
+// defaultLanguage returns the language in which to answer r if r does not ask for one.
+func (s *server) defaultLanguage(r *http.Request) i18n.Lang {
+	if !s.InDistrictLanguage || !isAPI(r) {
+		return s.Language
+	}
+
+	zone, err := s.engine.Zone(r.Context(), stateOf(r).caller.District)
+	switch {
+	case err != nil:
+		return s.Language
+	case zone.IsVietnam():
+		return i18n.VI
+	default:
+		return i18n.EN
 	}
 }

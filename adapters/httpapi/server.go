@@ -46,6 +46,9 @@ type Config struct {
 	// Language is the language of responses and pages, unless a request asks for another. The default is the engine's
 	// language.
 	Language i18n.Lang
+	// InDistrictLanguage makes the API use the language of the caller's district in place of Language: Vietnamese in
+	// Viet Nam, and English elsewhere.
+	InDistrictLanguage bool
 	// Feeds is how many event streams (GET /api/v1/feed) one officer may have open at once. Zero means 32.
 	Feeds int
 	// Log receives a record for each request and each failure, without personal data. The default is [slog.Default].

@@ -29,7 +29,10 @@ func Language(r *http.Request) i18n.Lang {
 	if len(wanted) > 0 && !slices.Contains(wanted, anyLanguage) {
 		return i18n.EN
 	}
-	return cmp.Or(RequestOf(r.Context()).Language, i18n.VI)
+	if byDefault := RequestOf(r.Context()).Language; byDefault != nil {
+		return byDefault(r)
+	}
+	return i18n.VI
 }
 
 // LanguageCookie is the name of the cookie that stores the user's choice of language.

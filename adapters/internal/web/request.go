@@ -2,6 +2,7 @@ package web
 
 import (
 	"context"
+	"net/http"
 	"log/slog"
 	"regexp"
 
@@ -18,8 +19,8 @@ type Request struct {
 	Base string
 	// IsSecure reports whether the browser used HTTPS, directly or through a proxy.
 	IsSecure bool
-	// Language is the server's default language, for requests that state no preference.
-	Language i18n.Lang
+	// Language returns the language for a request that states no preference.
+	Language func(*http.Request) i18n.Lang
 }
 
 type requestKey struct{}

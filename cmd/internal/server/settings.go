@@ -33,14 +33,15 @@ type Settings struct {
 	// Certificates is the folder in which the certificates for HTTPS are stored.
 	Certificates string
 
-	TrustedProxies []string // addresses or ranges whose X-Forwarded-For is trusted
-	WebhookRanges  []string // internal addresses or ranges that webhooks may reach
-	Hosts, Origins []string // see [httpapi.Config]
-	Backups        string   // the folder for nightly backups; "" disables them
-	OpenID         httpapi.OpenID
-	OpenIDTitle    string
-	Language       i18n.Lang // the default language of responses
-	Demo           bool      // the cases are samples, and anyone can sign in as anyone
+	TrustedProxies     []string // addresses or ranges whose X-Forwarded-For is trusted
+	WebhookRanges      []string // internal addresses or ranges that webhooks may reach
+	Hosts, Origins     []string // see [httpapi.Config]
+	Backups            string   // the folder for nightly backups; "" disables them
+	OpenID             httpapi.OpenID
+	OpenIDTitle        string
+	Language           i18n.Lang // the default language of responses
+	InDistrictLanguage bool      // the API prefers the district's language, because nobody has chosen Language
+	Demo               bool      // the cases are samples, and anyone can sign in as anyone
 
 	// ApplicantOpenID is the OpenID provider with which applicants sign in. If its Issuer is empty, applying online is
 	// disabled, except in a demo.
