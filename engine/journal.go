@@ -118,7 +118,8 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 }
 
 // Retry asks for failed event deliveries to be retried now, for example after you have fixed their handler. Pass the
-// subscription name that was given to [Engine.On], or the task that was given to [Engine.Work].
+// subscription name that was given to [Engine.On], or the task that was given to [Engine.Work]. Retry returns
+// ErrNotFound if no engine has subscribed with that name, and no published procedure has such a task.
 //
 // Retry covers both the events that await an automatic retry and the events that the handler rejected. A rejected event
 // is delivered again, followed by the later events of its case. If the subscription was paused because its destination

@@ -41,6 +41,13 @@ var operationDescriptions = map[string]string{
 	"case-values":  "Only auditors, the units that hold or have held the case, and the heads above those units may read its personal values. Erased values are omitted.",
 	"case-receipt": "Anyone who has the case number and the code can follow the case without signing in, so give them only to the applicant.",
 
+	"task-lease": "Needs the token of a service that has the task, without `Acting-For`. No other worker gets a case until its lease ends. " +
+		"Complete the task with a command, and send the case's `etag` as `If-Match`. A lease that runs out uses an attempt. " +
+		"The response comes at once, and may have fewer cases than are waiting. Payments, suspended cases and confidential cases are never leased.",
+	"task-extend": "The status is 409 if the lease has run out, or the case has left the step. The worker should then stop working on the case.",
+	"task-fail": "Ends the lease. The task is offered again after a delay that doubles from 5 seconds to an hour. " +
+		"When its attempts are used up, the case takes the step's transition with `after: failure`. The status is 409 if the lease has ended.",
+
 	"applicant-districts": "The `Acting-For` header is not required. A district that cannot be reached is named under `missing`.",
 	"applicant-offers":    "The `Acting-For` header is not required. An offer that is not `online` can be applied for only at the desk.",
 	"applicant-offer":     "The `Acting-For` header is not required. The `form` is a JSON Schema of the `input` of an application.",

@@ -154,6 +154,7 @@ func TestResponsesAreAsDescribedInOpenAPI(t *testing.T) {
 		}
 	}
 	tourAsApplicant(t, record)
+	tourAsWorker(t, record)
 	if n := len(readDescription(t).operations()); n != len(answers)+2 { // the feed and the download have no JSON response
 		t.Errorf("%d operations, %d examples", n, len(answers))
 	}

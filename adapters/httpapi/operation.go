@@ -142,6 +142,20 @@ var operations = []operation{
 		i18n.T("Show the code with which the applicant can look up the case"),
 	},
 
+	// task.go
+	{
+		"task-lease", http.MethodPost, "/tasks/{task}/lease", auth.OpCaseDo, handle((*call).leaseTasks),
+		i18n.T("Lease cases that wait for a program to do a task"),
+	},
+	{
+		"task-extend", http.MethodPost, "/tasks/{task}/leases/{lease}/extend", auth.OpCaseDo, handle((*call).extendLease),
+		i18n.T("Extend a lease"),
+	},
+	{
+		"task-fail", http.MethodPost, "/tasks/{task}/leases/{lease}/fail", auth.OpCaseDo, handle((*call).failTask),
+		i18n.T("Report that a leased task has failed"),
+	},
+
 	// applicant.go
 	{
 		"applicant-districts", http.MethodGet, "/applicant/districts", portals, handle((*call).listServedDistricts),

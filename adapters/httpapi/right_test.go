@@ -59,6 +59,9 @@ var sampleRequests = map[string]struct{ method, path, body string }{
 	"case-due":            {http.MethodGet, "/cases/{case}/due", ""},
 	"case-values":         {http.MethodGet, "/cases/{case}/values", ""},
 	"case-receipt":        {http.MethodGet, "/cases/{case}/receipt", ""},
+	"task-lease":          {http.MethodPost, "/tasks/search/lease", `{"seconds": 60}`},
+	"task-extend":         {http.MethodPost, "/tasks/search/leases/{case}_1/extend", `{"seconds": 60}`},
+	"task-fail":           {http.MethodPost, "/tasks/search/leases/{case}_1/fail", `{"error": "down"}`},
 	"attachment-upload":   {http.MethodPost, "/attachments", "%PDF-1.7 a scan"},
 	"document-get":        {http.MethodGet, "/cases/{case}/documents/declaration", ""},
 	"mine":                {http.MethodGet, "/mine?district={district}&as={officer}", ""},
@@ -183,6 +186,9 @@ func TestEveryRouteEnforcesPermissionTable(t *testing.T) {
 		for who, reachOf := range roles {
 			reach := func(r *auth.Right) auth.Reach {
 				if reachOf(r) == auth.ReachAllDistricts { // these officers have their role in one district only
+					return auth.ReachNothing
+				}
+				if strings.HasPrefix(id, "task-") { // only a program leases tasks
 					return auth.ReachNothing
 				}
 				if id == "case-receipt" && who == "oanh" { // an auditor reads the case, but hands out no receipt

@@ -90,7 +90,8 @@ func TestServiceTokenIsRefusedOnEveryRouteOutsideAllowlistForServices(t *testing
 		service, whom string
 		routes        []string
 	}{
-		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers}, {"robot", "", forTasks},
+		{"portal", "mai", forOfficers}, {"trusted", "lan", forOfficers},
+		{"robot", "", append([]string{"task-lease", "task-extend", "task-fail"}, forTasks...)},
 		{"portal", "lan", nil}, {"trusted", "oanh", nil}, {"trusted", "phuc", nil}, {"trusted", "an", nil}, {"trusted", "xa-b:an", nil},
 		{"portal", "applicant:pat", nil}, {"trusted", "applicant:pat", nil}, {"portal", "", nil}, {"robot", "mai", nil}, {"robot", "applicant:pat", nil},
 		{"revoked", "mai", nil}, {"xa-a/an", "binh", nil},

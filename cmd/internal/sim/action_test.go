@@ -73,6 +73,7 @@ func init() { // set here to avoid an initialisation cycle: a paired run plays a
 		{"receiver", 2, drawMode(up, down, busy, busy, rejecting), (*world).setReceiver},
 		{"mail", 2, drawMode(up, down), (*world).setMailServer},
 		{"worker", 1, drawMode(up, down), (*world).setWorker},
+		{"lease", 2, drawLease, (*world).leaseTask},
 		{"witness", 1, always, (*world).takeCheckpoints},
 		// operator_actions_test.go
 		{"wait", 8, drawWait, (*world).wait},

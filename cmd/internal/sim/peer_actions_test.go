@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
@@ -39,6 +40,40 @@ func (w *world) lookUpPlot(_ context.Context, c view.CaseDetail) (engine.Command
 		return engine.Command{}, errors.New("the land register does not answer")
 	}
 	return engine.Command{Event: "found", Input: map[string]any{"extract": extractOf(&c)}}, nil
+}
+
+func drawLease(w *world, d dice, s step) (step, bool) {
+	waiting := w.labelsOf(func(c *view.CaseDetail) bool { return c.Task != "" })
+	return s.with("then", pick(d, "vanish", "error", "unreachable", "rejected")), len(waiting) > 0
+}
+
+// leaseTask has a program lease the waiting tasks over HTTP. It extends each lease, and then reports a failure of the
+// kind in the argument "then", or vanishes.
+func (w *world) leaseTask(s step) {
+	lease := func() []view.TaskLease {
+		got := w.call(program, http.MethodPost, "/tasks/lookup/lease", map[string]any{"limit": 100, "seconds": 60})
+		if !got.ok() {
+			return nil
+		}
+		return decode[view.TaskLeases](w, got).Leases
+	}
+
+	leases := lease()
+	for _, again := range lease() {
+		if slices.ContainsFunc(leases, func(l view.TaskLease) bool { return l.Case.ID == again.Case.ID }) {
+			w.fail("the task of %s has two leases", again.Case.Number)
+		}
+	}
+	for _, l := range leases {
+		if l.Case.Task != "lookup" || l.Case.Suspended || l.Attempt > 3 {
+			w.fail("%s is leased for attempt %d in the state %s", l.Case.Number, l.Attempt, l.Case.State)
+		}
+		path := "/tasks/lookup/leases/" + l.ID
+		w.call(program, http.MethodPost, path+"/extend", map[string]any{"seconds": 120})
+		if kind := s.get("then"); kind != "vanish" {
+			w.call(program, http.MethodPost, path+"/fail", map[string]any{"error": "no answer", "kind": kind})
+		}
+	}
 }
 
 // currentWebhook returns the webhook of ward A, or nil. A run has at most one at a time.

@@ -29,8 +29,22 @@ type Engine struct {
 	// OnDelivery, if not nil, is called after each attempt to deliver an event to a handler. It must be set before the
 	// engine runs.
 	OnDelivery func(ctx context.Context, name string, d subscription.Delivery, start time.Time, err error)
+	// Tasks runs the tasks that programs perform. It must be set before the engine runs.
+	Tasks TaskRunner
 
 	scans scanSchedule
+}
+
+// TaskRunner is what background work needs of the queue of tasks, which package task implements.
+type TaskRunner interface {
+	// Run runs tasks until ctx ends, and returns when their handlers have finished or been abandoned.
+	Run(ctx context.Context, poll time.Duration)
+	// RunOnce runs the tasks that are due now, and reports whether there were any.
+	RunOnce(ctx context.Context) (ran bool, err error)
+	// Retry makes the failed cases of the named task due now.
+	Retry(ctx context.Context, name string) error
+	// Check returns an error unless a published procedure has a task of that name that a program can perform.
+	Check(ctx context.Context, name string) error
 }
 
 // Open returns an engine that uses config.Store. It writes nothing to the store, and starts no background work.

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// handlerGrace is how long the engine waits for an event handler to return after the handler's context is done.
-const handlerGrace = time.Second
+// abandonDelay is how long the engine waits for an event handler to return after the handler's context is done.
+const abandonDelay = time.Second
 
 // CallHandler delivers one event to the named subscription by calling handle, with a timeout of Config.HandlerTimeout.
 // It reports the attempt to OnDelivery, and logs any failure. A panic in handle is returned as an error.
@@ -53,9 +53,8 @@ func (e *Engine) CallHandlerWithin(
 	}
 
 	stopWatching := context.AfterFunc(ctx, func() {
-		// Cap the grace period at the timeout, so that a stuck handler is abandoned within twice the timeout.
-		grace := min(handlerGrace, timeout)
-		time.AfterFunc(grace, func() {
+		// Cap the delay at the timeout, so that a stuck handler is abandoned within twice the timeout.
+		time.AfterFunc(min(abandonDelay, timeout), func() {
 			abandon(fmt.Errorf("the handler did not return: %w", ctx.Err()))
 		})
 	})

@@ -103,13 +103,18 @@ func (e *Engine) scanSubscriptions(ctx context.Context) error {
 	return cmp.Or(hookErr, err)
 }
 
-// RunSubscriptions delivers pending events to the subscriptions' handlers, and returns when nothing more can be
-// delivered now.
+// RunSubscriptions delivers pending events to the subscriptions' handlers, and runs the tasks that are due. It returns
+// when nothing more can be done now.
 func (e *Engine) RunSubscriptions(ctx context.Context) error {
 	if !e.hasSubscriptions() {
 		return nil
 	}
 	scanErr := e.scanSubscriptions(ctx)
-	_, err := e.Node.Subscriptions.RunOnce(ctx)
-	return errmap.Wrap(errors.Join(scanErr, err))
+	for {
+		_, deliverErr := e.Node.Subscriptions.RunOnce(ctx)
+		ran, taskErr := e.Tasks.RunOnce(ctx)
+		if err := errors.Join(deliverErr, taskErr); err != nil || !ran {
+			return errmap.Wrap(errors.Join(scanErr, err))
+		}
+	}
 }

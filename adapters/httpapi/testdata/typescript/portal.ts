@@ -9,14 +9,17 @@ const ours = { params: { path: { case: "PP-1234567" } } };
 const input = { subject: "Rear extension", site: "1 High Street", name: "Pat Perks" };
 await must(applicant("user-17").POST("/applicant/cases", { body: { district: "borough", procedure: "planning", key: "PP-1234567", input } }));
 
-// Do the task that waits. Run this every few seconds; a case that fails is listed again until its step times out.
+// Lease the tasks that wait, and do them. Run this in a loop, in as many processes as you like.
 const worker = connect(token);
-const { cases } = await must(worker.GET("/cases", { params: { query: { task: "registry" } } }));
-for (const c of cases) {
-  const { values } = await must(worker.GET("/cases/{case}", { params: { path: { case: c.id } } }));
-  const body = { event: "found", input: { title_number: await askLandRegistry(String(values.site)) } };
-  const { error } = await worker.POST("/cases/{case}/commands", { params: asRead(c), body });
-  if (error && error.code !== "stale") console.error(c.number, error.detail); // stale: it timed out, or another worker was faster
+const task = "registry";
+const { leases } = await must(worker.POST("/tasks/{task}/lease", { params: { path: { task } }, body: { limit: 10, seconds: 60 } }));
+for (const { id: lease, case: c } of leases) {
+  try {
+    const body = { event: "found", input: { title_number: await askLandRegistry(String(c.values.site)) } };
+    await must(worker.POST("/cases/{case}/commands", { params: asRead(c), body }));
+  } catch {
+    await worker.POST("/tasks/{task}/leases/{lease}/fail", { params: { path: { task, lease } }, body: { error: "the look-up failed" } });
+  }
 }
 
 // Alice takes the case, on your screens.

@@ -55,6 +55,7 @@ type Config struct {
 	Lease time.Duration
 	// HandlerTimeout is how long one call of a subscription's handler may take.
 	HandlerTimeout time.Duration
+	GracePeriod    time.Duration
 	// Random supplies the randomness for ids and salts.
 	Random io.Reader
 

@@ -170,11 +170,22 @@ func keepRenewing(
 		// Count the period from the start of the renewal, because other nodes may see the renewal long before its reply
 		// arrives here.
 		began := time.Now()
-		if err := renew(ctx); err != nil {
+		if err := renewWithin(ctx, period, renew); err != nil {
 			return err
 		}
 		lapse.Reset(period - time.Since(began))
 	}
+}
+
+// renewWithin calls renew. If ctx has already ended, the work is still finishing, as in the grace period of a
+// shutdown. It must keep its lease meanwhile, so renew then gets a context that lasts for period.
+func renewWithin(ctx context.Context, period time.Duration, renew func(context.Context) error) error {
+	if ctx.Err() == nil {
+		return renew(ctx)
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), period)
+	defer cancel()
+	return renew(ctx)
 }
 
 // Leases creates the [Lease] values for one store, all with the same period. It is safe for concurrent use.

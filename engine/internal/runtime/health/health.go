@@ -49,6 +49,7 @@ type Monitor struct {
 	planned  atomic.Pointer[Status]
 	failures atomic.Int64
 	awaited  sync.Map // unfinished work (*awaited); a log's key is its district, a job call is its own key
+	outages  sync.Map // by district, the LocalNow at which it was last unreachable; "" stands for all districts
 
 	mu       sync.Mutex
 	current  map[stallKey]Stall
@@ -115,4 +116,16 @@ func (m *Monitor) Status() (s Status) {
 // The caller must not modify either afterwards.
 func (m *Monitor) RecordRound(missing []string, timers map[string]time.Time) {
 	m.planned.Store(&Status{Missing: missing, Timers: timers})
+}
+
+// RecordOutage notes that district could not be reached just now. An empty district means the whole store.
+func (m *Monitor) RecordOutage(district string) { m.outages.Store(district, m.localNow()) }
+
+// HadOutage reports whether district was unreachable at any time within the given period before now.
+func (m *Monitor) HadOutage(district string, within time.Duration) bool {
+	isRecent := func(name string) bool {
+		at, ok := m.outages.Load(name)
+		return ok && m.localNow().Sub(at.(time.Time)) <= within
+	}
+	return isRecent(district) || isRecent("")
 }

@@ -257,12 +257,14 @@ func (s *Scheduler) plan(
 ) (todo []*districtWorker, nextTimer time.Time, err error) {
 	now, err := s.clock.Now(ctx)
 	if err != nil {
+		s.health.RecordOutage("")
 		return nil, time.Time{}, err
 	}
 	heads, readErr := s.districts.Logs(ctx)
 	missing, err := directory.Missing(readErr)
 	if err != nil { // nothing could be read, so report all known districts as missing
 		s.health.RecordRound(s.directory.LastNames(), nil)
+		s.health.RecordOutage("")
 		return nil, time.Time{}, err
 	}
 
@@ -296,6 +298,7 @@ func (s *Scheduler) plan(
 	s.health.RecordRound(missing, dueTimers)
 	for _, name := range missing {
 		s.health.RecordRead(name, readErr)
+		s.health.RecordOutage(name)
 	}
 	return todo, nextTimer, readErr
 }

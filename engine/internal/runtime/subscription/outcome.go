@@ -123,27 +123,24 @@ func DecodeDeadLetters(items []store.Item) (all []DeadLetter, err error) {
 	return all, nil
 }
 
-// putDeadLetter records that the subscription's receiver has permanently rejected a journal entry. The failure
+// PutDeadLetter records that the named subscription's receiver has permanently rejected a journal entry. The failure
 // parameter is the handler's error. A subscription keeps only one such record for each case, which describes the
 // earliest rejected entry.
-func (s *session) putDeadLetter(ctx context.Context, rec store.Record, failure error) error {
-	now, err := s.dispatcher.clock.Trusted(ctx)
+func (dp *Dispatcher) PutDeadLetter(ctx context.Context, name string, d Delivery, failure error) error {
+	now, err := dp.clock.Trusted(ctx)
 	if err != nil {
 		return err
 	}
-	letter := DeadLetter{Subscription: s.sub.Name, Case: rec.Case, Seq: rec.Seq, Since: now, Reason: ReasonOf(failure)}
+	letter := DeadLetter{Subscription: name, Case: d.Case, Seq: d.Seq, Since: now, Reason: ReasonOf(failure)}
 
-	old, found, err := kv.Get[DeadLetter](ctx, s.dispatcher.store, kv.DeadLetter, s.district, letter.Name())
+	old, found, err := kv.Get[DeadLetter](ctx, dp.store, kv.DeadLetter, d.District, letter.Name())
 	if err != nil {
 		return err
 	}
 	if found && old.Seq <= letter.Seq {
 		return nil
 	}
-
-	letterItem := kv.DeadLetter.JSON(letter.Name(), letter)
-	rejecterItem := kv.Rejecter.JSON(s.sub.Name, true)
-	return kv.Write(ctx, s.dispatcher.store, s.district, letterItem, rejecterItem)
+	return kv.Write(ctx, dp.store, d.District, kv.DeadLetter.JSON(letter.Name(), letter), kv.Rejecter.JSON(name, true))
 }
 
 // DropDeadLetter deletes the stored record of a permanently rejected message, for example after a later message has got

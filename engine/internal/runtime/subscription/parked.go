@@ -411,13 +411,9 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	failure := s.sub.Handle(ctx, delivery)
 	switch {
 	case errors.Is(failure, ErrRejected):
-		err = s.putDeadLetter(ctx, delivery.Record, failure)
+		err = s.dispatcher.PutDeadLetter(ctx, s.sub.Name, delivery, failure)
 	case failure != nil:
 		return false, s.park(ctx, row, failure)
-	case s.sub.ReadsPresent:
-		// This handler acts on the case's current state, so a success makes up for any earlier rejection.
-		letter := DeadLetter{Subscription: s.sub.Name, Case: delivery.Case}
-		err = DropDeadLetter(ctx, s.dispatcher.store, s.district, letter)
 	}
 	if err != nil {
 		return false, err

@@ -230,6 +230,36 @@ func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 	}
 }
 
+// CatchUp delivers the pending entries of the given districts to sub, and returns when they have been handled. While
+// [Dispatcher.Run] is in progress, it leaves out a district in which another node is delivering them.
+func (dp *Dispatcher) CatchUp(ctx context.Context, sub *Subscription, districts []string) error {
+	logs, err := dp.store.Districts(ctx, districts...)
+	if err != nil {
+		return err
+	}
+
+	for _, ends := range logs {
+		s := dp.District(ends.Name).subscriber(sub)
+		s.observe(ends.Log)
+		if s.reader.Progress.IsStarted() && !s.reader.Progress.IsBehind(ends.Log) {
+			continue
+		}
+
+		cursors, err := dp.store.Cursors(ctx, ends.Name)
+		if err != nil {
+			return err
+		}
+		lease := dp.leases.Among(cursors[ends.Name], ends.Name, sub.Name)
+		if lease.IsHeld() && !s.holdsLease.Load() && dp.health.IsRunning() { // Run takes over if that node has died
+			continue
+		}
+		if _, err := dp.follow(ctx, s, func() {}, false); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // followAll makes one pass over all subscriptions in all districts, delivering pending entries and due retries. It
 // reports whether any handler was called. A failure in one district does not stop the others. If there are errors,
 // followAll returns false and all the errors joined.

@@ -168,7 +168,9 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 		isRolledBack := errors.Is(context.Cause(outer), epoch.ErrRolledBack)
 		return s.save(ctx, isRolledBack)
 	}
+	s.holdsLease.Store(true)
 	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
+	s.holdsLease.Store(false)
 
 	// Reschedule the failed or postponed deliveries, because a retry may have been interrupted. The nil id stands for a
 	// notice of data loss. While such a notice is pending it blocks all cases, so schedule only the notice.

@@ -28,9 +28,10 @@ type subscriber struct {
 	waiting atomic.Int32
 	reader  *cursor.Reader
 
-	wakeup    concurrent.Signal
-	isRunning atomic.Bool // [Dispatcher.Run] has a goroutine for this subscriber
-	failures  health.FailureLog
+	wakeup     concurrent.Signal
+	isRunning  atomic.Bool // [Dispatcher.Run] has a goroutine for this subscriber
+	holdsLease atomic.Bool // a session of this node is delivering entries
+	failures   health.FailureLog
 	// awaitsEpoch is set while delivery is blocked because the notice of an epoch has not reached the handler.
 	awaitsEpoch atomic.Bool
 

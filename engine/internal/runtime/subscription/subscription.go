@@ -49,10 +49,9 @@ type Subscription struct {
 	// That notice comes before any entry written afterwards. See Delivery.Epoch.
 	WantsEpochs bool
 	// ReadsPresent means that Handle acts on the case's current state, and uses the entry only as a trigger. It has
-	// three effects:
+	// two effects:
 	//
 	//   - A failed delivery is retried as soon as the case gets a new entry.
-	//   - A successful delivery deletes the record of any earlier rejection for the case.
 	//   - If a district is relocated to this database, Handle gets its old entries too, so that it sees every case.
 	ReadsPresent bool
 	// IgnoresTimers means that Handle need not run at the moment when a timer fires. A virtual clock then need not stop

@@ -37,10 +37,30 @@ func DescribeDeadLetter(letter subscription.DeadLetter, lang i18n.Lang) view.Par
 
 // Parked returns the cases that are waiting for a failed delivery to be retried, sorted by district and subscription.
 // If district is "", it covers all districts. If some districts are unreachable, it may return the cases of the others
-// together with an error.
+// together with an error. For the cases that wait for a task to be retried, see [Service.ParkedWithTasks].
 func (svc *Service) Parked(ctx context.Context, district string) ([]subscription.Parked, error) {
 	items, readErr := svc.districts.Items(ctx, kv.Parked, district)
 	all, err := subscription.DecodeParked(items)
+	return all, cmp.Or(err, readErr)
+}
+
+// ParkedWithTasks is like [Service.Parked] for all districts, but also returns the tasks whose last run failed.
+func (svc *Service) ParkedWithTasks(ctx context.Context) ([]subscription.Parked, error) {
+	all, parkedErr := svc.Parked(ctx, "")
+	tasks, tasksErr := svc.Tasks(ctx, "")
+	for i := range tasks {
+		if parked := tasks[i].Parked(); parked.HasFailed() {
+			all = append(all, parked)
+		}
+	}
+	return all, cmp.Or(parkedErr, tasksErr)
+}
+
+// Tasks returns the queued tasks of a district, or of all districts if district is "". If some districts are
+// unreachable, it may return the tasks of the others together with an error.
+func (svc *Service) Tasks(ctx context.Context, district string) ([]subscription.Task, error) {
+	items, readErr := svc.districts.Items(ctx, kv.Task, district)
+	all, err := subscription.DecodeTasks(items)
 	return all, cmp.Or(err, readErr)
 }
 

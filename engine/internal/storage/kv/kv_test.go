@@ -15,7 +15,7 @@ import (
 // storedKinds lists the kinds of item that existing databases contain. Their tables must keep these names.
 var storedKinds = strings.Fields(`alert attachment-mark child clock dead-letter draft invitation keys metadata
 	name notification-choice parked password pending-notification plan rejecter reserved-service restore revision seal
-	seen sent session setup setup-lease subscribed subscriptions-changed token told tree webhook`)
+	seen sent session setup setup-lease subscribed subscriptions-changed task token told tree webhook`)
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -453,6 +453,15 @@ func (p *probed) questions() []question {
 		}},
 		{"Remove", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, ErrOf(webhook.For(c).Remove(ctx, "none")) }},
 		{"Retry", changing | refused, func(ctx ctx, c client, _ string) (any, error) { return nil, webhook.For(c).Retry(ctx, "none") }},
+		{"LeaseTasks", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
+			return nil, ErrOf(c.LeaseTasks(ctx, "none", 1, time.Minute))
+		}},
+		{"ExtendLease", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
+			return nil, ErrOf(c.ExtendLease(ctx, "none", "none", time.Minute))
+		}},
+		{"FailTask", changing | refused, func(ctx ctx, c client, _ string) (any, error) {
+			return nil, ErrOf(c.FailTask(ctx, "none", "none", errors.New("down")))
+		}},
 		{"EraseOfficer", changing, func(ctx ctx, c client, _ string) (any, error) { return nil, admin.For(c).EraseOfficer(ctx, "binh") }},
 		{"Adopt", changing, func(ctx ctx, c client, _ string) (any, error) {
 			return admin.For(c).Adopt(ctx, admin.Adoption{Procedure: "permit"})

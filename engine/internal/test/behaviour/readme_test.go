@@ -29,7 +29,8 @@ func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("../../../examples/*/*.*")
 	Must(t, err)
 	files = append(files, "../../../../procedures/examples/archive-search.yaml", "../../../../adapters/postgres/example_test.go")
-	files = append(files, "../../../example_test.go", "../../../applicant/example_test.go", "../../../i18n/example_test.go")
+	files = append(files, "../../../example_test.go", "../../../example_task_test.go")
+	files = append(files, "../../../applicant/example_test.go", "../../../i18n/example_test.go")
 	var examples []string
 	for _, file := range files {
 		examples = append(examples, indentation.ReplaceAllString("\n"+readText(t, file), ""))
@@ -49,7 +50,7 @@ func TestGuideCodeMatchesCompiledExamples(t *testing.T) {
 		t.Error("the README does not show the first program whole")
 	}
 	guide := readText(t, "../../../../cmd/motcua/docs/go.md") + readText(t, "../../../../cmd/motcua/docs/reference/library.md")
-	guide += readText(t, "../../../../cmd/motcua/docs/payment.md")
+	guide += readText(t, "../../../../cmd/motcua/docs/payment.md") + readText(t, "../../../../cmd/motcua/docs/workers.md")
 	for _, block := range untestedBlocks(t, guide) {
 		t.Errorf("no example has this block of the guide:\n%s", block)
 	}

@@ -343,6 +343,7 @@ func (g generator) fill() {
 	g.fillTown()
 	g.refile()
 	g.confirmClock()
+	g.leaseTasks()
 	surveyAudit := audit.For(operator.InDistrict("survey"))
 	get(surveyAudit.Request(g.ctx))
 	planned := replace(get(admin.For(g.as("yen")).DistrictFile(g.ctx)).File, "      binh:", "      cuc: {name: Mai Thị Cúc, roles: [one_stop]}\n      binh:")
@@ -437,6 +438,8 @@ func (g generator) moveOn() {
 		{Case: "replacement", Officer: "an", Event: "tiep_nhan"},
 		{Case: "objection", Officer: "an", Event: "give_up"},
 		{Case: "objection.2", Officer: "oanh", Event: "agree"},
+		{Case: "task-failed", Officer: "an", Event: "searched"},
+		{Case: "task-leased", Officer: "an", Event: "take_over"},
 	}
 	for _, m := range slices.Concat(wardTransitions, townTransitions) {
 		g.do(m.Case, m.Officer, m.Event, m.Values)

@@ -3,8 +3,10 @@ package background
 import (
 	"cmp"
 	"context"
+	"errors"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/apicall"
@@ -12,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/runtime/directory"
 	"github.com/motcua/motcua/engine/internal/runtime/subscription"
 	"github.com/motcua/motcua/engine/internal/service/deliveries"
+	"github.com/motcua/motcua/engine/internal/storage/kv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -51,6 +54,8 @@ func On(ctx context.Context, eng *apicall.Engine, name string, h func(context.Co
 		Name:        name,
 		WantsEpochs: true,
 		Handle: func(ctx context.Context, delivery subscription.Delivery) error {
+			ctx, cancel := eng.WithGrace(ctx)
+			defer cancel()
 			return eng.CallHandler(ctx, name, delivery, func(ctx context.Context) error {
 				return deliver(ctx, delivery)
 			})
@@ -75,8 +80,12 @@ func CheckSubscription(name string, lacksHandler bool) error {
 // that await an automatic retry ("parked") and deliveries that the handler rejected ("dead letters"). If this engine is
 // not running in the background, Retry also makes the deliveries before it returns. It implements engine.Engine.Retry.
 func Retry(ctx context.Context, eng *apicall.Engine, name string) error {
+	if err := checkRetried(ctx, eng, name); err != nil {
+		return err
+	}
+
 	// Fail if a district is unreachable, because its cases could not be retried.
-	allParked, parkedErr := eng.Deliveries.Parked(ctx, "")
+	allParked, parkedErr := eng.Deliveries.ParkedWithTasks(ctx)
 	letters, lettersErr := eng.Deliveries.DeadLetters(ctx, "")
 	if err := cmp.Or(parkedErr, lettersErr); err != nil {
 		return errmap.Wrap(err)
@@ -92,7 +101,7 @@ func Retry(ctx context.Context, eng *apicall.Engine, name string) error {
 
 	// The name may belong to a handler, a task or both, so try both subscription names. Skip a name that has nothing to
 	// retry, because Deliveries.Retry would also resume a subscription that is paused.
-	for _, storedName := range []string{name, taskPrefix + name} {
+	for _, storedName := range []string{name, subscription.TaskPrefix + name} {
 		logs := logsBySubscription[storedName]
 		if len(logs) == 0 {
 			continue
@@ -101,6 +110,10 @@ func Retry(ctx context.Context, eng *apicall.Engine, name string) error {
 		if err := eng.Deliveries.Retry(ctx, storedName, slices.Compact(logs)); err != nil {
 			return err
 		}
+	}
+
+	if err := eng.Tasks.Retry(ctx, strings.TrimPrefix(name, subscription.TaskPrefix)); err != nil {
+		return err
 	}
 
 	// The subscription may run on other engines. Tell them to look for the retries.
@@ -113,6 +126,27 @@ func Retry(ctx context.Context, eng *apicall.Engine, name string) error {
 	return eng.RunSubscriptions(ctx)
 }
 
+// checkRetried returns ErrNotFound unless name is that of a task, or of a subscription that any engine has registered.
+// It also accepts the names under which Health lists them, such as "task:registry".
+func checkRetried(ctx context.Context, eng *apicall.Engine, name string) error {
+	if CheckSubscription(name, false) == nil {
+		isSubscribed, err := kv.Subscribed.Has(ctx, eng.Store, kv.WholeStore, name)
+		if isSubscribed || err != nil {
+			return errmap.Wrap(err)
+		}
+	}
+	if eng.Node.Subscriptions.All()[name] != nil {
+		return nil
+	}
+
+	err := eng.Tasks.Check(ctx, strings.TrimPrefix(name, subscription.TaskPrefix))
+	if errors.Is(err, errs.ErrNotFound) {
+		return errs.New(errs.ErrNotFound, "no subscription or task “%s”", name).
+			WithHint("use the name that was given to Engine.On or Engine.Work")
+	}
+	return err
+}
+
 // ownParked returns the cases that are parked by the subscriptions registered on this engine. It leaves out unreachable
 // districts, and the subscriptions of other programs that share the store.
 func ownParked(ctx context.Context, eng *apicall.Engine) ([]subscription.Parked, error) {
@@ -121,7 +155,7 @@ func ownParked(ctx context.Context, eng *apicall.Engine) ([]subscription.Parked,
 		return nil, nil
 	}
 
-	all, err := eng.Deliveries.Parked(ctx, "")
+	all, err := eng.Deliveries.ParkedWithTasks(ctx)
 	_, err = directory.Missing(err) // ignore unreachable districts
 	if err != nil {
 		return nil, errmap.Wrap(err)

@@ -18,9 +18,11 @@ states:
     owner: examiner
     duty: Tra sổ đất | Look the plot up
     task: lookup
+    attempts: 3
     within: 30 minutes
     transitions:
       found: {title: Đã thấy | Found, by: program, needs: [extract], to: decide}
+      failed: {title: Lỗi | Failed, after: failure, to: decide}
       silent: {title: Không trả lời | No answer, after: expiry, to: decide}
   decide:
     national_status: 4

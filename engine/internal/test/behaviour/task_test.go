@@ -1,0 +1,280 @@
+package behaviour
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
+	. "github.com/motcua/motcua/engine/internal/test/testcity"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// threeAttempts is a permit whose look-up gives up after three attempts.
+var threeAttempts = strings.NewReplacer(
+	"    task: registry\n", "    task: registry\n    attempts: 3\n",
+	"      silent:", "      failed: {title: Lỗi | Gave up, after: failure, to: sign}\n      silent:",
+).Replace(withTask.Replace(ProcedureTexts["permit"]))
+
+// registryWorker is a service that performs the look-up.
+var registryWorker = view.Identity{
+	District: "ward", Service: &view.Service{Name: "robot", Procedures: []string{"permit"}, Tasks: []string{"registry"}},
+}
+
+// waitingCity returns a city on a virtual clock, and a case that has just begun to wait for the look-up.
+func waitingCity(t *testing.T, permit string) (*City, string) {
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit)
+	id := c.Open("").Case
+	c.MustDo(id, "verify", "an", Monday)
+	return c, id
+}
+
+// openWaiting opens n cases on a real clock, and sends them to the look-up.
+func openWaiting(c *City, n int) (ids []string) {
+	for range n {
+		id := c.OpenNow()
+		c.Act(id, "verify", "an")
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+func lastEvent(c *City, id string) string {
+	entries := c.Entries("ward", id)
+	return entries[len(entries)-1].Event
+}
+
+func leaseAll(t *testing.T, c *City) []view.TaskLease {
+	t.Helper()
+	doc, err := c.As(registryWorker).LeaseTasks(t.Context(), "registry", 100, time.Minute)
+	Must(t, err)
+	return doc.Leases
+}
+
+func TestTaskGivesUpOnlyAfterFailuresThatUseAttempts(t *testing.T) {
+	failure := errors.New("secret text")
+	unreachable, rejected := &errs.UnreachableError{Err: failure}, &errs.RejectedError{Err: failure}
+	outage := errs.New(errs.ErrUnavailable, "down")
+	for name, test := range map[string]struct {
+		results  []error
+		attempts []int
+		event    string
+	}{
+		"three failures":       {[]error{failure, failure, failure}, []int{1, 2, 3}, "failed"},
+		"success at the last":  {[]error{failure, failure, nil}, []int{1, 2, 3}, "found"},
+		"a rejection":          {[]error{rejected}, []int{1}, "failed"},
+		"outages use no tries": {[]error{unreachable, failure, outage, unreachable, failure, nil}, []int{1, 1, 2, 2, 2, 3}, "found"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, id := waitingCity(t, threeAttempts)
+			var attempts []int
+			Must(t, c.Work(t.Context(), "registry", func(ctx context.Context, _ view.CaseDetail) (engine.Command, error) {
+				attempts = append(attempts, engine.Attempt(ctx))
+				return found, test.results[len(attempts)-1]
+			}))
+			Must(t, c.Advance(t.Context(), Monday.Add(time.Hour)))
+
+			if event := lastEvent(c, id); event != test.event || !slices.Equal(attempts, test.attempts) {
+				t.Errorf("%s after the attempts %v, want %s after %v", event, attempts, test.event, test.attempts)
+			}
+			history := c.CaseOf("ward", id).History
+			if message := history[len(history)-1].Message; strings.Contains(message, "the task failed") != (test.event == "failed") {
+				t.Errorf("the history says %q", message)
+			}
+			items, err := c.Store.Items(t.Context(), "", "")
+			Must(t, err)
+			if stored := fmt.Sprint(c.Entries("ward", id)) + ItemsText(items); strings.Contains(stored, "secret text") {
+				t.Error("the error's text outlives the task")
+			}
+			c.CheckAudit()
+		})
+	}
+}
+
+func TestOfficerCannotMakeFailureTransition(t *testing.T) {
+	c, id := waitingCity(t, threeAttempts)
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: "failed", Actor: "an"}); RefusalCode(err) != "automatic" {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestLeaseExcludesOtherWorkersAndUsesAttemptWhenItRunsOut(t *testing.T) {
+	c, id := waitingCity(t, threeAttempts)
+	ctx, other := t.Context(), AnotherNode(t, c.Store, nil)
+	first := leaseAll(t, c)[0]
+	if first.Attempt != 1 || first.Case.Values.Text("name") != "Trần Thị B" {
+		t.Errorf("attempt %d, with the values %v", first.Attempt, first.Case.Values)
+	}
+
+	handlerNode := AnotherNode(t, c.Store, nil)
+	Must(t, handlerNode.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) {
+		t.Error("a handler ran a leased task")
+		return found, nil
+	}))
+	Must(t, handlerNode.Advance(ctx, Monday.Add(50*time.Second)))
+	_, err := other.As(registryWorker).ExtendLease(ctx, "registry", first.ID, time.Minute)
+	Must(t, err)
+	Must(t, c.Advance(ctx, Monday.Add(100*time.Second)))
+	if len(leaseAll(t, other)) > 0 {
+		t.Fatal("an extended lease was granted again")
+	}
+
+	for attempt := 2; attempt <= 3; attempt++ {
+		Must(t, c.Advance(ctx, Monday.Add(time.Duration(attempt)*2*time.Minute)))
+		if leases := leaseAll(t, other); len(leases) != 1 || leases[0].Attempt != attempt {
+			t.Fatalf("want attempt %d, got %d leases", attempt, len(leases))
+		}
+	}
+	if _, err := c.As(registryWorker).FailTask(ctx, "registry", first.ID, errors.New("late")); !errors.Is(err, errs.ErrConflict) {
+		t.Errorf("failing with an old lease: %v", err)
+	}
+
+	// No worker comes back, and the engine has never heard of the task.
+	Must(t, AnotherNode(t, c.Store, nil).Advance(ctx, Monday.Add(10*time.Minute)))
+	if event := lastEvent(c, id); event != "failed" {
+		t.Errorf("the last event is %s", event)
+	}
+	c.CheckAudit()
+}
+
+func TestLeaseThatRunsOutWhileNoEngineIsUpUsesNoAttempt(t *testing.T) {
+	now := Monday
+	config := engine.Config{Store: memory.New(memory.Config{}), SystemClock: func() time.Time { return now }, Skew: -1}
+	c := CityWith(t, config, threeAttempts)
+	now = now.Add(time.Minute)
+	id := c.OpenWithContact("")
+	c.Act(id, "verify", "an")
+	now = now.Add(time.Minute)
+	leaseAll(t, c)
+
+	now = now.Add(2 * time.Minute)
+	restarted := OpenCity(t, config)
+	afterOutage := leaseAll(t, restarted)[0]
+	now = now.Add(2 * time.Minute)
+	if next := leaseAll(t, restarted)[0]; afterOutage.Attempt != 1 || next.Attempt != 2 {
+		t.Errorf("the attempts are %d and %d, want 1 and 2", afterOutage.Attempt, next.Attempt)
+	}
+}
+
+func TestSuspendedAndConfidentialCasesAndPaymentsAreNotLeased(t *testing.T) {
+	c, id := waitingCity(t, strings.Replace(threeAttempts, "      silent:",
+		"      hold: {title: Tạm dừng | Hold, needs: [reason], suspends: 5 days}\n      silent:", 1))
+	Must(t, ErrOf(c.Do(t.Context(), id, WithInput(engine.Command{Event: "hold", Actor: "an"}, engine.KeyReason, "x"))))
+	if len(leaseAll(t, c)) > 0 {
+		t.Error("a suspended case was leased")
+	}
+	c.MustDo(id, engine.Resume, "an", Monday)
+	if len(leaseAll(t, c)) != 1 {
+		t.Error("a resumed case was not leased")
+	}
+
+	if confidential, _ := waitingCity(t, withTask.Replace(ConfidentialPermit)); len(leaseAll(t, confidential)) > 0 {
+		t.Error("a confidential case was leased to a service")
+	}
+	if _, err := chargedSearch(t).LeaseTasks(t.Context(), "payment", 1, time.Minute); !errors.Is(err, errs.ErrInvalid) {
+		t.Errorf("leasing a payment: %v", err)
+	}
+}
+
+func TestStoppingCommitsRunningTaskAndStartsNoOther(t *testing.T) {
+	config := engine.Config{Store: memory.New(memory.Config{}), MaxHandlers: map[string]int{"registry": 1}}
+	c := CityWith(t, config, threeAttempts)
+	openWaiting(c, 2)
+
+	ctx, stop := context.WithCancel(t.Context())
+	var calls []string
+	Must(t, c.Work(ctx, "registry", func(ctx context.Context, v view.CaseDetail) (engine.Command, error) {
+		calls = append(calls, v.ID)
+		stop()
+		time.Sleep(1200 * time.Millisecond) // longer than Run waits for a cancelled handler
+		return found, ctx.Err()
+	}))
+	Must(t, c.Run(ctx))
+	if len(calls) != 1 || lastEvent(c, calls[0]) != "found" {
+		t.Errorf("the calls %v ended with %s", calls, lastEvent(c, calls[0]))
+	}
+}
+
+func TestStoppingLetsEventHandlerFinish(t *testing.T) {
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{})}, threeAttempts)
+	ctx, stop := context.WithCancel(t.Context())
+	calls := 0
+	Must(t, c.On(ctx, "mail", func(ctx context.Context, _ view.Event) error {
+		calls++
+		stop()
+		time.Sleep(50 * time.Millisecond)
+		return ctx.Err()
+	}))
+	c.OpenNow()
+	Must(t, errors.Join(c.Run(ctx), c.RunOnce(t.Context())))
+	if calls != 1 {
+		t.Errorf("the event was delivered %d times", calls)
+	}
+}
+
+func TestTaskThatOutlastsGracePeriodIsReleasedWithoutUsingAttempt(t *testing.T) {
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{}), GracePeriod: time.Millisecond}, threeAttempts)
+	openWaiting(c, 1)
+	ctx, stop := context.WithCancel(t.Context())
+	Must(t, c.Work(ctx, "registry", func(ctx context.Context, _ view.CaseDetail) (engine.Command, error) {
+		stop()
+		<-ctx.Done()
+		return found, ctx.Err()
+	}))
+	Must(t, c.Run(ctx))
+	if leases := leaseAll(t, c); len(leases) != 1 || leases[0].Attempt != 1 {
+		t.Errorf("afterwards there are %d leases, want one for attempt 1", len(leases))
+	}
+}
+
+func TestEnginesShareTasksUpToTheirLimits(t *testing.T) {
+	const cases, limit = 12, 2
+	config := engine.Config{
+		Store: memory.New(memory.Config{}), Poll: 10 * time.Millisecond, Lease: time.Minute,
+		MaxHandlers: map[string]int{"registry": limit},
+	}
+	first := CityWith(t, config, threeAttempts)
+	openWaiting(first, cases)
+
+	began, release := make(chan int, 2*cases), make(chan struct{})
+	var running [2]atomic.Int32
+	for i, node := range []*City{first, OpenCity(t, config)} {
+		Must(t, node.Work(t.Context(), "registry", func(context.Context, view.CaseDetail) (engine.Command, error) {
+			if n := running[i].Add(1); n > limit {
+				t.Errorf("engine %d runs %d handlers", i, n)
+			}
+			defer running[i].Add(-1)
+			began <- i
+			<-release
+			return found, nil
+		}))
+		defer StartRun(t, node.Engine)()
+	}
+
+	// No handler returns before both engines are at their limits.
+	for range 2 * limit {
+		testenv.Receive(t, "both engines to reach their limits", began)
+	}
+	close(release)
+	for range cases - 2*limit {
+		testenv.Receive(t, "the other tasks", began)
+	}
+}
+
+func TestRetryRejectsUnknownName(t *testing.T) {
+	c, _ := waitingCity(t, threeAttempts)
+	AnotherNode(t, c.Store, nil).Subscribe("mail", nil)
+	for name, want := range map[string]error{"mail": nil, "registry": nil, "task:registry": nil, "regsitry": errs.ErrNotFound} {
+		if err := c.Retry(t.Context(), name); !errors.Is(err, want) {
+			t.Errorf("Retry(%q) = %v, want %v", name, err, want)
+		}
+	}
+}
