@@ -27,7 +27,7 @@ export GOTESTSUM_FORMAT=${GOTESTSUM_FORMAT:-standard-verbose} # long runs log th
 # concurrent prints the packages whose code or tests start goroutines, or use package sync or atomic.
 concurrent() {
   local users
-  mapfile -t users < <(git grep --untracked -lE '^\s*go \w|\b(sync|atomic|errgroup|concurrent)\.[A-Z]' -- '*.go' ':!*/testdata/*' ':!engine/examples/otel' |
+  mapfile -t users < <(git grep --untracked -lE '^\s*go \w|\b(sync|atomic|errgroup|concurrent)\.[A-Z]' -- '*.go' ':!*/testdata/*' ':!engine/examples/otel' ':!cmd/motcua-lab/river' |
     sed -E 's|(.*)/.*|./\1|' | sort -u)
   go list "${users[@]}" ./adapters/webui/internal/pagetest # pagetest has the tests of adapters/webui
 }

@@ -97,6 +97,9 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the time to audit a ward with N entries, and to make its checkpoint")
 	flags.Range(&b.Checkpointed, 0, cli.Unlimited, "--checkpointed N", "With --audit, lengthen the log to N entries before the checkpoint is made")
 	flags.Add(&b.Subscriber, "--subscriber", "Measure only how much a subscriber slows transitions, and how soon its handler is called")
+	// A district can issue 9,999 case numbers a day.
+	flags.Range(&b.Tasks, 1, 9000, "--tasks N", "Measure only tasks per second, in Go and over HTTP, on N cases")
+	flags.Add(&b.River, "--river FILE", "With --tasks, also run this build of cmd/motcua-lab/river, to compare with River on PostgreSQL")
 
 	flags.Add(&b.withTimers, "--timers", "Also measure timers")
 	flags.Range(&b.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
@@ -114,6 +117,9 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 	if b.City > 0 && !given("callers") {
 		b.callerList = "4" // callers never pause, so four already produce more load than a real city
 	}
+	if b.River != "" && b.Tasks == 0 {
+		return cli.BadInput("--river needs --tasks")
+	}
 	if b.Years > 0 && given("db") {
 		return cli.BadInput("--years starts two databases of its own; leave out --db")
 	}
@@ -123,7 +129,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 
 	// The default throughput benchmark runs only if b.Districts is filled in. Leave it empty if the user chose another
 	// benchmark, unless --districts asks for both. (With --years or --life, bench.Run ignores it anyway.)
-	hasOtherBenchmark := b.startsServer() || b.Audit != 0 || b.Subscriber
+	hasOtherBenchmark := b.startsServer() || b.Audit != 0 || b.Subscriber || b.Tasks != 0
 	if !hasOtherBenchmark || given("districts") {
 		if b.Districts, err = parseNumbers("--districts", b.districtList, 1, 1000); err != nil {
 			return err

@@ -28,8 +28,8 @@ import (
 // Options selects the benchmarks that [Run] runs, and their sizes. Districts, Callers, Time, Rounds and Cases have
 // defaults.
 //
-// By default, Run measures transitions per second. Setting City, Wards, Audit or Subscriber runs that benchmark
-// instead, unless Districts is set too.
+// By default, Run measures transitions per second. Setting City, Wards, Audit, Subscriber or Tasks runs that
+// benchmark instead, unless Districts is set too.
 type Options struct {
 	// Stores lists the kinds of database to measure: "sqlite" and "postgres".
 	Stores []string
@@ -60,6 +60,10 @@ type Options struct {
 	Audit, Checkpointed int
 	// Subscriber measures the cost of an event subscription; see [SubscriberResult].
 	Subscriber bool
+	// Tasks, if not 0, measures how fast workers do that many tasks; see [TaskResult]. River, if not "", is the path of
+	// the program in cmd/motcua-lab/river, which measures River beside them on PostgreSQL.
+	Tasks int
+	River string
 	// Life, if not 0, simulates a city on PostgreSQL for that many weeks, to measure the total cost of a case; see
 	// [LifeResult]. It must be at least 2. No other benchmark runs.
 	Life int
@@ -75,7 +79,7 @@ type Options struct {
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
-	hasOtherBenchmark := o.City != 0 || o.Wards != 0 || o.Audit != 0 || o.Subscriber
+	hasOtherBenchmark := o.City != 0 || o.Wards != 0 || o.Audit != 0 || o.Subscriber || o.Tasks != 0
 	if len(o.Districts) == 0 && !hasOtherBenchmark {
 		o.Districts = []int{1, 20, 200}
 	}
@@ -101,6 +105,7 @@ type Report struct {
 	Audits      []AuditResult      `json:"audits,omitempty"`
 	Country     []CountryResult    `json:"country,omitempty"`
 	Subscribers []SubscriberResult `json:"subscribers,omitempty"`
+	Tasks       []TaskResult       `json:"tasks,omitempty"`
 	Life        *LifeResult        `json:"life,omitempty"`
 	Years       *YearsResult       `json:"years,omitempty"`
 }
@@ -219,6 +224,14 @@ func measureStore(ctx context.Context, opts Options, db database, report *Report
 			return fmt.Errorf("subscriber: %w", err)
 		}
 		report.Subscribers = append(report.Subscribers, results...)
+	}
+
+	if opts.Tasks > 0 {
+		results, err := measureTasks(ctx, opts, db, steps)
+		if err != nil {
+			return fmt.Errorf("tasks: %w", err)
+		}
+		report.Tasks = append(report.Tasks, results...)
 	}
 
 	if opts.Pending > 0 {
@@ -429,6 +442,9 @@ func (o Options) stepCount() int {
 	}
 	if o.Subscriber {
 		each += o.Rounds * len(o.Callers)
+	}
+	if o.Tasks > 0 {
+		each += o.Rounds
 	}
 	if o.Pending > 0 {
 		each += timerSteps

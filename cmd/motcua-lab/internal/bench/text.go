@@ -31,6 +31,7 @@ func (r *Report) Text(lang i18n.Lang) string {
 		printCountry(out, &r.Country[i])
 	}
 	printSubscribers(out, r.Subscribers)
+	printTasks(out, r.Tasks)
 
 	if r.Years != nil {
 		printYears(out, r.Years)
