@@ -2,8 +2,8 @@ package web
 
 import (
 	"context"
-	"net/http"
 	"log/slog"
+	"net/http"
 	"regexp"
 
 	"github.com/motcua/motcua/engine/i18n"
