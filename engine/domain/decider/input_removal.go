@@ -73,13 +73,13 @@ func (d *env) whyIndispensable(field *procedure.Field) i18n.Text {
 	return i18n.Text{}
 }
 
-// isRunningUntil reports whether the named date ends a timer or a suspension that is still in force after trans. trans
-// is nil for a correction.
+// isRunningUntil reports whether a timer or a suspension that depends on the named date is still in force after trans.
+// trans is nil for a correction.
 func (d *env) isRunningUntil(name string, trans *procedure.Transition) bool {
-	endsThen := func(t sla.Timer) bool { return t.Active && t.Limit.Until == name }
+	endsThen := func(t sla.Timer) bool { return t.Active && t.Limit.Field() == name }
 	staysInStep := trans == nil || staysInState(trans)
-	return slices.ContainsFunc(d.c.Timers, endsThen) || (staysInStep && endsThen(d.c.StepTimer)) ||
-		d.c.Suspension.Limit.Until == name
+	return slices.ContainsFunc(d.c.Timers, endsThen) || slices.ContainsFunc(d.c.Periods, endsThen) ||
+		(staysInStep && endsThen(d.c.StepTimer)) || d.c.Suspension.Limit.Field() == name
 }
 
 // requires reports whether trans cannot lead to the state named to without the named input.
