@@ -230,6 +230,8 @@ func (w *world) value(wr *write, f *view.FormField, given string) string {
 		return cmp.Or(given, wardB)
 	case f.Type == view.TypeInteger:
 		return cmp.Or(given, "1")
+	case f.Name == "notified": // it is given as days from today
+		return w.day(wr.step.number(f.Name))
 	case f.Name == "extract": // it is not personal
 		return fmt.Sprint("extract of step ", w.index+1)
 	case f.Name == procedure.Phone: // the mail server knows no address that begins with "nobody"
@@ -357,6 +359,8 @@ func drawArguments(d dice, s step, option *view.Option) step {
 			s = s.with(key, pick(d, "26h", "72h", "720h"))
 		case f.Name == casefile.RulingTo:
 			s = s.with(key, d.maybe(2, "1h"))
+		case f.Name == "notified":
+			s = s.with(key, d.IntN(21)-15)
 		case f.Type == view.TypeInteger:
 			s = s.with(key, 1+d.IntN(4))
 		case !f.Required:

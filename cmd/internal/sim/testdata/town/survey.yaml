@@ -1,4 +1,4 @@
-# A step that a program does, and that an officer can start again with another input.
+# A step that a program does, and that an officer can start again with another input. Its limits depend on dates.
 language: 1
 procedure: survey
 version: $VERSION
@@ -7,11 +7,16 @@ legal: {basis: [Luật Đất đai 2024], decision: $VERSION/QĐ}
 roles: {desk: Một cửa | Desk, examiner: Thẩm định | Examiner}
 data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
-  plot: {type: integer, title: Số thửa | Plot}
+  plot: {type: integer, by: applicant, title: Số thửa | Plot}
   extract: {type: string, title: Trích lục | Extract}
+  notified: {type: date, by: applicant, title: Ngày thông báo | Day of the notice}
 timers:
-  legal: {title: Thời hạn | Time limit, basis: [Luật Đất đai 2024], within: $DAYS working days}
-open: {title: Nộp | File, by: [desk, applicant], needs: [owner, plot], issues: receipt, to: lookup}
+  answer: {title: Trả lời | Answer, basis: [Luật], within: 12 days from notified, not_counting: [holidays, 20 November to 22 November], deadline: false}
+  early: {title: Báo trước | Advance notice, basis: [Luật], within: 1 working day before expiry of legal}
+  papers: {title: Nộp giấy | Papers, basis: [Luật], within: 2 days before notified, deadline: false}
+  season: {title: Mùa đo | Season, basis: [Luật], within: until next 25 November, deadline: false}
+  legal: {title: Thời hạn | Time limit, basis: [Luật Đất đai 2024], within: [{when: data.plot > 2, within: 9 days from notified}, $DAYS working days]}
+open: {title: Nộp | File, by: [desk, applicant], needs: [owner, plot, notified], issues: receipt, to: lookup}
 states:
   lookup:
     national_status: 4
@@ -31,5 +36,5 @@ states:
     within: 1 working day
     transitions:
       sign: {title: Ký | Sign, to: done}
-      again: {title: Tra lại | Look up again, needs: [plot], at_most: 3, to: lookup}
+      again: {title: Tra lại | Look up again, needs: [plot, "notified?"], at_most: 3, to: lookup}
   done: {title: Xong | Done, outcome: done, national_status: 9}
