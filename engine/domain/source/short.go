@@ -167,11 +167,11 @@ func (s *shortForm) keys() mapping {
 		required("follows", decodeFunc((*reader).template)),
 		key("online", boolean(&s.online)),
 		required("within", decodeFunc(func(r *reader, n *node, path string) {
-			s.total[anyClass] = r.budget(totalInOfficeHours(n), path, wantLimit)
+			s.total[anyClass] = r.total(n, path)
 		})),
 		key("within_in", decodeFunc(func(r *reader, n *node, path string) {
 			r.entries(n, path, func(class string, v *node, at string) {
-				s.total.set(r, class, at, r.budget(totalInOfficeHours(v), at, wantLimit))
+				s.total.set(r, class, at, r.total(v, at))
 			})
 		})),
 		key("warn_at", with(&s.warnAt, (*reader).warnings)),

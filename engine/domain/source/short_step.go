@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/domain/procedure"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // This file decodes the steps of a short-form procedure file, and the time limits of the steps and of the whole case.
@@ -144,6 +145,20 @@ var daysOrWeeks = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 // time. Of several alternative limits, it checks only the first. It returns false if there is no limit.
 func isWorkingTime(a procedure.BudgetDef) bool {
 	return len(a.Limits) > 0 && a.Limits[0].Limit.Unit.IsWorkingTime()
+}
+
+var wantTotal = i18n.T("a length of time that the steps can share, such as “5 working days”; only the long form can count the total from a date").String()
+
+// total parses the total time for a case, which cannot depend on a date.
+func (r *reader) total(n *node, path string) procedure.BudgetDef {
+	total := r.budget(totalInOfficeHours(n), path, wantLimit)
+	for _, item := range total.Limits {
+		if item.Limit.IsDated() {
+			r.addError("C04", path, item.Limit.String(), wantTotal)
+			return procedure.BudgetDef{}
+		}
+	}
+	return total
 }
 
 // totalInOfficeHours rewrites n, the total time for a case, so that "giờ" (hours) means working hours, as it does in a
